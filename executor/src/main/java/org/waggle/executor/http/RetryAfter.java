@@ -18,7 +18,7 @@ import java.util.regex.Pattern;
  */
 final class RetryAfter {
     private static final String NAME = "Retry-After";
-    /** The HTTP standard allows only integer seconds, but some services send fractions. */
+    /** Matches a numeric delay. The HTTP standard allows only integer seconds, but some services send fractions. */
     private static final Pattern NUMBER = Pattern.compile("[0-9]{1,9}(?:\\.[0-9]{1,9})?");
 
     /** The current HTTP date format, and the two obsolete ones that recipients must accept (RFC 9110, 5.6.7). */

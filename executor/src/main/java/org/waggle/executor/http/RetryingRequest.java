@@ -28,7 +28,7 @@ import org.waggle.executor.guard.TimeLeft;
  * @param retries further attempts, at least 0
  */
 record RetryingRequest(String url, int timeoutSeconds, int retries) {
-    /** By default Java offers HTTP/2 with every request that isn't encrypted, and uvicorn then drops the body. */
+    /** The shared client, limited to HTTP/1.1. By default Java offers HTTP/2 with every unencrypted request, and uvicorn then drops the body. */
     static final HttpClient CLIENT = HttpClient.newBuilder()
             .version(HttpClient.Version.HTTP_1_1)
             .connectTimeout(Duration.ofSeconds(10))
@@ -39,7 +39,7 @@ record RetryingRequest(String url, int timeoutSeconds, int retries) {
     /** The longest {@code Retry-After} that a call without a time limit waits for. */
     private static final Duration LONGEST_WAIT = Duration.ofMinutes(10);
 
-    /** From this timeout on, silent retries would look like a hang. */
+    /** Timeouts of at least this many seconds are logged, because silent retries would look like a hang. */
     private static final int LOGGED_TIMEOUT_SECONDS = 60;
 
     private static final int REQUEST_TIMEOUT = 408;
@@ -121,7 +121,7 @@ record RetryingRequest(String url, int timeoutSeconds, int retries) {
                 .formatted(wait.plusMillis(999).toSeconds(), why);
     }
 
-    /** Checks the cause, because Java's HTTP client wraps the body subscriber's exception. */
+    /** Returns whether a request failed because the response exceeded the size limit. Java's HTTP client wraps that exception, so the cause is checked. */
     private static boolean isTooLong(@Nullable Throwable failure) {
         return failure != null && failure.getCause() instanceof LimitedBody.TooLongException;
     }

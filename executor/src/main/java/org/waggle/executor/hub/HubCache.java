@@ -41,7 +41,7 @@ public record HubCache(Path root) {
         }
     }
 
-    /** Returns whether a client has asked for a file, and found that the commit has none. */
+    /** Returns whether the cache records that a file does not exist at this commit. */
     public boolean isKnownAbsent(HubId pinned, String file) {
         return Files.exists(root.resolve(Path.of(pinned.folderName(), ".no_exist", pinned.revision(), file)));
     }

@@ -80,7 +80,7 @@ public record HubDownloader(HubEnvironment environment) {
         return Stream.concat(python, hf.stream()).toList();
     }
 
-    /** Returns false if the command lacks the library. */
+    /** Runs a download command. Returns false if its Python lacks {@code huggingface_hub}. */
     private boolean run(HubId id, List<String> command) throws IOException, InterruptedException {
         Path log = Files.createTempFile("waggle-download-", ".log");
         try {
@@ -101,7 +101,7 @@ public record HubDownloader(HubEnvironment environment) {
         }
     }
 
-    /** Only the first response has a deadline: behind a firewall, a mistyped path would otherwise hang. */
+    /** Waits for a download and returns its exit code. Only the Hub's first response has a deadline, without which a mistyped path would hang behind a firewall. */
     private int await(HubId id, Process process) throws IOException, InterruptedException {
         int seconds = STARTUP_SECONDS
                 + environment

@@ -40,7 +40,7 @@ public final class HubEnvironment {
         sparkSettings = Map.copyOf(settings);
     }
 
-    /** Returns the installed ones among the Python that started Waggle and PySpark's, in order of precedence. */
+    /** Returns the Python interpreter that started Waggle, then the interpreters configured for PySpark, skipping any that is not installed. */
     public Stream<String> pythons() {
         return Stream.of(
                         first("WAGGLE_PYTHON"),

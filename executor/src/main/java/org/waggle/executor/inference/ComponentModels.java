@@ -24,7 +24,7 @@ public record ComponentModels(Object root) {
         return declared().findAny().isEmpty();
     }
 
-    /** Returns those that are no {@link LoadedModel}, such as image encoders. Equal components share one. */
+    /** Returns the declared models that are not a {@link LoadedModel}, such as image encoders. Equal components share one model. */
     public List<Declared> others() {
         Map<List<Object>, Declared> distinct = new LinkedHashMap<>();
         declared()
@@ -39,10 +39,8 @@ public record ComponentModels(Object root) {
                 .filter(model -> !(model.owner() instanceof ModelRecipe));
     }
 
-    /**
-     * Validates them all outside a run, and returns the reward models and LLM judges without their weights.
-     *
-     * @throws org.waggle.common.failure.RunException if one is missing or does not fit its component
+    /** Validates all declared models outside a run, and returns the reward models and LLM judges without their weights.
+     * @throws org.waggle.common.failure.RunException if a model is missing or does not fit its component
      */
     public List<Model> validated(Storage storage) {
         others().forEach(model -> inspect(model, storage));

@@ -77,12 +77,12 @@ public record InferenceGenerator(OpenPolicy policy) implements AutoCloseable {
                         .orElse(0);
     }
 
-    /** Completions of problems, [problems][samples], in the order of the problems. */
+    /** Samples completions, [problems][samples], in the order of the problems. */
     public List<List<Completion>> complete(List<Problem> problems, int samples, SamplingSettings settings, Seed seed) {
         return sampled(problems, samples, settings, seed, session -> session);
     }
 
-    /** Episodes of problems, [problems][samples], in the order of the problems. */
+    /** Runs episodes and returns them, [problems][samples], in the order of the problems. */
     public List<List<Completion>> play(
             List<Problem> problems, int samples, SamplingSettings settings, Seed seed, EpisodeRunner runner) {
         return runner.run(policy, requests(problems, samples, settings, seed), settings);

@@ -25,7 +25,7 @@ import org.waggle.executor.policy.OpenPolicy;
 public record InferenceModel(Model model, Precision precision, Map<String, String> columns) implements Serializable {
     private static final int HEAD_CHUNK_TOKENS = 1024;
 
-    /** Returns its shape, files and prompt settings. */
+    /** Returns the model's shape, files and prompt settings. */
     public ModelSpec spec() {
         return model.spec();
     }
@@ -35,7 +35,7 @@ public record InferenceModel(Model model, Precision precision, Map<String, Strin
         return new InferenceModel(model, other, columns);
     }
 
-    /** Overrides the quantization, unless that is AUTO. */
+    /** Returns a copy with another quantization; AUTO keeps the current quantization. */
     public InferenceModel in(Quantization other) {
         return new InferenceModel(QuantizedModels.of(model, other), precision, columns);
     }

@@ -63,7 +63,7 @@ public record JudgeModel(
         return isChat ? model.chat("", variables) : model.plain();
     }
 
-    /** A run may have trained both a reward model and a policy: the head decides which is meant. */
+    /** Reads the source's model, preferring a model with the head that the reward needs: a run may have trained both a reward model and a policy. */
     private InferenceModel withHead(Storage storage) {
         ModelLoader loader = new ModelLoader(storage);
         InferenceModel first = loader.read(source, ModelChoice.NEWEST);
@@ -81,10 +81,8 @@ public record JudgeModel(
         return model.spec().isClassifier() == (answer == Answer.VALUES);
     }
 
-    /**
-     * Validates that a model has the head that the reward needs.
-     *
-     * @throws RunException if it has the other one
+    /** Validates that a model has the head that the reward needs.
+     * @throws RunException if a reward model lacks a value head, or an LLM judge lacks an LM head
      */
     public void requireHead(ModelSpec spec) {
         if (answer == Answer.VALUES && !spec.isClassifier()) {

@@ -2,7 +2,7 @@ package org.waggle.executor.inference;
 
 /** The prompt format of a model that a reward loads. */
 public enum Prompting {
-    /** The format that it was trained with, else its chat template if it has one. */
+    /** The format that the model was trained with, else the model's chat template if there is one. */
     AUTO,
     /** The model's chat template. */
     CHAT,

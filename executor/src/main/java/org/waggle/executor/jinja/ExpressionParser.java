@@ -215,7 +215,7 @@ final class ExpressionParser {
         return negated ? new Operations.Not(tested) : tested;
     }
 
-    /** A test takes arguments in parentheses, or one value without them. */
+    /** Parses the arguments of a Jinja test: a parenthesized list, a single bare value, or nothing. */
     private Passed testArguments() {
         if (tokens.isOperator("(")) {
             return passed();

@@ -1,6 +1,6 @@
 package org.waggle.executor.jinja;
 
-/** Python's {@code NoneValue}. */
+/** Python's {@code None}. */
 enum NoneValue {
     NONE
 }

@@ -46,7 +46,7 @@ final class Operations {
         }
     }
 
-    /** {@code a < b <= c}: {@code operators.get(i)} stands between {@code operands} i and i + 1. */
+    /** A chained comparison such as {@code a < b <= c}. Operator i compares operands i and i + 1. */
     record Comparison(List<String> operators, List<Expression> operands) implements Expression {
         @Override
         public Object evaluate(Scope scope) {

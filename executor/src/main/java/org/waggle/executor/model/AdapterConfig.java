@@ -37,7 +37,7 @@ public record AdapterConfig(JsonNode root, String path) {
     /** Advice in error messages about an adapter that is not a plain LoRA. */
     static final String MERGE = "merge it into its base model with PEFT's merge_and_unload, and use that model";
 
-    /** Keys that change what an adapter computes, if they are anything but false, null, 0, empty or "none". */
+    /** Keys of unsupported LoRA variants. Any value but false, null, 0, empty or "none" changes what an adapter computes. */
     private static final List<String> UNSUPPORTED = List.of(
             "use_dora",
             "use_qalora",
@@ -135,11 +135,9 @@ public record AdapterConfig(JsonNode root, String path) {
         return new FusedExperts(stacks, rank, isDoubled() ? 2 * rank : rank);
     }
 
-    /**
-     * Returns the adapter.
-     *
-     * @param adapted full names of the modules that it has tensors for
-     * @throws RunException if one is not a target of the base model, or rank or alpha is out of range
+    /** Returns the adapter's LoRA settings.
+     * @param adapted full names of the modules that the adapter has tensors for
+     * @throws RunException if such a module is not a target of the base model, or rank or alpha is out of range
      */
     Lora lora(LoraTargets ofBase, Set<String> adapted) {
         List<String> targets = ofBase.ofAdapter(adapted, names("target_modules"));
@@ -172,7 +170,7 @@ public record AdapterConfig(JsonNode root, String path) {
                 };
     }
 
-    /** Whether fused experts have twice the rank at the same scale. */
+    /** Returns whether the experts' fused gate and up projections have twice the rank of the other modules, at the same LoRA scale. */
     private boolean isDoubled() {
         return names(PARAMETERS).stream().anyMatch(name -> name.endsWith(FusedExperts.GATE_UP))
                 && root.path("rank_pattern").path(FUSED).intValue()
@@ -229,7 +227,7 @@ public record AdapterConfig(JsonNode root, String path) {
         };
     }
 
-    /** Names a hub base by id and commit, so that the adapter also opens on other machines. */
+    /** Returns the text of {@code adapter_config.json}. A base model from the Hub is named by id and commit, so that the adapter also opens on other machines. */
     private static String json(Lora lora, ModelSource base, Modality modality) {
         List<Parameter> parameters = modality.shape().layout().parameters();
         ObjectNode root = JSON.createObjectNode();
@@ -260,9 +258,7 @@ public record AdapterConfig(JsonNode root, String path) {
         return root.toPrettyString() + "\n";
     }
 
-    /**
-     * Returns {@code classifier} for {@code classifier.dense}: PEFT wraps that whole, and cannot wrap its parts too.
-     */
+    /** Returns the head that a module belongs to, such as {@code classifier} for {@code classifier.dense}, or else the module itself. PEFT wraps a head as a whole, and cannot also wrap its submodules. */
     private static String savedModule(String module) {
         return Stream.of(module.split("\\.", -1))
                 .filter(HEADS::contains)

@@ -126,7 +126,7 @@ record AdapterFolder(Storage storage, Path folder, String baseRevision) {
         }
     }
 
-    /** Waggle saves a classifier's configuration with its adapter. PEFT doesn't, so the padding token is inferred. */
+    /** Returns the classifier configuration that Waggle saved with the adapter. PEFT saves none; the base model's configuration is then used, and a decoder's padding token is inferred. */
     private ClassifierConfig classifier(ModelSpec spec) {
         if (storage.exists(new Path(folder, ModelFolder.CONFIG))) {
             return ClassifierConfig.of(
@@ -162,7 +162,7 @@ record AdapterFolder(Storage storage, Path folder, String baseRevision) {
         return localBase(config());
     }
 
-    /** A relative path is resolved against the working directory, then beside the adapter. */
+    /** Returns the folder of a local base model. A relative path is resolved against the working directory, then against the adapter's parent folder. */
     private Path localBase(AdapterConfig adapter) {
         Path named = storage.qualified(adapter.base());
         return storage.exists(named) ? named : new Path(folder.getParent(), adapter.base());
@@ -212,7 +212,7 @@ record AdapterFolder(Storage storage, Path folder, String baseRevision) {
         }
     }
 
-    /** Returns the full names of the base model's modules that have an A among the tensors. */
+    /** Returns the full names of the base model's modules that have a LoRA A matrix among the tensors. */
     private static Set<String> adapted(Set<String> tensors) {
         return tensors.stream()
                 .filter(tensor -> tensor.startsWith(AdapterLayout.PREFIX))

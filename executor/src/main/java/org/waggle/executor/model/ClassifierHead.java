@@ -51,10 +51,7 @@ final class ClassifierHead {
                 encoder.valueBias());
     }
 
-    /**
-     * Moves a new pooler into the head for the base of an adapter that may have a pooler of its own. The weights move
-     * with the layout.
-     */
+    /** Returns an adapter's base model with a new pooler moved into the head, because the adapter may hold the pooler's weights. The stored weights are remapped to the changed parameter layout. */
     static Model withPooler(Model base, Predicate<String> isNew) {
         ModelSpec spec = base.spec();
         TextShape shape = withPooler(spec.text(), isNew);
@@ -100,7 +97,7 @@ final class ClassifierHead {
                 : new Model(model.spec(), new Seeded(stored, missing, deviation, seed), model.base(), model.hints());
     }
 
-    /** A value is keyed by its parameter's name and index, so any cut into shards gives the same head. */
+    /** Stored weights plus random values for the missing parameters. Values are seeded by parameter name and index, so they don't depend on sharding. */
     private record Seeded(StoredWeights stored, List<Parameter> missing, double deviation, Seed seed)
             implements InitialWeights {
         @Override

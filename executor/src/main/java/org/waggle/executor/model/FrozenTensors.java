@@ -33,7 +33,7 @@ public final class FrozenTensors {
         this.copy = copy;
     }
 
-    /** Returns those beside a model's base weights. Reads no file unless the model is multimodal. */
+    /** Returns the non-text tensors that are stored with a model's base weights. Reads no file unless the model is multimodal. */
     public static FrozenTensors of(ModelShape shape, InitialWeights base) {
         if (!MultimodalNames.isMultimodal(shape.layout().parameters()) || !(base instanceof StoredWeights stored)) {
             return NONE;
@@ -54,12 +54,12 @@ public final class FrozenTensors {
         }
     }
 
-    /** Returns the tensors of a weight file: those of the parameters, then these. */
+    /** Returns all tensors of a weight file: the given parameters, followed by the frozen tensors. */
     public List<TensorSpec> after(List<TensorSpec> parameters) {
         return Stream.concat(parameters.stream(), tensors.stream()).toList();
     }
 
-    /** Writes their bytes, once those of the parameters are written. */
+    /** Writes the bytes of the frozen tensors. Call this after writing the parameters. */
     public void copyTo(WeightFilesWriter writer) {
         copy.accept(writer);
     }

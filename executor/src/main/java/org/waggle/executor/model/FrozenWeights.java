@@ -11,7 +11,7 @@ import org.waggle.executor.engine.WeightSource;
 import org.waggle.executor.policy.InitialWeights;
 import org.waggle.executor.policy.WeightPieces;
 
-/** A model's base weights, as the engine loads a frozen model from them. */
+/** Adapts a model's base weights to the interface from which the engine loads a frozen model. */
 public record FrozenWeights(InitialWeights weights) implements FrozenSource {
 
     @Override

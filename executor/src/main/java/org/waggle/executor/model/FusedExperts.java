@@ -15,15 +15,12 @@ import org.waggle.common.weights.WeightFiles;
 import org.waggle.executor.engine.ParameterLayout.Parameter;
 import org.waggle.executor.policy.InitialWeights;
 
-/**
- * Reads an adapter that PEFT trained on the stacked experts of transformers 5 as one with an A and a B per expert.
+/** Splits an adapter that PEFT trained on the stacked experts of transformers 5 into LoRA matrices A and B per expert.
  *
- * <p>For E experts and rank r, PEFT stores A as [E, r, inputs] and B as [outputs, r, E], flattened to matrices. The
- * gate and up projections share their A, and usually have twice the rank of the other modules at the same scale. Those
- * are then padded with zeros, which changes no product.
+ * <p>For E experts and rank r, PEFT stores A as [E, r, inputs] and B as [outputs, r, E], flattened to matrices. The gate and up projections share their A, and usually have twice the rank of the other modules at the same scale. The other modules' matrices are then padded with zeros, which leaves B A unchanged.
  *
  * @param parameters which of {@code gate_up_proj} and {@code down_proj} are adapted; empty for a plain adapter
- * @param rank rank of the other modules
+ * @param rank rank of all modules except {@code gate_up_proj}
  * @param gateUpRank rank of {@code gate_up_proj}
  */
 record FusedExperts(Set<String> parameters, int rank, int gateUpRank) {
@@ -33,7 +30,7 @@ record FusedExperts(Set<String> parameters, int rank, int gateUpRank) {
     private static final Pattern EXPERT =
             Pattern.compile("(.*\\.experts)\\.(\\d+)\\.(gate|up|down)_proj(\\.lora_[AB]\\.weight)");
 
-    /** Returns the name of the tensor that holds an A or a B. */
+    /** Returns the name of the stored tensor that contains the named LoRA matrix. */
     String storedName(String name) {
         Matcher expert = EXPERT.matcher(name);
         if (!expert.matches() || !parameters.contains(isDown(expert) ? DOWN : GATE_UP)) {
@@ -43,7 +40,7 @@ record FusedExperts(Set<String> parameters, int rank, int gateUpRank) {
         return expert.group(1) + (!isDown(expert) && parameters.contains(DOWN) ? ".base_layer" : "") + expert.group(4);
     }
 
-    /** Returns an adapter's tensors with each stack replaced by those of the model's matrices that it holds. */
+    /** Returns an adapter's tensor names, with each stacked tensor replaced by the per-expert matrices that it contains. */
     Set<String> unstacked(Set<String> tensors, Stream<String> matrices) {
         Set<String> names = new TreeSet<>(tensors);
         matrices.filter(name -> tensors.contains(storedName(name))).forEach(name -> {
@@ -97,7 +94,7 @@ record FusedExperts(Set<String> parameters, int rank, int gateUpRank) {
         return new Parameter(name, List.of(rows, columns), 0, Role.OTHER);
     }
 
-    /** The upper left [rows, columns] of a target are every {@code stride}-th value of a source, from {@code first}. */
+    /** Locates a LoRA matrix in a stored tensor. The target's upper left [rows, columns] block is every {@code stride}-th value of the source, from index {@code first}; the rest is zero. */
     private record Slice(Parameter target, Parameter source, int first, int stride, int rows, int columns)
             implements Serializable {
         float value(float[] stored, long index) {

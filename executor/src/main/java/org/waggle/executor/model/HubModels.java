@@ -29,7 +29,7 @@ import org.waggle.executor.tokenizer.TokenizerFiles;
 public record HubModels(Storage storage, HubEnvironment environment) {
     private static final Logger LOG = LoggerFactory.getLogger(HubModels.class);
 
-    /** Everything but the weights. */
+    /** The files to download for a model, except its weights. */
     private static final List<String> METADATA = Stream.concat(
                     ModelFolder.CARRIED.stream(),
                     Stream.of(
@@ -48,10 +48,7 @@ public record HubModels(Storage storage, HubEnvironment environment) {
         this(storage, HubEnvironment.current());
     }
 
-    /**
-     * Returns the id at its cached commit, if that has all the files a model needs. Optional files that the client
-     * which filled the cache did not ask for are fetched first.
-     */
+    /** Returns the id pinned to its cached commit; empty unless the cache has all required files. First downloads any optional files that an earlier download skipped. */
     Optional<HubId> cached(HubId id) {
         Optional<HubId> cached = environment
                 .cache()
@@ -63,7 +60,7 @@ public record HubModels(Storage storage, HubEnvironment environment) {
         return cached;
     }
 
-    /** Downloads the weights last: an unsupported model fails early, and an interrupted download looks incomplete. */
+    /** Downloads a model and returns its pinned id. The weights come last, so an unsupported model fails early and an interrupted download looks incomplete. */
     HubId download(HubId id) {
         if (environment.isOffline()) {
             throw RunException.input(
@@ -115,7 +112,7 @@ public record HubModels(Storage storage, HubEnvironment environment) {
         return local(environment.cache().snapshot(pinned));
     }
 
-    /** Names the scheme, since the default file system may be HDFS. */
+    /** Converts a local path to a Hadoop path with the {@code file} scheme, since the default file system may be HDFS. */
     static Path local(java.nio.file.Path path) {
         return new Path("file", null, path.toAbsolutePath().toString());
     }

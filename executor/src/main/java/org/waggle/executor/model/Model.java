@@ -95,7 +95,7 @@ public record Model(ModelSpec spec, InitialWeights weights, InitialWeights base,
         return head.values() == 0 ? this : new Model(spec.withValues(head), weights, base, hints);
     }
 
-    /** This model with a critic that was trained with it. */
+    /** Returns this model with the stored weights of its trained value head. */
     Model withCritic(StoredWeights critic) {
         return weights instanceof StoredWeights stored ? new Model(spec, stored.with(critic), base, hints) : this;
     }

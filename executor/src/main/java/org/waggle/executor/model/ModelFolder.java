@@ -63,7 +63,7 @@ public record ModelFolder(Storage storage, Path folder, String baseRevision) {
             .flatMap(List::stream)
             .toList();
 
-    /** A folder whose adapter, if it has one, decides the revision of its base. */
+    /** Creates a folder without a pinned base revision: an adapter uses the revision in its own configuration. */
     public ModelFolder(Storage storage, Path folder) {
         this(storage, folder, "");
     }
@@ -128,7 +128,7 @@ public record ModelFolder(Storage storage, Path folder, String baseRevision) {
                 .filter(run -> storage.exists(run.recipe()));
     }
 
-    /** Where a classifier's configuration has no labels, the rows of its head give their number. */
+    /** Reads the model's shape. If a classifier's configuration lists no labels, their number is the number of rows of its head. */
     private TextShape shape() {
         String config = text(CONFIG);
         TextShape shape = ModelConfig.read(config, new Path(folder, CONFIG).toString());
@@ -182,7 +182,7 @@ public record ModelFolder(Storage storage, Path folder, String baseRevision) {
         }
     }
 
-    /** As in transformers, a tensor that the configuration has no use for is reported, and is no error. */
+    /** Returns a hint about any stored tensors that the configuration does not use. As in transformers, they are not an error. */
     private List<String> hints(List<String> unused) {
         if (unused.isEmpty()) {
             return List.of();

@@ -20,7 +20,7 @@ public interface ModelHost {
     /** Returns the index of the calling task's GPU; empty for the CPU. */
     OptionalInt gpu();
 
-    /** Returns work that keeps the calling task's GPU when it runs on another thread. */
+    /** Wraps work so that it uses the calling task's GPU even when it runs on another thread. */
     default <R> Callable<R> onCallersDevice(Callable<R> work) {
         return work;
     }

@@ -21,10 +21,7 @@ import org.waggle.executor.hub.HubEnvironment;
 import org.waggle.executor.hub.HubId;
 import org.waggle.executor.prompt.ChatTemplate;
 
-/**
- * The files without which a cached model still loads, but has other prompts or stop tokens. A snapshot holds only what
- * some client asked for, so a file's absence does not show that the repository has none.
- *
+/** Completes a cached model's optional files. Without them the model still loads, but with different prompts or stop tokens. The cache holds only files that were requested, so an absent file may still exist on the Hub.
  * @param environment locates the cache and the client
  * @param pinned a model whose configuration, tokenizer and weights are cached
  */
@@ -42,7 +39,7 @@ record OptionalHubFiles(HubEnvironment environment, HubId pinned) {
             SavedSettings.PRECISION_FILE,
             SavedSettings.QUANTIZATION_FILE);
 
-    /** A model is resolved many times in a run, but the Hub is asked once. */
+    /** The snapshots already checked, so that the Hub is queried once although a run resolves a model many times. */
     private static final Set<Path> COMPLETE = ConcurrentHashMap.newKeySet();
 
     /**
@@ -109,7 +106,7 @@ record OptionalHubFiles(HubEnvironment environment, HubId pinned) {
                 .toList();
     }
 
-    /** Returns the absent files that such a model often has, unless a client has found that it does not. */
+    /** Returns the files that this kind of model often has but the cache lacks, except files known not to exist on the Hub. */
     private List<String> doubtful() {
         boolean hasTemplate = json(TOKENIZER_CONFIG).hasNonNull("chat_template");
         boolean generates = GENERATING
@@ -122,7 +119,7 @@ record OptionalHubFiles(HubEnvironment environment, HubId pinned) {
                 .toList();
     }
 
-    /** A damaged file is reported when the model is read. */
+    /** Parses a cached JSON file, or returns a missing node on failure. A damaged file is reported later, when the model is read. */
     private JsonNode json(String file) {
         try {
             return Json.parse(Files.readAllBytes(snapshot().resolve(file)));

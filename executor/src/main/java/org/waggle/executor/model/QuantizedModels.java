@@ -19,11 +19,8 @@ import org.waggle.executor.policy.ModelSpec;
 public final class QuantizedModels {
     private QuantizedModels() {}
 
-    /**
-     * Returns a description with another quantization. NF4 applies to all linear layers but heads and routers, unless a
-     * bitsandbytes folder has already chosen some.
-     *
-     * @throws RunException for NF4 and a diffusion model
+    /** Returns the spec with another quantization. NF4 applies to all linear layers but heads and routers, unless a bitsandbytes checkpoint already determines the quantized layers.
+     * @throws RunException if NF4 is requested for a diffusion model
      */
     public static ModelSpec spec(ModelSpec spec, Quantization quantization) {
         if (quantization == Quantization.AUTO || quantization == spec.quantization()) {
@@ -38,7 +35,7 @@ public final class QuantizedModels {
         return changed;
     }
 
-    /** Returns a description with as many layers in NF4 as the model allows, unless some already are. */
+    /** Returns the spec with every eligible layer in NF4. A spec that is already quantized is returned unchanged. */
     public static ModelSpec maxQuantized(ModelSpec spec) {
         if (spec.quantization() == Quantization.NF4) {
             return spec;
@@ -61,10 +58,7 @@ public final class QuantizedModels {
         return new Model(spec, model.weights().equals(stored) ? base : model.weights(), base, model.hints());
     }
 
-    /**
-     * Returns the model as Spark stages can evaluate it without dequantizing it. They hold trainable weights in
-     * float32, so a quantized model becomes the frozen base of a new adapter, whose update is zero.
-     */
+    /** Prepares a model for evaluation in Spark stages without dequantizing it. The stages hold trainable weights in float32, so a quantized model becomes the frozen base of a new adapter whose update is zero. */
     public static Model forEvaluation(Model model, Storage storage) {
         if (model.spec().quantization() == Quantization.NONE || model.spec().adapter() instanceof Lora) {
             return model;
@@ -75,7 +69,7 @@ public final class QuantizedModels {
                 new Lora(1, 1, List.of("query-value")), ModelSource.resolve(storage, folder), new Seed(0));
     }
 
-    /** Returns a full model whose layers are quantized where its files have them so. */
+    /** Returns a model without an adapter, in which the layers that are stored in NF4 stay quantized. */
     static Model asStored(ModelSpec spec, StoredWeights weights, List<String> hints) {
         try (WeightFiles files = weights.open()) {
             Predicate<Parameter> isPacked = matching(
@@ -92,7 +86,7 @@ public final class QuantizedModels {
         return spec.withQuantized(names);
     }
 
-    /** Matches by offset, since a file may have other names for the parameters. */
+    /** Returns a predicate for the listed parameters that pass the test. It compares offsets, since a file may store the parameters under other names. */
     private static Predicate<Parameter> matching(List<Parameter> parameters, Predicate<Parameter> test) {
         Set<Long> offsets =
                 parameters.stream().filter(test).map(Parameter::offset).collect(Collectors.toSet());

@@ -31,7 +31,7 @@ record StoredTensors(Set<String> names, Optional<String> tiedEmbeddings) {
                         .filter(embeddings -> shape.tiedEmbeddings()));
     }
 
-    /** Returns the name that a parameter is stored under; its own if it is missing. */
+    /** Returns the name that a parameter is stored under, or the given name if the checkpoint lacks the parameter. */
     String find(String parameter) {
         // A backbone that was saved without its head lacks the first part of each name, such as "transformer.".
         Stream<String> spellings = Stream.of(parameter, parameter.substring(parameter.indexOf('.') + 1))
@@ -61,7 +61,7 @@ record StoredTensors(Set<String> names, Optional<String> tiedEmbeddings) {
                 .toList();
     }
 
-    /** Returns the stored embeddings if a tied LM head is stored beside them. */
+    /** Returns the stored name of the tied embeddings if the checkpoint also has a separate tensor for the LM head. */
     Optional<String> duplicateOfHead() {
         return tiedEmbeddings.map(this::find).filter(stored -> names.contains(head()) && !stored.equals(head()));
     }

@@ -38,7 +38,7 @@ public record StoredWeights(SerializableStorage hadoop, String file, List<Parame
         quantized = Collections.unmodifiableSet(new TreeSet<>(quantized));
     }
 
-    /** Weights that are used as floating-point numbers. */
+    /** Creates weights without quantized layers. */
     public StoredWeights(SerializableStorage hadoop, String file, List<Parameter> parameters) {
         this(hadoop, file, parameters, Set.of());
     }
@@ -67,7 +67,7 @@ public record StoredWeights(SerializableStorage hadoop, String file, List<Parame
         return spec.critic().isEmpty() ? model : model.with(critic(hadoop, folder, spec));
     }
 
-    /** The critic of a model, in its folder. One that was stored without a bias gets bias 0. */
+    /** Returns the value head's weights in a model's folder. A head that was stored without a bias gets bias 0. */
     public static StoredWeights critic(SerializableStorage hadoop, Path folder, ModelSpec spec) {
         Storage storage = hadoop.open();
         Path file = WeightFiles.critic(storage, folder);

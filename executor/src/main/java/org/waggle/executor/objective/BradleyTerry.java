@@ -49,7 +49,7 @@ public record BradleyTerry(
                 "must be >= 0");
     }
 
-    /** Does not center the scores. */
+    /** Creates the loss without the centering term. */
     public BradleyTerry(int heads) {
         this(heads, 0);
     }
@@ -59,7 +59,7 @@ public record BradleyTerry(
         this(1);
     }
 
-    /** Validates the key {@code objective} of a loss that extends a reward model's. */
+    /** Validates that the {@code objective} setting of a wrapping loss is a pairwise reward modeling loss with one head. */
     public static void require(Objective objective) {
         Check.that(
                 objective.comparesPairs() && objective.values() == 1,

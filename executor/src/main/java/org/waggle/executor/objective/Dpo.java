@@ -43,7 +43,7 @@ public record Dpo(
                 "must be >= 0");
     }
 
-    /** Has no likelihood term. */
+    /** Creates the loss without the negative log-likelihood term. */
     public Dpo(double beta, boolean lengthNormalized) {
         this(beta, lengthNormalized, 0);
     }

@@ -4,7 +4,7 @@ import java.util.List;
 import java.util.Optional;
 import org.waggle.common.spi.Objective;
 
-/** An objective that adds a term to another, and needs of the model and the batch whatever that one needs. */
+/** An objective that adds a term to a wrapped objective, and inherits its requirements on the model and the batch. */
 public interface ObjectiveWrapper extends Objective {
     /** The wrapped objective. */
     Objective objective();

@@ -27,7 +27,7 @@ public record LearningRate(double peak, ScheduleRecipe schedule, long updates) i
         return new LearningRate(optimizer.learningRate(), optimizer.schedule(), updates);
     }
 
-    /** The rate of an update, from 0 within the phase. */
+    /** Returns the learning rate of an update, given its zero-based index within the phase. */
     public double at(long update) {
         int warmUp = schedule.warmUpOf(updates);
         if (update < warmUp) {

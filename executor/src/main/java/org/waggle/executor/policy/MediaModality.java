@@ -17,7 +17,7 @@ import org.waggle.executor.prompt.Prompts;
 
 /** The behavior of models that generate images or other media. */
 record MediaModality(MediaShape shape) implements Modality {
-    /** Images are compared at a glance, so more of them fit than texts. */
+    /** Default number of prompts previewed in the report. It is higher than for text, because images are compared at a glance. */
     private static final int PREVIEWS = 10;
 
     @Override

@@ -30,13 +30,13 @@ public interface MediaShape extends ModelShape {
      */
     record Frozen(List<Parameter> parameters, InitialWeights weights) {}
 
-    /** Returns the media type of its outputs. */
+    /** Returns the media type of the model's outputs. */
     String mediaType();
 
     /** Returns the path of the trained weights' file in a model folder. */
     String weightsFile();
 
-    /** Returns the other weights of a complete model folder, by the path of their file. */
+    /** Returns the untrained weights of a complete model folder, by the path of their file. */
     SortedMap<String, Frozen> frozen();
 
     /** Returns the files of the tokenizer that reads its prompts. */
@@ -54,7 +54,7 @@ public interface MediaShape extends ModelShape {
         return true;
     }
 
-    /** Returns the number of steps that it is usually sampled with. */
+    /** Returns the model's usual number of sampling steps. */
     int usualSteps();
 
     /**
@@ -71,11 +71,9 @@ public interface MediaShape extends ModelShape {
      */
     void validate(SamplingSettings settings);
 
-    /**
-     * Returns the SFT example of a prompt, with one trained token.
-     *
-     * @param completion refers to the example, or holds it in a text encoding
-     * @throws RunException if that cannot be read
+    /** Returns the SFT example of a prompt, with one trained token.
+     * @param completion a reference to the target output, such as a path, or that output encoded as text
+     * @throws RunException if the target output cannot be read
      */
     TrainingSequence demonstration(int[] prompt, String completion, Seed seed);
 
@@ -116,7 +114,7 @@ public interface MediaShape extends ModelShape {
         return GpuMemory.linear(this, precision, bytesPerStep() / tokensPerStep());
     }
 
-    /** Without a backward pass, only the skip connections and one block's activations are alive. */
+    /** Estimates sampling memory as a quarter of a training step's activations: without a backward pass, only the skip connections and one block's activations are kept. */
     @Override
     default DecodingMemory decodingMemory(Precision precision) {
         return new DecodingMemory(0, bytesPerStep() / 4, 0);

@@ -43,7 +43,7 @@ public sealed interface Modality extends Serializable permits TextModality, Medi
     /** Returns the number of features that a value head reads; 0 if the model can have none. */
     int valueInputs();
 
-    /** Returns the model as an objective with a critic trains it. */
+    /** Returns the model with a value head, for an objective that trains a critic. */
     Modality with(ValueHead head);
 
     /**
@@ -63,7 +63,7 @@ public sealed interface Modality extends Serializable permits TextModality, Medi
     /** Returns the path of the trained weights' file in a model folder. */
     String weightsFile();
 
-    /** Returns the other weights of a complete model folder, by the path of their file. */
+    /** Returns the untrained weights of a complete model folder, by the path of their file. */
     SortedMap<String, MediaShape.Frozen> frozen();
 
     /** Returns the weights that the engine can hold in NF4. */
@@ -89,7 +89,7 @@ public sealed interface Modality extends Serializable permits TextModality, Medi
     /** Returns the texts of all tokens that completions can hold, joined in the order of their ids. */
     String vocabularyText(ModelSpec spec);
 
-    /** Caps the tokens of a prompt with its completion at the context length, if they share one. */
+    /** Caps the combined length of a prompt and its completion at the context length, if the model holds both in one context. */
     int withinContext(long tokens);
 
     /**
@@ -106,20 +106,18 @@ public sealed interface Modality extends Serializable permits TextModality, Medi
      */
     void validate(Problem problem, int[] prompt, SamplingSettings settings);
 
-    /** Returns how much is sampled where a recipe does not say. */
+    /** Returns the defaults for sampling lengths and previews that a recipe does not set. */
     SamplingDefaults samplingDefaults();
 
-    /** Tests {@link #reproducibility} here, and returns the smallest batch size that violates it, or else 0. */
+    /** Tests on this machine the batch invariance that {@link #reproducibility} describes. Returns the smallest batch size that violates it, or else 0. */
     int firstBatchDifference(ComputeSettings settings);
 
-    /** Tells the user how far samples are independent of their batch. */
+    /** Returns a user-facing description of how far sampling is batch-invariant. */
     String reproducibility();
 
     /** Returns the reasons why a repeated step on a GPU can give other weights. */
     List<String> gpuWarnings();
 
-    /**
-     * Chooses an implementation in a package that this one cannot depend on. Each such package calls it in one place.
-     */
+    /** Applies {@code text} or {@code media} to the shape, according to the modality. This lets packages that this package cannot depend on choose an implementation; each does so in one place. */
     <T> T select(Function<TextShape, T> text, Function<MediaShape, T> media);
 }

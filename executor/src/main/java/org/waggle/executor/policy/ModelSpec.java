@@ -60,7 +60,7 @@ public record ModelSpec(
         return modality.shape();
     }
 
-    /** Returns its shape for a feature that only text models have; see {@link ModelShape#asText}. */
+    /** Returns the model's text shape, for features that only text models support; see {@link ModelShape#asText}. */
     public TextShape text() {
         return shape().asText();
     }
@@ -85,7 +85,7 @@ public record ModelSpec(
         return parameter.isLinear() && quantized.contains(parameter.name());
     }
 
-    /** Returns the media type of what it generates. */
+    /** Returns the media type of the model's outputs. */
     public String mediaType() {
         return modality.mediaType();
     }
@@ -95,7 +95,7 @@ public record ModelSpec(
         return modality.weightsFile();
     }
 
-    /** The parameters that are trained, in the order of their flat vector: those of the adapter, or all. */
+    /** Returns the trainable parameters in flat-vector order: the adapter's if there is an adapter, else all of the model's. */
     public List<Parameter> trained() {
         return adapter instanceof Lora lora
                 ? AdapterLayout.of(shape(), lora).parameters()

@@ -10,7 +10,7 @@ import org.waggle.executor.tokenizer.Tokenizer;
  * tokenizers, such as Mistral's and Phi-3's, insert a space.
  */
 final class Continuation {
-    /** Enough preceding characters to hold a special token. */
+    /** Number of preceding characters that are tokenized as context; enough to hold a special token. */
     private static final int CONTEXT = 64;
 
     private Continuation() {}
@@ -28,7 +28,7 @@ final class Continuation {
                 .orElseGet(() -> tokenizer.encode(piece));
     }
 
-    /** Empty if the piece changes the context's tokens, or the vocabulary lacks a character. */
+    /** Returns the tokens of {@code piece} when it follows {@code context}; empty if the piece changes the context's tokens, or the vocabulary lacks a character. */
     private static Optional<int[]> after(Tokenizer tokenizer, String context, String piece) {
         try {
             int[] before = tokenizer.encode(context);

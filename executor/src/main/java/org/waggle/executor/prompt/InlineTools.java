@@ -40,7 +40,7 @@ record InlineTools(String arguments, String before, String between, String after
         return new InlineTools(OpenAiToolCalls.ARGUMENTS, before, ", ", after, "%s");
     }
 
-    /** Returns a copy of the chat with only its calls as text. */
+    /** Returns a copy of the chat with its tool calls written as message text. Definitions and results are left to the template. */
     ObjectNode rewriteCalls(ObjectNode chat) {
         ObjectNode rewritten = chat.deepCopy();
         ArrayNode messages = rewritten.putArray(MESSAGES);

@@ -52,7 +52,7 @@ final class OpenAiToolCalls {
         return chat;
     }
 
-    /** Llama 3's template tests whether these keys exist, not whether they hold anything. */
+    /** Removes a key whose value is an empty list. Llama 3's template tests only whether the tool keys exist. */
     private static void removeIfEmpty(ObjectNode object, String key) {
         if (object.path(key).isArray() && object.path(key).isEmpty()) {
             object.remove(key);
@@ -72,9 +72,7 @@ final class OpenAiToolCalls {
         }
     }
 
-    /**
-     * Some templates, such as DeepSeek's, paste arguments as text: an object fails there or prints as a Python dict.
-     */
+    /** Returns whether the template accepts tool arguments as JSON objects. Some, such as DeepSeek's, paste arguments as text, so an object fails or prints as a Python dict. */
     private static boolean takesObjects(ObjectNode chat, Function<ObjectNode, String> render) {
         ObjectNode probe = chat.deepCopy();
         functions(probe).forEach(function -> function.putObject(ARGUMENTS).put("waggle_probe", "x"));

@@ -9,7 +9,7 @@ import org.waggle.executor.tokenizer.UntrustedJson;
 
 /** A final assistant message that the model continues, as with transformers' {@code continue_final_message}. */
 public final class Prefill {
-    /** The template variable that asks for it. */
+    /** The template variable that marks the final message as a prefill. */
     public static final String KEY = "continue_final_message";
 
     private Prefill() {}

@@ -6,7 +6,7 @@ import java.util.stream.Stream;
 import org.waggle.common.data.Problem;
 import org.waggle.executor.tokenizer.Tokenizer;
 
-/** Finds what makes a model's input differ from what its user is likely to expect. */
+/** Detects likely surprises in a model's input, such as special tokens in messages or a repeated EOS token. */
 public record PromptInspection(Prompts prompts) {
     /** Whether the chat template is applied to a problem. */
     public boolean usesTemplate(Problem problem) {
@@ -28,7 +28,7 @@ public record PromptInspection(Prompts prompts) {
                 .findFirst();
     }
 
-    /** Returns the EOS token if a plain completion has only whitespace after it, so that a second one is appended. */
+    /** Returns the EOS token if a plain-text completion ends in EOS followed by whitespace, which causes a second EOS to be appended. */
     public Optional<String> repeatedEos(Problem problem, Stream<String> completions) {
         if (usesTemplate(problem) || prompts.isEncoder()) {
             return Optional.empty();
@@ -41,7 +41,7 @@ public record PromptInspection(Prompts prompts) {
                 : Optional.empty();
     }
 
-    /** Returns the token with which the template ends a problem's reply, if generation does not stop there. */
+    /** Returns the token with which the template ends the assistant's turn, if that token does not stop generation. */
     public Optional<String> endOfTurnWithoutStop(Problem problem) {
         if (!usesTemplate(problem) && !isRendered(problem)) {
             return Optional.empty();

@@ -86,12 +86,12 @@ public final class Prompts {
         return new Prompts(tokenizer, template, recipe, Clock.system(ZoneId.systemDefault()), pooling, encoder);
     }
 
-    /** Returns the prompts of a reward model, which reads a problem and its completion as one text, to its end. */
+    /** Returns a formatter for a reward model, which reads a prompt and its completion as one text and scores it at the end. */
     public Prompts pooled(Pooling rule) {
         return new Prompts(tokenizer, template, recipe, clock, Optional.of(rule), Optional.empty());
     }
 
-    /** Returns the prompts of an encoder, which reads a conversation as a {@link Transcript}. */
+    /** Returns a formatter for an encoder, which reads a conversation as a {@link Transcript}. */
     public Prompts encoded(EncoderFormat format) {
         return new Prompts(tokenizer, template, recipe, clock, Optional.empty(), Optional.of(format));
     }
@@ -278,7 +278,7 @@ public final class Prompts {
                 .toList();
     }
 
-    /** Returns the stored messages, with any reasoning or tool calls, if they end with this text; else a new one. */
+    /** Returns a completion as messages: the problem's stored messages, with any reasoning or tool calls, if they end with {@code text}; else a new assistant message. */
     private static ArrayNode completion(Problem problem, String text) {
         ArrayNode stored = stored(problem, REPLY);
         JsonNode last = stored.path(stored.size() - 1);
@@ -333,7 +333,7 @@ public final class Prompts {
         return isChat(problem) && !usesTranscript();
     }
 
-    /** A chat template yields one text, so an encoder can apply it only to joined input. */
+    /** Returns whether the model is an encoder that reads a plain transcript instead of using a chat template. A template yields one text, so it can apply only to joined input. */
     private boolean usesTranscript() {
         return encoder.isPresent() && (settings.isEmpty() || encoder.get().input() != EncoderInput.JOINED);
     }

@@ -20,9 +20,9 @@ record ToolDialect(CallSyntax syntax, Source source, UnaryOperator<ObjectNode> r
         TEMPLATE,
         /** The template writes definitions and results, and expects calls in the assistant's text. */
         TEMPLATE_WITHOUT_CALLS,
-        /** Waggle writes all three, in the format that the recipe names. */
+        /** Waggle writes definitions, calls and results, in the format that the recipe names. */
         RECIPE,
-        /** Waggle writes all three, because the template has no format that can be parsed. */
+        /** Waggle writes definitions, calls and results, because the template has no format that can be parsed. */
         FALLBACK
     }
 
@@ -44,7 +44,7 @@ record ToolDialect(CallSyntax syntax, Source source, UnaryOperator<ObjectNode> r
         return new ToolDialect(syntax, source, rewrite);
     }
 
-    /** Returns whether a chat is rewritten. Outside episodes, a template gets it as transformers would pass it. */
+    /** Returns whether a chat is rewritten for this dialect: in an episode, or if the recipe selects the Hermes or Llama 3 format. Otherwise the template gets the chat as transformers would pass it. */
     static boolean appliesTo(ObjectNode chat, ToolFormat format) {
         return chat.has(EpisodeFormat.PARSES_CALLS) || format == ToolFormat.HERMES || format == ToolFormat.LLAMA3_JSON;
     }

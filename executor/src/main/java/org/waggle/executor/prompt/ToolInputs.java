@@ -15,21 +15,21 @@ import org.waggle.common.storage.Json;
 final class ToolInputs {
     static final String CALL_ID = "tool_call_id";
 
-    /** Mistral's templates refuse any other id. */
+    /** Accepts the tool call ids that Mistral's templates require: nine letters or digits. */
     static final Predicate<String> IS_ID = Pattern.compile("[a-zA-Z0-9]{9}").asMatchPredicate();
 
-    /** From Phi-4-mini's model card. */
+    /** The default system message of a chat with tools, from Phi-4-mini's model card. */
     private static final String SYSTEM_WITH_TOOLS = "You are a helpful assistant with some tools.";
 
     private ToolInputs() {}
 
-    /** SmolLM3's first template reads the definitions from {@code xml_tools}. */
+    /** Copies the tool definitions to {@code xml_tools}, where SmolLM3's first template reads them. */
     static ObjectNode asXmlTools(ObjectNode chat) {
         ObjectNode copy = chat.deepCopy();
         return copy.has(Chats.TOOLS) ? copy.set("xml_tools", copy.get(Chats.TOOLS)) : copy;
     }
 
-    /** Phi-4-mini's template reads them from the system message's {@code tools}, as JSON text. */
+    /** Puts the tool definitions as JSON text in the system message's {@code tools}, where Phi-4-mini's template reads them. */
     static ObjectNode inSystemMessage(ObjectNode chat) {
         ObjectNode copy = chat.deepCopy();
         ArrayNode functions = copy.arrayNode();
@@ -41,10 +41,7 @@ final class ToolInputs {
         return copy;
     }
 
-    /**
-     * Mistral's earlier templates write the system message before the last user message, but only while nothing follows
-     * that. An episode keeps its prompt, so the message must stay there in SFT too.
-     */
+    /** Moves the system message to the start of the last user message. Mistral's earlier templates write it there, but drop it once another message follows. An episode keeps its prompt, so SFT must keep the system message too. */
     static ObjectNode systemInLastQuestion(ObjectNode chat) {
         ObjectNode copy = chat.deepCopy();
         ArrayNode messages = copy.withArray(Chats.MESSAGES);
@@ -67,7 +64,7 @@ final class ToolInputs {
         return message.path(Chats.CONTENT).asText();
     }
 
-    /** Granite 3.0's template knows results only by the role {@code tool_response}. */
+    /** Gives tool results the role {@code tool_response}, the only role by which Granite 3.0's template recognizes them. */
     static ObjectNode asToolResponses(ObjectNode chat) {
         ObjectNode copy = chat.deepCopy();
         for (JsonNode message : copy.path(Chats.MESSAGES)) {
@@ -78,7 +75,7 @@ final class ToolInputs {
         return copy;
     }
 
-    /** Mistral's templates need an id on every call and result. Those without a valid one are numbered in order. */
+    /** Assigns sequential ids to the tool calls and results that lack a valid id, which Mistral's templates require. */
     static ObjectNode withCallIds(ObjectNode chat) {
         ObjectNode copy = chat.deepCopy();
         Map<String, String> renamed = new HashMap<>();

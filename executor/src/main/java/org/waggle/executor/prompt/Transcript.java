@@ -27,7 +27,7 @@ public final class Transcript {
                 : ofChat(parse(problem, problem.chat().json()));
     }
 
-    /** Returns the messages of a completion; a single one has no role before it. */
+    /** Renders a completion's messages as text. A single message is not prefixed with its role. */
     static String ofCompletion(JsonNode messages) {
         return messages.size() == 1
                 ? body(messages.path(0))

@@ -58,10 +58,7 @@ record Turns(Tokenizer tokenizer, Function<ObjectNode, String> template, ObjectN
         return passages;
     }
 
-    /**
-     * Returns the conversation with a mark before and after each assistant turn. Each turn is written as it was when it
-     * was the last, so it keeps its reasoning, as in TRL's training templates.
-     */
+    /** Renders the conversation with {@code mark} before and after each assistant turn. Each turn is rendered as if it were the final message, so it keeps its reasoning, as in TRL's training templates. */
     String marked(char mark) {
         JsonNode messages = chat.path(MESSAGES);
         String whole = upTo(messages.size(), false);
@@ -82,21 +79,21 @@ record Turns(Tokenizer tokenizer, Function<ObjectNode, String> template, ObjectN
         return text.append(whole, done, whole.length()).toString();
     }
 
-    /** A turn without content still has its end-of-turn token. */
+    /** Returns the end index of a turn without content, which still has its end-of-turn token. */
     private int endOfEmpty(String whole, int begin, int message) {
         String mark = String.valueOf(unused(whole));
         String other = new Turns(tokenizer, template, with(message, mark)).altered(message + 1, message);
         return begin + ending(other.substring(other.lastIndexOf(mark) + 1), whole.substring(begin), message);
     }
 
-    /** Includes the line breaks that follow a turn even when no message does. */
+    /** Advances {@code end} past the line breaks that the template writes after a turn even if no message follows. */
     private static int afterLineBreaks(String whole, int end, String through) {
         return whole.startsWith("\n", end) && through.startsWith(whole.substring(0, end + 1))
                 ? afterLineBreaks(whole, end + 1, through)
                 : end;
     }
 
-    /** Restores what the template puts between a turn and its context only in the last turn, and marks the turn. */
+    /** Returns a turn with {@code mark} around its trained text. Restores any text, such as a reasoning block, that the template writes before the turn's content only in the final message. */
     private String asLast(int message, String context, String turn, char mark) {
         String before = upTo(message, true);
         String through = upTo(message + 1, false);

@@ -73,7 +73,7 @@ public final class ForkedProcess extends Process {
         }
     }
 
-    /** Has the parent kill it and collect its exit code. Until then, no other process can get its id. */
+    /** Has the parent kill this worker and collect its exit code. Until then, the worker's process id cannot be reused. */
     private synchronized void reap() {
         if (exit == null) {
             exit = parent.send(JsonNodeFactory.instance

@@ -8,17 +8,17 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ExecutorService;
 import org.waggle.executor.guard.Background;
 
-/** Relays between a reward function and the workers that have its episodes' instances; see {@code remote.py}. */
+/** Relays messages between a reward function and the workers that hold its episodes' environment instances; see {@code remote.py}. */
 public final class InstanceRelay implements AutoCloseable {
     private static final Map<Long, Owner> LENT = new ConcurrentHashMap<>();
     private static final ExecutorService RELAY = Background.pool("waggle-python-relay", 16);
 
     private final List<? extends Owner> episodes;
 
-    /** What a reward function's worker needs to find an instance, which is local if that worker has it. */
+    /** A reference to an environment instance. It is local if the instance is in the reward function's own worker. */
     public record Instance(long id, boolean isLocal, String className) {}
 
-    /** A finished episode that still holds its instance. */
+    /** A finished episode that still holds its environment instance. */
     public interface Owner {
         /** Returns the episode's id, which is unique in this JVM. */
         long id();
@@ -26,7 +26,7 @@ public final class InstanceRelay implements AutoCloseable {
         /** Returns where reward functions find the instance. */
         Instance instance();
 
-        /** Returns the reply to a message of the instance's proxy. */
+        /** Forwards a message from a reward function's proxy to the environment instance, and returns the response. */
         String lend(String message);
 
         /** Returns the instance to its pool. */
@@ -39,7 +39,7 @@ public final class InstanceRelay implements AutoCloseable {
         episodes.forEach(episode -> LENT.put(episode.id(), episode));
     }
 
-    /** Answers a worker's question in the background. */
+    /** In the background, forwards a worker's request to an environment instance and sends the response back. */
     static void relay(String question, PythonProcess asker) {
         RELAY.execute(() -> asker.post(answer(WorkerMessages.json("a reward function", question))));
     }

@@ -50,10 +50,7 @@ public final class LocalImports {
         return imports.sources;
     }
 
-    /**
-     * Returns the folder from which a file, given by its absolute path, is imported: its own, or the one above its
-     * package if it has a relative import at its top level.
-     */
+    /** Returns the import root of a file, given its absolute path. This is the file's folder, or the folder above its package if the file has a top-level relative import. */
     public static Path rootOf(Path file) {
         int levels = relativeLevels(file);
         Path root = Objects.requireNonNull(file.getParent());

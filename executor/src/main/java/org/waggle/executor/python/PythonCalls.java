@@ -24,7 +24,7 @@ import org.waggle.common.failure.RunException;
 public final class PythonCalls {
     private static final Map<Key, PythonCalls> ALL = new ConcurrentHashMap<>();
 
-    /** Executors are not notified when a run ends: a new run stops the workers of others that were idle this long. */
+    /** Idle time after which a new run stops another run's worker. Executors are not notified when a run ends. */
     private static final Duration ABANDONED = Duration.ofMinutes(5);
 
     private volatile @Nullable PythonProcess process;
@@ -35,10 +35,10 @@ public final class PythonCalls {
     private final AtomicInteger inFlight = new AtomicInteger();
     private volatile long lastUsedNanos = System.nanoTime();
 
-    /** A driver can outlive its Spark session, whose added files a worker keeps looking for. */
+    /** Identifies a worker. It includes the Spark session's file folder, because a driver can outlive its session and an old worker would keep looking in the old folder. */
     private record Key(String run, Object code, Optional<Path> sparkFiles) {}
 
-    /** Further workers of the same code, which stop with this one. */
+    /** Additional workers that run the same code as this worker, and stop with it. */
     public interface Pool {
         /** Returns whether an episode is open, so that idle workers are still needed. */
         boolean hasEpisodes();
@@ -47,7 +47,7 @@ public final class PythonCalls {
         void stop();
     }
 
-    /** A worker that its owner must {@link #stop}. */
+    /** Creates an unshared worker, which the caller must {@link #stop}. */
     public PythonCalls() {}
 
     /** Returns this JVM's worker for some code; one with an empty {@code run} lives as long as the JVM. */

@@ -10,7 +10,7 @@ public interface PythonComponent {
     /** Returns the Python interpreter; empty for the default. */
     String executable();
 
-    /** Returns the names of the functions and classes that it uses from the code; at least one. */
+    /** Returns the names of the Python functions and classes that the component uses; at least one. */
     List<String> entryPoints();
 
     /** Returns the time limit of one call, in seconds. */

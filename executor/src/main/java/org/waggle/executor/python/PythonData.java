@@ -25,15 +25,15 @@ import org.waggle.common.storage.FileBundle;
 final class PythonData {
     private static final Logger LOG = LoggerFactory.getLogger(PythonData.class);
 
-    /** A path up to any placeholder. Hidden files such as .env are left out, because they tend to hold secrets. */
+    /** Matches a relative path in a string literal, up to any placeholder. Hidden files such as .env are left out, because they tend to hold secrets. */
     private static final Pattern LITERAL =
             Pattern.compile("(?U)(?<=[\"']|}/)((?:\\.\\.?/){0,9}\\w[\\w .+/-]{0,255}?)(?=[\"']|/[\\w.-]*+[{*%])");
 
-    /** A pattern without a folder, such as *.txt. Group 1 or 2 makes it recursive. */
+    /** Matches a glob without a folder, such as *.txt. The glob is recursive if group 1 or 2 matches. */
     private static final Pattern GLOB =
             Pattern.compile("(?U)(rglob\\()?(?:[\"']|[\"'}.]/)(\\*\\*/)?([\\w-]*+\\*[\\w*-]*+\\.[\\w.]++)(?=[\"'])");
 
-    /** A listing of the source's own folder. */
+    /** Matches Python code that lists its own source file's folder. */
     private static final Pattern LISTING =
             Pattern.compile("__file__[^\"'\\n]{0,40}\\.iterdir\\(|(?:listdir|scandir)\\([\\w.(]{0,40}__file__");
 

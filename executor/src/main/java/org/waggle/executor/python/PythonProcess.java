@@ -70,7 +70,7 @@ public final class PythonProcess {
     private final AtomicLong sent = new AtomicLong();
     private volatile @Nullable Exception failure;
 
-    /** A write blocks while the worker is busy, which must not block a caller past its time limit. */
+    /** The thread that writes requests. A write blocks while the worker is busy, which must not hold a caller past its time limit. */
     private final ExecutorService writer = Background.pool("waggle-python-stdin", 1);
 
     private PythonProcess(Process process, String firstLines) {
@@ -111,7 +111,7 @@ public final class PythonProcess {
         }
     }
 
-    /** Returns a worker that was forked from another, and so has the worker's modules already. */
+    /** Wraps a forked process as a worker. It has inherited the {@code waggle_worker} modules from its parent. */
     static PythonProcess of(ForkedProcess process, Map<String, String> code) {
         return new PythonProcess(process, Json.line(code));
     }
@@ -192,12 +192,12 @@ public final class PythonProcess {
         kill();
     }
 
-    /** Returns whether it is running and takes requests. */
+    /** Returns whether the worker is running and accepts requests. */
     public boolean isAlive() {
         return failure == null && process.isAlive();
     }
 
-    /** Returns the memory that it has allocated; 0 except on Linux. */
+    /** Returns the worker's resident anonymous memory in bytes; 0 on systems other than Linux. */
     long residentBytes() {
         try {
             String status = Files.readString(Path.of("/proc", String.valueOf(process.pid()), "status"), ISO_8859_1);
@@ -208,7 +208,7 @@ public final class PythonProcess {
         }
     }
 
-    /** Closes its input, so that it runs its exit handlers, and kills what is left of it after a second. */
+    /** Closes the worker's standard input so that it runs its exit handlers, and kills it if it is still running after a second. */
     public void stop() {
         CompletableFuture.delayedExecutor(1, TimeUnit.SECONDS).execute(this::kill);
         try {
@@ -218,7 +218,7 @@ public final class PythonProcess {
         }
     }
 
-    /** Returns its exit code for messages; empty if it is still running. */
+    /** Returns " with exit code N" for error messages; empty if the worker is still running. */
     public String exitCode() throws InterruptedException {
         return process.waitFor(1, TimeUnit.SECONDS) ? " with exit code " + process.exitValue() : "";
     }

@@ -32,7 +32,7 @@ public final class ToolNotes {
         this.keepsLists = keepsLists;
     }
 
-    /** Removes the notes from the response to a turn, which leaves an outcome. */
+    /** Records the notes in a worker's response to a turn and removes them, leaving only the turn's outcome. */
     public void takeFrom(ObjectNode response) {
         Json.elements(response.path(DIFFERENCES))
                 .forEach(name -> differences.add(TrlDifference.valueOf(name.asText())));

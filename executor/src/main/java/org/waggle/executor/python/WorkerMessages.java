@@ -23,7 +23,7 @@ public final class WorkerMessages {
 
     private WorkerMessages() {}
 
-    /** Returns a request of one of the worker's conventions. */
+    /** Returns a new request that selects one of the worker's calling conventions. */
     public static ObjectNode request(String convention) {
         return JsonNodeFactory.instance.objectNode().put("convention", convention);
     }

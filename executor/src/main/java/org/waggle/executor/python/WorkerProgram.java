@@ -34,10 +34,7 @@ public record WorkerProgram(String run, String file, String executable, CodeSour
                 () -> PythonCode.read(ResourceFiles.locate(file).toString()));
     }
 
-    /**
-     * Returns code that the driver has read outside a run. Equal code shares a worker, which is stopped like that of an
-     * abandoned run.
-     */
+    /** Returns a program for code that the driver has read outside a run. Equal code shares a worker. After a long idle time, that worker is stopped when another run starts its own. */
     public static WorkerProgram of(PythonComponent component, PythonCode code) {
         String version = UUID.nameUUIDFromBytes(code.archive()).toString();
         String file = component.file();
@@ -54,7 +51,7 @@ public record WorkerProgram(String run, String file, String executable, CodeSour
         return PythonCalls.of(run, List.of(file, executable));
     }
 
-    /** Returns whether both have the same {@link #calls}. */
+    /** Returns whether this program and {@code other} use the same worker; see {@link #calls}. */
     public boolean sharesWorkerWith(WorkerProgram other) {
         return run.equals(other.run) && file.equals(other.file) && executable.equals(other.executable);
     }
@@ -65,10 +62,8 @@ public record WorkerProgram(String run, String file, String executable, CodeSour
         return PythonProcess.start(function, interpreter(fetched), description(fetched));
     }
 
-    /**
-     * Starts the process that further workers are forked from.
-     *
-     * @param libraries the first worker's response to that request
+    /** Starts the process that further workers are forked from.
+     * @param libraries the libraries to import, as the first worker reported them
      */
     public PythonProcess startParent(String function, String libraries) {
         return PythonProcess.start(function, interpreter(code.fetch()), Map.of("libraries", libraries));

@@ -92,7 +92,7 @@ public record Ensemble(
         members.forEach(member -> member.validate(problem));
     }
 
-    /** Learned if any member is, and a score if any member's is. */
+    /** Returns the highest-ranking kind among the members: learned kinds rank first, and ties go to a kind that is a score. */
     @Override
     public Kind kind() {
         return members.stream()

@@ -100,7 +100,7 @@ public final class CollectedRollout implements Sampler.Rollout {
         groups = empty;
     }
 
-    /** Lets the sampler encode text as a model does. */
+    /** Sets the model whose tokenizer and prompt format the sampler uses to encode text. */
     void encodeFor(ModelSpec spec) {
         model = spec;
     }

@@ -9,13 +9,13 @@ import org.waggle.executor.policy.ModelSpec;
 
 /** Fills groups with completions: single turns, or episodes in an environment. */
 public interface GroupSampler extends Serializable {
-    /** Returns how tokens are drawn. */
+    /** Returns the sampling settings. */
     SamplingSettings settings();
 
-    /** Returns an upper bound on the length of the prompts that it samples from, in tokens. */
+    /** Returns an upper bound on the prompt length for these requests, in tokens. */
     int longestPrompt(ModelSpec model, List<Sampler.Request> requests);
 
-    /** Returns an upper bound on the sequences that it keeps open at once. */
+    /** Returns an upper bound on the number of sequences that this sampler keeps open at once. */
     default int maxSequences(List<Sampler.Request> requests) {
         return requests.stream().mapToInt(Sampler.Request::samples).sum();
     }

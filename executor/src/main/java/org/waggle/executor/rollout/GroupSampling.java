@@ -43,7 +43,7 @@ public record GroupSampling(GroupSampler sampler, int slots, Optional<CandidateS
         }
     }
 
-    /** As above, from a generator. */
+    /** Samples a group for each request from a generator instead of a loaded policy. */
     List<Group> run(
             ModelSpec model, Generator generator, long version, List<GroupId> ids, List<Sampler.Request> requests) {
         return sample(model, new CollectedRollout(requests, Optional.empty(), generator), version, ids);

@@ -8,7 +8,7 @@ final class Context {
     private final int[] last;
     private final int length;
 
-    /** Keeps the array, which must not be modified. */
+    /** Creates a context from a prompt. The array is not copied, and must not be modified. */
     Context(int[] prompt) {
         this(null, prompt);
     }
@@ -19,7 +19,7 @@ final class Context {
         this.length = last.length + (before == null ? 0 : before.length);
     }
 
-    /** Keeps the array, which must not be modified. */
+    /** Returns this context followed by more tokens. The array is not copied, and must not be modified. */
     Context plus(int[] tokens) {
         return tokens.length == 0 ? this : new Context(this, tokens);
     }

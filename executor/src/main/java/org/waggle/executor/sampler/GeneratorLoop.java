@@ -21,13 +21,11 @@ public abstract class GeneratorLoop implements Generator {
     private final AtomicInteger opened = new AtomicInteger();
     private int closed;
 
-    /**
-     * A requested turn.
-     *
-     * @param sequence index of its sequence, in the order of opening
-     * @param joined joins all tokens before it
-     * @param appended the end of them that neither the prompt nor an earlier turn had
-     * @param then must be called once, on the loop's thread
+    /** A request to generate one turn of a sequence.
+     * @param sequence index of the sequence, in the order of opening
+     * @param joined supplies all tokens before the turn as one array
+     * @param appended the trailing context tokens that were in neither the prompt nor an earlier turn
+     * @param then receives the completion; must be called once, on the loop's thread
      */
     public record Turn(
             int sequence,

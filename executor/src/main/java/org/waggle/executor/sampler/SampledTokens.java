@@ -17,7 +17,7 @@ public final class SampledTokens {
     private final float[] entropy;
     private int length;
 
-    /** No tokens yet. */
+    /** Creates an empty sequence that ends by the given stop rule. */
     public SampledTokens(StopRule stop) {
         int maxTokens = stop.settings().maxTokens();
         this.stop = stop;
@@ -53,7 +53,7 @@ public final class SampledTokens {
         return Math.min((float) seed.at(length).uniform(), ONE_BELOW);
     }
 
-    /** Appends one row of a draw. */
+    /** Appends the token and scores from one row of a decoding step's result. */
     public void append(DecodingSession.Draw draw, int row) {
         tokens[length] = draw.tokens()[row];
         logpSampled[length] = draw.logpSampled()[row];
@@ -67,7 +67,7 @@ public final class SampledTokens {
         return length > 0 && stop.endsAfter(tokens, length);
     }
 
-    /** Returns at least one token as a completion; an unfinished one counts as cut by its length. */
+    /** Returns the sampled tokens, of which there must be at least one, as a completion. An unfinished completion counts as truncated by length. */
     public Completion completion() {
         TokenTrace trace = TokenTrace.sampled(
                 Arrays.copyOf(logpSampled, length), Arrays.copyOf(logpPolicy, length), Arrays.copyOf(entropy, length));

@@ -23,7 +23,7 @@ public record StopRule(SamplingSettings settings, IntPredicate isEos, Function<i
                 || new StopStrings(settings.stop()).end(tokens, length, decode);
     }
 
-    /** Returns finished tokens as sample 0 of round 0. */
+    /** Builds a completion, with its text and stop reason, from finished tokens. Its sample index and round are 0. */
     public Completion completion(int[] tokens, TokenTrace trace) {
         StopStrings stop = new StopStrings(settings.stop());
         String text = decode.apply(tokens);

@@ -51,7 +51,7 @@ record ChannelScores(Group group, SortedMap<String, Scores> channels, SortedMap<
         return channels.values().stream().anyMatch(scores -> scores.applies(index));
     }
 
-    /** Returns how many completions a channel failed on, not counting those to which none applies. */
+    /** Returns the number of completions that a reward failed on, excluding completions to which no reward applies. */
     int failed() {
         return (int) failures.keySet().stream().filter(this::anyApplies).count();
     }

@@ -35,7 +35,7 @@ public record ChannelWorker(
         implements Serializable {
     private static final int SHOWN = 40;
 
-    /** Applies the rule of {@link GroundTruthOnly}. */
+    /** Wraps the rewards that should skip problems without a ground truth; see {@link GroundTruthOnly}. */
     public ChannelWorker {
         rewards = GroundTruthOnly.wrap(rewards);
     }

@@ -21,16 +21,14 @@ import org.waggle.executor.reward.external.TrlReward;
 import org.waggle.executor.rollout.GroupSampling;
 import org.waggle.executor.rollout.SingleTurns;
 
-/**
- * Runs a sampler that the user names for use outside a training run.
- *
- * @param scorer has the rewards that the user has named for it; null if there are none
+/** Runs a user-specified sampler outside a training run.
+ * @param scorer holds the rewards that the user specified for the sampler; null if there are none
  */
 public record SamplerRunner(Sampler sampler, @Nullable ScoreWorker scorer) implements Serializable {
-    /** The widest sampler that runs without a recipe, which could plan its memory. */
+    /** Maximum number of decoding slots that a sampler may need outside a run, where there is no recipe to plan memory from. */
     public static final int MAX_SLOTS = 256;
 
-    /** Returns what scores with its rewards. */
+    /** Returns the worker that computes the sampler's rewards; empty if there are no rewards. */
     public Optional<ScoreWorker> rewards() {
         return Optional.ofNullable(scorer);
     }
@@ -47,22 +45,22 @@ public record SamplerRunner(Sampler sampler, @Nullable ScoreWorker scorer) imple
                 .orElse(Map.of());
     }
 
-    /** Returns it with the code of its TRL rewards read now, so that executors need not read their files. */
+    /** Returns a copy in which the code of the TRL rewards is already read, so that executors need not read their files. */
     public SamplerRunner withCode() {
         SortedMap<String, Reward> bound = new TreeMap<>(channels());
         bound.replaceAll((name, reward) -> (Reward) Components.replace(reward, TrlReward.class, TrlReward::withCode));
         return with(new Parts(sampler, bound));
     }
 
-    /** A runner's components, under the keys that the user knows them by. */
+    /** A runner's sampler and rewards. The field names match the keys that the user sets. */
     public record Parts(Sampler sampler, Map<String, Reward> rewards) {}
 
-    /** Returns its components. */
+    /** Returns the sampler and the rewards. */
     public Parts parts() {
         return new Parts(sampler, channels());
     }
 
-    /** Returns it with other components, whose rewards have the same names. */
+    /** Returns a copy with the sampler and rewards replaced. The new rewards must have the same names as the old. */
     public SamplerRunner with(Parts parts) {
         return new SamplerRunner(
                 parts.sampler(),
@@ -76,7 +74,7 @@ public record SamplerRunner(Sampler sampler, @Nullable ScoreWorker scorer) imple
                         .orElse(null));
     }
 
-    /** Returns how groups are sampled in so many slots, or in more if the sampler needs them. */
+    /** Returns the group sampling setup with {@code slots} decoding slots, or more if the sampler needs more. */
     public GroupSampling sampling(int slots) {
         return new GroupSampling(
                 new SingleTurns(new Guarded<>("sampler", sampler, Integer.MAX_VALUE)),
@@ -84,7 +82,7 @@ public record SamplerRunner(Sampler sampler, @Nullable ScoreWorker scorer) imple
                 rewards().flatMap(worker -> worker.guiding(sampler)));
     }
 
-    /** Returns a group for each request. All have one id, so that no reward's seed depends on a request's index. */
+    /** Samples a group for each request. All groups share one id, so that no reward's seed depends on a request's index. */
     public List<Group> run(OpenPolicy policy, List<Sampler.Request> requests, int slots) {
         List<GroupId> ids = Collections.nCopies(requests.size(), new GroupId(1, 0, 0));
         return requests.isEmpty() ? List.of() : sampling(slots).run(policy, 0, ids, requests);

@@ -17,7 +17,7 @@ import org.waggle.executor.engine.TokenScores;
  * @param gradient [trained parameters]
  */
 record Backpropagated(TokenScores scores, float[] gradient) {
-    /** Leaves the gradient in the accumulator too. */
+    /** Runs the forward and backward pass. The gradient also stays in the accumulator. */
     static Backpropagated by(TinyModel model, GradientAccumulator sum) {
         List<int[]> uneven = List.of(TinyModel.tokens(3, 21), TinyModel.tokens(4, 2), TinyModel.tokens(5, 8));
         TokenBatch batch = TokenBatch.of(List.of(
@@ -29,7 +29,7 @@ record Backpropagated(TokenScores scores, float[] gradient) {
         return new Backpropagated(scores, gradient);
     }
 
-    /** Compares each parameter separately, so that a large matrix cannot hide a wrong norm or bias. */
+    /** Returns the forward and backward errors against a reference model. Each parameter's gradient is compared separately, so that a large matrix cannot hide an error in a norm weight or bias. */
     Map<Stage, Double> errors(TinyModel model, Policy reference) {
         try (GradientAccumulator sum = reference.accumulator()) {
             Backpropagated expected = by(model, sum);

@@ -25,7 +25,7 @@ final class TinyWeights implements InitialWeights {
     private final float[] values;
     private final TreeSet<String> quantized;
 
-    /** The parameters with these names are in NF4. */
+    /** Generates the weights; the parameters named in {@code quantized} are held in NF4. */
     TinyWeights(List<Parameter> parameters, Set<String> quantized) {
         this.quantized = new TreeSet<>(quantized);
         this.values =

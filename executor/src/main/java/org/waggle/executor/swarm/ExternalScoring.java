@@ -53,10 +53,7 @@ public record ExternalScoring(double temperature, int microBatchTokens) implemen
         return new ScoredGroup(group.with(seen), scored.channels(), scored.rewards());
     }
 
-    /**
-     * Counts the last token even on CPUs, because other micro-batch boundaries would change the rounding of existing
-     * recipes.
-     */
+    /** Returns a sequence's cost for micro-batching. The last token counts even on CPUs, because other micro-batch boundaries would change the rounding of existing recipes. */
     private static SequenceCost cost(OpenPolicy policy, TrainingSequence sequence) {
         SequenceCost cost = policy.policy().cost(sequence);
         return new SequenceCost(cost.shared(), sequence.tokens().length, cost.padding());

@@ -13,7 +13,7 @@ public record OffPolicyCorrection(OffPolicy offPolicy) implements BehaviourPolic
     /** Key in {@link Completion#extra} for the sender of an external completion. */
     public static final String SENDER = "sender";
 
-    /** Key for the step of the sender's run in which it was sampled. */
+    /** Key for the step of the sender's run in which the completion was sampled. */
     public static final String ROUND = "sender_round";
 
     /** Key for the summed log-probability under the sender's policy, if published. */

@@ -17,7 +17,7 @@ public interface DerivedTask extends Task {
         return Set.of();
     }
 
-    /** Whether phases and rewards read the other task's completions, answers and columns through this one. */
+    /** Returns whether the wrapped task's completions, answers and columns remain visible to phases and rewards. */
     default boolean keepsColumns() {
         return false;
     }

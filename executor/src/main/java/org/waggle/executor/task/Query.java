@@ -69,7 +69,7 @@ public record Query(
                 preprocessing());
     }
 
-    /** Returns this query reading its result's column {@code chat} as the conversation around the prompt. */
+    /** Returns a copy that reads the result's {@code chat} column as the conversation around the prompt. */
     public Query withChat() {
         Map<String, String> roles = new TreeMap<>(columns);
         roles.put(CHAT, CHAT);

@@ -15,7 +15,7 @@ public final class RolloutTurns {
                rewards: MAP<STRING, DOUBLE>, `end`: STRING, failure: STRING>\
         """;
 
-    /** The query that returns it, over the table {@code rollouts}. */
+    /** The query that derives the table {@code turns} from {@code rollouts}. */
     public static final String SQL = """
         SELECT run, step, phase, node, problem_id, group_id, sample, prompt, answer,
                coalesce(place + 1, 0) AS turn, array_size(episode.turns) AS turn_count,

@@ -29,12 +29,12 @@ public final class EncoderFormat {
         this.hasTypes = TokenizerClass.returnsTypeIds(files);
     }
 
-    /** Returns the format of a model with these files that keeps every token. */
+    /** Returns the format without truncation for a model with these files. */
     public static EncoderFormat whole(Map<String, String> files, EncoderInput input) {
         return new EncoderFormat(files, input, Integer.MAX_VALUE);
     }
 
-    /** Returns one that truncates to the context length, or to the tokenizer's {@code model_max_length} if lower. */
+    /** Returns a format that truncates to the context length, or to the tokenizer's {@code model_max_length} if lower. */
     public static EncoderFormat truncating(Map<String, String> files, EncoderInput input, int contextLength) {
         double declared = UntrustedJson.object(files, Tokenizer.CONFIG_FILE)
                 .path("model_max_length")

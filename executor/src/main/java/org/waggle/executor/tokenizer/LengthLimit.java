@@ -11,7 +11,7 @@ import org.waggle.common.data.Problem;
  */
 public record LengthLimit(Truncation mode, int tokens) {
 
-    /** Returns the limit stored with a problem; empty if the problem is whole. */
+    /** Returns the limit stored with a problem; empty if the problem is not truncated. */
     public static Optional<LengthLimit> of(Problem problem) {
         return Optional.ofNullable(problem.extra().get(ReservedExtra.TRUNCATION))
                 .map(text -> text.split(" ", -1))

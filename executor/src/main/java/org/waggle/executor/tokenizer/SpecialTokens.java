@@ -41,7 +41,7 @@ public final class SpecialTokens {
         return Optional.empty();
     }
 
-    /** Removes the BOS token that the tokenizer put before a text that has its own. */
+    /** Removes a duplicate leading BOS token, which the tokenizer adds to a text that already starts with BOS. */
     public int[] withOneBos(int[] ids) {
         return ids.length > 1 && ids[0] == ids[1] && bos.equals(OptionalInt.of(ids[0]))
                 ? Arrays.copyOfRange(ids, 1, ids.length)

@@ -40,7 +40,7 @@ final class TokenIds {
         }
     }
 
-    /** Unigram's vocabulary is a list of pieces with their scores. */
+    /** Returns the vocabulary as a map from text to id, converting Unigram's list of scored pieces if necessary. */
     private static JsonNode byText(JsonNode vocabulary) {
         if (!vocabulary.isArray()) {
             return vocabulary;

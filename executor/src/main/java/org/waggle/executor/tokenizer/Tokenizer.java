@@ -217,7 +217,7 @@ public final class Tokenizer implements AutoCloseable {
         }
     }
 
-    /** A tokenizer that trims offsets gives a space an empty span after it. */
+    /** Returns whether a token's span covers any of the positions. An empty span counts as the character before it, because a tokenizer that trims offsets reports a space that way. */
     private static boolean overlaps(CharSpan span, BitSet positions) {
         int start = Math.max(0, Math.min(span.getStart(), span.getEnd() - 1));
         return !positions.get(start, span.getEnd()).isEmpty();
@@ -260,12 +260,12 @@ public final class Tokenizer implements AutoCloseable {
                 () -> RunException.input("Missing value: eos_token in %s, or its id in %s", CONFIG_FILE, RULES_FILE));
     }
 
-    /** Returns a finder of its special tokens in text. */
+    /** Returns a matcher that finds this tokenizer's special tokens in text. */
     public SpecialTokens specialTokens() {
         return specialTokens;
     }
 
-    /** Returns the texts that it always encodes as control tokens. */
+    /** Returns the texts that this tokenizer always encodes as control tokens. */
     public ControlTokens controlTokens() {
         return controlTokens;
     }

@@ -9,13 +9,13 @@ import org.waggle.executor.model.Model;
 
 /** The dtype of exported weights. */
 public enum ExportDtype {
-    /** That of the master weights, so nothing is rounded. */
+    /** The dtype of the master weights, so nothing is rounded. */
     FLOAT32,
     /** Half the size, with 8 significant bits. */
     BFLOAT16,
     /** Half the size, with 11 significant bits and values up to 65,504. */
     FLOAT16,
-    /** That of each tensor in the model that training started from. */
+    /** Each tensor gets the dtype that it had in the model that training started from. */
     BASE;
 
     /**

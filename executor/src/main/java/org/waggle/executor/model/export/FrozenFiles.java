@@ -16,9 +16,7 @@ import org.waggle.executor.policy.ModelSpec;
 public final class FrozenFiles {
     private FrozenFiles() {}
 
-    /**
-     * Writes them in float32; a language model has none.
-     *
+    /** Writes a model's frozen weight files in float32; a language model has none.
      * @param prefix path from {@code root} to the model's folder, with a trailing slash unless it is empty
      * @return the files, by their paths below {@code root}
      */
@@ -26,7 +24,7 @@ public final class FrozenFiles {
         return write(model, storage, root, prefix, file -> TensorDtypes.all(Dtype.F32));
     }
 
-    /** Writes them in the dtypes of each file, by its path in the model's folder. */
+    /** Writes a model's frozen weight files. {@code dtypes} maps a file's path in the model's folder to the dtypes to write. */
     static List<ChecksummedFile> write(
             ModelSpec model, Storage storage, Path root, String prefix, Function<String, TensorDtypes> dtypes) {
         List<ChecksummedFile> written = new ArrayList<>();

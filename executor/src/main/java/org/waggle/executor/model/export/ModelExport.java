@@ -35,7 +35,7 @@ import org.waggle.executor.policy.ModelSpec;
  * @param contents what is written of a model with an adapter
  */
 public record ModelExport(Storage storage, Path folder, ExportDtype dtype, Contents contents) {
-    /** A hint is given if a smaller share of an adapter's update survives rounding. */
+    /** The fraction of an adapter's update that should survive rounding. Below it, the user gets a hint. */
     private static final double ENOUGH_KEPT = 0.9;
 
     /** What an export holds. */
@@ -97,7 +97,7 @@ public record ModelExport(Storage storage, Path folder, ExportDtype dtype, Conte
         files.forEach((name, bytes) -> storage.replace(new Path(folder, name), bytes));
     }
 
-    /** transformers loads each weight file in the dtype that the configuration beside it declares. */
+    /** Returns the files to export besides the weights. The configurations declare the exported dtypes, because transformers loads each weight file in the declared dtype. */
     private static Map<String, byte[]> smallFiles(ModelSpec spec, Function<String, TensorDtypes> dtypes) {
         Map<String, byte[]> files = new TreeMap<>(ModelFolder.whole(spec));
         List<String> weightFiles = new ArrayList<>(List.of(spec.weightsFile()));

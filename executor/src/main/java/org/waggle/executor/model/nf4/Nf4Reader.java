@@ -51,7 +51,7 @@ public record Nf4Reader(WeightFiles files, Parameter parameter) {
         return target;
     }
 
-    /** Transformers transposes a Conv1D's weight before it quantizes, so blocks run along the inputs there too. */
+    /** Returns a Conv1D's weight transposed to [outputs, inputs]. Transformers does so before quantizing, so that blocks run along the inputs as in a linear layer. */
     private InitialWeights byOutput() {
         float[] all = stored(0, Math.toIntExact(parameter.size()));
         int inputs = parameter.shape().get(0);

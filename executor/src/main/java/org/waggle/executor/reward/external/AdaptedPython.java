@@ -16,7 +16,7 @@ public interface AdaptedPython extends PythonComponent {
         return List.of(function());
     }
 
-    /** Returns a component of the same extension point that runs this code, which a run has stored. */
+    /** Returns a component of the same extension point that runs {@code program}, the code that a run has stored. */
     Component bind(PythonProgram program);
 
     /** Returns the code as the file has it now, for use outside a run. */

@@ -49,13 +49,13 @@ public final class TrlArguments {
         }
     }
 
-    /** Adds them to a worker's request. */
+    /** Adds the prompts and completions to a worker's request. */
     void addTo(ObjectNode request) {
         request.set("arguments", arguments);
         request.set("lists", lists);
     }
 
-    /** Returns what TRL would have passed in another form. */
+    /** Returns the ways in which these arguments differ from the arguments that TRL would pass. */
     Set<TrlDifference> differences() {
         return differences;
     }
@@ -87,7 +87,7 @@ public final class TrlArguments {
         return messages;
     }
 
-    /** Returns true if the message has reasoning that stays in its content. */
+    /** In TRL's message form, moves a message's reasoning to {@code reasoning_content}. Returns true if reasoning remains in the content, which happens only in the text form. */
     private boolean splitReasoning(ObjectNode message, Completion completion) {
         String text = message.path(Chats.CONTENT).asText();
         Reasoning parts = Reasoning.split(completion.extra().getOrDefault(Completion.OPENED, ""), text);

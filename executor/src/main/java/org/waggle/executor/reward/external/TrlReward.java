@@ -47,7 +47,7 @@ public record TrlReward(
     public enum Messages {
         /** Each content is the text that the policy wrote or read. */
         TEXT,
-        /** As {@code GRPOTrainer} parses them when it has tools. */
+        /** Messages are parsed as {@code GRPOTrainer} parses them when it has tools. */
         TRL
     }
 

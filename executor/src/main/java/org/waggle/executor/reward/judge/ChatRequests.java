@@ -60,7 +60,7 @@ record ChatRequests(String model, Map<String, String> variables, ObjectNode extr
         return body;
     }
 
-    /** Not every server knows these fields, so they are sent only if they have an effect. */
+    /** Adds optional fields such as {@code top_k}, but only if they have an effect, because not every server supports them. */
     private void addOptional(ObjectNode body, SamplingSettings settings) {
         if (settings.topP() < 1) {
             body.put("top_p", settings.topP());

@@ -222,10 +222,8 @@ public record JudgeReward(
         return score(group, context, UnaryOperator.identity());
     }
 
-    /**
-     * Scores a group by some of the votes only.
-     *
-     * @param filter receives all votes on the same completions, and returns those that count
+    /** Scores a group using only the votes that a filter keeps.
+     * @param filter receives all votes on the same completions, and returns the votes that count
      */
     public Scores score(Group group, StepContext context, UnaryOperator<List<Vote>> filter) {
         return new Voting(this, generator()).scores(group, context.seed(), filter);
@@ -241,12 +239,12 @@ public record JudgeReward(
                         concurrency));
     }
 
-    /** Returns the builder of its prompts. */
+    /** Returns the builder of the judge's prompts. */
     public JudgePrompt text() {
         return new JudgePrompt(question, prompt, criteriaPrompt, showsAnswer, reasoning);
     }
 
-    /** Returns the settings for a number of samples of one judgement: greedy decoding for a single one. */
+    /** Returns the sampling settings for generating {@code samples} responses to one prompt. A single response uses greedy decoding. */
     public SamplingSettings settings(int samples) {
         return samples > 1
                 ? sampling
@@ -270,7 +268,7 @@ public record JudgeReward(
         return (JudgeReward) judge;
     }
 
-    /** Returns no score for any completion, because of a failure that affects all of them. */
+    /** Returns NaN scores with the same failure message for all completions. */
     public static Scores failed(int completions, String failure) {
         double[] none = new double[completions];
         Arrays.fill(none, Double.NaN);

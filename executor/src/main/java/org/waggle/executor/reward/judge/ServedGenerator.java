@@ -30,9 +30,7 @@ record ServedGenerator(Service service, ChatRequests requests, int concurrency) 
     private static final Logger LOG = LoggerFactory.getLogger(ServedGenerator.class);
     private static final Map<Limit, ExecutorService> POOLS = new ConcurrentHashMap<>();
 
-    /**
-     * Fields that the server has rejected, so later requests skip the failing attempt. The final request is the same.
-     */
+    /** The request fields that each server has rejected. Later requests avoid them from the start, which saves a failed attempt and results in the same final request. */
     private static final Map<ServedGenerator, Set<RejectedField>> REJECTED = new ConcurrentHashMap<>();
 
     private record Limit(String url, int concurrency) {}
@@ -79,7 +77,7 @@ record ServedGenerator(Service service, ChatRequests requests, int concurrency) 
         }
     }
 
-    /** Posts the body, and again without each field that the server rejects, unless the recipe sets that field. */
+    /** Posts a request body and returns the response body. If the server rejects a field that the recipe did not set, retries with that field renamed or removed. */
     private String post(ObjectNode body) {
         Set<RejectedField> known = REJECTED.computeIfAbsent(this, any -> ConcurrentHashMap.newKeySet());
         known.forEach(field -> field.avoidIn(body));

@@ -22,10 +22,10 @@ final class VerdictJson {
                     JsonReadFeature.ALLOW_UNESCAPED_CONTROL_CHARS)
             .build();
 
-    /** Bounds the time spent on a response full of braces. */
+    /** Maximum number of opening braces tried as the start of the JSON object, which bounds the parsing time. */
     private static final int MAX_BRACES = 64;
 
-    /** By precedence: beside a verdict, {@code answer} is more likely a quote of the completion. */
+    /** Patterns for the verdict's JSON key, in order of precedence. {@code answer} comes last: next to a verdict key, it more likely quotes the completion. */
     private static final List<Pattern> KEYS = List.of(
             Pattern.compile("(?i)(?:(?:final|overall|total)[-_ ]?)?" + VerdictText.LABEL),
             Pattern.compile("(?i)(?:is_?)?correct"),

@@ -11,7 +11,7 @@ import org.waggle.common.data.Seed;
  * @param line the format of its verdict
  */
 public record Vote(Ballot ballot, String prompt, GenerationResponse reply, VerdictLine line) {
-    /** Returns the seed of the request that it answers. */
+    /** Returns the seed of the request that produced this vote. */
     public Seed seed() {
         return ballot.seed();
     }

@@ -39,7 +39,7 @@ record Voting(JudgeReward judge, TextGenerator generator) {
         return redacted(shown.perCompletion(tally.scores(rubric.finalText())));
     }
 
-    /** Sampled with the problem's seed alone, so that it is the same whichever of its completions are judged. */
+    /** Generates a problem's rubric if the judge uses criteria. Only the problem's seed is used, so the rubric does not depend on which completions are judged. */
     private GenerationResponse rubric(Problem problem, Seed seed) {
         return judge.criteria()
                 ? generator.response(
@@ -47,7 +47,7 @@ record Voting(JudgeReward judge, TextGenerator generator) {
                 : new GenerationResponse("", "");
     }
 
-    /** Returns [texts][votes], or [1][votes] if the judge compares. */
+    /** Samples the judge's votes: [texts][votes], or [1][votes] if the judge compares all completions in one prompt. */
     private List<List<Vote>> votes(StepPrefixes shown, String rubric, Seed seed) {
         Group group = shown.group();
         VerdictLine line = new VerdictLine(judge.verdict(), judge.compares() ? group.size() : 1);

@@ -11,7 +11,7 @@ final class Exclusions {
     private static final String STRICT =
             "(?:less|fewer|more|greater|smaller|larger|bigger|higher|lower) than(?: or equal to)?";
 
-    /** Bounds only after a copula: {@code she needs at least 12 buses} answers its question. */
+    /** Phrases that mark a number as a mere bound only after a verb such as "is". In {@code she needs at least 12 buses}, 12 is the answer. */
     private static final String LOOSE =
             "(?:at (?:least|most)|up to|over|under|above|below|(?:not? )?" + STRICT + "|[<>]=?|[≤≥]|\\\\[lg]eq?)";
 
@@ -20,7 +20,7 @@ final class Exclusions {
             Pattern.compile("(?i)(?:%s|\\b%s|\\bexceeds|(?:^|(?:\\b(?:is|are|was|be)|['’]s|answer:)[ *]+)%s%s)%s"
                     .formatted(DENIAL, STRICT, ADVERB, LOOSE, OPENING));
 
-    /** A box often holds the bound that the question wants: {@code x must be greater than \boxed{12}}. */
+    /** Matches preceding text that rules out a boxed value. It matches fewer bounds than for plain numbers, because a boxed bound is often the answer: {@code x must be greater than \boxed{12}}. */
     private static final Pattern BEFORE_BOX =
             Pattern.compile("(?i)(?:%s|\\b(?:it|answer|result)(?: is|['’]s| must be|:) %s%s)%s"
                     .formatted(DENIAL, ADVERB, LOOSE, OPENING));
@@ -34,12 +34,12 @@ final class Exclusions {
 
     private Exclusions() {}
 
-    /** Whether the text excludes the number or formula. */
+    /** Returns whether the text denies a number or formula, or gives it only as a bound. */
     static boolean excludes(String text, Candidate candidate) {
         return surrounds(BEFORE, text, candidate.start(), candidate.end());
     }
 
-    /** Whether the text excludes the box between two character offsets. */
+    /** Returns whether the text denies the boxed value between two character offsets, or gives it only as a bound. */
     static boolean excludesBox(String text, int start, int end) {
         return surrounds(BEFORE_BOX, text, start, end);
     }

@@ -16,7 +16,7 @@ final class Hedges {
     private static final Pattern CORRECTION =
             Pattern.compile("(?i)\\b(?:wait|wrong|mistake|incorrect|actually|oops|sorry|correction)\\b");
 
-    /** Characters between two alternatives. */
+    /** Maximum number of characters between two answers that count as alternatives. */
     private static final int FARTHEST = 120;
 
     private Hedges() {}

@@ -62,7 +62,7 @@ final class Latex {
         return Parts.last(text, relevant).filter(value -> numbers.size() == 1 || value instanceof Items);
     }
 
-    /** True for {@code 5 apples} and {@code $5}. */
+    /** Returns whether a text is a number with a unit or currency, such as {@code 5 apples} or {@code $5}. */
     static boolean isWithUnit(String text) {
         return WITH_UNIT.matches(text) || PRICE.matches(text);
     }

@@ -81,10 +81,7 @@ final class NumericComparison {
         return true;
     }
 
-    /**
-     * Evaluates both at a point, scaled so that equal values agree to {@link #AGREEING} decimal places; empty on
-     * failure.
-     */
+    /** Evaluates two expressions at a sample point, scaled so that equal values agree to {@link #AGREEING} decimal places; empty on failure. */
     private static List<Apcomplex> at(int point, MathExpression left, MathExpression right) {
         try {
             long spread = Math.max(spread(point, left), spread(point, right));
@@ -131,7 +128,7 @@ final class NumericComparison {
                 : Optional.empty();
     }
 
-    /** True if an expression is the number when rounded or cut off at the number's last place. */
+    /** Returns whether an expression's value, rounded or truncated to the decimal places of {@code number}, equals that number. */
     private static boolean isNear(BigDecimal number, MathExpression expression) {
         if (number.scale() < APPROXIMATE
                 || number.precision() < APPROXIMATE

@@ -96,7 +96,7 @@ final class ValueParser {
         return new Literal(new BigDecimal(token), token.contains("."));
     }
 
-    /** A group, or a set whose braces lack their backslashes. */
+    /** Parses the content of braces: a LaTeX group, or a set whose braces lack their backslashes. */
     private MathExpression braced() {
         MathExpression inside = closed(outer.list("?"), "}");
         return inside instanceof Items items && items.brackets().equals("?")

@@ -106,7 +106,7 @@ public record ModelReward(
         LOGIT,
         /** The label's probability, in [0, 1]. */
         PROBABILITY,
-        /** The natural logarithm of that probability. */
+        /** The natural logarithm of the label's probability. */
         LOG_PROBABILITY
     }
 
@@ -120,7 +120,7 @@ public record ModelReward(
         LEAST,
         /** The standard deviation of the heads' scores. */
         DEVIATION,
-        /** The first. */
+        /** The first head's score. */
         FIRST;
 
         double of(double[] values) {
@@ -135,7 +135,7 @@ public record ModelReward(
 
     /** How a process reward model's step scores are aggregated. */
     public enum OfSteps {
-        /** The minimum. */
+        /** The lowest step score. */
         LEAST,
         /** The mean of the steps' scores. */
         MEAN,
@@ -145,7 +145,7 @@ public record ModelReward(
         SHARE,
         /** The product of σ(value): the probability that all steps are correct, if they are independent. */
         PRODUCT,
-        /** The highest. */
+        /** The highest step score. */
         MOST,
         /** The geometric mean of σ(value), which unlike the product does not favour few steps. */
         GEOMETRIC_MEAN,

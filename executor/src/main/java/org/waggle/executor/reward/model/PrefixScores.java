@@ -55,7 +55,7 @@ public record PrefixScores(ModelReward reward) implements Serializable {
         return reward.localModel().orElseThrow();
     }
 
-    /** Combines [labels][tokens + 1] into [tokens + 1]. */
+    /** Reduces the logits, [labels][tokens + 1], to one score per position, [tokens + 1]. */
     private float[] scores(ScoreHead head, float[][] logits) {
         float[] scores = new float[logits[0].length];
         for (int token = 0; token < scores.length; token++) {

@@ -46,7 +46,7 @@ final class RewardScorer {
                 : model.prompts();
     }
 
-    /** Takes texts and not tokens, as the policy may have another tokenizer. */
+    /** Scores a problem's completions. They are passed as text, because the policy may use another tokenizer. */
     Scores score(Problem problem, List<String> completions) {
         List<TrainingSequence> sequences = sequences(problem, completions);
         float[][][] values = new SequenceValues(JudgeModel.MICRO_BATCH_TOKENS).of(model.policy(), sequences);
@@ -69,7 +69,7 @@ final class RewardScorer {
         return !reward.separator().isEmpty();
     }
 
-    /** As {@link #score}, for a decoder that scores whole completions. */
+    /** Returns each completion's score and final hidden state. The model must be a decoder that scores whole completions. */
     List<Embedded> embed(Problem problem, List<String> completions) {
         List<TrainingSequence> sequences = sequences(problem, completions);
         float[][][] values =
@@ -101,7 +101,7 @@ final class RewardScorer {
                 : new int[] {end};
     }
 
-    /** Picks [steps][labels] from [labels][tokens + 1]. */
+    /** Returns the logits at the scored positions, [steps][labels], from the logits at all positions, [labels][tokens + 1]. */
     private static List<double[]> logits(float[][] values, int[] ends) {
         return IntStream.of(ends)
                 .mapToObj(end ->

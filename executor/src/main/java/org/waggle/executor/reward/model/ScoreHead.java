@@ -38,7 +38,7 @@ record ScoreHead(OptionalInt label, Heads heads, boolean isSoftmax) {
                 names.size() > 1 && config.hasExclusiveLabels());
     }
 
-    /** A name wins over an index, as labels may be named by numbers. */
+    /** Returns the index of the reward's {@code label}, which is a name or an index. Names take precedence, because labels may be named by numbers. */
     private static int index(ModelReward reward, List<String> names) {
         if (names.contains(reward.label())) {
             return names.indexOf(reward.label());
@@ -59,7 +59,7 @@ record ScoreHead(OptionalInt label, Heads heads, boolean isSoftmax) {
         });
     }
 
-    /** Returns the log-odds that the text is correct: of the label, or the combined logits. */
+    /** Returns the log-odds that the text is correct: the selected label's log-odds, or the heads' combined logits if no label is selected. */
     double logOdds(double[] logits) {
         return label.isPresent() ? logOddsOf(logits, label.getAsInt()) : heads.of(logits);
     }
@@ -86,7 +86,7 @@ record ScoreHead(OptionalInt label, Heads heads, boolean isSoftmax) {
                         .sum());
     }
 
-    /** Finite for every finite argument. */
+    /** Returns log σ(logOdds), computed so that it is finite for every finite argument. */
     static double logSigmoid(double logOdds) {
         return Math.min(logOdds, 0) - Math.log1p(Math.exp(-Math.abs(logOdds)));
     }
