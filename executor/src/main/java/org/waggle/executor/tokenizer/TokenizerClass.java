@@ -36,7 +36,7 @@ enum TokenizerClass {
         this.modelType = modelType;
     }
 
-    /** Returns the class that a model's files name, else that of its model type; empty for any other class. */
+    /** Returns the tokenizer class that a model's files declare, or else its model type's default class; empty for a class not listed here. */
     static Optional<TokenizerClass> of(Map<String, String> files) {
         String name = declared(files);
         String type = UntrustedJson.object(files, Tokenizer.MODEL_FILE)

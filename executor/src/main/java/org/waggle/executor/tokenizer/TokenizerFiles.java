@@ -23,10 +23,10 @@ public final class TokenizerFiles {
     private TokenizerFiles() {}
 
     /**
-     * Returns the tokenizer files that a folder must have.
+     * Returns the names of the tokenizer files that a model folder must have.
      *
-     * @param files its {@code config.json}, by name
-     * @param exists tests for one of its files by name
+     * @param files file contents by name, including {@code config.json}
+     * @param exists tests whether the folder has a file of a given name
      */
     public static List<String> required(Map<String, String> files, Predicate<String> exists) {
         return TokenizerClass.of(files)
@@ -37,12 +37,11 @@ public final class TokenizerFiles {
     }
 
     /**
-     * Returns a model's files with {@code tokenizer.json} and a {@code tokenizer_config.json} that names the class and
-     * its special tokens. Files that lack nothing keep their bytes.
+     * Returns a model's files, completed so that they include {@code tokenizer.json} and a {@code tokenizer_config.json} that names the tokenizer class and its special tokens. Files that are already complete are unchanged.
      *
-     * @param files small files by name, with {@code config.json}
+     * @param files contents of the model's small files by name, including {@code config.json}
      * @param folder the model's location, for messages
-     * @throws RunException if one of the two is missing and cannot be derived
+     * @throws RunException if either tokenizer file is missing and cannot be derived
      */
     public static Map<String, String> completed(Map<String, String> files, Object folder) {
         Map<String, String> all = new TreeMap<>(files);
@@ -62,7 +61,7 @@ public final class TokenizerFiles {
         return all;
     }
 
-    /** Many decoders name GPT-2's class for a tokenizer of their own, to which its defaults don't apply. */
+    /** Returns whether the files declare GPT-2's tokenizer class but define a complete tokenizer of their own, as many decoders do. GPT-2's defaults then don't apply. */
     private static boolean isSelfContained(TokenizerClass type, Map<String, String> files) {
         return type == TokenizerClass.GPT2
                 && files.containsKey(Tokenizer.RULES_FILE)

@@ -44,7 +44,7 @@ final class VocabularyFiles {
     }
 
     /**
-     * Returns the content of {@code tokenizer.json}; empty if the stored one stands, or none can be derived.
+     * Returns new content for {@code tokenizer.json}; empty if the stored file needs no change, or if no content can be derived.
      *
      * @throws RunException if the vocabulary is malformed or lacks a special token
      */
@@ -59,7 +59,7 @@ final class VocabularyFiles {
         return rules.map(JsonNode::toString);
     }
 
-    /** Where the two files disagree, such as on casing, transformers follows {@code tokenizer_config.json}. */
+    /** Returns {@code tokenizer.json} with the settings applied to one stage; empty if nothing changes. As in transformers, the settings of {@code tokenizer_config.json}, such as casing, take precedence. */
     private Optional<ObjectNode> reconfigured(String stage, ObjectNode settings) {
         ObjectNode rules = UntrustedJson.object(files, Tokenizer.RULES_FILE);
         if (rules.path(stage) instanceof ObjectNode stored
@@ -106,7 +106,7 @@ final class VocabularyFiles {
         return Optional.of(rules);
     }
 
-    /** CLIP lowercases, drops whitespace, and marks the ends of words instead. */
+    /** Adapts BPE rules to CLIP, which lowercases, drops whitespace, and marks the ends of words instead. */
     private ObjectNode asClip(ObjectNode rules) {
         ObjectNode model = (ObjectNode) rules.get("model");
         ObjectNode vocabulary = (ObjectNode) model.get("vocab");

@@ -29,7 +29,7 @@ import org.waggle.common.storage.Json;
  * @param tools the episode's tool schemas
  */
 public record ArgumentTypes(JsonNode tools) {
-    /** Jackson does not read a number of more than 1,000 characters. */
+    /** Strings of this length or more are not converted to numbers, since Jackson rejects numbers of over 1,000 characters. */
     private static final int MAX_DIGITS = 1000;
 
     private static final String DIGITS = "\\d++(?:_\\d++)*+";
@@ -37,7 +37,7 @@ public record ArgumentTypes(JsonNode tools) {
     private static final Pattern FLOAT =
             Pattern.compile("[+-]?(?:D(?:\\.(?:D)?)?|\\.D)(?:[eE][+-]?D)?".replace("D", DIGITS));
 
-    /** Converts a call whose strings were quoted. A parameter that allows a string keeps it. */
+    /** Converts a call from a syntax that quotes strings. A string stays a string if its parameter allows that type. */
     public ToolCall ofQuoted(ToolCall call) {
         return converted(call, true);
     }
@@ -76,7 +76,7 @@ public record ArgumentTypes(JsonNode tools) {
         return new ToolCall(call.name(), JsonCalls.written(arguments), call.error());
     }
 
-    /** Each reference into the tool's own schema is followed once, because references may form a cycle. */
+    /** Returns the JSON types that a schema allows. Each reference into the tool's root schema is followed only once, because references may form a cycle. */
     private static List<String> types(JsonNode schema, JsonNode root, Set<String> followed) {
         List<String> types = new ArrayList<>();
         JsonNode declared = schema.path("type");
@@ -147,7 +147,7 @@ public record ArgumentTypes(JsonNode tools) {
                 : Optional.empty();
     }
 
-    /** Python's numerals may have underscores, and the digits of any script. */
+    /** Returns a Python number literal with ASCII digits and no underscores; empty if it is too long or does not match {@code form}. Python accepts the digits of any script. */
     private static Optional<String> numeral(String text, Pattern form) {
         return Optional.of(text)
                 .filter(any -> text.length() < MAX_DIGITS)

@@ -18,10 +18,10 @@ import org.waggle.common.data.ToolCall;
 
 /** Reads calls that are JSON objects with a name and arguments. */
 final class JsonCalls {
-    /** Far below Jackson's limit, so that arguments can still be nested in a message and written. */
+    /** Maximum JSON nesting depth of a call. It is far below Jackson's limit, so that the arguments can still be serialized inside a message. */
     static final int MAX_DEPTH = 200;
 
-    /** Not Jackson's message, which differs between Spark versions: the policy observes this text. */
+    /** The error shown to the policy for invalid JSON. Jackson's own message would differ between Spark versions. */
     static final String INVALID = "the tool call is not valid JSON";
 
     private static final ObjectMapper MAPPER = new ObjectMapper(JsonFactory.builder()
@@ -33,7 +33,7 @@ final class JsonCalls {
 
     private JsonCalls() {}
 
-    /** Returns the value; empty if the text is not JSON. Blank text is a missing node. */
+    /** Parses JSON; empty if the text is invalid. Blank text gives a missing node. */
     static Optional<JsonNode> parse(String json) {
         try {
             return Optional.of(MAPPER.readTree(json));
@@ -105,10 +105,7 @@ final class JsonCalls {
                 : ToolCall.malformed("the tool call's arguments must be a JSON object");
     }
 
-    /**
-     * Returns the index after the object or list that begins at an index, after any whitespace. It is the text's length
-     * if the brackets never close, and {@code from} if there is no bracket.
-     */
+    /** Returns the index after the JSON object or list that begins at {@code from}, skipping leading whitespace. Returns the text's length if the brackets never close, and {@code from} if there is no bracket. */
     static int endOfValue(String text, int from) {
         int depth = 0;
         boolean isInString = false;

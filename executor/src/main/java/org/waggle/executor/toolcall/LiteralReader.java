@@ -27,7 +27,7 @@ final class LiteralReader {
     private int position;
     private int depth;
 
-    /** The text is not what was asked for; {@link #position} is where reading stopped. */
+    /** A syntax error; {@link #position} is where reading stopped. */
     static final class Invalid extends Exception {
         private static final long serialVersionUID = 1;
     }
@@ -151,7 +151,7 @@ final class LiteralReader {
         throw new Invalid();
     }
 
-    /** As in Python, a backslash that begins no escape stays. */
+    /** Reads the escape sequence after a backslash. As in Python, the backslash is kept if the sequence is unknown. */
     private char escaped() {
         if (UNICODE.matcher(text).region(position, text.length()).lookingAt()) {
             position += 5;

@@ -31,7 +31,7 @@ public record TaggedJson(boolean allowsLists) implements CallSyntax {
         return allowsLists ? JsonCalls.oneOrMore(json, end) : JsonCalls.one(json, end);
     }
 
-    /** Skips a closing tag inside a JSON string. Strings cannot span lines, so an unclosed one ends with its line. */
+    /** Returns the index of the next closing tag outside JSON strings, or -1. An unclosed string ends with its line, since strings cannot span lines. */
     private static int closingTag(String text, int from) {
         boolean isInString = false;
         boolean isEscaped = false;

@@ -33,7 +33,7 @@ public final class Fleet implements AutoCloseable {
     private Optional<QuantizationProbe> quantization = Optional.empty();
     private OptionalLong loadedRevision = OptionalLong.empty();
 
-    /** Contacts no server yet. */
+    /** Creates the fleet without contacting any server. */
     public Fleet(RolloutsRecipe.Vllm settings, EngineRecipe engine, ModelSpec spec, Publications publications) {
         this.spec = spec;
         this.publications = publications;
@@ -99,10 +99,10 @@ public final class Fleet implements AutoCloseable {
     }
 
     /**
-     * As {@link #load}, between steps, for the trainer's current weights. Does nothing if the last load was of these.
+     * Loads the trainer's current weights between steps, as {@link #load} does, unless this revision is already loaded.
      *
-     * @param revision changes whenever the weights do
-     * @param write publishes them
+     * @param revision a number that changes whenever the weights do
+     * @param write publishes the current weights
      */
     public void loadCurrent(long revision, Supplier<Publication> write) {
         if (!loadedRevision.equals(OptionalLong.of(revision))) {
@@ -120,10 +120,7 @@ public final class Fleet implements AutoCloseable {
         return loads.stream().flatMap(load -> Background.await(load).stream()).toList();
     }
 
-    /**
-     * Runs work that samples from the loaded version. If it runs out of servers, the version is loaded again, which
-     * recovers restarted ones, and the work is repeated once.
-     */
+    /** Runs work that samples from the loaded version. If all servers fail, reloads the version, which recovers restarted servers, and retries the work once. */
     public <R> R sampling(Function<Deployment, R> work) {
         Publication publication = replicas.get(0).publication();
         try {

@@ -24,7 +24,7 @@ final class FleetMember {
         this.check = check;
     }
 
-    /** Counts a publication, and returns whether to load it. A hanging server must not delay every step. */
+    /** Advances the backoff by one publication, and returns whether this server is due for a load. The backoff keeps a hanging server from delaying every step. */
     boolean takeTurn() {
         pause--;
         return pause < 0;
@@ -35,7 +35,7 @@ final class FleetMember {
         return failure;
     }
 
-    /** Replaces this run's earlier versions, those of a killed driver included; returns nothing on {@link #failure}. */
+    /** Loads and verifies a version, replacing this run's earlier versions, including any left by a killed driver. Returns empty if that fails; {@link #failure} then has the reason. */
     Optional<Replica> load(
             Publication publication, String folder, ModelSpec spec, Optional<QuantizationProbe> quantization) {
         try {

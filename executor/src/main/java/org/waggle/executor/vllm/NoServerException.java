@@ -5,9 +5,7 @@ import java.util.Optional;
 import org.waggle.common.failure.FailureKind;
 import org.waggle.common.failure.RunException;
 
-/**
- * Marks, as its cause, the failure that no inference server is usable. The training state is intact and can be saved.
- */
+/** Attached as the cause of a failure to signal that no inference server is usable. The training state is intact and can be saved. */
 public final class NoServerException extends RuntimeException {
     private static final long serialVersionUID = 1L;
 
@@ -20,7 +18,7 @@ public final class NoServerException extends RuntimeException {
                 new NoServerException());
     }
 
-    /** Finds that failure among the causes of another, such as Spark's. */
+    /** Searches a cause chain, such as that of a Spark exception, for the failure that this exception marks. */
     public static Optional<RunException> in(Throwable failure) {
         for (Throwable cause = failure; cause != null; cause = cause.getCause()) {
             if (cause instanceof RunException known && known.getCause() instanceof NoServerException) {

@@ -10,12 +10,11 @@ import org.waggle.common.data.Precision;
 import org.waggle.common.recipe.AdapterRecipe;
 
 /**
- * Decides whether one server holds the published weights. An update can be smaller than any fixed tolerance, so a
- * server also fails if it repeats an earlier result while the trainer's has moved away from it.
+ * Decides whether one server holds the published weights, from its log-probabilities of a probe sequence. An update can be smaller than any fixed tolerance, so a server also fails if it repeats an earlier result although the trainer's log-probabilities have since changed.
  *
  * @param tolerance largest accepted {@link VersionProbe#distance}
  * @param adapts whether the next accepted result, which shows the server's rounding error, tightens the tolerance
- * @param earlier the first result, to which a restart returns, and the latest different one
+ * @param earlier the first accepted result, which a restarted server would repeat, and the latest result that differs from it
  */
 record ProbeCheck(double tolerance, boolean adapts, List<Result> earlier) implements Serializable {
     private static final double FLOAT32_TOLERANCE = 0.01;
@@ -36,7 +35,7 @@ record ProbeCheck(double tolerance, boolean adapts, List<Result> earlier) implem
         return new ProbeCheck(configured > 0 ? configured : automatic, configured == 0 && !roundsLater, List.of());
     }
 
-    /** Returns why a server's log-probabilities are not those of the probe's version, if they are not. */
+    /** Returns why a server's log-probabilities do not match the probe's policy version; empty if they match. */
     Optional<String> mismatch(VersionProbe probe, float[] served) {
         double distance = probe.distance(served);
         if (repeated(served).anyMatch(old -> distance > STALE_MARGIN * old.distance() + SMALLEST_CHANGE)) {

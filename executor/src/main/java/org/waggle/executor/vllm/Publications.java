@@ -25,9 +25,9 @@ public final class Publications {
     private final NavigableMap<Integer, Publication> byStep = new TreeMap<>();
 
     /**
-     * Writes nothing yet.
+     * Creates an empty set of publications, without writing any file.
      *
-     * @param owner whose earlier files and adapters these replace: the same for all drivers that train a run
+     * @param owner identifies the run across driver restarts, so that an earlier driver's files and adapters are replaced
      * @throws RunException as {@link #folderOf} does
      */
     public Publications(RolloutsRecipe.Vllm settings, Storage storage, RunFolder run, String owner) {
@@ -65,10 +65,7 @@ public final class Publications {
         return name;
     }
 
-    /**
-     * Records the version that a step samples from, and deletes the run's older ones, also a killed driver's. With
-     * staleness, the preceding step's version stays, because a checkpoint needs it if that step is abandoned.
-     */
+    /** Records the version that a step samples from, and deletes the run's older versions, including any left by a killed driver. With staleness, the preceding step's version stays, because a checkpoint needs it if that step is abandoned. */
     public void put(int step, Publication publication) {
         byStep.put(step, publication);
         byStep.headMap(step - staleness).clear();
@@ -86,7 +83,7 @@ public final class Publications {
         return Optional.ofNullable(byStep.get(step));
     }
 
-    /** Returns the beginning of the names of all drivers of this run. */
+    /** Returns the prefix of this run's publication names, whichever driver wrote them. */
     String prefix() {
         return prefix;
     }

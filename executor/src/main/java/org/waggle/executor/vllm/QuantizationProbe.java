@@ -17,14 +17,13 @@ import org.waggle.executor.policy.ModelSpec;
 import org.waggle.executor.policy.OpenPolicy;
 
 /**
- * One sequence under the base model, without an adapter. Quantization can move a large model's log-probabilities by
- * less than any tolerance that allows for rounding, so this asks which of the two bases a server is closer to.
+ * Tests whether a server's base model is quantized, by scoring one sequence without an adapter. Quantization can move a large model's log-probabilities by less than any tolerance that allows for rounding, so the test is whether the server is closer to the quantized or to the original weights.
  *
- * @param quantized as the trainer holds the base
- * @param original as its files have it
+ * @param quantized log-probabilities under the trainer's quantized base model
+ * @param original log-probabilities under the unquantized weights in the model's files
  */
 public record QuantizationProbe(VersionProbe quantized, VersionProbe original) implements Serializable {
-    /** Keeps rounding alone from deciding. */
+    /** How many times closer to the original weights a server must be to count as unquantized, so that rounding alone cannot decide. */
     private static final double MARGIN = 2;
 
     /**

@@ -72,7 +72,7 @@ record VllmServer(String url, RolloutsRecipe.Vllm settings) implements Serializa
         }
     }
 
-    /** The KV cache takes nearly all free GPU memory, and lends it to a reload only during a pause that cleared it. */
+    /** Pauses the server, clears its KV cache and reloads the weights. The cache takes nearly all free GPU memory, which a reload can use only during such a pause. */
     void reloadWeights(String folder) {
         control("/pause?mode=abort&clear_cache=true", Map.of(), folder);
         try {

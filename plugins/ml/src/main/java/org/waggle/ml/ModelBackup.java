@@ -63,7 +63,7 @@ final class ModelBackup {
         }
     }
 
-    /** Subfolders hold a pipeline's networks and further chat templates. Spark writes the params' metadata itself. */
+    /** Lists the files to back up, including those in direct subfolders, which hold a diffusion pipeline's networks and further chat templates. Skips {@code metadata}, which Spark writes itself. */
     private static List<String> names(FileSystem files, Path model) throws IOException {
         List<String> names = new ArrayList<>();
         for (FileStatus entry : files.listStatus(model)) {
@@ -111,7 +111,7 @@ final class ModelBackup {
         return names.contains(WeightFiles.ADAPTER) ? ModelExport.Contents.ADAPTER_ONLY : ModelExport.Contents.MERGED;
     }
 
-    /** Returns a new folder with the files that, unlike this backup, outlives the JVM. */
+    /** Puts the backed-up files into a new folder that outlives the JVM, and returns that folder. */
     File keep() throws IOException {
         File kept = Files.createTempDirectory("waggle-rescued-").toFile();
         for (String name : names) {

@@ -4,7 +4,7 @@ import org.apache.hadoop.fs.Path;
 import org.apache.spark.ml.util.DefaultParamsReader;
 import org.waggle.driver.files.DriverFiles;
 
-/** Loads Params also from a folder that only the driver has. Spark reads them in a task. */
+/** Loads Params, even from a folder that only the driver can access. Spark's own reader runs in a task. */
 class ParamsReader<T> extends DefaultParamsReader<T> {
     @Override
     public T load(String path) {

@@ -5,7 +5,7 @@ import org.apache.spark.ml.util.MLWriter;
 import org.waggle.driver.files.DriverFiles;
 import org.waggle.driver.files.SharedPaths;
 
-/** Saves Params also to a folder that only the driver has. Spark writes them in a task. */
+/** Saves Params, even to a folder that only the driver can access. Spark's own writer runs in a task. */
 final class ParamsWriter extends MLWriter {
     private final MLWriter standard;
 

@@ -82,10 +82,9 @@ public final class PolicyModel extends SamplingParams implements DefaultParamsWr
     }
 
     /**
-     * Opens and validates a saved stage, or else anything that {@link #source} accepts. In the latter case the input
-     * column defaults to that of training, and {@link #outputCol} to empty.
+     * Opens and validates a saved Spark ML stage, or else any model that {@link #source} accepts. In the latter case the input column defaults to the prompt column used in training, and {@link #outputCol} to empty.
      *
-     * @param uid of the model, unless it is a saved stage
+     * @param uid the new model's uid; ignored for a saved stage
      * @throws org.waggle.common.failure.RunException if there is no such model
      */
     public static PolicyModel open(SparkSession spark, String path, String uid) {
@@ -167,7 +166,7 @@ public final class PolicyModel extends SamplingParams implements DefaultParamsWr
         return source;
     }
 
-    /** Column of prompts, texts or conversations; by default that of the model's training, else inferred. */
+    /** Column of prompts, texts or conversations. Defaults to the column used in training, or else is inferred. */
     public Param<String> inputCol() {
         return inputCol;
     }
@@ -177,7 +176,7 @@ public final class PolicyModel extends SamplingParams implements DefaultParamsWr
         return replyCol;
     }
 
-    /** Name of the output column. If empty, it is {@code answer}, or {@code prediction} if that column exists. */
+    /** Name of the output column. If empty, the name is {@code answer}, or {@code prediction} if the input already has a column {@code answer}. */
     public Param<String> outputCol() {
         return outputCol;
     }

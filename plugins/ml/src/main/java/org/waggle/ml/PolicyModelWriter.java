@@ -20,7 +20,7 @@ import org.waggle.executor.model.StoredWeights;
 import org.waggle.executor.model.export.ExportDtype;
 import org.waggle.executor.model.export.ModelExport;
 
-/** Saves a {@link PolicyModel} with its weights, also over the path that they are read from. */
+/** Saves a {@link PolicyModel} with its weights. It can safely overwrite the path that the weights are read from. */
 final class PolicyModelWriter extends MLWriter {
     /** The model's folder within a saved stage. */
     static final String FOLDER = "model";
@@ -60,7 +60,7 @@ final class PolicyModelWriter extends MLWriter {
         }
     }
 
-    /** An adapter is useless without its base, and would be applied twice on its own merge. */
+    /** Overwrites the target. If it holds the adapter's base model, saving only the adapter is rejected, and after a merged save the model switches to the merged weights, so that the adapter is not applied twice. */
     private void overwrite(Storage storage, Path target) throws IOException {
         boolean replacesBase = holdsBase(target);
         if (replacesBase && contents() == ModelExport.Contents.ADAPTER_ONLY) {
@@ -90,7 +90,7 @@ final class PolicyModelWriter extends MLWriter {
                 && RunTables.isInside(sparkSession(), base.file(), folder.toString());
     }
 
-    /** The source is gone, as when Spark overwrites a pipeline, so a failure must not cost the backup too. */
+    /** Saves a model whose source has been deleted, as when Spark overwrites a pipeline. On failure, the backup is kept in a folder that the error names. */
     private void saveLastCopy(String path, ModelBackup backup) throws IOException {
         try {
             super.save(path);
@@ -102,7 +102,7 @@ final class PolicyModelWriter extends MLWriter {
         }
     }
 
-    /** Spark would delete the target first. Here it is deleted only once its replacement is in place. */
+    /** Replaces the target, deleting the old folder only once the new folder is in place. Spark would delete the target first. */
     private void replace(Storage storage, Path target) throws IOException {
         UUID id = UUID.randomUUID();
         Path fresh = target.suffix(".new-" + id);
@@ -144,7 +144,7 @@ final class PolicyModelWriter extends MLWriter {
         }
     }
 
-    /** A full model is saved as it is, since the param that is saved with it quantizes it again. */
+    /** Applies the {@code quantization} param to a LoRA model's base. A full model is returned unchanged, since the saved param quantizes it again after loading. */
     private TableModel onChosenBase(TableModel opened) {
         if (!(opened.model().spec().adapter() instanceof Lora)) {
             return opened;
@@ -172,7 +172,7 @@ final class PolicyModelWriter extends MLWriter {
         };
     }
 
-    /** Spark stores the keys in lower case. */
+    /** Returns a writer option. Spark stores option keys in lower case. */
     private Optional<String> option(String name) {
         return Optional.of(name.toLowerCase(Locale.ROOT))
                 .map(key -> optionMap().get(key))

@@ -67,18 +67,12 @@ public abstract sealed class SamplingParams extends Model<PolicyModel> permits P
         return uid;
     }
 
-    /**
-     * A sampler as YAML or a file of it; empty for plain sampling. The sampling params fill in its settings, at
-     * temperature 1 unless that is set.
-     */
+    /** A sampler, as inline YAML or a YAML file; empty for plain sampling. The sampling params fill in the sampler's settings, with a default temperature of 1. */
     public Param<String> sampler() {
         return sampler;
     }
 
-    /**
-     * The reward that the sampler optimizes, as YAML or a file of it. {@link PolicyModel#load} clears it, as it may be
-     * code.
-     */
+    /** The reward that the sampler optimizes, as inline YAML or a YAML file. {@link PolicyModel#load} clears this param, because a reward may run code. */
     public Param<String> reward() {
         return reward;
     }
@@ -103,10 +97,7 @@ public abstract sealed class SamplingParams extends Model<PolicyModel> permits P
         return minP;
     }
 
-    /**
-     * Maximum completion length in tokens: by default 256, or half a context that is no longer than that. An episode
-     * has 1,024 by default, at most half the context.
-     */
+    /** Maximum completion length in tokens. The default is 256, or half the context length if the context has at most 256 tokens. For episodes the default is 1,024, capped at half the context length. */
     public IntParam maxTokens() {
         return maxTokens;
     }
@@ -124,20 +115,17 @@ public abstract sealed class SamplingParams extends Model<PolicyModel> permits P
         return seedCol;
     }
 
-    /**
-     * Completions of each row, each in a row of its own. If it is set, a column ending in {@code _sample} numbers them
-     * from 0. Above 1, the default temperature is 1.
-     */
+    /** Number of completions per input row, each in its own output row. If this param is set, a column ending in {@code _sample} numbers them from 0. Above 1, the default temperature is 1. */
     public IntParam n() {
         return n;
     }
 
-    /** Compute dtype, float32 or bfloat16; empty for that of the model's training, else float32. */
+    /** Compute dtype, float32 or bfloat16. If empty, the model's training dtype is used, or else float32. */
     public Param<String> precision() {
         return precision;
     }
 
-    /** Quantization of the base model: nf4, none, or auto for that of training or of the folder. */
+    /** Quantization of the base model: nf4, none, or auto to follow the training run or the model folder. */
     public Param<String> quantization() {
         return quantization;
     }

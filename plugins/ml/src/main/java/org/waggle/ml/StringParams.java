@@ -16,7 +16,7 @@ final class StringParams {
         }
     }
 
-    /** In Spark 4.0.0 every constructor takes a class tag. */
+    /** Creates a param by reflection for Spark 4.0.0, where every constructor takes a class tag. */
     @SuppressWarnings("unchecked")
     private static Param<String> withClassTag(Identifiable parent, String name, String doc) {
         try {

@@ -8,7 +8,7 @@ import java.util.regex.Pattern;
  * them, so they are told apart by the messages in which the MCP Python SDK and FastMCP wrap exceptions.
  */
 public enum ServerFailures {
-    /** None of them. */
+    /** No tool error fails the episode. */
     NONE,
     /** A service or resource that the tool needs is unavailable. */
     OUTAGES,
@@ -25,7 +25,7 @@ public enum ServerFailures {
             + "|All connection attempts failed|Network is unreachable|No space left on device|Too many open files"
             + "|Bad Gateway|Service Unavailable|Gateway Time-?out)");
 
-    /** The SDK gives a reason only for an error that the tool raised on purpose. */
+    /** Matches the messages of unhandled exceptions. The MCP SDK appends a reason only to errors that a tool raised on purpose. */
     private static final Pattern CRASH = Pattern.compile("Error calling tool '|Error executing tool [^\\s:]+$");
 
     /** Returns why a tool's error message fails the episode; empty if the policy observes it. */

@@ -16,7 +16,7 @@ import org.waggle.common.storage.Json;
  * @param structured the structured content; null or missing if there is none
  */
 public record ToolContent(JsonNode blocks, JsonNode structured) {
-    /** A server may write 2 in its text and 2.0 in the structured content. */
+    /** Compares JSON numbers by value, since a server may write 2 in its text and 2.0 in the structured content. */
     private static final Comparator<JsonNode> BY_VALUE =
             (a, b) -> a.equals(b) || (a.isNumber() && b.isNumber() && a.doubleValue() == b.doubleValue()) ? 0 : 1;
 
@@ -29,7 +29,7 @@ public record ToolContent(JsonNode blocks, JsonNode structured) {
                         .collect(Collectors.joining("\n"));
     }
 
-    /** The Python SDKs wrap a value that is no object in {@code result}, and write a list as one block per item. */
+    /** Returns whether the text blocks repeat the structured content. The Python SDKs wrap a non-object value in {@code result}, and write a list as one block per item. */
     private boolean repeatsTheStructure(List<String> texts) {
         JsonNode value = structured.size() == 1 && structured.has("result") ? structured.get("result") : structured;
         boolean isItemized = value.isArray()

@@ -45,7 +45,7 @@ record DatabaseKeys(List<String> tables, List<String> databases, String url, Eng
                 "cannot be combined with tables or url");
     }
 
-    /** Returns whether they name no database. */
+    /** Returns whether no tables, database folders or URL are set. */
     boolean areEmpty() {
         return tables.isEmpty() && databases.isEmpty() && url.isEmpty();
     }

@@ -36,10 +36,7 @@ final class FinalQuery {
 
     private FinalQuery() {}
 
-    /**
-     * Returns the query in the text after any reasoning: that of the last answer tag, else that of the last code block,
-     * else one among the prose. Without any, it returns the text, for the database to refuse.
-     */
+    /** Extracts the query that follows any reasoning: from the last answer tag, else from the last code block, else from the prose. If no query is found, returns the text itself, for the database to reject. */
     static String of(String completion) {
         String answer = withoutReasoning(completion);
         Optional<String> tagged = lastTagged(answer).flatMap(FinalQuery::untagged);
@@ -64,7 +61,7 @@ final class FinalQuery {
         return Optional.of(of(text.substring(start.end(), end(text, start.end(), "</sql>"))));
     }
 
-    /** Returns a ground truth unchanged, unless it is wrapped like an answer or is a field of a JSON object. */
+    /** Returns the query in a ground truth: extracted if it is wrapped in answer markup or a JSON object, otherwise unchanged. */
     static String ofReference(String answer) {
         boolean isWrapped = !ProseQuery.isQuery(answer)
                 && Stream.of(BLOCK, ANSWER_TAG, REASONING_END)
@@ -72,7 +69,7 @@ final class FinalQuery {
         return inJson(answer.strip()).orElseGet(() -> isWrapped ? of(answer) : answer.strip());
     }
 
-    /** If nothing follows the reasoning, the answer is what precedes it. */
+    /** Returns the text after the reasoning or, if nothing follows, the text before the reasoning. */
     private static String withoutReasoning(String text) {
         int end = REASONING_END
                 .matcher(text)
@@ -87,7 +84,7 @@ final class FinalQuery {
                 : after;
     }
 
-    /** The closing tag may be missing, because it was the stop string. */
+    /** Returns the content of the last answer tag. The closing tag may be missing, because it was the stop string. */
     private static Optional<String> lastTagged(String text) {
         int start = -1;
         int end = -1;
@@ -145,7 +142,7 @@ final class FinalQuery {
         return blocks;
     }
 
-    /** A block ends at its mark, where the next one starts, or with the text. A name in backticks may come last. */
+    /** Returns the index where a code block ends: at its closing mark, at the start of the next block, or at the end of the text. A backtick that closes a quoted name just before the fence stays in the block. */
     private static int end(String text, int from, String mark) {
         if (mark.startsWith("<")) {
             Matcher next = BLOCK_TAG.matcher(text);

@@ -17,7 +17,7 @@ final class ProseQuery {
     private static final Pattern CAPITALIZED = Pattern.compile("\\b(?=[A-Z][a-z])(?i:" + START + ")");
     private static final Pattern QUERY = Pattern.compile("(?i)" + START);
 
-    /** A sentence starts with one capital, and a keyword has all or none. */
+    /** Matches the first keyword of a SQL statement. A capitalized word such as "Select" is taken for prose, since keywords are all upper or all lower case. */
     private static final Pattern STATEMENT =
             Pattern.compile("(?![A-Z][a-z])(?i:" + START + "|(?:" + OTHER_STARTS + "|" + COMMANDS + ")\\b)");
 
@@ -54,7 +54,7 @@ final class ProseQuery {
         return isQuery(text) || startsWith(text, 0, STATEMENT);
     }
 
-    /** Returns whether a query is only the start of another, as an explanation quotes it. */
+    /** Returns whether {@code query} is just the start of the query {@code of}, without its FROM, as quoted in an explanation. */
     static boolean isFragment(String query, String of) {
         return !FROM.matcher(query).find() && FROM.matcher(of).find() && of.startsWith(query);
     }
@@ -68,7 +68,7 @@ final class ProseQuery {
         return pattern.matcher(text).region(start, text.length()).lookingAt();
     }
 
-    /** Returns code without a result that follows its semicolon. Further statements stay, to be refused. */
+    /** Removes non-SQL text, such as a printed result, after the first semicolon. Further statements are kept, so that the query is rejected. */
     static String statement(String code) {
         int end = QueryEnd.ofStatement(code);
         return end == code.length() || startsWith(code, end + 1, STATEMENT)

@@ -11,7 +11,7 @@ import java.util.regex.Pattern;
  * chance.
  */
 final class QueryEnd {
-    /** A comment, a string, a quoted name, a word or a sign. Quotes right after a word are no start of either. */
+    /** Matches a comment, string, quoted name, word or symbol. A quote directly after a word, such as an apostrophe, does not open a string or name. */
     private static final Pattern TOKEN = Pattern.compile("--[^\\n]*+|/\\*(?s:.*?)(?:\\*/|\\z)"
             + "|(?i:like|[xen])?'[^']*+'?|(?<![^\\s(,.=<>|+*/\\[\"-])\"[^\"]*+\""
             + "|(?<![^\\s(,.=<>|+*/-])`[^`\\n]++`|\\[[^\\[\\]\\n'\"]*+(?:'s[^\\[\\]\\n'\"]*+)?]"

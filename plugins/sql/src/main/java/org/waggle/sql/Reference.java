@@ -9,7 +9,7 @@ import org.waggle.sql.database.QueryResult;
 import org.waggle.sql.database.RowMatch;
 import org.waggle.sql.database.Ties;
 
-/** A reference query that has been run. Its ties cost two more queries, so they are found on first use. */
+/** A reference query with its result. Finding the rows that tie under its ORDER BY takes two more queries, so that is done lazily. */
 final class Reference {
     private final Database database;
     private final String sql;
@@ -33,14 +33,14 @@ final class Reference {
         return ties;
     }
 
-    /** Returns why rows are not a result that the reference could have, or an empty string if they are. */
+    /** Returns why the rows are not a valid result of the reference query, allowing for ties; an empty string if they are valid. */
     String difference(List<List<Object>> rows, RowMatch match) {
         String difference = match.difference(result, rows);
         boolean isTie = !difference.isEmpty() && rows.size() == result.rows().size() && ties().allow(rows, match);
         return isTie ? "" : difference;
     }
 
-    /** Returns whether rearranging their columns makes rows a result that the reference could have. */
+    /** Returns whether the rows are a valid result of the reference query once their columns are reordered. */
     boolean allowsInAnotherColumnOrder(List<List<Object>> rows, RowMatch match) {
         if (rows.isEmpty()
                 || rows.size() != result.rows().size()

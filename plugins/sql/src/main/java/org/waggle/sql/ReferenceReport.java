@@ -26,10 +26,10 @@ final class ReferenceReport {
     private static final int MAX_SPARK_QUERIES = 100;
     private static final int EXAMPLES = 10;
 
-    /** Spark rounds the quotients of decimals to six places. */
+    /** Tolerance for comparisons with Spark, which rounds the quotients of decimals to six places. */
     private static final double SPARK_TOLERANCE = 1e-6;
 
-    /** How long the start of a run waits for its warnings. */
+    /** Time budget for checking reference queries at the start of a run. */
     private static final Duration PATIENCE = Duration.ofSeconds(30);
 
     private final Databases databases;
@@ -67,7 +67,7 @@ final class ReferenceReport {
         return lines;
     }
 
-    /** Tries as many references as it can in a short time, each once. */
+    /** Runs as many reference queries as the time budget allows, each once and the required problems first, and returns the failures and hints. */
     Findings findings(List<Problem> required, List<Problem> all) {
         long start = System.nanoTime();
         runForAWhile(required, start);

@@ -9,7 +9,7 @@ record Cell(int row, int column) {
         return new Cell(digits.charAt(0) - '0', digits.charAt(1) - '0');
     }
 
-    /** Returns the cell after a move, which is this one at the edge of the grid. */
+    /** Returns the cell after a move, or this cell if the move would leave the grid. */
     Cell after(char move, int size) {
         int toRow = row + (move == 's' ? 1 : 0) - (move == 'n' ? 1 : 0);
         int toColumn = column + (move == 'e' ? 1 : 0) - (move == 'w' ? 1 : 0);

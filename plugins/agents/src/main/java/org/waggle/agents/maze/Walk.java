@@ -37,7 +37,7 @@ final class Walk implements Episode {
         visited.add(position);
     }
 
-    /** The prompt ends with the start, so the sign makes it end like an observation. */
+    /** Returns the prompt followed by {@code -} (no key). The prompt ends with the start cell, so the result ends like an observation. */
     @Override
     public Chat opening() {
         return Chats.appended(prompt, "", "-");

@@ -70,7 +70,7 @@ public record AnnotatedBonus(
 
     /** How labels become rewards. */
     public enum Distillation {
-        /** The label of the same text, or 0. */
+        /** The stored label of an identical observation, or 0 if there is none. */
         RETRIEVAL,
         /** 1 where a classifier's probability is above 0.5. */
         CLASSIFICATION
@@ -101,8 +101,8 @@ public record AnnotatedBonus(
     /**
      * One group's contribution to the state.
      *
-     * @param attempted texts taken from the queue; those without a label queue up again when they are next seen
-     * @param seen its distinct unlabelled texts
+     * @param attempted texts taken from the queue; a text that got no label is queued again when it is next seen
+     * @param seen the group's distinct unlabelled observations
      */
     record Seen(List<String> attempted, SortedMap<String, Boolean> labels, List<String> seen) {}
 

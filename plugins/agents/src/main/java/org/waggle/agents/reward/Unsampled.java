@@ -21,7 +21,7 @@ public final class Unsampled {
                 sample, new int[1], text, TokenTrace.untrained(1), StopReason.END_OF_SEQUENCE, Origin.PROMPT, Map.of());
     }
 
-    /** Returns such completions as a group. */
+    /** Wraps unsampled completions in a group. */
     public static Group group(Problem problem, List<Completion> completions) {
         SamplingSettings settings = new SamplingSettings(1, 0, 1, 0, 0, 1, List.of());
         return new Group(new GroupId(0, 0, 0), problem, new int[0], 0, settings, completions);

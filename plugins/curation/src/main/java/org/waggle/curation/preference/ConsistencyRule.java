@@ -25,7 +25,7 @@ record ConsistencyRule() implements Rule {
                 : new Decision(Action.FLIPPED, voters + " contradict the label");
     }
 
-    /** A tie or NaN agrees with nothing. */
+    /** Returns whether two margins have the same sign; false if either is 0 or NaN. */
     private static boolean agree(double margin, double other) {
         return Math.signum(margin) * Math.signum(other) > 0;
     }

@@ -86,7 +86,7 @@ public record Curation(RowTask data, Criteria criteria, boolean flips, Path out)
         }
     }
 
-    /** The shuffle spreads a small file over all cores, and finds any invalid row before a reward is called. */
+    /** Reads, repartitions and scores the rows. The shuffle spreads a small file over all cores, and ensures that every row is validated before a reward is called. */
     private Dataset<Row> scored(JavaSparkContext spark, CurationRewards rewards) {
         SparkSession session = SparkSession.builder().getOrCreate();
         Storage storage = new Storage(spark.hadoopConfiguration());
@@ -145,7 +145,7 @@ public record Curation(RowTask data, Criteria criteria, boolean flips, Path out)
                 : new ConsistencyRule();
     }
 
-    /** Rounding bounds the distinct values that an exact percentile holds; an approximate one depends on partitions. */
+    /** Returns an exact quantile of the rounded preference strengths; -∞ for share 0 and ∞ for share 1. Rounding bounds the distinct values held in memory. An approximate quantile would depend on the partitioning. */
     private static double quantile(Dataset<Row> evidence, double share) {
         if (share == 0 || share == 1) {
             return share == 0 ? Double.NEGATIVE_INFINITY : Double.POSITIVE_INFINITY;

@@ -21,7 +21,7 @@ public record CurationSummary(List<Count> counts, String failure, String kept, M
     /** The number of pairs with one decision. */
     public record Count(String action, String reason, long pairs) {}
 
-    /** Returns a table, and the task that trains on the result. */
+    /** Returns a table of the counts, and the recipe's {@code task} setting for training on the kept rows. */
     public String text() {
         long all = counts.stream().mapToLong(Count::pairs).sum();
         String table = counts.stream()
@@ -50,7 +50,7 @@ public record CurationSummary(List<Count> counts, String failure, String kept, M
         return root.<ObjectNode>set("task", task()).toPrettyString() + "\n";
     }
 
-    /** JSON is valid in a recipe. */
+    /** Returns the {@code task} setting that reads the kept rows. It is JSON, which is also valid in a YAML recipe. */
     private ObjectNode task() {
         ObjectNode task = JsonNodeFactory.instance.objectNode().put("path", kept);
         columns.forEach(task.putObject("columns")::put);

@@ -4,10 +4,10 @@ import java.util.Locale;
 import java.util.Map;
 
 /**
- * What happens to a pair.
+ * The decision to keep, soften, flip or drop a pair.
  *
  * @param reason one of a few fixed phrases, by which pairs are counted
- * @param targets training targets of the pair as it is written, by column role
+ * @param targets training targets of the output pair, after any flip, by column role
  */
 record Decision(Action action, String reason, Map<String, Double> targets) {
     /** The change to a pair. */

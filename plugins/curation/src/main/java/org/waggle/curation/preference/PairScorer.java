@@ -100,7 +100,7 @@ record PairScorer(PairReader reader, List<ScoreWorker> rewards) implements MapPa
         return RowFactory.create(row.getAs(Rows.COLUMNS), true, failure, failure == null ? evidence.row() : null);
     }
 
-    /** Returns a reward's margin of each pair; none where it is not wanted, or if there is no such reward. */
+    /** Returns each pair's margin under one reward; {@code Margin.NONE} for pairs that are not wanted, or if that reward is not configured. */
     private List<Margin> margins(int reward, List<Problem> pairs, IntPredicate isWanted) {
         if (reward >= rewards.size()) {
             return Collections.nCopies(pairs.size(), Margin.NONE);
@@ -120,10 +120,7 @@ record PairScorer(PairReader reader, List<ScoreWorker> rewards) implements MapPa
         return margins;
     }
 
-    /**
-     * One group lets a judge compare the two. But a completion with reasoning or tool calls travels with the problem,
-     * so it needs a group of its own.
-     */
+    /** Returns a pair as one group, so that a judge can compare its completions. If either has reasoning or tool calls, which are stored in the problem, each completion gets its own group. */
     private List<Group> groups(TextScorer scorer, Problem pair) {
         Preference texts = preference(pair);
         // Seeds a reward by content, so that scores do not depend on partitions.

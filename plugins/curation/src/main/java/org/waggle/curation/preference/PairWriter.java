@@ -41,7 +41,7 @@ record PairWriter(Rule rule, Map<String, String> columns, boolean flips, String 
     static final String KEPT = "kept";
     static final String DROPPED = "dropped";
 
-    /** What a partition returns: its number of rows for each decision. */
+    /** Schema of a partition's result: the number of pairs for each decision. */
     static final StructType COUNTS = StructType.fromDDL("action STRING, reason STRING, pairs BIGINT");
 
     @Override
@@ -111,7 +111,7 @@ record PairWriter(Rule rule, Map<String, String> columns, boolean flips, String 
         row.set(rejected, row.replace(chosen, row.get(rejected)));
     }
 
-    /** A row may spell a column in another case. */
+    /** Returns the name of a role's column as this row spells it, which may differ in case. */
     private String name(ObjectNode row, String role) {
         try {
             return ColumnPath.step(RowValues.names(row), columns.getOrDefault(role, role))

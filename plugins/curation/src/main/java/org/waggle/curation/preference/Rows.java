@@ -14,7 +14,7 @@ final class Rows {
     /** The dataset's row as a JSON object. */
     static final String COLUMNS = "columns";
 
-    /** The exact types of its values as a JSON object, for Python rewards. */
+    /** Column with the exact types of the row's values as a JSON object, for Python rewards. */
     static final String TYPED = "typed";
 
     /** Why the row is invalid or has no score; otherwise null. */
@@ -23,7 +23,7 @@ final class Rows {
     /** The column of a pair's {@link Evidence}; null if the pair is invalid or has no score. */
     static final String EVIDENCE = "evidence";
 
-    /** Whether it is a valid pair. */
+    /** Column that is true if the row is a valid pair. */
     static final String VALID = "valid";
 
     static final StructType READ =
@@ -35,7 +35,7 @@ final class Rows {
             .add(FAILURE, "STRING")
             .add(EVIDENCE, Evidence.SCHEMA);
 
-    /** Numbers keep their digits. */
+    /** A JSON mapper that preserves all digits of numbers, including trailing zeros. */
     private static final ObjectMapper JSON = JsonMapper.builder()
             .disable(JsonNodeFeature.STRIP_TRAILING_BIGDECIMAL_ZEROES)
             .enable(DeserializationFeature.USE_BIG_DECIMAL_FOR_FLOATS)

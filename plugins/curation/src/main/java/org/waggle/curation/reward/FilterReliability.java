@@ -32,7 +32,7 @@ public final class FilterReliability implements RankingMetric {
 
     private record Scored(double[] scores, double[] correct) {}
 
-    /** Adds a problem's completions, [completions]; those with an infinite score have none, and are left out. */
+    /** Adds one problem's scores and correctness, each [completions]. Completions without a finite score are skipped. */
     @Override
     public void add(double[] scores, boolean[] right) {
         int[] scored = IntStream.range(0, scores.length)

@@ -16,7 +16,7 @@ import org.waggle.explore.network.Trainable;
 
 /** A running {@link Barfi}. A step samples episodes, updates the reward once, and then the policy. */
 final class Bilevel implements Job.Session {
-    /** The Hessian is estimated on this many times the episodes of an update. */
+    /** Number of episodes for estimating the Hessian, as a multiple of the episodes in one update. */
     private static final int HESSIAN_BATCHES = 4;
 
     /**

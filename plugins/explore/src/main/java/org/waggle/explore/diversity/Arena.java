@@ -9,9 +9,9 @@ import org.waggle.explore.environment.Simulator;
 import org.waggle.explore.environment.Simulator.Spaces;
 
 /**
- * Evaluates genomes.
+ * Evaluates genomes by running an episode with each.
  *
- * @param seed of every episode, so that a genome has one behavior
+ * @param seed shared by all episodes, so that a genome always has the same behavior
  */
 record Arena(Simulator environment, Spaces spaces, int hidden, Seed seed, boolean keepsImages)
         implements Job.Work<double[], Individual> {

@@ -37,7 +37,7 @@ interface BehaviorSpace {
                 .toList();
     }
 
-    /** Returns the novelty of each individual with respect to an archive alone; 0 if that is empty. */
+    /** Returns the novelty of each individual with respect to the archive alone; 0 if the archive is empty. */
     default double[] novelty(List<Individual> individuals, List<Individual> archive, int neighbors) {
         List<Descriptor> all =
                 describe(Stream.concat(individuals.stream(), archive.stream()).toList());

@@ -18,10 +18,7 @@ import org.waggle.explore.network.LinearLayers;
 import org.waggle.explore.network.MiniBatches;
 import org.waggle.explore.network.Trainable;
 
-/**
- * A running search. Each step has exactly {@code evaluations} episodes. With emitters, every second step goes to them,
- * and what they leave of it to novelty search. The autoencoder is trained after 1, 3, 6, 10, … steps of exploration.
- */
+/** A running diversity search. Each step has exactly {@code evaluations} episodes. If there are emitters, they run in every second step, and novelty search gets the episodes that they leave unused. The autoencoder is trained after 1, 3, 6, 10, … steps of exploration. */
 final class DiversitySearch implements Job.Session {
     /** The settings that distinguish the four search algorithms. */
     record Variant(Survival survival, Optional<AutoencoderSettings> autoencoder, Optional<EmitterSettings> emitters) {}
@@ -95,7 +92,7 @@ final class DiversitySearch implements Job.Session {
         return new Job.Report(metrics(rows), generations, rows);
     }
 
-    /** Returns the offspring, at most {@code budget}. */
+    /** Runs one generation of novelty search, and returns its offspring, at most {@code budget}. */
     private List<Individual> generation(int budget, Job.Tasks tasks) {
         Seed own = seed.at("generation").at(generations++);
         List<Individual> offspring = tasks.map(genomes(budget, own.at("mutation")), arena);
@@ -126,7 +123,7 @@ final class DiversitySearch implements Job.Session {
                 .toList();
     }
 
-    /** With dense rewards every individual is a candidate, so only a sample of a population's size is kept. */
+    /** Adds a candidate emitter for each child whose return exceeds {@code minReturn}. With dense rewards every child qualifies, so the candidates are subsampled to the population size. */
     private void nominate(List<Individual> offspring, double minReturn, Seed own) {
         offspring.stream()
                 .filter(child -> child.reward() > minReturn)
@@ -141,7 +138,7 @@ final class DiversitySearch implements Job.Session {
         return autoencoder().map(BehaviorSpace.class::cast).orElse(BehaviorSpace.HAND_MADE);
     }
 
-    /** Needs a population, whose images give the size. */
+    /** Returns the autoencoder, if this variant has one. The population must not be empty, since its images set the input size. */
     private Optional<Autoencoder> autoencoder() {
         return variant.autoencoder().map(own -> {
             LinearLayers network =

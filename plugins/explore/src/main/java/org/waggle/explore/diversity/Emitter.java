@@ -31,10 +31,7 @@ record Emitter(
      */
     record Result(Emitter emitter, List<Individual> evaluated, List<Individual> records) implements Serializable {}
 
-    /**
-     * Returns an emitter whose mutations have a third of the length of the distance to the nearest other genome, so
-     * that emitters rarely overlap.
-     */
+    /** Creates an emitter at an ancestor. Its mutation length is a third of the distance to the nearest other genome, so that emitters rarely overlap. */
     static Emitter at(Individual ancestor, List<Individual> others, double defaultMutation) {
         double nearest = others.stream()
                 .mapToDouble(other ->
@@ -45,7 +42,7 @@ record Emitter(
         return new Emitter(ancestor, nearest / 3, List.of(), List.of(), 0);
     }
 
-    /** Runs generations until it stagnates. The first of its life has {@code size} episodes, later ones twice that. */
+    /** Runs up to {@code generations} generations, stopping early on stagnation. An emitter's very first generation has {@code size} episodes, and later generations twice as many. */
     Result run(int generations, int size, Job.Work<double[], Individual> arena, Seed seed) {
         Emitter current = this;
         List<Individual> evaluated = new ArrayList<>();

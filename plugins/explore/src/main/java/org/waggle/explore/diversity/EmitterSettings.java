@@ -20,12 +20,12 @@ public record EmitterSettings(
         Check.that(population >= 1, "population", population, "must be >= 1");
     }
 
-    /** Returns the cost of trying a new emitter. */
+    /** Returns the number of episodes needed to try a new emitter. */
     int episodesPerTrial() {
         return population * (1 + (TRIAL_GENERATIONS - 1) * Emitter.OFFSPRING);
     }
 
-    /** Validates that a step can pay for one trial; without any, the search would be plain novelty search. */
+    /** Validates that a step has enough episodes to try one emitter; otherwise the search would be plain novelty search. */
     void requireBudget(EvolutionSettings evolution) {
         Check.that(
                 evolution.evaluations() >= episodesPerTrial(),

@@ -3,7 +3,7 @@ package org.waggle.explore.diversity;
 import java.io.Serializable;
 
 /**
- * A controller, and what its episode gave.
+ * A controller's genome with the results of its episode.
  *
  * @param reward the undiscounted return
  * @param image empty unless the behavior space is learned

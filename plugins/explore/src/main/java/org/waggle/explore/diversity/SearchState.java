@@ -34,8 +34,8 @@ record SearchState(
      * The lists of individuals, which a step changes in place.
      *
      * @param archive samples of past behaviors
-     * @param candidates emitters at rewarded individuals that have not run yet
-     * @param rewardArchive the emitters' records
+     * @param candidates emitters that have not run yet, each starting at a rewarded individual
+     * @param rewardArchive the individuals that set a new best return for an emitter
      */
     record Pools(
             List<Individual> population,
@@ -43,7 +43,7 @@ record SearchState(
             List<Emitter> candidates,
             List<Emitter> emitters,
             List<Individual> rewardArchive) {
-        /** Returns both archives, which novelty is measured against. */
+        /** Returns the behavior archive and the reward archive as one list, which novelty is measured against. */
         List<Individual> archives() {
             return Stream.concat(archive.stream(), rewardArchive.stream()).toList();
         }

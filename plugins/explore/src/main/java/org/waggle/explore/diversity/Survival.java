@@ -10,7 +10,7 @@ import org.waggle.explore.diversity.BehaviorSpace.Scored;
 /** How parents and offspring are ranked for the next generation. */
 enum Survival {
     NOVELTY,
-    /** Each generation uses one of the two, with equal probability. */
+    /** Each generation is ranked by either novelty or surprise, with equal probability. */
     NOVELTY_OR_SURPRISE,
     /** By Pareto front of novelty and surprise, then by novelty. */
     PARETO;

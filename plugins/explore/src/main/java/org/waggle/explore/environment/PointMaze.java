@@ -17,7 +17,7 @@ public record PointMaze() implements StepSimulator {
     private static final double SPEED = 0.06;
     private static final double GOAL_RADIUS = 0.05;
     private static final double[][] GOALS = {{0.8, 0.15}, {0.35, 0.5}};
-    /** Horizontal: y, from x, to x. */
+    /** The horizontal walls, each as y, start x and end x. */
     private static final double[][] WALLS = {{0.33, 0, 0.7}, {0.66, 0.3, 1}};
 
     private static final int STEPS = 50;

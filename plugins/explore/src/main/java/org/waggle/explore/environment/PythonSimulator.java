@@ -117,7 +117,7 @@ public record PythonSimulator(
                     .toList();
         }
 
-        /** Returns the instances that are still running. */
+        /** Advances the running instances by one time step, and returns the indices of the unfinished instances. */
         private static List<Integer> step(PythonAdapter python, List<Recorder> recorders, List<Integer> running) {
             List<double[]> actions =
                     running.stream().map(i -> recorders.get(i).act()).toList();

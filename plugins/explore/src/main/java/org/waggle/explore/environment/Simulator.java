@@ -6,7 +6,7 @@ import org.waggle.common.data.Seed;
 import org.waggle.common.failure.Check;
 import org.waggle.common.spi.Component;
 
-/** A control environment. One in Java implements {@link StepSimulator}. */
+/** A control environment. To write an environment in Java, implement {@link StepSimulator}. */
 public interface Simulator extends Component {
     /** Returns the sizes of observations and actions. */
     Spaces spaces();

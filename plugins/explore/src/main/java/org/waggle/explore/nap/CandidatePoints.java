@@ -18,7 +18,7 @@ record CandidatePoints(BlackBox function, double[][] points) implements Serializ
     /**
      * A row of the run's table: one call of the function.
      *
-     * @param purpose {@code source}, {@code target}, or {@code regret} for the calls that only measure
+     * @param purpose {@code source}, {@code target}, or {@code regret} for calls made only to measure the regret
      * @param index position in the task's sequence of calls for that purpose
      */
     record Evaluation(String purpose, int task, int index, double[] x, double value) implements Serializable {}

@@ -49,7 +49,7 @@ record NeuralProcess(LinearLayers network, double[][] points, int budget, int bu
                 new TensorRows(histories.stream().map(this::progress).toArray(float[][]::new), 2));
     }
 
-    /** A token is x, y and 1 for an evaluation, x, 0 and -1 for a candidate, and zeros for the start. */
+    /** Encodes the network's input tokens: (x, y, 1) for an evaluation, (x, 0, -1) for a candidate, and zeros for the start token. */
     private float[] tokens(EvaluationHistory history) {
         int size = points[0].length + 2;
         float[] tokens = new float[(budget + points.length) * size];
@@ -76,7 +76,7 @@ record NeuralProcess(LinearLayers network, double[][] points, int budget, int bu
         tokens[offset + x.length + 1] = kind;
     }
 
-    /** Gives a uniform value in [0, 1] about unit variance. */
+    /** Maps [0, 1] to [-2, 2], so that a uniform value has mean 0 and roughly unit variance. */
     private static float centered(double value) {
         return (float) (4 * value - 2);
     }
@@ -93,7 +93,7 @@ record NeuralProcess(LinearLayers network, double[][] points, int budget, int bu
         };
     }
 
-    /** Returns the column of a candidate's acquisition logit, which its bucket logits follow. Column 0 is the value. */
+    /** Returns the output column of a candidate's acquisition logit; its bucket logits come next. Column 0 is the value estimate. */
     int column(int point) {
         return 1 + point * (1 + buckets);
     }
@@ -123,7 +123,7 @@ record NeuralProcess(LinearLayers network, double[][] points, int budget, int bu
         return probabilities;
     }
 
-    /** Returns the bucket of a scaled value; the buckets cover [-0.1, 1.1], and the outer ones all beyond. */
+    /** Returns the bucket of a scaled value. The buckets cover [-0.1, 1.1]; values outside go to the first or last bucket. */
     int bucket(double value) {
         return (int) Math.max(0, Math.min(buckets - 1, (value - LOWEST) / RANGE * buckets));
     }

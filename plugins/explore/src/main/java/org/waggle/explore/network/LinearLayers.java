@@ -28,7 +28,7 @@ public record LinearLayers(ModuleDefinition definition) implements Serializable 
      * Declares a network.
      *
      * @param script a file of {@code src/main/torchscript}
-     * @param settings the script's, at least one
+     * @param settings values that the script reads, by name; must not be empty
      */
     public static LinearLayers of(String script, List<Layer> layers, Map<String, Integer> settings) {
         List<Weight> weights = new ArrayList<>();

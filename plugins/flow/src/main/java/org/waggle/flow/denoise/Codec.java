@@ -11,7 +11,7 @@ public interface Codec {
     /** Returns the output of a latent. */
     Image decode(float[] latent);
 
-    /** Returns the gradient with respect to a latent, given that with respect to the values of its output. */
+    /** Backpropagates a gradient from the decoded output's values to the latent. */
     float[] latentGradient(float[] latent, float[] gradient);
 
     /** Returns a latent of an image, which is first cropped and resized to the model's size. */

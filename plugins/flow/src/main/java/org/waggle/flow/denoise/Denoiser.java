@@ -8,8 +8,6 @@ public interface Denoiser {
     /** Returns the predictions, [queries][latent]. */
     float[][] predict(List<DenoiserInput> queries);
 
-    /**
-     * Returns the gradients with respect to the latents, given those of the predictions; both are [queries][latent].
-     */
+    /** Backpropagates gradients from the predictions to the input latents. The argument and the result are [queries][latent]. */
     float[][] latentGradients(List<DenoiserInput> queries, float[][] gradients);
 }

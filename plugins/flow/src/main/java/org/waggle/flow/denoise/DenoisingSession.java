@@ -17,10 +17,7 @@ import org.waggle.common.spi.Sampler;
 import org.waggle.flow.schedule.Scheduler;
 import org.waggle.search.sampler.FkSteering;
 
-/**
- * A diffusion policy, as samplers drive it. As a {@link Generator} it samples as the model's own pipeline does, in
- * {@code max-tokens} steps; at temperature 0 it adds no noise after the initial one.
- */
+/** The interface through which samplers run a diffusion policy. As a {@link Generator} it samples as the model's own pipeline does, in {@code max-tokens} steps; at temperature 0 only the initial latent is random. */
 public final class DenoisingSession implements Generator, FkSteering.Steerable {
     private final Denoiser denoiser;
     private final Scheduler scheduler;
@@ -48,7 +45,7 @@ public final class DenoisingSession implements Generator, FkSteering.Steerable {
         return scheduler;
     }
 
-    /** Returns what decodes its latents. */
+    /** Returns the codec that converts between latents and outputs. */
     public Codec codec() {
         return codec;
     }

@@ -7,10 +7,10 @@ import java.util.Map;
 import org.waggle.flow.network.Batching;
 
 /**
- * Queries without repetitions, so that paths with a common prefix share its evaluations.
+ * Deduplicated denoiser inputs, so that the common prefix of several denoising paths is evaluated once.
  *
- * @param distinct in the order of their first occurrence
- * @param indices where each of the original queries is among them
+ * @param distinct the inputs, in the order of their first occurrence
+ * @param indices each original input's index in {@code distinct}
  */
 public record DistinctInputs(List<DenoiserInput> distinct, int[] indices) {
     /** Removes the repetitions. */
@@ -27,7 +27,7 @@ public record DistinctInputs(List<DenoiserInput> distinct, int[] indices) {
         return new DistinctInputs(distinct, indices);
     }
 
-    /** Returns the predictions for the distinct queries, computed in batches of at most a size. */
+    /** Returns the predictions for the distinct queries, computed in batches of at most {@code batchSize}. */
     public float[][] predict(Denoiser denoiser, int batchSize) {
         return Batching.map(distinct.size(), batchSize, (from, to) -> denoiser.predict(distinct.subList(from, to)));
     }

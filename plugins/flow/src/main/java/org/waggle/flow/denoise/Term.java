@@ -4,10 +4,10 @@ import org.waggle.flow.schedule.Transition;
 import org.waggle.flow.schedule.Vectors;
 
 /**
- * The log-probability of one trained token, as a function of the mean μ that a transition makes of a prediction.
+ * The log-probability of one trained token, as a function of the mean μ. The transition computes μ from the denoiser's prediction.
  *
- * @param token index within its completion
- * @param target y, as large as a latent
+ * @param token the token's index within its completion
+ * @param target y, with the size of a latent
  * @param weight multiplies the log-probability
  */
 public record Term(int token, DenoiserInput query, Transition transition, Kind kind, float[] target, double weight) {

@@ -20,7 +20,7 @@ final class TermCodec {
 
     private TermCodec() {}
 
-    /** One step's target is the next one's latent, so each array is written once. */
+    /** Encodes the terms. Shared arrays are written once, since one step's target is the next step's latent. */
     static Attachment encode(List<Term> terms) {
         IdentityHashMap<float[], Integer> indices = new IdentityHashMap<>();
         List<float[]> arrays = terms.stream()

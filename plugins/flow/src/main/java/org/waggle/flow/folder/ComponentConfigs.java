@@ -51,7 +51,7 @@ final class ComponentConfigs {
         }
     }
 
-    /** Weights are written in float32, and transformers loads a model in the type that it declares. */
+    /** Sets any declared dtype to float32. Weights are written in float32, and transformers loads a model in its declared dtype. */
     private static void declareFloat32(ObjectNode config) {
         Stream.of("dtype", "torch_dtype").filter(config::hasNonNull).forEach(key -> config.put(key, "float32"));
     }
@@ -118,7 +118,7 @@ final class ComponentConfigs {
         return Objects.requireNonNull(configs.get(component), component);
     }
 
-    /** Returns the texts of those that differ from the folder's, by their paths in the standard layout. */
+    /** Returns the JSON of each configuration that differs from the stored file, by its path in the standard layout. */
     Map<String, String> changed() {
         return changed;
     }

@@ -20,7 +20,7 @@ final class ModelIndex {
     static final String SD3 = "StableDiffusion3Pipeline";
     static final String SCHEDULER = "scheduler";
 
-    /** They do not take part in sampling. */
+    /** Pipeline components that are skipped, because sampling does not use them. */
     private static final List<String> IGNORED = List.of("safety_checker", "feature_extractor", "image_encoder");
 
     private final PartReader reader;
@@ -28,7 +28,7 @@ final class ModelIndex {
     private final String pipeline;
     private final SortedMap<String, String> classes = new TreeMap<>();
 
-    /** Reads it, and refuses unsupported pipelines and components by name. */
+    /** Reads {@code model_index.json}, and rejects unsupported pipelines and components with an error that names them. */
     ModelIndex(PartReader reader) {
         this.reader = reader;
         this.index = reader.config(FILE);
@@ -101,7 +101,7 @@ final class ModelIndex {
         return classes.containsKey(component);
     }
 
-    /** Returns the class of a component that it {@link #has}. */
+    /** Returns the class name of a component for which {@link #has} is true. */
     String type(String component) {
         return Objects.requireNonNull(classes.get(component), component);
     }
@@ -119,7 +119,7 @@ final class ModelIndex {
                         : "/diffusion_pytorch_model.safetensors");
     }
 
-    /** Returns where this folder has a file of the standard layout. Early DDPM folders have no subfolders. */
+    /** Maps a path in the standard layout to the actual path in this folder. Early DDPM folders have no subfolders. */
     String stored(String file) {
         boolean isFlat = classes.size() == 2
                 && !reader.folder().has(config("unet"))
@@ -150,7 +150,7 @@ final class ModelIndex {
         return configured().stream().filter(name -> !name.equals(SCHEDULER)).toList();
     }
 
-    /** Returns the index of a checkpoint or an export, which lacks the ignored components. */
+    /** Returns the {@code model_index.json} for a checkpoint or an export, with the ignored components set to null. */
     String written() {
         ObjectNode copy = index.node().deepCopy();
         Stream.concat(IGNORED.stream(), Stream.of("tokenizer_3"))

@@ -13,7 +13,7 @@ import org.waggle.common.weights.WeightFiles;
 import org.waggle.executor.model.AdapterConfig;
 import org.waggle.executor.model.ModelFolder;
 
-/** Recognizes the other forms in which diffusion models are shared, to say how each becomes a pipeline's folder. */
+/** Recognizes diffusion models that are not complete pipeline folders, such as single-file checkpoints and LoRAs, so that an error can explain how to convert them. */
 final class PartialModels {
     private static final String SINGLE_FILE = "%s a single-file checkpoint, not a diffusers folder (convert it with"
             + " diffusers: StableDiffusionPipeline.from_single_file(FILE).save_pretrained(FOLDER))";
@@ -30,7 +30,7 @@ final class PartialModels {
 
     private PartialModels() {}
 
-    /** Returns what a path is and what to do with it, if it holds such a model. */
+    /** Returns the kind of partial model at a path and how to convert it; empty if none is recognized. */
     static Optional<String> describe(ModelFolder path) {
         if (path.has(ModelIndex.FILE)
                 || path.has(AdapterConfig.FILE)

@@ -16,7 +16,7 @@ final class TextualInversion {
 
     private TextualInversion() {}
 
-    /** Returns a hint for each such embedding, with what a prompt must say instead. */
+    /** Returns a hint for each multi-vector embedding, with the expanded tokens that a prompt must spell out. */
     static List<String> hints(PartReader reader) {
         Set<String> added = new TreeSet<>();
         if (reader.folder().has(RULES)) {

@@ -15,16 +15,12 @@ import org.apache.hadoop.fs.Path;
 import org.waggle.common.weights.WeightFiles;
 import org.waggle.executor.model.ModelFolder;
 
-/**
- * Finds each network's weights among the variants that {@code save_pretrained(variant=...)} writes. If all networks
- * have weights without a variant, those are read. Otherwise the folder is read as diffusers reads it with the variant
- * that it needs: from that variant wherever a network has it.
- */
+/** Finds each network's weights among the variants that {@code save_pretrained(variant=...)} writes. If all networks have default weights, those are read. Otherwise a variant is chosen and, as in diffusers, read for every network that has it. */
 final class WeightVariants {
     private static final String SUFFIX = ".safetensors";
     private static final int MAX_FILES = 1000;
 
-    /** Other precisions of the same weights come before other weights, such as {@code non_ema}. */
+    /** The variants that only change the precision. They are preferred to variants with different weights, such as {@code non_ema}. */
     private static final List<String> PRECISIONS = List.of("fp32", "fp16", "bf16");
 
     private static final Comparator<String> PREFERENCE = Comparator.<String>comparingInt(
@@ -72,7 +68,7 @@ final class WeightVariants {
         return Objects.requireNonNull(variants.get(network));
     }
 
-    /** A variant is one file, or an index under the current or the earlier name. */
+    /** Lists the variants of a weights file, preferred first. Each maps to a single file or to a shard index, under diffusers' current or older naming scheme. */
     private NavigableMap<String, String> list(String plain) {
         Path file = new Path(folder.folder(), plain);
         String directory = plain.substring(0, plain.length() - file.getName().length());
@@ -89,7 +85,7 @@ final class WeightVariants {
         return found;
     }
 
-    /** Returns the path that a network's weights are opened by; the one without a variant if it has no weights. */
+    /** Returns the path of a network's chosen weights variant, or the default path if no variant was chosen. */
     String file(String network) {
         return Optional.ofNullable(chosen.get(network))
                 .map(variant -> of(network).get(variant))

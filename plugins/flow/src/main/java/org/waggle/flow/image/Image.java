@@ -36,19 +36,19 @@ public record Image(int channels, int height, int width, float[] values) {
                 : ImageFiles.decode(output.bytes());
     }
 
-    /** Returns whether it is a point. */
+    /** Returns whether this image represents a point, that is, has a single pixel. */
     public boolean isPoint() {
         return height == 1 && width == 1;
     }
 
-    /** Encodes it as PNG, or a point as JSON. */
+    /** Encodes this image as PNG, or as JSON if it is a point. */
     public Attachment encoded() {
         return isPoint()
                 ? new Attachment(POINT, Arrays.toString(values).getBytes(StandardCharsets.UTF_8))
                 : new Attachment(PNG, ImageFiles.png(this));
     }
 
-    /** Returns it in gray (1) or RGB (3), converted as Pillow does. */
+    /** Returns this image with 1 (gray) or 3 (RGB) channels, converted as Pillow does. */
     public Image withChannels(int count) {
         if (count == channels) {
             return this;
@@ -63,10 +63,7 @@ public record Image(int channels, int height, int width, float[] values) {
         return new Image(count, height, width, converted);
     }
 
-    /**
-     * Returns the largest centered crop with the proportions of a size, resized to it with antialiased bilinear
-     * weights.
-     */
+    /** Center-crops this image to the aspect ratio of {@code rows} × {@code columns}, and resizes it to that size by antialiased bilinear interpolation. */
     public Image fitted(int rows, int columns) {
         if (rows == height && columns == width) {
             return this;

@@ -32,10 +32,10 @@ import org.waggle.common.failure.RunException;
 
 /** Reads and writes image files with the JDK's codecs, and those of TwelveMonkeys for WebP and PNM. */
 public final class ImageFiles {
-    /** Larger files are refused. */
+    /** Maximum size of an image file; larger files are rejected. */
     public static final int MAX_BYTES = 64 << 20;
 
-    /** Pillow's limit. */
+    /** Maximum number of pixels in an image file, as in Pillow. */
     private static final long MAX_PIXELS = 178_956_970;
 
     /** Larger images are subsampled while decoding, which bounds memory use. */
@@ -50,7 +50,7 @@ public final class ImageFiles {
 
     private ImageFiles() {}
 
-    /** Other codecs on the class path would give other pixels and file sizes. */
+    /** Returns only the JDK's own codecs, because other codecs on the class path would give different pixels and file sizes. */
     private static <T> Stream<T> ofJdk(Class<T> kind) {
         Iterable<T> all = () -> IIORegistry.getDefaultInstance().getServiceProviders(kind, false);
         return StreamSupport.stream(all.spliterator(), false)

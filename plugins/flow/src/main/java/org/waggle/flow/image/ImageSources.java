@@ -16,7 +16,7 @@ import org.waggle.executor.task.RowTask;
 public final class ImageSources {
     private static final int SHOWN = 200;
 
-    /** Local files need no settings, and loading those takes longer than decoding a small image. */
+    /** Storage for local files. It skips Hadoop's default configuration, which takes longer to load than a small image takes to decode. */
     private static final Storage LOCAL = new Storage(new Configuration(false));
 
     private ImageSources() {}
@@ -49,9 +49,9 @@ public final class ImageSources {
     }
 
     /**
-     * Reads a problem's own image, its completion.
+     * Reads the image in a problem's completion column.
      *
-     * @param user what needs it, for the message
+     * @param user the component that needs the image, for the error message
      */
     public static Image of(Problem problem, String user) {
         String value = problem.extra().get(RowTask.COMPLETION);

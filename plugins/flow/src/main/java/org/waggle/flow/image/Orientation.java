@@ -40,7 +40,7 @@ record Orientation(int value) {
         return value >= 5;
     }
 
-    /** Returns the index in the upright image of a pixel in the stored one, whose size is given. */
+    /** Maps pixel (x, y) of the stored image to its index in the upright image. The width and height are the stored image's. */
     int index(int x, int y, int width, int height) {
         int column = value == 2 || value == 3 || value >= 7 ? width - 1 - x : x;
         int row = value == 3 || value == 4 || value == 6 || value == 7 ? height - 1 - y : y;
@@ -79,7 +79,7 @@ record Orientation(int value) {
         return found;
     }
 
-    /** A PNG chunk is its length, name, data and checksum. A RIFF chunk is its name, length and data of even length. */
+    /** Returns the chunks with the given names. A PNG chunk consists of length, name, data and checksum; a RIFF chunk of name, length and data padded to an even length. */
     private static List<ByteBuffer> chunks(ByteBuffer file, int first, int lengthOffset, List<String> names) {
         List<ByteBuffer> found = new ArrayList<>();
         int at = first;

@@ -47,7 +47,7 @@ record Pixels(BufferedImage source) {
         return source.getColorModel().getColorSpace().getType() == colorSpace;
     }
 
-    /** Returns [width][channels]. */
+    /** Returns the values of one pixel row, [width][channels]. */
     private float[] row(int y) {
         int width = source.getWidth();
         float full = (1 << source.getColorModel().getComponentSize(0)) - 1f;
@@ -71,7 +71,7 @@ record Pixels(BufferedImage source) {
         return values;
     }
 
-    /** Converts CMYK as Pillow does, where getRGB would brighten it. */
+    /** Converts a CMYK row to RGB as Pillow does; getRGB would give brighter colors. */
     private float[] ofInks(int y, float full) {
         float[] inks = source.getRaster().getPixels(0, y, source.getWidth(), 1, (float[]) null);
         int bands = inks.length / source.getWidth();

@@ -22,7 +22,7 @@ final class PromptHistory {
         Check.that(history >= 0 && history <= MAX_STEPS, "history", history, "must be in [0, 1000]");
     }
 
-    /** Returns the moments of the batch's prompts, in this step and those kept. */
+    /** Returns the reward moments of each prompt in the batch, pooled over this step and the stored earlier steps. */
     static SortedMap<String, Moments> pooled(List<GroupSummary> batch, StepContext context, int history) {
         SortedMap<String, Moments> pooled = current(batch);
         SortedMap<String, Double> state = context.state();

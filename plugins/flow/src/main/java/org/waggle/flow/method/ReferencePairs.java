@@ -7,7 +7,7 @@ import org.waggle.common.data.Pick;
 import org.waggle.common.spi.Selector;
 import org.waggle.common.spi.StepContext;
 
-/** RPO's pairs (arXiv:2407.12164): sample 0 against each other, labelled y ~ Bernoulli(σ(r₀ - r)). */
+/** RPO's pairs (arXiv:2407.12164): pairs sample 0 with every other sample, labelled y ~ Bernoulli(σ(r₀ - r)). */
 @Doc("Pairs sample 0 with each other completion, and draws which is preferred from their reward difference (RPO).")
 public record ReferencePairs() implements Selector {
     @Override

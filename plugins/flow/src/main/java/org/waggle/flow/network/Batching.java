@@ -7,7 +7,7 @@ public final class Batching {
     /** Computes the rows [from, to). */
     @FunctionalInterface
     public interface Rows {
-        /** Returns them. */
+        /** Returns the rows [from, to). */
         float[][] of(int from, int to);
     }
 

@@ -3,11 +3,11 @@ package org.waggle.flow.network;
 import java.util.stream.Stream;
 import org.waggle.common.architecture.ConfigNode;
 
-/** The transformer of either half of CLIP. */
+/** The transformer layers of CLIP's text or vision encoder. */
 final class ClipLayers {
     private ClipLayers() {}
 
-    /** Declares the layers of a model. CLIP's own configurations omit sizes that equal these defaults of ViT-B/32. */
+    /** Declares an encoder's layers. Missing sizes default to ViT-B/32's, since CLIP's configurations omit those values. */
     static Declaration of(ConfigNode config, String model, int width, int defaultHeads) {
         int layers = config.size("num_hidden_layers", 12);
         int heads = config.size("num_attention_heads", defaultHeads);

@@ -89,7 +89,7 @@ final class Declaration {
         return new ConfigNode(all.setAll((ObjectNode) config.node()), config.where());
     }
 
-    /** Returns a required list of widths, each a positive multiple of a number. */
+    /** Reads a required list of widths, each a positive multiple of {@code multipleOf}. */
     static List<Integer> widths(ConfigNode config, String key, int multipleOf) {
         List<Integer> widths = config.integers(key);
         if (widths.isEmpty() || widths.stream().anyMatch(width -> width < 1 || width % multipleOf != 0)) {

@@ -8,7 +8,7 @@ import org.waggle.executor.engine.loaded.TensorRows;
 
 /** The shape of a latent or an image. */
 public record Extent(int channels, int height, int width) implements Serializable {
-    /** Reads {@code in_channels} and {@code sample_size}, whose sides must be multiples of a number. */
+    /** Reads {@code in_channels} and {@code sample_size}, whose sides must be multiples of {@code multipleOf}. */
     static Extent of(ConfigNode config, int multipleOf) {
         String key = "sample_size";
         List<Integer> sides =

@@ -21,14 +21,14 @@ public record Part(ModuleDefinition module, InitialWeights weights, String id) i
         return module.layout().size() * Float.BYTES;
     }
 
-    /** Loads it in float32; the caller closes it. */
+    /** Loads the network in float32; the caller closes the result. */
     public TorchModule open(ComputeSettings settings) {
         ComputeSettings exact = settings.with(settings.decodingThreads(), Precision.FLOAT32);
         return TorchModule.open(
                 module, exact, new WeightPieces(weights, module.layout().size(), Precision.FLOAT32));
     }
 
-    /** Works with this JVM's copy, which is loaded on first use and closed with the run's policies. */
+    /** Applies a function to this JVM's cached copy of the network, which is loaded on first use and closed with the run's policies. */
     public <R> R use(ComputeSettings settings, Function<TorchModule, R> work) {
         try (PolicyCache.Held<TorchModule> held =
                 PolicyCache.shared().holdFrozen(id + settings, TorchModule.class, () -> open(settings))) {

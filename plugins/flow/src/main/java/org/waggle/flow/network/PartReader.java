@@ -54,7 +54,7 @@ public record PartReader(ModelFolder folder, Optional<Seed> random) {
         }
     }
 
-    /** Returns the files that hold the weights of a file name or an index: that file, or the index with its shards. */
+    /** Returns the files that a weights path refers to: a single file, or an index and its shards. */
     public List<String> weightFiles(String file) {
         String directory = file.substring(0, file.lastIndexOf('/') + 1);
         try (WeightFiles files = WeightFiles.open(folder.storage(), path(file))) {
@@ -69,7 +69,7 @@ public record PartReader(ModelFolder folder, Optional<Seed> random) {
     /**
      * Returns a network with the weights in a file.
      *
-     * @throws RunException if one is missing or has another shape
+     * @throws RunException if a weight is missing or has the wrong shape
      */
     public Part read(String file, ModuleDefinition module) {
         if (random.isPresent()) {

@@ -11,7 +11,7 @@ import org.waggle.executor.engine.loaded.ModuleDefinition;
 /**
  * diffusers' {@code AutoencoderKL}.
  *
- * @param image shape of the images of the denoiser's latents
+ * @param image shape of the images that the denoiser's latents decode to
  */
 public record Vae(ModuleDefinition module, Extent image) {
     /** Reads the configuration, for latents of a shape. */

@@ -14,11 +14,10 @@ import org.waggle.flow.network.Part;
 import org.waggle.flow.schedule.Vectors;
 
 /**
- * What a model's latents stand for. Without a VAE they are the outputs themselves: one pixel is a point, 1 or 3
- * channels are a gray or RGB image in [-1, 1], and any other number of channels are the gray frames of a video.
+ * Defines how a model's latents map to outputs. Without a VAE the latents are the outputs themselves: one pixel is a point, 1 or 3 channels are a gray or RGB image in [-1, 1], and any other number of channels are the gray frames of a video.
  *
  * @param output shape of the decoded {@link Image}
- * @param vae null without one
+ * @param vae null if the model has no VAE
  */
 public record OutputSpace(
         Extent latent, Extent output, @Nullable Part vae) implements Serializable {
@@ -55,7 +54,7 @@ public record OutputSpace(
         return new OnDevice(this, settings);
     }
 
-    /** The VAE decodes one latent at a time, which bounds its memory. */
+    /** The codec on one device. The VAE decodes one latent at a time, which bounds memory use. */
     private record OnDevice(OutputSpace space, ComputeSettings settings) implements Codec {
         @Override
         public int size() {

@@ -20,12 +20,12 @@ import org.waggle.flow.network.Part;
  * @param length tokens that a prompt is padded to
  */
 public record TextConditioning(List<Encoder> encoders, int length) implements Serializable {
-    /** No conditioning: prompts are only for rewards and people. */
+    /** No conditioning: the model ignores prompts, which are used only by rewards and for display. */
     public static final TextConditioning NONE = new TextConditioning(List.of(), Integer.MAX_VALUE);
 
     private static final int CACHED_PROMPTS = 64;
 
-    /** Reads any prompt as the single token 0. */
+    /** Files of a placeholder tokenizer that encodes any prompt as the single token 0. */
     private static final Map<String, String> NO_TOKENIZER =
             Map.of(Tokenizer.RULES_FILE, """
                 {"version": "1.0", "added_tokens": [],
@@ -36,7 +36,7 @@ public record TextConditioning(List<Encoder> encoders, int length) implements Se
                  "model": {"type": "WordLevel", "vocab": {"<unconditional>": 0}, "unk_token": "<unconditional>"}}
                 """, Tokenizer.CONFIG_FILE, "{}");
 
-    /** Each version of the policy has the same encoders, so their outputs outlive it. */
+    /** Recently used encoder outputs. The encoders are frozen, so entries stay valid across policy versions. */
     private static final Map<List<Object>, float[]> CACHE =
             Collections.synchronizedMap(new LinkedHashMap<>(CACHED_PROMPTS, 0.75f, true) {
                 @Override
@@ -81,7 +81,7 @@ public record TextConditioning(List<Encoder> encoders, int length) implements Se
         return encoded;
     }
 
-    /** CLIP's tokenizer ignores case and spacing, so the decoded words give the same tokens as the original text. */
+    /** Decodes a prompt's tokens to text. CLIP's tokenizer ignores case and spacing, so the result tokenizes as the original text does. */
     private String words(int[] prompt) {
         return encoders.get(0)
                 .tokenizer()

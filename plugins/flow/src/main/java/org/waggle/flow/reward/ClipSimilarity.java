@@ -29,9 +29,7 @@ import org.waggle.flow.network.PartReader;
 import org.waggle.flow.schedule.Vectors;
 
 /**
- * The cosine similarity of CLIP's embeddings (arXiv:2103.00020) of an image and its prompt. With an image weight λ it
- * is RPO's harmonic reward (arXiv:2407.12164) of that and the similarity to the problem's own image, with s = (cosine +
- * 1) / 2:
+ * The cosine similarity of CLIP's embeddings (arXiv:2103.00020) of an image and its prompt. With an image weight λ, the reward is RPO's weighted harmonic mean (arXiv:2407.12164) of the similarities to the prompt and to the problem's own image, with s = (cosine + 1) / 2:
  *
  * <pre>r = 1 / (λ / s_image + (1 - λ) / s_text)</pre>
  */
@@ -68,7 +66,7 @@ public record ClipSimilarity(
         }
     }
 
-    /** The unit vectors that an embedding is compared with; the second is the text's again if it has no weight. */
+    /** The unit embeddings of the prompt and of the problem's image. If the image weight is 0, {@code image} repeats {@code text}. */
     private record Anchors(float[] text, float[] image) {}
 
     @Override

@@ -98,7 +98,7 @@ public record ImageClassifier(
         return labels.isEmpty() ? List.of(problem.answer().isEmpty() ? problem.prompt() : problem.answer()) : labels;
     }
 
-    /** A name also matches one of the comma-separated synonyms that ImageNet's labels have. */
+    /** Returns the class indices of the wanted labels. A label may match any of the comma-separated synonyms in an ImageNet class name. */
     private Set<Integer> indices(List<String> names, List<String> wanted) {
         Set<Integer> all = new TreeSet<>();
         for (String label : wanted) {
@@ -142,7 +142,7 @@ public record ImageClassifier(
                         resolution));
     }
 
-    /** transformers omits its default of two labels. */
+    /** Returns the class names from {@code id2label}, or transformers' two default names, which it omits from configurations. */
     private static List<String> names(PartReader reader) {
         ConfigNode names = reader.config(ModelFolder.CONFIG).child("id2label");
         return IntStream.range(0, Math.max(2, names.node().size()))

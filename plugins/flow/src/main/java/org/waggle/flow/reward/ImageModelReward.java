@@ -15,6 +15,7 @@ import org.waggle.executor.engine.loaded.TorchModule;
 import org.waggle.executor.model.ModelHost;
 import org.waggle.executor.model.ModelSource;
 import org.waggle.executor.policy.PolicyCache;
+import org.waggle.flow.image.DifferentiableReward;
 import org.waggle.flow.image.Image;
 import org.waggle.flow.network.Batching;
 import org.waggle.flow.network.PartReader;
@@ -29,7 +30,7 @@ interface ImageModelReward extends DifferentiableReward, ModelUse {
 
     int threads();
 
-    /** Works with this JVM's copy of something that is read from the model's folder on first use. */
+    /** Applies {@code work} to this JVM's cached copy of the model, which {@code open} loads on first use. */
     default <T extends NativeModel, R> R use(
             Class<T> type, BiFunction<PartReader, ComputeSettings, T> open, Function<T, R> work) {
         ModelHost host = ModelHost.find();

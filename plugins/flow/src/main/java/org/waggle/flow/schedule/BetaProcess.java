@@ -91,13 +91,13 @@ final class BetaProcess implements Serializable {
                 .toArray();
     }
 
-    /** The log of the signal-to-noise ratio is a quantile of a Laplace distribution (arXiv:2407.03297). */
+    /** Returns ᾱ of the Laplace schedule, whose log signal-to-noise ratio is a quantile of a Laplace distribution (arXiv:2407.03297). */
     private static double laplace(double share) {
         double ratio = Math.pow(1 - 2 * Math.abs(0.5 - share) + 1e-6, share <= 0.5 ? -0.5 : 0.5);
         return Math.sqrt(ratio / (1 + ratio));
     }
 
-    /** Shifts and scales √ᾱ, so that the first stays and the last is 0 (arXiv:2305.08891, algorithm 1). */
+    /** Shifts and scales √ᾱ, so that its first value is unchanged and its last is 0 (arXiv:2305.08891, algorithm 1). */
     private static void rescale(double[] alphas, double min) {
         double first = Math.sqrt(alphas[0]);
         double last = Math.sqrt(alphas[alphas.length - 1]);
@@ -116,7 +116,7 @@ final class BetaProcess implements Serializable {
         return new Level(timestep, Math.sqrt(alpha), Math.sqrt(1 - alpha));
     }
 
-    /** Refuses a sampler that starts at a timestep without signal, where ε says nothing about the clean sample. */
+    /** Rejects an ε-predicting model whose sampling starts at a timestep without signal, where ε gives no estimate of the clean sample. */
     void requireEstimate(int timestep, ConfigNode config) {
         if (prediction.equals("epsilon") && at(timestep).signal() == 0) {
             throw config.invalid(

@@ -60,7 +60,7 @@ public final class BetaScheduler implements Scheduler {
         return type.equals(SchedulerClass.LCM) ? new ConsistencyScheduler(config) : new BetaScheduler(config, type);
     }
 
-    /** Returns whether a configuration clips the estimate of the clean sample, be it only by its class's default. */
+    /** Returns whether a configuration clips the estimate of the clean sample, explicitly or by its class's default. */
     public static boolean clips(ConfigNode config) {
         return clips(config, SchedulerClass.of(config));
     }
@@ -81,7 +81,7 @@ public final class BetaScheduler implements Scheduler {
                         unused.isEmpty() ? "" : ", but without " + String.join(" and ", unused));
     }
 
-    /** Returns a hint if DDIM replaces the folder's scheduler, or if that one needs many steps. */
+    /** Returns a hint if DDIM replaces the folder's scheduler, or if the folder's scheduler needs many steps. */
     @Override
     public Optional<String> hint() {
         if (hasLargeVariance) {
@@ -102,7 +102,7 @@ public final class BetaScheduler implements Scheduler {
         return endsClean ? BetaProcess.CLEAN : process.at(0);
     }
 
-    /** The order of operations is NumPy's, which decides how a half is rounded. */
+    /** Returns the training timestep of a sampling step. Operations follow NumPy's order, so that halves round the same way. */
     private int timestep(int step, int steps) {
         int left = steps - 1 - step;
         double all = process.timesteps();
@@ -113,7 +113,7 @@ public final class BetaScheduler implements Scheduler {
         };
     }
 
-    /** diffusers' DDIM goes back by a fixed number of timesteps. The other schedulers go to their next timestep. */
+    /** Returns the level that a step ends at. diffusers' DDIM goes back by a fixed number of timesteps; the other schedulers go to their next timestep. */
     @Override
     public Level reached(Level from, Level next, int steps) {
         if (!hasFixedStride) {
@@ -140,7 +140,7 @@ public final class BetaScheduler implements Scheduler {
         return BetaProcess.step(from, to, process.estimate(from), limit, std);
     }
 
-    /** DDPM's posterior (equation 7), which uses the clipped estimate throughout. */
+    /** Returns the deterministic DDIM step or, for DDPM, the posterior (equation 7), which uses the clipped estimate throughout. */
     @Override
     public Transition usual(Level from, Level to) {
         if (!isAncestral) {

@@ -35,7 +35,7 @@ public record FlowScheduler(int trainSteps, double shift) implements Scheduler {
         return new FlowScheduler(config.size("num_train_timesteps", 1000), config.number("shift", 1));
     }
 
-    /** As in diffusers, the smallest σ is shifted twice. */
+    /** Returns the noise levels. As in diffusers, the smallest nonzero σ is shifted twice. */
     @Override
     public List<Level> levels(int steps) {
         double span = 1 - shifted(1.0 / trainSteps);

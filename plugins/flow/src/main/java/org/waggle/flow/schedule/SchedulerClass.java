@@ -13,7 +13,7 @@ record SchedulerClass(String name, double betaStart, double betaEnd, String beta
 
     private static final String KEY = "_class_name";
 
-    /** They solve the same process as DDIM, which can therefore sample their models. */
+    /** The schedulers that DDIM replaces. They solve the same process, so DDIM can sample their models. */
     private static final List<SchedulerClass> SOLVERS = Stream.concat(
                     Stream.of(
                                     "PNDMScheduler",
@@ -38,7 +38,7 @@ record SchedulerClass(String name, double betaStart, double betaEnd, String beta
         return new SchedulerClass(name, 1e-4, 0.02, "linear");
     }
 
-    /** Returns the class that a configuration names, and refuses any other by name. */
+    /** Returns the scheduler class that a configuration declares, or throws if that class is unsupported. */
     static SchedulerClass of(ConfigNode config) {
         String name = config.text(KEY, DDPM.name);
         if (name.startsWith("EDM")) {
@@ -57,7 +57,7 @@ record SchedulerClass(String name, double betaStart, double betaEnd, String beta
         return all.get(names.indexOf(name));
     }
 
-    /** Whether DDIM samples in its place. */
+    /** Returns whether DDIM is used in place of this scheduler. */
     boolean isReplaced() {
         return SOLVERS.contains(this);
     }

@@ -19,10 +19,7 @@ import org.waggle.executor.task.BadRowAction;
 import org.waggle.executor.task.Epochs;
 import org.waggle.executor.task.RowTask;
 
-/**
- * Stands for a dataset of the format {@code images}. As a task it serves only stored runs that have no snapshot: they
- * resume with the images, prompts and order that they began with.
- */
+/** An alias for a dataset of the format {@code images}. It acts as a task only for stored runs that have no data snapshot, so that they resume with their original images, prompts and order. */
 @Doc("A folder of images; short for a dataset with format: images. Prompts come from its metadata, else from caption"
         + " files, else from the names of its subfolders.")
 public record ImageFolder(

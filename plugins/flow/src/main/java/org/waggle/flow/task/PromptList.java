@@ -11,7 +11,7 @@ import org.waggle.common.data.Split;
 import org.waggle.common.failure.Check;
 import org.waggle.common.spi.Task;
 
-/** A few prompts, in turn. They are also the held-out ones, where only the noise is new. */
+/** A task that cycles through a list of prompts. The held-out split uses the same prompts with new noise. */
 @Doc("Prompts listed in the recipe, for a diffusion model. Evaluation uses the same prompts with other noise.")
 public record PromptList(
         @Default("['']") @Doc("The prompts; the default suits an unconditional model.")

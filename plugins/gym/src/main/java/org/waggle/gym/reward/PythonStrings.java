@@ -10,7 +10,7 @@ final class PythonStrings {
     /** Python's digit limit for parsing integers. */
     private static final int MAX_DIGITS = 4300;
 
-    /** Prevents a short string with a huge exponent from exhausting memory. */
+    /** Largest accepted magnitude of a decimal exponent, so that a short string cannot exhaust memory. */
     private static final int LARGEST_EXPONENT = 10_000;
 
     private static final Pattern INTEGER = Pattern.compile("[+-]?\\p{Nd}++(_\\p{Nd}++)*+");

@@ -20,7 +20,7 @@ final class ArcInputs {
         return color < other ? color : color + 1;
     }
 
-    /** Colours of a block: one for all cells, or one for each. */
+    /** Samples a block's cells: all in one colour if {@code isSolid}, else each in a random colour. */
     private static int[] block(boolean isSolid, int length, SequentialRandom random) {
         int color = color(random);
         return ArcRule.row(length, index -> isSolid ? color : color(random));
@@ -59,7 +59,7 @@ final class ArcInputs {
         return Optional.of(placed(size, from, block(true, length, random)));
     }
 
-    /** A block of another colour somewhere beside a dot. */
+    /** Samples rows with a dot and, on either side of it, a block of a different colour. */
     static ArcRule.Inputs blockAndDot(int dotColor) {
         return (random, size) -> {
             int dot = random.from(0, size - 1);

@@ -144,7 +144,7 @@ public record DecimalArithmetic(
                 notes);
     }
 
-    /** reasoning-gym reads numbers as Python's floats: 4.500 is 4.5, and 4.000 is 4.0. */
+    /** Parses a number with the digits of a Python float, as reasoning-gym does: 4.500 is 4.5, and 4.000 is 4.0. */
     private static BigDecimal number(String text) {
         BigDecimal number = new BigDecimal(text);
         BigDecimal shortest = number.stripTrailingZeros();

@@ -3,7 +3,7 @@ package org.waggle.remote.mcp;
 import io.modelcontextprotocol.spec.McpClientTransport;
 import java.util.concurrent.CompletableFuture;
 
-/** The way to an MCP server. */
+/** A connection to an MCP server, over HTTP or stdio. */
 sealed interface Connection extends AutoCloseable permits HttpConnection, StdioConnection {
     /** Returns the server's name for messages, without secrets. */
     String name();

@@ -36,9 +36,7 @@ final class HttpConnection implements Connection {
                 .build();
     }
 
-    /**
-     * The SDK builds a client per session, and Java 17 frees a client's thread and sockets only when it collects it.
-     */
+    /** Returns a builder that always yields the shared HTTP client. The SDK would build a client per session, and Java 17 frees a client's thread and sockets only on garbage collection. */
     private static HttpClient.Builder sharedClient() {
         return (HttpClient.Builder) Proxy.newProxyInstance(
                 HttpConnection.class.getClassLoader(),

@@ -12,7 +12,7 @@ import java.util.concurrent.TimeUnit;
 final class SessionLease implements AutoCloseable {
     private static final int IDLE_SECONDS = 10;
 
-    /** Guards itself and all counters. */
+    /** The shared sessions, by their settings. This map's lock also guards all lease counters. */
     private static final Map<Mcp, Counted> SHARED = new HashMap<>();
 
     private final Mcp settings;

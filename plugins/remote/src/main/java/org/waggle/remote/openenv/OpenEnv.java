@@ -60,7 +60,7 @@ public record OpenEnv(
         @Later("none") @Default("outages") @Doc(ServerFailures.DOC)
         ServerFailures serverFailures)
         implements ServerEnvironment {
-    /** Every random number generator accepts seeds below this. */
+    /** Exclusive upper bound of the seeds sent to the server, low enough for any random number generator. */
     private static final long SEEDS = 1L << 31;
 
     /** Validates the URL, the header names and the limits. */

@@ -48,7 +48,7 @@ final class ServerTools extends ToolEpisode {
                 tool.path("name").asText(), tool.path("description").asText(""), parameters.toString());
     }
 
-    /** A server may have tools, and yet accept only actions of its own type. It then finds other faults in a call. */
+    /** Returns whether the server accepts tool calls as step actions; some servers list tools but accept only their own action type. Sends an incomplete call, and checks that the only error is the missing {@code tool_name}. */
     private static boolean takesCalls(OpenEnvSession session) {
         ValidationErrors rejection = ValidationErrors.of(session.request("step", object().put("type", "call_tool")));
         return !rejection.errors().isEmpty() && rejection.concernsOnly("tool_name");

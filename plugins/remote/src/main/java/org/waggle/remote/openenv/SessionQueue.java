@@ -28,8 +28,8 @@ final class SessionQueue {
     /**
      * Repeats an attempt until it succeeds.
      *
-     * @param limit of the time without any admission, so a long queue that advances does not time out
-     * @return empty after the limit
+     * @param limit maximum time in which no episode is admitted, so a long queue that advances does not time out
+     * @return empty if the limit is exceeded
      */
     <S> Optional<S> admit(Supplier<Optional<S>> attempt, Duration limit) {
         long arrivalNanos = System.nanoTime();

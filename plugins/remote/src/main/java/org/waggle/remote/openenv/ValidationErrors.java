@@ -7,8 +7,7 @@ import java.util.stream.Collectors;
 import org.waggle.common.storage.Json;
 
 /**
- * Pydantic's validation errors in a response. The server reports those of an action and those that the environment
- * causes in its own code alike.
+ * Pydantic's validation errors in a response. The server uses the same format for an invalid action and for errors in the environment's own code.
  *
  * @param errors each with {@code loc}, {@code type}, {@code msg} and {@code input}; empty for any other response
  */
@@ -27,7 +26,7 @@ record ValidationErrors(List<JsonNode> errors) {
         return action.deepCopy().put(METADATA, 0);
     }
 
-    /** Returns whether these, the errors of an {@link #unrunnable} action, show faults of the action itself. */
+    /** Returns whether an {@link #unrunnable} action was rejected for more than its deliberately invalid metadata. */
     boolean goesBeyondMetadata() {
         long ofMetadata = errors.stream()
                 .filter(error -> error.path("loc").path(0).asText().equals(METADATA))
@@ -46,7 +45,7 @@ record ValidationErrors(List<JsonNode> errors) {
         return !errors.isEmpty() && errors.stream().allMatch(error -> quotes(error, action));
     }
 
-    /** A missing field's input is the object around it, and a location may also name the members of a union. */
+    /** Returns whether an error's input, if any, equals the part of the action at the error's location. Keys that the action lacks are skipped: a missing field's input is the enclosing object, and a location may name a union's members. */
     private static boolean quotes(JsonNode error, ObjectNode action) {
         JsonNode part = action;
         for (JsonNode key : error.path("loc")) {

@@ -127,7 +127,7 @@ public record Critiques(
         return Collections.nCopies(samples, LabelledQuestion.of(writer, group.problem(), List.of(text), "", score));
     }
 
-    /** Returns the readable replies. */
+    /** Grades the judge's responses against the correct verdict, and returns the parsable responses as critiques. */
     private List<Critique> graded(List<LabelledQuestion> questions, List<GenerationResponse> responses) {
         boolean isSkipped = skipEasy
                 && IntStream.range(0, samples)

@@ -3,9 +3,9 @@ package org.waggle.research.judge;
 import java.util.Set;
 import org.waggle.common.spi.Reward;
 
-/** A reward that calls an LLM judge in a way of its own. */
+/** A reward that wraps an LLM judge and customizes how it is called. */
 interface JudgeWrapper extends Reward {
-    /** A reward of type judge. */
+    /** Returns the wrapped reward, of type {@code judge}. */
     Reward judge();
 
     @Override

@@ -22,10 +22,10 @@ import org.waggle.executor.task.RowTask;
 record LabelledQuestion(String prompt, String verdict, VerdictLine line) {
 
     /**
-     * Returns the question about a dataset's completions.
+     * Builds the judge's prompt and the correct verdict for a dataset's completions.
      *
      * @param rubric empty for none
-     * @param scores the correct ones, in [0, 1], [completions]
+     * @param scores the ground-truth scores, in [0, 1], [completions]
      */
     static LabelledQuestion of(
             JudgeReward judge, Problem problem, List<String> completions, String rubric, double... scores) {
@@ -37,9 +37,9 @@ record LabelledQuestion(String prompt, String verdict, VerdictLine line) {
     }
 
     /**
-     * Returns the questions about the preference pair of a {@code score} phase: with chosen first, then last.
+     * Returns two questions about the preference pair of a {@code score} phase: with the chosen completion shown first, and shown last.
      *
-     * @throws RunException if the group is no such pair
+     * @throws RunException if the group is not a preference pair
      */
     static List<LabelledQuestion> bothOrders(JudgeReward judge, Group pair, String rubric) {
         Preference texts = preference(pair);
@@ -48,7 +48,7 @@ record LabelledQuestion(String prompt, String verdict, VerdictLine line) {
                 of(judge, pair.problem(), List.of(texts.rejected(), texts.chosen()), rubric, 0, 1));
     }
 
-    /** Returns the texts of a pair, or throws a {@link RunException} if the group is none. */
+    /** Returns the chosen and rejected texts, or throws a {@link RunException} if the group is not a preference pair. */
     static Preference preference(Group pair) {
         List<String> labels = pair.completions().stream()
                 .map(completion -> completion.extra().getOrDefault(RowTask.LABEL, ""))

@@ -84,7 +84,7 @@ public record ProcessJudge(
                 .reduce(Scores.of(), Scores::followedBy);
     }
 
-    /** A blank completion is one step. */
+    /** Splits a completion into its non-blank steps. A blank completion counts as one step. */
     private List<String> steps(String text) {
         List<String> steps = Stream.of(
                         text.split(Pattern.quote(JudgeReward.of(judge).separator()), -1))

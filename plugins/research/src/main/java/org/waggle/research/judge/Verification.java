@@ -28,9 +28,7 @@ record Verification(String text, List<Boolean> labels) {
                 .formatted(steps, LAST_LINE.formatInstruction());
     }
 
-    /**
-     * Parses a reply; empty unless it has a verdict and labels the steps from 1 to {@code steps}, once and in order.
-     */
+    /** Parses a judge's response; empty unless it has a verdict and labels the steps from 1 to {@code steps}, once and in order. */
     static Optional<Verification> of(GenerationResponse response, int steps) {
         List<Boolean> labels = new ArrayList<>();
         for (MatchResult label : LABEL.matcher(response.finalText()).results().toList()) {
@@ -48,7 +46,7 @@ record Verification(String text, List<Boolean> labels) {
                                 .toList()));
     }
 
-    /** Returns why a reply cannot be parsed. */
+    /** Returns why a judge's response cannot be parsed. */
     static String findError(GenerationResponse response, int steps) {
         return LAST_LINE.scores(response).isEmpty()
                 ? LAST_LINE.findError(response)

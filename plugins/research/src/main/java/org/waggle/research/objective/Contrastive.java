@@ -113,8 +113,8 @@ public record Contrastive(
     /**
      * A hidden state after dropout.
      *
-     * @param unit its direction, [hidden]; 0 where it is dropped
-     * @param derivatives those of its sequence's hidden states, [hidden][tokens + 1]
+     * @param unit the state scaled to unit length, [hidden]; 0 in dropped dimensions
+     * @param derivatives the loss's derivatives with respect to the sequence's hidden states, [hidden][tokens + 1]
      */
     private record View(double[] unit, double norm, float[][] derivatives) {
         double cosine(View other) {

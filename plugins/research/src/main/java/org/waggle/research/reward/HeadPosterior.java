@@ -38,7 +38,7 @@ record HeadPosterior(double[] mean, double[][] root) {
             return new Comparison(next(buffer, dimensions), buffer.get(), buffer.get());
         }
 
-        /** Returns its d + 2 values. */
+        /** Serializes the comparison as d + 2 values: the feature difference, the margin and the label. */
         DoubleStream values() {
             return DoubleStream.concat(DoubleStream.of(difference), DoubleStream.of(margin, label));
         }
@@ -59,7 +59,7 @@ record HeadPosterior(double[] mean, double[][] root) {
         return values;
     }
 
-    /** Returns its d + d² values. */
+    /** Serializes the posterior as d + d² values: the mean, then the covariance's square root. */
     DoubleStream values() {
         return Stream.concat(Stream.of(mean), Stream.of(root)).flatMapToDouble(DoubleStream::of);
     }
@@ -84,7 +84,7 @@ record HeadPosterior(double[] mean, double[][] root) {
         return 2 * Math.sqrt(dot(whitened, whitened) / Math.PI);
     }
 
-    /** Returns the posterior after further comparisons, given those that it has seen and its prior's ridge. */
+    /** Returns the posterior updated with the {@code added} comparisons, where {@code seen} are the earlier comparisons and {@code ridge} is the prior's precision. */
     HeadPosterior after(List<Comparison> seen, List<Comparison> added, double ridge) {
         double[][] next = root.clone();
         added.forEach(comparison -> shrink(next, comparison.difference()));
@@ -97,7 +97,7 @@ record HeadPosterior(double[] mean, double[][] root) {
         return new HeadPosterior(theta, next);
     }
 
-    /** Potter's rank-one update of the square root, in O(d²). It replaces the rows. */
+    /** Applies Potter's rank-one update to the covariance's square root, in O(d²), replacing the rows of {@code root}. */
     private static void shrink(double[][] root, double[] difference) {
         double[] whitened = transposedTimes(root, difference);
         double gain = 1 / (1 / CURVATURE + dot(whitened, whitened));

@@ -9,8 +9,7 @@ import java.util.stream.Stream;
 import org.waggle.research.reward.HeadPosterior.Comparison;
 
 /**
- * What {@link PosteriorReward} stores, as big-endian doubles: the dimensions d, the number of queries, the posterior,
- * then the labelled comparisons. Scoring reads only the part before those, which does not grow.
+ * The state of {@link PosteriorReward}, as big-endian doubles: the dimensions d, the number of queries, the posterior, then the labelled comparisons. Scoring reads only the fixed-size part before the comparisons.
  *
  * @param bytes empty until the first query
  */
@@ -33,7 +32,7 @@ record PosteriorState(byte[] bytes) {
         return bytes.length == 0;
     }
 
-    /** Returns the number of oracle calls, with those that gave no label. */
+    /** Returns the number of oracle calls, including calls that gave no label. */
     double queries() {
         return isEmpty() ? 0 : values().get(1);
     }

@@ -34,7 +34,7 @@ public final class Branch {
      */
     record Sampling(SamplingSettings settings, Seed seed, Supplier<Bias> bias, Predicate<Branch> until) {}
 
-    /** A request for the arguments of {@link DecodingSession#peek}. */
+    /** A pending peek, with the arguments for {@link DecodingSession#peek}. */
     record Peek(int top, int[] named, double temperature) {}
 
     Branch(int slot, SampledTokens tokens) {
@@ -47,7 +47,7 @@ public final class Branch {
         sample(settings, seed, () -> Bias.NONE, until);
     }
 
-    /** As above, with a bias that is computed before each token. */
+    /** Samples until a condition holds or the completion ends, with a logit bias that is computed before each token. */
     public void sample(SamplingSettings settings, Seed seed, Supplier<Bias> bias, Predicate<Branch> until) {
         sampling = isFinished() ? null : new Sampling(settings, seed, bias, until);
     }
@@ -82,7 +82,7 @@ public final class Branch {
         return tokens.completion();
     }
 
-    /** Returns the completion that it would be with one more token, whose scores are 0. */
+    /** Returns this branch's completion with one more token, whose log-probabilities and entropy are 0. The branch is unchanged. */
     public Completion followedBy(int token) {
         SampledTokens longer = tokens.copy();
         longer.append(new DecodingSession.Draw(new int[] {token}, new float[1], new float[1], new float[1]), 0);

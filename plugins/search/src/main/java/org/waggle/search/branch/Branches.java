@@ -16,7 +16,7 @@ import org.waggle.common.spi.Sampler.Request;
 import org.waggle.common.spi.Sampler.Rollout;
 import org.waggle.executor.sampler.SampledTokens;
 
-/** The branches of one {@link Search}, and what it can do with them at once. */
+/** The branches of one {@link Search}, with operations such as forking and scoring them. */
 public final class Branches {
     private final Rollout rollout;
     private final int request;
@@ -29,7 +29,7 @@ public final class Branches {
         this.all = all;
     }
 
-    /** Returns what the search is for. */
+    /** Returns the sampling request that this search serves. */
     public Request request() {
         return rollout.requests().get(request);
     }
@@ -83,8 +83,7 @@ public final class Branches {
     }
 
     /**
-     * Feeds further tokens to branches that have just sampled; they replace an end token. The branches can then
-     * {@link Branch#peek}, but their completions do not change and must not be continued.
+     * Appends tokens to the context of branches that have just sampled, replacing a final EOS token. The branches can then {@link Branch#peek}, but their completions do not change and must not be continued.
      *
      * @param tokens at least one
      */
@@ -103,7 +102,7 @@ public final class Branches {
         spent("appended_tokens", (double) some.size() * tokens.length);
     }
 
-    /** Returns the rewards of branches, finished or not. One that an earlier call has scored is not scored again. */
+    /** Returns the rewards of branches, finished or not. Scores from earlier calls are reused. */
     public double[] score(List<Branch> some) {
         Map<List<Object>, Completion> unknown = new LinkedHashMap<>();
         List<Completion> completions = some.stream().map(Branch::completion).toList();
@@ -125,7 +124,7 @@ public final class Branches {
         return List.of(IntBuffer.wrap(completion.tokens()), completion.stop());
     }
 
-    /** Returns the rewards of any candidates, from one call. */
+    /** Scores arbitrary completions in one reward call, without caching. */
     public double[] scoreAll(List<Completion> candidates) {
         return candidates.isEmpty() ? new double[0] : rollout.score(request, Candidates.numbered(candidates));
     }

@@ -11,7 +11,7 @@ import org.waggle.common.spi.Sampler.Request;
 public final class Candidates {
     private Candidates() {}
 
-    /** Returns the seed of a sample's candidate. That of the first is the plain sampler's. */
+    /** Returns the seed of a sample's candidate. Candidate 0 gets the seed that the plain sampler would use. */
     public static Seed seed(Request request, int sample, int candidate) {
         Seed own = request.seed().at(sample);
         return candidate == 0 ? own : own.at("particle").at(candidate);

@@ -6,15 +6,10 @@ import java.util.List;
 /** The search for some completions of one request, as a state machine over its {@link Branches}. */
 @FunctionalInterface
 public interface Search {
-    /**
-     * Is called first with every branch at the prompt, then whenever all requested work is done. The search is over,
-     * and its slots are freed, once it requests no more.
-     */
+    /** Advances the search. It is called first with every branch at the end of the prompt, then whenever all requested work is done. If a call requests no more work, the search ends and its slots are freed. */
     void resume();
 
-    /**
-     * Returns the search that runs some stages in turn, each once the work that the one before has requested is done.
-     */
+    /** Returns a search that runs the stages in order. Each stage starts once the previous stage's requested work is done. */
     static Search inTurn(Branches branches, Runnable... stages) {
         Iterator<Runnable> remaining = List.of(stages).iterator();
         return () -> {

@@ -24,11 +24,7 @@ import org.waggle.executor.sampler.SampledTokens;
 import org.waggle.executor.sampler.SlotPool;
 import org.waggle.executor.sampler.StopRule;
 
-/**
- * Continuous batching of searches: one that is over frees its slots for the next, and all branches that sample share
- * each decoding step. Slots are refilled by the rule of {@link ContinuousBatch}, so searches of one branch form the
- * same batches as plain sampling.
- */
+/** Continuous batching of searches: a finished search frees its slots for a waiting search, and all sampling branches share each decoding step. Slots are refilled by the rule of {@link ContinuousBatch}, so single-branch searches form the same batches as plain sampling. */
 public final class SearchBatch {
     private final Rollout rollout;
     private final DecodingSession session;
@@ -49,7 +45,7 @@ public final class SearchBatch {
         this.pool = new SlotPool(session);
     }
 
-    /** Runs one search of so many branches for each requested sample, whose index it is given. */
+    /** Runs one search with {@code width} branches for each requested sample. {@code start} creates the search from its branches and the sample's index. */
     public void runForEachSample(int width, BiFunction<Branches, Integer, Search> start) {
         for (int index = 0; index < rollout.requests().size(); index++) {
             Request request = rollout.requests().get(index);
@@ -63,10 +59,10 @@ public final class SearchBatch {
     }
 
     /**
-     * Adds a search.
+     * Queues a search with {@code width} branches.
      *
-     * @param prompt where its branches start; searches that start together share the prefill of one array
-     * @throws RunException if it is wider than the session
+     * @param prompt the tokens that the branches start from; searches that start together with the same array share its prefill
+     * @throws RunException if {@code width} exceeds the session's slots
      */
     public void add(int request, int[] prompt, int width, Function<Branches, Search> start) {
         if (width > session.slots()) {
@@ -117,7 +113,7 @@ public final class SearchBatch {
         }
     }
 
-    /** Returns false if no branch has requested one. */
+    /** Runs all requested peeks, and returns whether there were any. */
     private boolean peek() {
         Map<List<Number>, List<Branch>> alike =
                 grouped(branch -> branch.peeking().map(peek -> List.of(peek.top(), peek.temperature())));
@@ -157,7 +153,7 @@ public final class SearchBatch {
         IntStream.range(0, uniforms.length).forEach(i -> branches.get(i).sampled(draw, i));
     }
 
-    /** Returns the branches that have a key, by it, in the order of their slots. */
+    /** Groups the live branches by key, in slot order. Branches without a key are omitted. */
     private <K> Map<K, List<Branch>> grouped(Function<Branch, Optional<K>> key) {
         Map<K, List<Branch>> groups = new LinkedHashMap<>();
         live.stream()

@@ -73,12 +73,12 @@ public record AdaptiveCompute(
         batch.run();
     }
 
-    /** Returns the size of the batch that follows some candidates. */
+    /** Returns the size of the next batch, given the number of candidates sampled so far. */
     private int batchAfter(int sampled) {
         return Math.min(Math.max(1, sampled), n - sampled);
     }
 
-    /** Pruning evaluates a copy of each candidate, so that the question stays out of its KV cache. */
+    /** Returns the number of slots that a batch needs. Pruning doubles that number: it evaluates a copy of each candidate, to keep the self-evaluation question out of the candidate's KV cache. */
     private int width(int size) {
         return pruneAfter > 0 && size > 1 ? 2 * size : size;
     }

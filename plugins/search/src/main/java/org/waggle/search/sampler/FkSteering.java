@@ -44,17 +44,17 @@ public record FkSteering(
         implements GuidedSampler {
     /** The potential function that weights a particle. */
     public enum Potential {
-        /** The increase of its reward. */
+        /** The increase of the particle's reward. */
         DIFFERENCE,
         /** The particle's highest reward. */
         MAX,
-        /** The sum of its rewards. */
+        /** The sum of the particle's rewards. */
         SUM
     }
 
-    /** The {@link Generator} of a model that generates no text, and moves its own particles. */
+    /** A {@link Generator} of a non-text model, such as a diffusion model, that advances the particles itself. */
     public interface Steerable {
-        /** Fills a rollout. */
+        /** Generates all of a rollout's requested samples with Feynman-Kac steering. */
         void steer(Rollout rollout, FkSteering steering);
     }
 

@@ -46,7 +46,7 @@ public record LabelBeams(
         labels = List.copyOf(labels);
     }
 
-    /** A beam with one more token; {@link #NO_TOKEN} for one that is finished. */
+    /** A beam extended by one token, which is {@link #NO_TOKEN} if the beam is already finished. */
     private record Extension(int beam, int token, double logp) {
         static final int NO_TOKEN = -1;
     }
@@ -123,7 +123,7 @@ public record LabelBeams(
             }
         }
 
-        /** Of several end tokens only the most likely counts, so that no label is listed twice. */
+        /** Returns a beam's possible one-token extensions. Only the most likely EOS token is included, so that no label is listed twice. */
         private Stream<Extension> extensions(int beam) {
             if (branches.get(beam).isFinished()) {
                 return Stream.of(new Extension(beam, Extension.NO_TOKEN, logp[beam]));

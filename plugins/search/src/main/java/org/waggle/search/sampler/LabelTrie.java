@@ -53,9 +53,9 @@ final class LabelTrie {
     }
 
     /**
-     * Returns the settings with room for just the longest label and an end token.
+     * Returns the settings with the length limit reduced to the longest label plus an EOS token.
      *
-     * @throws RunException if a label is invalid, or needs more than they allow
+     * @throws RunException if a label is invalid, or exceeds the original length limit
      */
     static SamplingSettings fitted(
             List<String> labels, SamplingSettings settings, Sampler.TextFormat text, Problem problem) {
@@ -89,9 +89,7 @@ final class LabelTrie {
         node.isLabel = true;
     }
 
-    /**
-     * Returns the tokens that may follow a label's first ones: those that continue a label, then the ends if it is one.
-     */
+    /** Returns the tokens allowed after a prefix: the tokens that continue a label, then the EOS tokens if the prefix is a complete label. */
     int[] next(int[] prefix, int[] ends) {
         LabelTrie node = this;
         for (int token : prefix) {

@@ -21,7 +21,7 @@ public record SelfQuestion(
         @Default("\"No\"") @Doc("The answer that it would not.")
         String keep)
         implements Serializable {
-    /** Bounds what a chat template adds around a user turn, and the answer. */
+    /** Upper bound on the tokens of the answer plus the chat template's markup around a user turn. */
     private static final int TEMPLATE_TOKENS = 64;
 
     /** The question's tokens, and the first token of each answer. */
@@ -36,7 +36,7 @@ public record SelfQuestion(
                 "must have a text and two answers");
     }
 
-    /** Encodes it, and validates that the answers start with different tokens. */
+    /** Tokenizes the question, and validates that the two answers start with different tokens. */
     Encoded encoded(Sampler.TextFormat format, Problem problem) {
         Encoded encoded = new Encoded(
                 format.followUp(problem, text), format.opening(problem, restart)[0], format.opening(problem, keep)[0]);

@@ -29,11 +29,7 @@ import org.waggle.executor.objective.Logistic;
 import org.waggle.executor.policy.ModelSpec;
 import org.waggle.executor.policy.OpenPolicy;
 
-/**
- * Reads a value model at the last token of a completion. One that has not ended gets no end token, unlike from a reward
- * model. The tokens that a call's completions start with are computed once, so k candidates for the next token cost one
- * prefix and about k tokens.
- */
+/** Scores a completion with a value model's output at its last token. Unlike for a reward model, no EOS token is appended to an unfinished completion. The common prefix of a call's completions is computed once, so k candidates for the next token cost one prefix and about k tokens. */
 @Doc("The final reward that a value model expects of an unfinished completion, scaled to [0, 1]. The method vas"
         + " trains one.")
 public record ValueReward(
@@ -88,7 +84,7 @@ public record ValueReward(
                 .toArray());
     }
 
-    /** Returns a sequence's tokens, at least two, without the suffix that it has in common with an ending. */
+    /** Returns the prompt and completion tokens, without any suffix shared with {@code ending}. At least two tokens are kept. */
     private static int[] tokens(TrainingSequence reply, int[] ending) {
         int[] all = IntStream.concat(IntStream.of(reply.promptTokens()), IntStream.of(reply.tokens()))
                 .toArray();
@@ -101,7 +97,7 @@ public record ValueReward(
         return Arrays.copyOf(all, all.length - cut);
     }
 
-    /** Leaves each text at least one token of its own. */
+    /** Returns the length of the common prefix, capped so that {@code text} keeps at least one token of its own. */
     private static int sharedLength(int[] first, int[] text) {
         int mismatch = Arrays.mismatch(first, text);
         return Math.min(mismatch < 0 ? text.length : mismatch, text.length - 1);

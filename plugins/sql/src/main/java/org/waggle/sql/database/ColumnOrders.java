@@ -9,7 +9,7 @@ import java.util.stream.IntStream;
 
 /** Searches for the orders of a result's columns under which its rows are among the expected ones. */
 public final class ColumnOrders {
-    /** Enough for 60 distinct columns in any order. Columns that look alike can need exponentially many. */
+    /** Number of comparisons after which the search gives up. It suffices for 60 distinct columns in any order, but similar columns can need exponentially many. */
     private static final int MAX_COMPARISONS = 2000;
 
     private final List<List<Object>> rows;
@@ -17,14 +17,14 @@ public final class ColumnOrders {
     private final RowMatch match;
     private int comparisons;
 
-    /** A search for one use; there is at least one row. */
+    /** Creates a single-use search; {@code rows} must not be empty. */
     public ColumnOrders(List<List<Object>> rows, List<List<Object>> expected, RowMatch match) {
         this.rows = rows;
         this.expected = expected;
         this.match = match;
     }
 
-    /** Returns whether the rows pass a test in one of those orders. */
+    /** Returns whether some column order puts the rows among the expected rows and also passes the test. */
     public boolean anyMatch(Predicate<List<List<Object>>> test) {
         return match.areAmong(withSortedCells(rows), withSortedCells(expected)) && completes(List.of(), test);
     }

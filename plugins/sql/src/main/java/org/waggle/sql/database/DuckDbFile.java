@@ -23,7 +23,7 @@ import org.waggle.common.storage.Storage;
  * file, so a killed executor leaves no data behind.
  */
 final class DuckDbFile implements AutoCloseable {
-    /** One thread makes row order and floating-point sums reproducible. */
+    /** Settings of every DuckDB instance. A single thread makes row order and floating-point sums reproducible. */
     private static final Map<String, String> COMMON = Map.of(
             "threads", "1",
             "autoinstall_known_extensions", "false",
@@ -45,7 +45,7 @@ final class DuckDbFile implements AutoCloseable {
         folder = Files.createTempDirectory("waggle-duckdb");
     }
 
-    /** Rows are sorted, so that nothing depends on how Spark partitioned them. */
+    /** Imports the tables with their rows sorted, so that nothing depends on how Spark partitioned them. */
     void importTables(List<Snapshot> tables) throws IOException, SQLException {
         try (Connection connection = connect(Map.of("memory_limit", "1GiB"));
                 Statement statement = connection.createStatement()) {
@@ -75,7 +75,7 @@ final class DuckDbFile implements AutoCloseable {
         return table.name().get(table.name().size() - 1);
     }
 
-    /** Returns the local copies as SQL literals. */
+    /** Downloads a table's files, and returns their local paths as SQL literals. */
     private List<String> download(Snapshot table) throws IOException {
         Storage storage = table.storage().open();
         Path parts = Files.createTempDirectory(folder, "table");

@@ -45,7 +45,7 @@ public enum EngineLibrary implements NativeDependency {
         }
     };
 
-    /** The digits tell the driver's temporary copy from an installed library. */
+    /** Matches the JDBC driver's temporary copy of the DuckDB library. Unlike an installed library, its name has digits. */
     private static final Pattern UNPACKED_DUCKDB = Pattern.compile("(?m)/(libduckdb_java\\d+\\.so)$");
 
     private static RunException unloadable(String name, Throwable cause) {
@@ -57,7 +57,7 @@ public enum EngineLibrary implements NativeDependency {
                         cause));
     }
 
-    /** The driver deletes its 69 MB only on a normal exit, so every killed executor would leave a copy behind. */
+    /** Deletes the unpacked DuckDB library (69 MB) once it is loaded. The JDBC driver deletes it only on a normal exit, so every killed executor would leave a copy behind. */
     private static void unlinkDuckDb() {
         try {
             Matcher mapped =

@@ -11,7 +11,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.regex.Pattern;
 import org.waggle.common.failure.RunException;
 
-/** This JVM's connections to one JDBC server: a bounded number, and tried again while the server refuses them. */
+/** Limits this JVM's concurrent connections to one JDBC server, and retries refused connections. */
 final class JdbcServer {
     private static final Map<Key, JdbcServer> SERVERS = new ConcurrentHashMap<>();
 
@@ -39,7 +39,7 @@ final class JdbcServer {
         T on(Connection connection) throws SQLException, QueryException;
     }
 
-    /** A connection was refused for a reason that may pass. */
+    /** A connection was refused for a possibly transient reason. */
     private static final class Refusal extends RuntimeException {
         private static final long serialVersionUID = 1;
 
@@ -58,7 +58,7 @@ final class JdbcServer {
         return SERVERS.computeIfAbsent(new Key(url, limits), JdbcServer::new);
     }
 
-    /** Works on a fresh connection. A server that has never answered may be a mistyped one, and gets less time. */
+    /** Runs work on a fresh connection, retrying refusals with backoff. Retries end sooner if the server has never responded, since its URL may be mistyped. */
     <T> T withConnection(Work<T> work) throws QueryException {
         long waited = 0;
         for (long pause = FIRST_PAUSE_MILLIS; ; pause = Math.min(2 * pause, LONGEST_PAUSE_MILLIS)) {
@@ -117,7 +117,7 @@ final class JdbcServer {
         return OF_SERVER.stream().anyMatch(Objects.toString(failure.getSQLState(), "")::startsWith);
     }
 
-    /** The exception itself is not passed on, because it may quote secrets. */
+    /** Returns a failure's redacted message. The exception itself is not passed on, because it may quote secrets. */
     private String reason(SQLException failure) {
         return url.redact(QueryException.of(failure).getMessage());
     }

@@ -37,7 +37,7 @@ final class JdbcUrl {
         return value;
     }
 
-    /** Unlike {@code DriverManager}, this finds the drivers of {@code --jars}. Its exceptions may quote secrets. */
+    /** Opens a connection. Unlike {@code DriverManager}, this finds the drivers of {@code --jars}. Thrown exceptions may quote secrets. */
     Connection connect() throws SQLException {
         for (Driver driver : ServiceLoader.load(Driver.class)) {
             if (driver.acceptsURL(url)) {

@@ -28,7 +28,7 @@ public final class QueryException extends Exception {
         return String.valueOf(super.getMessage());
     }
 
-    /** Keeps the message up to the excerpt of the query or the stack trace that databases append. */
+    /** Converts a database error, dropping the query excerpt or stack trace that databases append to the message. */
     static QueryException of(SQLException cause) {
         return new QueryException(String.valueOf(cause.getMessage())
                 .strip()

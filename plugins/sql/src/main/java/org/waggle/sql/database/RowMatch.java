@@ -15,7 +15,7 @@ import org.jspecify.annotations.Nullable;
 public record RowMatch(double tolerance) {
     private static final double FLOAT_ERROR = 2 * Math.ulp(1f);
 
-    /** Returns the first difference of rows of JDK types from a result, or an empty string if there is none. */
+    /** Describes the first difference between the rows, whose values have JDK types, and the expected result; an empty string if they match. */
     public String difference(QueryResult expected, List<List<Object>> rows) {
         if (rows.size() != expected.rows().size()) {
             return "%s rows instead of %s"
@@ -30,12 +30,12 @@ public record RowMatch(double tolerance) {
                 : unordered;
     }
 
-    /** Returns whether each row matches another of the candidates. */
+    /** Returns whether every row matches a candidate, using each candidate at most once. */
     boolean areAmong(List<List<Object>> rows, List<List<Object>> candidates) {
         return rows.size() <= candidates.size() && asMultisets(rows, candidates).isEmpty();
     }
 
-    /** Sorting pairs up nearly all rows, but rounding can sort rows that match differently. */
+    /** Describes the first expected row without a match, ignoring order; an empty string if all match. Sorting pairs up nearly all rows, but rounding can change their order, so the remaining rows are searched too. */
     private String asMultisets(List<List<Object>> expected, List<List<Object>> actual) {
         List<List<Object>> unmatched = descending(actual);
         List<List<Object>> wanted = new ArrayList<>(expected);

@@ -4,7 +4,7 @@ import java.util.concurrent.Semaphore;
 
 /** Bounds the queries that one JVM runs at once. The wait for a slot does not count against a query's time. */
 final class Slots {
-    /** Queries at once in an embedded database, which computes on this machine. */
+    /** Maximum number of concurrent queries in an embedded database, which uses this machine's CPUs. */
     static final int EMBEDDED = Math.min(4, Runtime.getRuntime().availableProcessors());
 
     private final Semaphore free;

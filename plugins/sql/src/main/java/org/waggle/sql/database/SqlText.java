@@ -53,7 +53,7 @@ public final class SqlText {
         }
     }
 
-    /** Splits a statement, unless it is too long. */
+    /** Tokenizes a statement, or throws if it is too long. */
     public static SqlText of(String sql) throws QueryException {
         return new SqlText(sql, STANDARD);
     }
@@ -80,7 +80,7 @@ public final class SqlText {
         return deepest;
     }
 
-    /** Returns its parts if it has an ORDER BY outside of its subqueries, windows and aggregates. */
+    /** Splits the query after its outermost ORDER BY; empty if it has none outside subqueries, windows and aggregates. */
     Optional<Ordered> ordered() {
         int outermost = tokens.stream()
                 .filter(token -> !"();".contains(token.text()))
@@ -128,7 +128,7 @@ public final class SqlText {
         return body;
     }
 
-    /** Returns whether it is one statement that starts like a query, in a dialect whose tokens these are exactly. */
+    /** Returns whether the text is a single statement that starts like a query. This is reliable only if the database tokenizes exactly as this class does. */
     boolean startsOneQuery() {
         return Set.of("select", "with", "values").contains(firstWord())
                 && sql.indexOf('\0') < 0

@@ -16,10 +16,10 @@ import org.waggle.common.data.Seed;
 record SqliteSandbox(SQLiteConnection connection, SqlLimits limits) {
     private static final int MAX_INSTRUCTIONS = 250_000;
 
-    /** These reach outside the database, or cannot be reproduced. */
+    /** Functions that are rejected because they reach outside the database or are not reproducible. */
     private static final Set<String> FORBIDDEN = Set.of("load_extension", "fts3_tokenizer", "randomblob");
 
-    /** The driver adds these to SQLite. No other client has them, and some allocate without a limit. */
+    /** Functions that the JDBC driver adds to SQLite. They are rejected because no other client has them, and some allocate without a limit. */
     private static final Set<String> OF_DRIVER = Set.of("""
         atn2 charindex cot coth difference leftstr lower_quartile mode padc padl padr proper replicate reverse \
         rightstr square stdev strfilter upper_quartile variance\
@@ -35,10 +35,7 @@ record SqliteSandbox(SQLiteConnection connection, SqlLimits limits) {
     private static final Set<String> ALLOCATING =
             Set.of("Cast", "Column", "Concat", "Copy", "MakeRecord", "RowData", "SorterData", "VColumn");
 
-    /**
-     * Refuses anything but one query. SQLite's own memory limit is shared by the process, so each value that the
-     * program can hold gets an equal share of ours instead.
-     */
+    /** Rejects anything but a single query, and sets the connection's limits. SQLite's own memory limit is process-wide, so each value that the program can hold is instead limited to an equal share of the configured memory. */
     void admit(String sql, SqlText text) throws SQLException, QueryException {
         // This also keeps out "backup" and "restore", which the driver would run itself.
         if (!text.startsOneQuery()) {
@@ -72,7 +69,7 @@ record SqliteSandbox(SQLiteConnection connection, SqlLimits limits) {
         return count;
     }
 
-    /** A call is shown as {@code name(number of arguments)}. */
+    /** Rejects a call of a disallowed function, given as EXPLAIN prints it: {@code name(number of arguments)}. */
     private static void requireAllowed(String call) throws QueryException {
         String name = call.replaceFirst("\\(.*", "").toLowerCase(Locale.ROOT);
         if (FORBIDDEN.contains(name)) {
@@ -83,7 +80,7 @@ record SqliteSandbox(SQLiteConnection connection, SqlLimits limits) {
         }
     }
 
-    /** Returns the same sequence in every query. */
+    /** Replaces SQLite's {@code random()} with a sequence that is the same in every query. */
     private static final class SeededRandom extends Function {
         private long calls;
 

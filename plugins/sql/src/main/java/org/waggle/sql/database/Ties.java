@@ -18,7 +18,7 @@ import org.jspecify.annotations.Nullable;
  * descending. A group of tied rows ends wherever both runs have returned the same rows.
  */
 public final class Ties {
-    /** How far beyond a LIMIT the rows are read that tie with the last one. */
+    /** Number of extra rows read beyond a LIMIT, to find rows that tie with the result's last row. */
     private static final int ROWS_BEYOND_LIMIT = 1000;
 
     private static final Pattern LIMIT = Pattern.compile(
@@ -82,7 +82,7 @@ public final class Ties {
                 .collect(Collectors.joining());
     }
 
-    /** If the runs were cut within a group, each has returned some of its rows. */
+    /** Finds the groups of tied rows from the ascending and the descending run. If the runs were truncated inside a group, that group gets the rows that either run returned. */
     private static List<Span> groups(List<List<Object>> ascending, List<List<Object>> descending, boolean areCut) {
         List<Span> groups = new ArrayList<>();
         Map<List<Object>, Integer> surplus = new TreeMap<>(CellValues::compare);

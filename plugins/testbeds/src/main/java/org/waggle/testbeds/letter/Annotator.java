@@ -10,8 +10,8 @@ final class Annotator {
     /**
      * Returns a labelled pair.
      *
-     * @param logOdds that the first completion is preferred
-     * @param noise probability of a flip, in [0, 1]
+     * @param logOdds log-odds that the first completion is preferred
+     * @param noise probability of flipping the label, in [0, 1]
      */
     static Preference label(String first, String second, double logOdds, double noise, Seed seed) {
         boolean isFirstBetter = seed.at("label").uniform() < 1 / (1 + Math.exp(-logOdds));

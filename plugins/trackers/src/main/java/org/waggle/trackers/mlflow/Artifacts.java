@@ -16,7 +16,7 @@ sealed interface Artifacts {
 
     void write(TrackedModel.File file);
 
-    /** Chooses by the artifact root that the server reports, as MLflow's client does. */
+    /** Chooses proxied or direct access from the artifact root that the server reports, as MLflow's client does. */
     static Artifacts at(String root, Server server, TrackerFiles files) {
         Matcher proxied = Pattern.compile("(?:mlflow-artifacts:(?://[^/]*)?/|%s)(.*)"
                         .formatted(Pattern.quote(server.address() + Server.ARTIFACTS)))
@@ -74,7 +74,7 @@ sealed interface Artifacts {
             });
         }
 
-        /** Failures are permanent, since retrying them would hold back the metrics. */
+        /** Runs work on the artifact root. Failures are reported as permanent, since retrying them would hold back the metrics. */
         private String use(Function<TrackerFiles, String> work) {
             try {
                 return work.apply(files.at(root));

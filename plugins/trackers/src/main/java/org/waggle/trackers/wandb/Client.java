@@ -24,7 +24,7 @@ import org.waggle.executor.hub.HubEnvironment;
 final class Client implements AutoCloseable {
     private static final ObjectMapper JSON = new ObjectMapper();
 
-    /** Longer than the 90 s after which {@code wandb.init} gives up. */
+    /** Timeout for the script's response. It exceeds the 90 s after which {@code wandb.init} gives up. */
     private static final int REPLY_SECONDS = 120;
 
     private static final int EXIT_SECONDS = 30;
@@ -47,7 +47,7 @@ final class Client implements AutoCloseable {
         }
     }
 
-    /** Starts the first of the driver's Pythons that has wandb. */
+    /** Starts the script with the first Python interpreter on the driver that has wandb installed. */
     static Client start() {
         HubEnvironment environment = HubEnvironment.current();
         List<String> pythons = Stream.concat(environment.pythons(), environment.program("python3").stream())
@@ -110,7 +110,7 @@ final class Client implements AutoCloseable {
         }
     }
 
-    /** Gives the process some time to upload what it holds. */
+    /** Stops the process, after giving it some time to upload pending data. */
     @Override
     public void close() {
         calls.close();
