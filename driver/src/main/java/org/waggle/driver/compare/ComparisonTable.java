@@ -58,7 +58,7 @@ record ComparisonTable(List<String> head, List<List<String>> rows) {
                         .toList());
     }
 
-    /** A run that is evaluated only at its end has no earlier value. */
+    /** Returns whether a run has a "before" value. A run that is evaluated only at its end has none. */
     private static boolean hasBefore(ArmResult run) {
         return run.curve().size() > 1;
     }

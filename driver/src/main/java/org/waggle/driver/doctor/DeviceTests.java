@@ -38,7 +38,11 @@ final class DeviceTests {
         }
     }
 
-    /** @param places the executors that must respond */
+    /**
+     * Runs the self-tests and returns their findings.
+     *
+     * @param places the executors that must respond
+     */
     static List<Finding> run(JavaSparkContext spark, List<String> places) {
         try {
             return findings(places, onExecutors(spark));
@@ -85,8 +89,7 @@ final class DeviceTests {
     }
 
     /**
-     * Returns the devices that a run could use in a process, with an empty index for the CPU. An executor leaves its
-     * host's other GPUs alone. One that libtorch cannot see is omitted, as the gpus finding reports it.
+     * Returns the devices that a run could use in a process, with an empty index for the CPU. An executor uses only its assigned GPUs. A GPU that libtorch cannot see is omitted, because the {@code gpus} check reports it.
      *
      * @param assigned addresses of the task's GPUs
      * @param visible number of GPUs that libtorch sees

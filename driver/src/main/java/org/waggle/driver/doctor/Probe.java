@@ -11,9 +11,9 @@ import org.waggle.common.failure.RunException;
 import org.waggle.driver.spark.EveryExecutor;
 import org.waggle.driver.spark.EveryExecutor.Answer;
 
-/** Something to try in a JVM of the cluster. */
+/** A diagnostic test that runs in one JVM of the cluster. */
 interface Probe extends Serializable {
-    /** Tries it in this JVM, which findings call {@code location}. */
+    /** Runs the test in this JVM, which the finding names as {@code location}. */
     Finding run(String location);
 
     /** Runs the probes on every executor. */
@@ -32,7 +32,7 @@ interface Probe extends Serializable {
                 .toList();
     }
 
-    /** Returns what an attempt found, or why it failed. */
+    /** Runs {@code attempt}, and returns a passing finding with its result or a failing finding with its error. */
     static Finding attempt(String subject, String location, Supplier<String> attempt) {
         try {
             return Finding.ok(subject, location, attempt.get());

@@ -18,7 +18,7 @@ import org.waggle.executor.python.PythonImports;
 import org.waggle.executor.python.WorkerProgram;
 import org.waggle.executor.reward.external.PythonReward;
 
-/** What a recipe of phases or of a job needs on executors: files, native libraries and Python packages. */
+/** Checks what a training or job recipe needs on executors: files, native libraries and Python packages. */
 record RecipeRequirements(JavaSparkContext spark, Record recipe) {
     private static final String FILES = "files";
     private static final String PYTHON = "python";

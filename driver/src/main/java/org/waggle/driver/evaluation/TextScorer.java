@@ -125,7 +125,7 @@ public record TextScorer(ScoreWorker rewards, Function<String, int[]> tokens) {
         return row.toString();
     }
 
-    /** A line with a conversation or a system message is read as a row of a dataset. */
+    /** Returns the problem of an input line. A line with a conversation or a system message is read like a dataset row. */
     private static Problem prompt(JsonLine line) {
         Optional<String> column = Stream.of(PROMPT, RowTask.MESSAGES)
                 .filter(name -> InferenceRows.isConversation(line.fields().path(name)))

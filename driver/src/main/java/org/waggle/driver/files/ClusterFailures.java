@@ -18,7 +18,7 @@ public final class ClusterFailures {
 
     private ClusterFailures() {}
 
-    /** Returns the failure as one message that says what to change, if it is of this kind. Call it on the driver. */
+    /** Returns an error that explains what to change, if the cluster's setup caused the failure. Call this on the driver. */
     public static Optional<RunException> explain(Throwable failure) {
         return find(MISSING, failure)
                 .filter(file -> new File(file).exists())

@@ -38,16 +38,16 @@ public record ClusterResources(JavaSparkContext spark, Map<String, PythonCode> s
     }
 
     /**
-     * Prepares all that a recipe, or any record, map or list of components, declares.
+     * Prepares all files and models declared by a recipe, or by any record, map or list of components.
      *
-     * @return the same components, with paths that hold on executors
-     * @throws RunException that names the key, if an executor cannot read a file or model
+     * @return the same components, with paths that are valid on executors
+     * @throws RunException if an executor cannot read a file or model; the message names the recipe key
      */
     public <T> T prepare(T root) {
         return prepare(root, declared -> true);
     }
 
-    /** As {@link #prepare(Object)}, for those that are needed, and any model of a recipe that one of them names. */
+    /** Like {@link #prepare(Object)}, but only for the resources that pass {@code isNeeded} and the recipe's models that they refer to. */
     public <T> T prepare(T root, Predicate<Declared> isNeeded) {
         Set<String> named = Resources.of(root, Resource.Kind.MODEL).stream()
                 .filter(isNeeded)
@@ -120,7 +120,7 @@ public record ClusterResources(JavaSparkContext spark, Map<String, PythonCode> s
         return value;
     }
 
-    /** The file may come with --files, or with the executors' image. */
+    /** Checks that every executor has a file that the driver lacks. The file may come from --files or the executors' image. */
     private void requireOnExecutors(Declared declared) {
         Optional<String> where =
                 spark.isLocal() ? Optional.of("") : lacking(declared.value()).map(" on the driver or on "::concat);
@@ -156,7 +156,7 @@ public record ClusterResources(JavaSparkContext spark, Map<String, PythonCode> s
                 path, () -> storage().fileSystem(path).getFileStatus(path).isDirectory());
     }
 
-    /** Returns the absolute path, unless executors only have the relative one, as with --archives. */
+    /** Checks that executors can read a resource that is not sent to them. Returns its absolute path, unless executors have only the relative path, as with --archives. */
     private String inPlace(Declared declared) {
         String value = declared.value();
         Optional<Path> path = ModelSource.existing(storage(), value).filter(SharedPaths::isLocal);

@@ -48,9 +48,9 @@ public record CountedParquet(Storage storage, Path folder) {
     }
 
     /**
-     * Validates a folder that was written earlier. Those of earlier releases have no count, and pass.
+     * Validates a folder that was written earlier. Folders from earlier releases have no row count, and always pass.
      *
-     * @throws RunException if it has lost or gained rows
+     * @throws RunException if the folder has lost or gained rows
      */
     public void requireIntact() {
         if (storage.exists(countFile())) {

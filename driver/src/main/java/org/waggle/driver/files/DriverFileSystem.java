@@ -133,7 +133,7 @@ public final class DriverFileSystem extends FileSystem {
             return bytes.length == 0 && length > 0 ? -1 : bytes.length;
         }
 
-        /** Decompressors ask this to find the next member of a concatenated file. */
+        /** Returns the number of bytes left. Decompressors use it to find the next member of a concatenated file. */
         @Override
         public int available() {
             return (int) Math.min(Integer.MAX_VALUE, Math.max(0, file.getLen() - position));

@@ -17,10 +17,10 @@ import org.waggle.common.storage.Storage;
  */
 public record DriverFiles(JavaSparkContext spark) {
 
-    /** Files that each executor compares with the driver's. */
+    /** The maximum number of files that each executor compares with the driver's, to detect a shared disk. */
     private static final int SAMPLED_FILES = 100;
 
-    /** Returns those of a session. */
+    /** Returns an instance for a Spark session. */
     public static DriverFiles of(SparkSession session) {
         return new DriverFiles(JavaSparkContext.fromSparkContext(session.sparkContext()));
     }
@@ -33,10 +33,7 @@ public record DriverFiles(JavaSparkContext spark) {
         }
     }
 
-    /**
-     * Returns a folder, which need not exist, as tasks must name it to write there. A local one is always written
-     * through the driver: an executor that joins later might write to a disk of its own, and nothing would fail.
-     */
+    /** Returns the path under which tasks can write to a folder, which need not exist. A local folder is always written through the driver, because an executor that joins later might silently write to its own disk. */
     public Writable writable(Path folder) {
         if (!isOnDriver(folder)) {
             return new Writable(folder, () -> {});
@@ -45,7 +42,7 @@ public record DriverFiles(JavaSparkContext spark) {
         return new Writable(served, endpoint().grantWriting(served.toUri().getPath()));
     }
 
-    /** Returns a file or folder as tasks must name it to read it: unchanged if all executors have the same files. */
+    /** Returns the path under which tasks can read a file or folder. The path is unchanged if all executors see the same files as the driver. */
     public Path readable(Path path) {
         if (!isOnDriver(path) || areShared(below(storage(), qualified(path)).toList())) {
             return path;
@@ -124,7 +121,7 @@ public record DriverFiles(JavaSparkContext spark) {
         return new Storage(spark.hadoopConfiguration());
     }
 
-    /** Tells a shared file from an executor's outdated copy at the same path. */
+    /** A file's size and modification time, which distinguish a shared file from an executor's outdated copy at the same path. */
     private record Stamp(File file, long bytes, long writtenMillis) implements Serializable {
         static Stamp of(File file) {
             return new Stamp(file, file.length(), file.lastModified());

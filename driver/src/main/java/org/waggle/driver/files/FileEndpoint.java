@@ -26,10 +26,7 @@ import scala.Tuple2;
 import scala.runtime.AbstractPartialFunction;
 import scala.runtime.BoxedUnit;
 
-/**
- * Serves the {@link FileService} over Spark's RPC, and so with the session's authentication and encryption. Executors
- * reach only the paths that have been granted, and what lies below them.
- */
+/** Serves the {@link FileService} over Spark's RPC, with the session's authentication and encryption. Executors can access only granted paths and their descendants. */
 final class FileEndpoint implements IsolatedRpcEndpoint {
     private static final String NAME = "waggle-files";
     private static final int THREADS = 4;
@@ -74,7 +71,7 @@ final class FileEndpoint implements IsolatedRpcEndpoint {
         readable.add(Path.of(path));
     }
 
-    /** Grants reading and writing, and returns what revokes both. */
+    /** Grants read and write access to a path, and returns an action that revokes the access. */
     Runnable grantWriting(String path) {
         writable.add(Path.of(path));
         return () -> writable.remove(Path.of(path));
@@ -107,7 +104,7 @@ final class FileEndpoint implements IsolatedRpcEndpoint {
         };
     }
 
-    /** Returns the result or the exception. */
+    /** Calls a file service method if its paths are granted, and returns its result or its exception. */
     private Object reply(String method, Object[] arguments) {
         for (Object argument : arguments) {
             if (argument instanceof String path && !isGranted(path, method)) {

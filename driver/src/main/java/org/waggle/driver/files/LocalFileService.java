@@ -12,7 +12,7 @@ import org.apache.hadoop.fs.FileStatus;
 import org.apache.hadoop.fs.FileUtil;
 import org.waggle.common.storage.Storage;
 
-/** The disk of this process. */
+/** Performs the file operations on this process's local disk. */
 final class LocalFileService implements FileService {
     private static final long BLOCK_BYTES = 32 << 20;
 

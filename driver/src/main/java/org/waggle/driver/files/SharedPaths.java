@@ -15,10 +15,10 @@ public record SharedPaths(JavaSparkContext spark) {
             "use shared storage such as hdfs: or s3a:, or mount it at the same path on every machine";
 
     /**
-     * Creates a folder if necessary, and checks that executors see the same one, not their own of that name.
+     * Creates a folder if necessary, and checks that executors share it, rather than having their own folder at that path.
      *
-     * @param what names it in the message
-     * @throws RunException if one does not; the folder is then removed if it is empty
+     * @param what describes the folder in the error message
+     * @throws RunException if an executor does not share the folder, which is then removed if it is empty
      */
     public void requireSameFolder(Path folder, String what) {
         Storage storage = new Storage(spark.hadoopConfiguration());
@@ -87,7 +87,7 @@ public record SharedPaths(JavaSparkContext spark) {
         return names != null && names.length > 0;
     }
 
-    /** Returns the first executor on which a test fails, as messages name it. */
+    /** Returns the display name of the first executor on which a test fails. */
     Optional<String> firstFailing(EveryExecutor.Question<Boolean> test) {
         return EveryExecutor.runOnEach(spark, test).stream()
                 .filter(answer -> !answer.value())

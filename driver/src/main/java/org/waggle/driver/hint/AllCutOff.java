@@ -5,7 +5,7 @@ import org.waggle.common.recipe.PhaseRecipe;
 
 /** Warns when every completion is truncated. */
 record AllCutOff() implements Hint {
-    /** Completions of a fixed length are truncated on purpose. */
+    /** Excludes phases with fixed-length completions, which are truncated on purpose. */
     @Override
     public boolean appliesTo(PhaseRecipe phase) {
         return phase.sampling().stream().allMatch(settings -> settings.minTokens() < settings.maxTokens());

@@ -9,7 +9,7 @@ import static org.waggle.common.episode.EpisodeMetrics.TOOLS;
 import java.util.Map;
 import java.util.Optional;
 
-/** Nearly every call of a tool ends in an error, whatever the cause, so the policy learns to do without it. */
+/** Warns when nearly every call of a tool fails, for any reason, so that the policy learns to avoid the tool. */
 record FailingTool(String name) implements Hint {
     static final String READ_CALLS =
             "; to read the calls, run: waggle rollouts RUN --width 0 \"SELECT tool_calls, observations FROM turns\"";
@@ -17,7 +17,7 @@ record FailingTool(String name) implements Hint {
     static final double NEARLY_ALL = 0.9;
     private static final int MIN_CALLS = 2;
 
-    /** Earlier steps count until there are this many calls. */
+    /** The target sample size: steps are counted from newest to oldest until they total this many calls. */
     static final int ENOUGH_CALLS = 16;
 
     @Override

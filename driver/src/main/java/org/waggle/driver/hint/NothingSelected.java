@@ -3,7 +3,7 @@ package org.waggle.driver.hint;
 import java.util.Optional;
 import org.waggle.common.recipe.PhaseRecipe;
 
-/** The selector rejected every completion of a step, so the step made no update. */
+/** Warns when the selector rejects every completion of a step, so that the step makes no update. */
 record NothingSelected() implements Hint {
     @Override
     public Optional<String> seenIn(RecentMetrics recent) {

@@ -7,9 +7,9 @@ import java.util.Optional;
 import org.waggle.driver.metrics.NumberText;
 
 /**
- * The two latest validation losses are above the phase's lowest, while the training loss has fallen since then.
+ * Warns when the two latest validation losses are above the phase's lowest, while the training loss has fallen since then.
  *
- * @param rise the fraction of the lowest loss by which both must exceed it
+ * @param rise the required increase of both losses, as a fraction of the lowest loss
  */
 record Overfitting(double rise) implements Hint {
     @Override

@@ -2,7 +2,7 @@ package org.waggle.driver.hint;
 
 import java.util.Optional;
 
-/** The validation loss leaves out held-out rows that the phase could not train on. */
+/** Warns when the validation loss skips held-out rows that the phase could not train on. */
 record SkippedRows() implements Hint {
     @Override
     public Optional<String> seenIn(RecentMetrics recent) {

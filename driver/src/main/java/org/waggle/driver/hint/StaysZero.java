@@ -3,7 +3,7 @@ package org.waggle.driver.hint;
 import java.util.Optional;
 import org.waggle.common.spi.ActivityReporter;
 
-/** A metric that a component needs to be positive is 0, so the component has no effect. */
+/** Warns when a component's activity metric stays at 0, which means that the component has no effect. */
 record StaysZero(ActivityReporter.Activity activity) implements Hint {
     @Override
     public Optional<String> seenIn(RecentMetrics recent) {

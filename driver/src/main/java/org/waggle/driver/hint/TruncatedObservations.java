@@ -3,7 +3,7 @@ package org.waggle.driver.hint;
 import java.util.Optional;
 import org.waggle.common.episode.EpisodeMetrics;
 
-/** The policy reads only the beginning of some observations. */
+/** Warns when observations are truncated, so that the policy sees only their beginning. */
 record TruncatedObservations() implements Hint {
     @Override
     public Optional<String> seenIn(RecentMetrics recent) {

@@ -26,7 +26,7 @@ record JobCheckpoints(Storage storage, RunFolder folder, JobRecipe recipe, Lease
 
     private static final String STATE = "state.json";
 
-    /** Not a tree in between, which would round floats twice. */
+    /** Converts the state directly to and from JSON. An intermediate JSON tree would round floats twice. */
     private static final ObjectMapper JSON = new ObjectMapper();
 
     CheckpointStore store() {
@@ -37,7 +37,7 @@ record JobCheckpoints(Storage storage, RunFolder folder, JobRecipe recipe, Lease
         return new Path(store().folder(step), STATE);
     }
 
-    /** Returns the start after a step, whose checkpoint is intact; after step 0, that of a new run. */
+    /** Returns the job's starting state from a step's checkpoint, which must be intact. Step 0 starts a new run. */
     Job.Start start(int step) {
         return new Start(new Seed(recipe.seed()), step == 0 ? Optional.empty() : Optional.of(storage.read(file(step))));
     }

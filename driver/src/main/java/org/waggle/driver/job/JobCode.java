@@ -18,7 +18,7 @@ import org.waggle.executor.reward.external.PythonProgram;
  * @param run identifies the workers
  */
 record JobCode(String run, Job job) implements AutoCloseable {
-    /** Binds a job to code, by the files that it names. */
+    /** Binds a job's Python components to {@code code}, which is keyed by the file names in the recipe. */
     static JobCode bind(Job job, Map<String, PythonCode> code, SparkConf spark) {
         String run = UUID.randomUUID().toString();
         return new JobCode(run, (Job) Components.replace(job, AdaptedPython.class, part -> {

@@ -11,16 +11,16 @@ import org.waggle.common.recipe.Offload;
 /**
  * Chooses settings that fit a GPU. They depend on its total memory, never on what happens to be free.
  *
- * @param bytes its memory
- * @param lanes most lanes that share it
+ * @param bytes the GPU's memory
+ * @param lanes the maximum number of lanes that share the GPU
  */
 public record GpuFit(long bytes, int lanes) {
-    /** The rest is for the CUDA context, kernel workspaces and fragmentation. */
+    /** The fraction of GPU memory that a plan may use. The rest is for the CUDA context, kernel workspaces and fragmentation. */
     static final double USABLE = 0.9;
 
     private static final int MIN_MICRO_BATCH_TOKENS = 1024;
 
-    /** Returns the engine settings, with lower values for those of slots and micro-batch that the recipe left open. */
+    /** Returns the engine settings with the slots and the micro-batch size lowered to fit. Changes only the settings in {@code open}, which the recipe leaves unset. */
     public EngineRecipe engine(RunMemory run, Set<Choice> open) {
         SlotRange slots = open.contains(Choice.SLOTS)
                 ? SlotRange.of(run)
@@ -44,7 +44,7 @@ public record GpuFit(long bytes, int lanes) {
                 .engine();
     }
 
-    /** Replaces {@code offload: auto} by the least that fits. */
+    /** Resolves {@code offload: auto} to the least offloading with which the run fits. */
     RunMemory offloaded(RunMemory run) {
         return best(offloads(run));
     }
@@ -61,7 +61,7 @@ public record GpuFit(long bytes, int lanes) {
                 .toList();
     }
 
-    /** Returns the first that fits, or else the first of those that come closest. */
+    /** Returns the first candidate that fits the GPU, or else the first with the smallest excess. */
     private RunMemory best(List<RunMemory> candidates) {
         RunMemory best = candidates.get(0);
         double min = Double.MAX_VALUE;

@@ -17,7 +17,7 @@ import org.waggle.driver.spark.Transfers;
  * @param gpu total memory of its GPU; 0 if it computes on the CPU
  */
 public record Hardware(long heap, long machine, long gpu) implements Serializable {
-    /** Returns this process, with a GPU of so many bytes. */
+    /** Returns this process's hardware, with {@code gpu} bytes of GPU memory. */
     public static Hardware here(long gpu) {
         return new Hardware(
                 Runtime.getRuntime().maxMemory(),
@@ -25,7 +25,7 @@ public record Hardware(long heap, long machine, long gpu) implements Serializabl
                 gpu);
     }
 
-    /** Asks one executor. */
+    /** Returns the hardware of one executor. */
     public static Hardware ofExecutor(JavaSparkContext spark) {
         return spark.isLocal()
                 ? ofTask()

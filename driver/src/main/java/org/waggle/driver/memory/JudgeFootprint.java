@@ -29,10 +29,10 @@ import org.waggle.executor.reward.judge.JudgeReward;
  * @param groupSize most completions of one problem
  */
 record JudgeFootprint(JudgeModel judge, BaseModel base, int scoredTokens, List<JudgeReward> callers, int groupSize) {
-    /** A low estimate for English text. */
+    /** The assumed bytes per token: a low estimate for English, so that token counts err on the high side. */
     private static final int BYTES_PER_TOKEN = 3;
 
-    /** The built-in instructions and the chat template around a judge's question. */
+    /** The tokens allowed for the built-in instructions and the chat template around an LLM judge's question. */
     private static final int TEMPLATE_TOKENS = 128;
 
     ModelSpec spec() {
@@ -60,7 +60,7 @@ record JudgeFootprint(JudgeModel judge, BaseModel base, int scoredTokens, List<J
                 Records.with(judge, "precision", precision), base.with(other), scoredTokens, callers, groupSize);
     }
 
-    /** An LLM judge's KV cache, or the activations of a reward model's forward pass. */
+    /** Returns the bytes per lane: an LLM judge's KV cache, or the activations of a reward model's forward pass. */
     private double lane() {
         int tokens = Math.min(spec().text().maxPositions(), scoredTokens);
         return generates()
@@ -94,7 +94,7 @@ record JudgeFootprint(JudgeModel judge, BaseModel base, int scoredTokens, List<J
         return reward.compares() ? Math.min(reward.votes(), JudgeModel.SLOTS) : JudgeModel.SLOTS;
     }
 
-    /** The judge's prompt also holds its instructions, any generated criteria, and the whole group if it compares. */
+    /** Estimates the tokens of an LLM judge's prompt and output, up to its context length. Includes the instructions, any generated criteria, and the whole group if the judge compares completions. */
     private int tokens(JudgeReward reward) {
         int instructions = (reward.question() + reward.prompt()).getBytes(StandardCharsets.UTF_8).length;
         long tokens = TEMPLATE_TOKENS

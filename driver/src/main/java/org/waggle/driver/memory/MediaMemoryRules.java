@@ -7,7 +7,7 @@ import org.waggle.executor.engine.Activations;
 import org.waggle.executor.policy.MediaShape;
 import org.waggle.executor.policy.ModelSpec;
 
-/** A media model keeps all its weights and activations on the device. */
+/** The memory rules for a media model, which keeps all its weights and activations on the device. */
 record MediaMemoryRules(MediaShape shape) implements MemoryRules {
     @Override
     public WeightMemory.Version version(WeightMemory weights) {

@@ -35,7 +35,7 @@ public record MemoryCheck(PlacedRun run) {
      * @param advice empty if the run fits
      */
     public record Result(String found, String advice) {
-        /** Returns a warning if it does not fit. */
+        /** Returns a warning if the run does not fit. */
         public Optional<String> hint() {
             return advice.isEmpty()
                     ? Optional.empty()
@@ -168,7 +168,7 @@ public record MemoryCheck(PlacedRun run) {
         return GpuFit.USABLE * run.gpuBytes();
     }
 
-    /** Containers are killed above heap and overhead; elsewhere the machine is the limit. */
+    /** Returns whether executors run on YARN or Kubernetes, which kill a container that exceeds its heap plus memory overhead. Elsewhere the limit is the machine's memory. */
     private boolean isInContainer() {
         String master = run.conf().get("spark.master");
         return master.startsWith("yarn") || master.startsWith("k8s");

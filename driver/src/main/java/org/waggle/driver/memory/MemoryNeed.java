@@ -17,10 +17,10 @@ import org.waggle.driver.memory.MemoryPart.When;
  * @param stages what is held at different times, such as generation and training
  */
 record MemoryNeed(List<Stage> stages, EngineRecipe engine) {
-    /** An update holds the old version and the new one. */
+    /** The versions of the training state that are held during an update: the old and the new. */
     private static final int VERSIONS = 2;
 
-    /** The parts that each model holds during some work. All models are open at once, but a lane runs one at a time. */
+    /** The memory parts that each model holds during generation or training. All models are open at once, but a lane runs one model at a time. */
     record Stage(When work, List<List<MemoryPart>> models) {
         static Stream<Stage> of(List<List<MemoryPart>> models) {
             return Stream.of(When.GENERATION, When.GRADIENT).map(work -> new Stage(work, models));
@@ -45,23 +45,23 @@ record MemoryNeed(List<Stage> stages, EngineRecipe engine) {
         }
     }
 
-    /** Returns the heap of each of so many executors; a single process updates the state in place. */
+    /** Returns the heap bytes per executor, given the number of executors. A single process updates the state in place. */
     double heapBytes(int executors) {
         double heap = peak(stage -> stage.bytes(Owner.RUN, any -> true));
         return executors == 1 ? heap : VERSIONS * StateReplicas.max(engine.stateReplicas()) * heap / executors;
     }
 
-    /** Returns the peak host memory outside the heap of a process that runs so many lanes at once. */
+    /** Returns the peak off-heap host memory of a process that runs {@code lanes} lanes at once. */
     double offHeapBytes(int lanes) {
         return peak(stage -> bytes(stage, lanes, part -> !part.onGpu()));
     }
 
-    /** Returns the peak on a GPU that so many lanes share. */
+    /** Returns the peak memory of a GPU that {@code lanes} lanes share. */
     double gpuBytes(int lanes) {
         return peak(stage -> bytes(stage, lanes, MemoryPart::onGpu));
     }
 
-    /** Returns the weights on a GPU, which are there however short the sequences are. */
+    /** Returns the bytes of the weights on a GPU, which do not depend on the sequence length. */
     double gpuWeightBytes() {
         return gpuBytes(0);
     }

@@ -17,7 +17,7 @@ public record MemoryReport(PlacedRun run) {
         return run.plan(part, node).lines();
     }
 
-    /** Returns the plan of the models that score. */
+    /** Returns the memory plan of the reward models, LLM judges and other scoring models. */
     public List<String> judges(JudgePlan judges) {
         return judges.lines(run.device());
     }
@@ -32,7 +32,7 @@ public record MemoryReport(PlacedRun run) {
                 : host;
     }
 
-    /** Returns what a run that was placed by Spark's settings keeps where. */
+    /** Returns lines that describe where the run keeps its state and weights, according to Spark's settings. */
     public List<String> placement() {
         List<String> lines = new ArrayList<>();
         lines.add(

@@ -24,7 +24,7 @@ sealed interface MemoryRules permits TextMemoryRules, MediaMemoryRules {
     /** Returns the memory of a forward and backward pass on a CPU. */
     List<MemoryPart> cpuMicroBatch(MemoryPlan plan);
 
-    /** Returns the most slots that plain sampling of so many completions can use. */
+    /** Returns the maximum number of slots that plain sampling can use for the given number of completions. */
     long usableSlots(long completions);
 
     /** Returns why a trained model cannot be offloaded in this way. */

@@ -23,7 +23,7 @@ import org.waggle.executor.policy.ModelSpec;
 record ModelSizes(long values, long trained, Matrices linear, Matrices quantized, Map<Precision, GpuMemory> gpu) {
     private static final Pattern AFTER_LAYER = Pattern.compile("(?<=\\d)\\..*");
 
-    /** The values of some matrices: of all, and of those in the largest layer. */
+    /** The parameter count of a set of matrices: in total, and in the largest layer. */
     record Matrices(long values, long layer) {
         static Matrices of(List<Parameter> matrices) {
             Map<String, Long> layers = matrices.stream()

@@ -8,11 +8,11 @@ import org.waggle.common.storage.Storage;
 import org.waggle.executor.model.Models;
 import org.waggle.executor.policy.ModelSpec;
 
-/** Which models {@code engine.offload} applies to. */
+/** Checks which models support {@code engine.offload}. */
 public final class OffloadSupport {
     private OffloadSupport() {}
 
-    /** Returns why a model that the recipe trains cannot be offloaded as it asks. */
+    /** Returns an error if a trained model does not support the recipe's {@code engine.offload}. */
     public static Optional<DeferredRecipeError> findError(Recipe recipe, Storage storage) {
         Offload offload = recipe.engine().offload();
         return recipe.parts().stream()

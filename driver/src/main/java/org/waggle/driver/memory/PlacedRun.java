@@ -23,7 +23,7 @@ public final class PlacedRun {
     private final RunMemory resolved;
     private final Device device;
 
-    /** Places a run on so many executors, each with this hardware. */
+    /** Places a run on the given number of executors, each with the given hardware. */
     public PlacedRun(RunMemory run, SparkConf conf, int executors, Hardware hardware) {
         this.given = run;
         this.conf = conf;
@@ -39,7 +39,7 @@ public final class PlacedRun {
                 run, conf, ConfiguredCluster.of(conf).executors(), Hardware.here(GpuSize.fromSettings(conf)));
     }
 
-    /** Places a run on a session's executors, one of which stands for all. */
+    /** Places a run on a session's executors, assuming that all have the same hardware. */
     public static PlacedRun on(JavaSparkContext spark, RunMemory run) {
         SparkConf conf = spark.getConf();
         Hardware hardware = Hardware.ofExecutor(spark);
@@ -54,7 +54,7 @@ public final class PlacedRun {
         return resolved.recipe();
     }
 
-    /** Returns how the session that this was placed on holds the training state. */
+    /** Returns the storage for the training state. {@code spark} must be the session that the run was placed on. */
     public StateStorage holding(JavaSparkContext spark) {
         return device == Device.GPU_WITH_STATE
                 ? new StateStorage.OnDevice(new DeviceShard.Place(
@@ -72,7 +72,7 @@ public final class PlacedRun {
                 && gpuBytesForState() <= gpuBytes();
     }
 
-    /** Returns the size of the smallest GPU that holds the state too. */
+    /** Returns the minimum GPU memory, in bytes, for also keeping the training state on the GPU. */
     double gpuBytesForState() {
         return resolved.need(Device.GPU_WITH_STATE).gpuBytes(Integer.MAX_VALUE) / GpuFit.USABLE;
     }
@@ -90,7 +90,7 @@ public final class PlacedRun {
         return GpuSize.allowed(conf, hardware.gpu());
     }
 
-    /** Returns the run after following some advice, unless it cannot be followed. */
+    /** Returns the run with a remedy applied; empty if the resulting settings are invalid. */
     Optional<PlacedRun> after(Remedy remedy) {
         return Optional.of(remedy.applyTo(given))
                 .filter(RunMemory::isValid)

@@ -13,12 +13,12 @@ import org.waggle.executor.task.DerivedTask;
 import org.waggle.executor.task.RowTask;
 
 /**
- * A trained model, with what its memory plan must read from files.
+ * A trained model, with the facts from files that its memory plan needs.
  *
- * @param longestPrompt in tokens
+ * @param longestPrompt the length of the longest prompt, in tokens
  */
 record PlannedModel(BaseModel base, int longestPrompt) {
-    /** Only tasks that this model gets count: its tokenizer may not cover those of another model. */
+    /** Measures a model's longest prompt. Only this model's tasks count, because its tokenizer may not cover another model's tasks. */
     static PlannedModel of(Recipe recipe, Model model) {
         Stream<Recipe> evaluated = recipe.evaluators().isEmpty() ? Stream.empty() : Stream.of(recipe);
         Stream<Recipe> scored = recipe.phases().stream()

@@ -36,7 +36,7 @@ enum Remedy {
         return text;
     }
 
-    /** Follows the advice as far as it goes. */
+    /** Returns the run with this remedy applied to the fullest extent, such as the fewest possible slots. */
     RunMemory applyTo(RunMemory run) {
         return switch (this) {
             case LORA -> run.withTrained(Remedy::adapted);

@@ -12,7 +12,7 @@ import org.waggle.executor.engine.GpuMemory;
 import org.waggle.executor.engine.TextShape;
 import org.waggle.executor.policy.ModelSpec;
 
-/** A text model has a KV cache and a head, and its adapters share one frozen base. */
+/** The memory rules for a text model, which has a KV cache and a head, and whose adapters share one frozen base. */
 record TextMemoryRules(TextShape shape) implements MemoryRules {
     @Override
     public WeightMemory.Version version(WeightMemory weights) {

@@ -15,10 +15,10 @@ import org.waggle.executor.policy.ModelSpec;
 
 /** The memory of an open model's weights. */
 record WeightMemory(BaseModel base, Precision precision, Offload offload, Device device) {
-    /** Four bits, and a float32 scale for 64 values. */
+    /** Bytes per NF4 weight: four bits, plus one float32 scale per 64 weights. */
     private static final double NF4_BYTES = 0.5625;
 
-    /** The indices and float32 values of {@code block_rows} in stored.py. */
+    /** The temporary GPU memory for dequantizing NF4: the indices and float32 values of one block (see {@code block_rows} in stored.py). */
     private static final double NF4_GPU_TEMPORARY_BYTES = 8.0 * (1 << 24);
 
     boolean isAdapted() {
@@ -33,7 +33,7 @@ record WeightMemory(BaseModel base, Precision precision, Offload offload, Device
         return parts;
     }
 
-    /** Returns a further version of what is trained, such as the reference policy. */
+    /** Returns the memory of an additional version of the trained weights, such as the reference policy. */
     MemoryPart otherVersion(String what, String remark) {
         return part(version(), what, remark);
     }
@@ -78,7 +78,7 @@ record WeightMemory(BaseModel base, Precision precision, Offload offload, Device
                         .on(device));
     }
 
-    /** Returns the copy that a CPU decodes with. That of a frozen base outlives generation, and omits NF4 matrices. */
+    /** Returns the memory of the weight copy used for CPU decoding. A frozen base's copy is kept after generation, and omits NF4 matrices. */
     MemoryPart decodingCopy(When when, DecodingPrecision type) {
         double values = (double) sizes().decoding(precision).reorderedWeights() / precision.bytes()
                 - sizes().quantized().values();

@@ -31,11 +31,10 @@ import org.waggle.executor.policy.TokenizerCache;
 import org.waggle.executor.prompt.EpisodeFormat;
 
 /**
- * Opens the episode of a recipe's first problem before training, where {@code failed-rewards: drop} cannot hide a
- * failure.
+ * Opens the episode of a recipe's first problem before training, where {@code failed-rewards: drop} cannot hide a failure.
  *
- * @param recipe whose dataset has been read
- * @param environment the recipe's, bound to its code and tables
+ * @param recipe a recipe whose dataset has been read
+ * @param environment the recipe's environment, bound to its code and tables
  */
 public record EnvironmentCheck(Recipe recipe, Guarded<Environment> environment, ModelSpec model)
         implements Serializable {
@@ -69,7 +68,7 @@ public record EnvironmentCheck(Recipe recipe, Guarded<Environment> environment, 
         }
     }
 
-    /** A reward that the environment never returns would score every episode 0. */
+    /** Returns an error if the recipe uses a reward that the environment never returns, which would score every episode 0. */
     private static Optional<DeferredRecipeError> unknownReward(Recipe recipe) {
         return recipe.environment()
                 .rewardNames()
@@ -86,7 +85,7 @@ public record EnvironmentCheck(Recipe recipe, Guarded<Environment> environment, 
     }
 
     /**
-     * Returns hints about the opening.
+     * Opens the first episode and returns hints about its initial prompt.
      *
      * @throws org.waggle.common.failure.RunException if the episode cannot be opened
      */

@@ -33,7 +33,7 @@ import org.waggle.executor.task.RowTask;
  * @param task an opened task
  */
 record HeldOutItems(TextPhase phase, Guarded<Task> task) implements ValidationStage.Items {
-    /** Fixed, so that all runs and steps are compared on the same completions and diffusion noise. */
+    /** A fixed seed, so that all runs and steps are validated on the same completions and diffusion noise. */
     private static final Seed SEED = new Seed(0).at("validation");
 
     @Override

@@ -23,7 +23,7 @@ import org.waggle.executor.reward.model.PrefixScores;
 record InitialCritic(List<PrefixScores> scores) implements RolloutStage.Notes {
 
     /**
-     * Returns that of a phase, if it has one.
+     * Returns a phase's initial critic, if it has one.
      *
      * @throws RunException if the reward model cannot read the policy's tokens
      */
@@ -41,7 +41,7 @@ record InitialCritic(List<PrefixScores> scores) implements RolloutStage.Notes {
         })));
     }
 
-    /** Returns why a phase cannot take its initial critic from these rewards, if so. */
+    /** Returns an error message if a phase cannot take its initial critic from these rewards. */
     static List<String> contradictions(Reinforcement phase, Map<String, Reward> rewards) {
         String channel = phase.advantage().initialCritic();
         return channel.isEmpty() || rewards.get(channel) instanceof ModelReward

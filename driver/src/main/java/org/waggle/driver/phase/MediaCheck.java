@@ -21,7 +21,7 @@ import org.waggle.executor.model.Models;
  * @param rules of the same model
  */
 public record MediaCheck(Recipe recipe, String mediaType, RunRules rules) {
-    /** Returns the first thing in a recipe that does not fit its models. */
+    /** Returns an error for the first recipe setting that the recipe's models do not support. */
     public static Optional<DeferredRecipeError> findError(Recipe recipe, Storage storage) {
         return recipe.parts().stream()
                 .flatMap(part -> Models.ofNodes(part, storage).stream()

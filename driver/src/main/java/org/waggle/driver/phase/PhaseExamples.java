@@ -53,13 +53,13 @@ public record PhaseExamples(
         @Nullable Guarded<Environment> environment) implements Serializable {
     static final String PROMPT_ONLY = "prompt only";
 
-    /** Problems searched for parts that the chat template omits. */
+    /** The number of problems that are searched for parts that the chat template omits. */
     private static final int PROBED = 64;
 
     /**
      * Returns the examples of a phase on a task; empty if the task's rows have not been read.
      *
-     * @param environment the recipe's, bound to its code and tables
+     * @param environment the recipe's environment, bound to its code and tables
      */
     public static Optional<PhaseExamples> of(
             Recipe recipe, PhaseRecipe phase, ModelSpec model, Task task, Optional<Guarded<Environment>> environment) {
@@ -112,7 +112,7 @@ public record PhaseExamples(
         return lines;
     }
 
-    /** The rows of a dataset have all been searched when they were read. */
+    /** Returns a hint if a message contains a control token. Skips datasets, whose rows were all checked when they were read. */
     Optional<String> controlToken(PromptInspection inspection, List<Problem> probed) {
         return probed.stream()
                 .filter(problem -> !(DerivedTask.source(task.component()) instanceof SnapshotTask))

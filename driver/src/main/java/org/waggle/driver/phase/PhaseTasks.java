@@ -60,7 +60,7 @@ public record PhaseTasks(
         return judged.with(Datasets.forPhase(task, phase));
     }
 
-    /** Only the context's copy of a phase has rewards that are bound to their tables. */
+    /** Returns a phase's rewards from the context's recipe, the only copy in which they are bound to their tables. */
     private Map<String, Reward> rewards(PhaseRecipe phase) {
         return context.recipe().phases().stream()
                 .filter(each -> each.name().equals(phase.name()))
@@ -90,7 +90,7 @@ public record PhaseTasks(
         }
     }
 
-    /** A selected {@code chat} column counts without being listed in {@code columns}; a forgotten one gets a hint. */
+    /** Returns the query with its {@code chat} column in use, if it selects one, even if {@code columns} does not list it. Logs a hint if the rollouts have conversations but the query omits that column. */
     private Query withChat(PhaseRecipe phase, Query query, String rollouts) {
         if (!query.columns().containsKey(RowTask.PROMPT)
                 || query.columns().containsKey(RowTask.CHAT)

@@ -6,7 +6,7 @@ import java.util.Map;
 import org.waggle.common.recipe.PhaseRecipe;
 import org.waggle.common.recipe.Recipe;
 
-/** Finds phases that optimise a learned reward with nothing to keep the policy near its start. */
+/** Finds phases that optimize a learned reward without a reference policy to limit the policy's drift. */
 public final class RewardHacking {
     private RewardHacking() {}
 

@@ -36,7 +36,7 @@ final class RolloutRounds {
     /** Samples and scores one round. */
     @FunctionalInterface
     interface Round {
-        /** The first round has the number 0. */
+        /** Samples and scores the requests of round {@code number}, counted from 0. */
         Scored run(List<RolloutRequest> requests, int number);
     }
 
@@ -93,7 +93,7 @@ final class RolloutRounds {
                 .orElse(RolloutStage.NO_NOTES);
     }
 
-    /** Servers return no entropies and no unfiltered log-probabilities. A phase that replays may need them too. */
+    /** Returns whether the trainer must rescore vLLM's completions. Servers return no entropies or unfiltered log-probabilities, which this phase or a replay phase may need. */
     private boolean needsTrainerScores() {
         return context.recipe().rollouts() instanceof RolloutsRecipe.Vllm vllm
                 && (vllm.entropies()

@@ -25,20 +25,20 @@ public sealed interface RunRules permits TextRunRules, MediaRunRules {
     /** Returns the top-level keys of a recipe that ask for something the model cannot do. */
     List<String> unsupported(Recipe recipe);
 
-    /** Returns the same for a phase: its own key, or keys below that. */
+    /** Returns the keys of a phase that the model does not support: {@code key} itself, or keys below it. */
     List<String> unsupported(PhaseRecipe phase, String key);
 
     /**
      * Validates the signatures of a recipe's Python rewards, which may start Python.
      *
-     * @throws RunException if one cannot take the model's outputs
+     * @throws RunException if a reward cannot take the model's outputs
      */
     void validatePythonRewards(Recipe recipe);
 
     /**
-     * Validates that a reward has a use beside a sampler outside training.
+     * Validates that a reward given outside training is used: the sampler calls it, or its scores are saved with the outputs.
      *
-     * @throws RunException if its scores would be discarded
+     * @throws RunException if the scores would be discarded
      */
     void requireRewardUse(Sampler sampler, String rewardName);
 

@@ -18,7 +18,7 @@ import org.waggle.executor.guard.Guarded;
 import org.waggle.executor.policy.TokenizerCache;
 import org.waggle.executor.prompt.PromptInspection;
 
-/** A text model takes every kind of phase, and its examples are shown token by token. */
+/** The run rules for a text model, which supports every phase type and whose examples are shown token by token. */
 record TextRunRules(TextShape shape) implements RunRules {
     @Override
     public List<String> unsupported(Recipe recipe) {

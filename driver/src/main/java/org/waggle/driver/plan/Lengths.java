@@ -14,7 +14,7 @@ import org.waggle.common.recipe.PhaseRecipe;
 import org.waggle.common.recipe.Recipe;
 
 /**
- * What decides the length of a run's phases besides its recipe. Every checkpoint stores it.
+ * The row counts and early stops that, with the recipe, determine the length of a run's phases. Every checkpoint stores them.
  *
  * @param rows training problems by phase, for the phases that count their passes
  * @param stopped steps by phase, for the phases that stopped early
@@ -32,12 +32,12 @@ public record Lengths(Map<String, Long> rows, Map<String, Long> stopped) {
         stopped = new TreeMap<>(stopped);
     }
 
-    /** Returns those of a run's latest checkpoint. */
+    /** Returns the lengths stored in a run's latest checkpoint. */
     public static Lengths of(CheckpointStore store) {
         return store.latest().map(Lengths::of).orElse(NONE);
     }
 
-    /** Returns those that a run resumes with: a stop does not count if its checkpoint is corrupt. */
+    /** Returns the lengths that a run resumes with. An early stop does not count if its checkpoint is corrupt. */
     public static Lengths ofIntact(CheckpointStore store) {
         Lengths latest = of(store);
         return latest.stopped.isEmpty()
@@ -45,7 +45,7 @@ public record Lengths(Map<String, Long> rows, Map<String, Long> stopped) {
                 : store.latestIntact(warning -> {}).map(Lengths::of).orElse(NONE);
     }
 
-    /** Returns those that a checkpoint stores. */
+    /** Returns the lengths stored in a checkpoint's manifest. */
     private static Lengths of(Manifest manifest) {
         return new Lengths(
                 counts(manifest.state().path(ROWS)), counts(manifest.state().path(STOPPED)));
@@ -57,7 +57,7 @@ public record Lengths(Map<String, Long> rows, Map<String, Long> stopped) {
                         Map.Entry::getKey, entry -> entry.getValue().asLong()));
     }
 
-    /** Adds them to a checkpoint's state. */
+    /** Adds these lengths to a checkpoint's state. */
     public void writeTo(ObjectNode state) {
         rows.forEach((phase, count) -> state.withObject("/" + ROWS).put(phase, count));
         stopped.forEach((phase, count) -> state.withObject("/" + STOPPED).put(phase, count));
@@ -68,14 +68,14 @@ public record Lengths(Map<String, Long> rows, Map<String, Long> stopped) {
         return phase.passes() > 0 || !(phase.lastBatch().in(phase) instanceof LastBatch.Filled);
     }
 
-    /** Returns these with the rows of a phase. */
+    /** Returns a copy that records a phase's row count. */
     public Lengths withRows(PhaseRecipe phase, long count) {
         Map<String, Long> more = new TreeMap<>(rows);
         more.put(phase.name(), count);
         return new Lengths(more, stopped);
     }
 
-    /** Returns these with a step as the last of its phase. */
+    /** Returns a copy in which the given step is the last of its phase. */
     public Lengths stoppedAt(Step step) {
         Map<String, Long> more = new TreeMap<>(stopped);
         more.put(step.phase().name(), (long) step.inPhase());

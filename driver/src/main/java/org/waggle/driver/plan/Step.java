@@ -18,7 +18,7 @@ public record Step(int number, PhaseRecipe phase, int inPhase, long firstProblem
         this(number, phase, inPhase, firstProblem, Passes.of(phase, Passes.ENDLESS));
     }
 
-    /** Returns the number of problems that it takes, which may be smaller at the end of a pass. */
+    /** Returns this step's batch size in problems, which may be smaller at the end of a pass. */
     public int problems() {
         return passes.batchAfter(inPhase - 1);
     }
@@ -28,12 +28,12 @@ public record Step(int number, PhaseRecipe phase, int inPhase, long firstProblem
         return firstProblem + passes.offset(inPhase) - passes.offset(inPhase - 1);
     }
 
-    /** Returns whether it completes a pass over the data; never if the phase does not count them. */
+    /** Returns whether this step completes a pass over the data; always false if the phase does not count passes. */
     public boolean endsPass() {
         return nextProblem() / passes.rows() > firstProblem / passes.rows();
     }
 
-    /** Returns whether the recipe asks for an evaluation after it. */
+    /** Returns whether {@code evaluate-every} schedules an evaluation after this step. */
     public boolean isEvaluated() {
         return !phase.evaluateEvery().equals(Interval.NEVER) && isDue(phase.evaluateEvery(), inPhase);
     }
@@ -53,7 +53,7 @@ public record Step(int number, PhaseRecipe phase, int inPhase, long firstProblem
         return inPhase == phase.steps();
     }
 
-    /** Returns the following step of the same phase. This must not be its last. */
+    /** Returns the next step of the same phase. This step must not be the phase's last. */
     public Step next() {
         return new Step(number + 1, phase, inPhase + 1, nextProblem(), passes);
     }

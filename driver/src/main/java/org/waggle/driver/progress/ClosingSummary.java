@@ -72,7 +72,7 @@ public record ClosingSummary(
                 .collect(Collectors.joining());
     }
 
-    /** Only a step that reached the optimizer logs a gradient norm. */
+    /** Returns why a phase did not train the model; empty if it did. Relies on the gradient norm, which only steps that reach the optimizer log. */
     private Optional<String> whyNoUpdate(String phase) {
         List<MetricsLine> steps = lines.stream()
                 .filter(line ->

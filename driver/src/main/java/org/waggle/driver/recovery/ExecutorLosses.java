@@ -15,7 +15,7 @@ import org.apache.spark.scheduler.SparkListenerExecutorRemoved;
 public final class ExecutorLosses extends SparkListener {
     private static final Duration RECENT = Duration.ofHours(1);
 
-    /** Spark reports the reason only as text. */
+    /** Matches the reasons for a planned executor removal, which Spark reports only as text. */
     private static final Pattern PLANNED = Pattern.compile("(?i)killed by driver|decommission");
 
     private final boolean evictsState;

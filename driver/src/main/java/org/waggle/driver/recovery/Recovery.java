@@ -127,7 +127,7 @@ public final class Recovery {
         return runningTasks() == 0;
     }
 
-    /** Spark never answers a task's request for a shuffle that was just released, so the task waits this long. */
+    /** Returns Spark's RPC timeout. A task waits this long if it requests a shuffle that was just released, because Spark never answers that request. */
     private long rpcTimeoutSeconds() {
         SparkConf conf = spark.getConf();
         return conf.getTimeAsSeconds("spark.rpc.askTimeout", conf.get("spark.network.timeout", "120s"));

@@ -8,10 +8,7 @@ import org.apache.spark.api.java.JavaSparkContext;
 import org.waggle.driver.stage.RunContext;
 import org.waggle.driver.state.Replication;
 
-/**
- * Limits the work that a lost executor costs, by a second replica or by recovery checkpoints (decision 0051). Both
- * follow the clock, and neither affects results. An instance lasts until the next rollback or part of the run.
- */
+/** Limits the work lost with an executor, through a second replica or recovery checkpoints (decision 0051). Both measures depend on wall-clock time, and neither affects results. An instance lasts until the next rollback or the next part of the run. */
 public final class StateProtection {
     private static final Duration MAX_REPEATED = Duration.ofMinutes(10);
 
@@ -31,8 +28,8 @@ public final class StateProtection {
     /**
      * The executors that are registered now.
      *
-     * @param count 0 in local mode, which has none to lose
-     * @param cores of all of them
+     * @param count their number; 0 in local mode, where no executor can be lost
+     * @param cores their total number of cores
      */
     record Executors(int count, int cores) {
         static Executors of(JavaSparkContext spark) {
@@ -47,7 +44,7 @@ public final class StateProtection {
         }
     }
 
-    /** Makes the first choice of replicas, so it must precede loading the state. */
+    /** Chooses the initial number of replicas, so it must be called before the training state is loaded. */
     StateProtection(Replication replication, ExecutorLosses losses, Supplier<Executors> executors) {
         this.replication = replication;
         this.losses = losses;
@@ -59,7 +56,7 @@ public final class StateProtection {
         this(context.replication(), losses, () -> Executors.of(context.spark()));
     }
 
-    /** Chooses the replicas for the step that begins. Returns a line for the log if their number is new. */
+    /** Chooses the number of replicas for the next step. Returns a log line if that number has changed. */
     public Optional<String> beginStep() {
         if (steps > 0) {
             choose(recentSeconds / recentUpdates);

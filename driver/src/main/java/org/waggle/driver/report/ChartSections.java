@@ -7,7 +7,7 @@ import org.waggle.driver.metrics.MetricsLine;
 /**
  * Arranges the charts. Phases differ in length and in what their loss means, so each has its own axes.
  *
- * @param run with a line for each node
+ * @param run the run's metrics, with separate lines for each node
  */
 record ChartSections(RunMetrics run) {
     /** Returns the main charts of the last phase. */

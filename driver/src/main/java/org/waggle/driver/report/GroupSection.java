@@ -7,7 +7,7 @@ import org.waggle.driver.chart.Page;
 import org.waggle.driver.metrics.NumberText;
 import org.waggle.driver.store.StoredSample;
 
-/** One group with its rewards and advantages. */
+/** The report section that shows one group with its rewards and advantages. */
 final class GroupSection {
     private static final String NONE = "–";
 

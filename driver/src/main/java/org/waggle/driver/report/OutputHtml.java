@@ -12,7 +12,7 @@ final class OutputHtml {
 
     private OutputHtml() {}
 
-    /** Embeds an image, and prints the beginning of anything else; both are given as a data URI. */
+    /** Returns the HTML for an output given as a data URI: an embedded image, or the beginning of any other content. */
     static String of(String uri, String description) {
         if (IMAGE.matcher(uri).matches()) {
             return "<img class=\"output\" alt=\"%s\" src=\"%s\"/>".formatted(Markup.escape(description), uri);

@@ -29,7 +29,7 @@ final class Plots {
     private static final Plot LOSS = new Plot(
             "Loss", "loss", Range.VALUES, 1, ordered("loss", "loss", MetricsLine.VALIDATION_LOSS, "validation loss"));
 
-    /** Validation is drawn in the charts of its phase's training metrics. */
+    /** Matches validation metrics, which are plotted in the charts of their phase's training metrics. */
     private static final Pattern VALIDATION = Pattern.compile("eval/([^/]+|(final|rewards|logps|labels)/.*)");
 
     /** Stages that run only at some steps. They are not plotted, so the chart shows the cost common to all steps. */

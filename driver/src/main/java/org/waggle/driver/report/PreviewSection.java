@@ -4,7 +4,7 @@ import java.util.List;
 import java.util.Optional;
 import org.waggle.driver.chart.Markup;
 
-/** The same held-out prompts before and after training, side by side. */
+/** The report section that shows completions of the same held-out prompts before and after training, side by side. */
 final class PreviewSection {
     private PreviewSection() {}
 

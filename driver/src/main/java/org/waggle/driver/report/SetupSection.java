@@ -58,7 +58,7 @@ record SetupSection(SortedMap<String, String> keys) {
                 .orElse(type(path));
     }
 
-    /** The name of its temporary view means nothing to a reader. */
+    /** Describes a DataFrame by its columns, because the name of its temporary view means nothing to a reader. */
     private String dataFrame(String path) {
         return components(Pattern.quote(path) + "\\.columns\\.[^.]+")
                 .map(this::type)

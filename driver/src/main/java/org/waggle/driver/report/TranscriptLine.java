@@ -106,7 +106,7 @@ public record TranscriptLine(Kind kind, String label, String text) {
                 .toList();
     }
 
-    /** Returns all that follows the opening. */
+    /** Returns the transcript lines that follow the episode's tool schemas and first messages. */
     public static List<TranscriptLine> afterOpening(Trajectory episode) {
         List<TranscriptLine> lines = new ArrayList<>();
         for (Trajectory.Turn turn : episode.turns()) {
@@ -117,7 +117,7 @@ public record TranscriptLine(Kind kind, String label, String text) {
         return lines;
     }
 
-    /** Returns it for a terminal. Further lines are indented, so that no text passes for another entry. */
+    /** Formats this entry for a terminal. Continuation lines are indented, so that they cannot be mistaken for another entry. */
     public String plain() {
         return label + ": " + text.replace("\n", "\n  ");
     }

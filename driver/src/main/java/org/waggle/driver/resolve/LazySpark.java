@@ -12,7 +12,7 @@ import org.waggle.common.storage.Storage;
 import org.waggle.driver.dataset.TemporaryData;
 import org.waggle.driver.dataset.tables.TableSnapshots;
 
-/** Spark and a temporary folder, for a command that may need neither. Closing it stops one and deletes the other. */
+/** A Spark context and a temporary folder, each created on first use. Closing this stops Spark and deletes the folder. */
 public final class LazySpark implements AutoCloseable {
     private final Supplier<JavaSparkContext> starter;
     private final Consumer<String> log;
@@ -20,9 +20,9 @@ public final class LazySpark implements AutoCloseable {
     private @Nullable TemporaryData temporary;
 
     /**
-     * Starts nothing yet.
+     * Creates an instance without starting Spark.
      *
-     * @param starter called at most once
+     * @param starter starts Spark; called at most once
      * @param log receives a line for each table that is copied
      */
     public LazySpark(Supplier<JavaSparkContext> starter, Consumer<String> log) {
@@ -49,7 +49,7 @@ public final class LazySpark implements AutoCloseable {
     /**
      * Returns a recipe or a part of one, bound to copies of the Spark tables that it reads.
      *
-     * @param run whose copies are preferred
+     * @param run a run whose stored table copies are preferred
      */
     public <T> T withTables(T recipe, Optional<RunFolder> run) {
         return TableSnapshots.areNeeded(recipe) ? tables(run).bind(recipe) : recipe;
@@ -71,7 +71,7 @@ public final class LazySpark implements AutoCloseable {
         return TableSnapshots.inProcess(hadoop, () -> folder("tables"), run.map(RunFolder::tables), log);
     }
 
-    /** Instead of {@link #close}, for results that are computed later: deletes the folder when the JVM exits. */
+    /** Deletes the temporary folder when the JVM exits. Use this instead of {@link #close} if results are computed lazily. */
     public void deleteOnExit() {
         if (temporary != null) {
             temporary.deleteOnExit();

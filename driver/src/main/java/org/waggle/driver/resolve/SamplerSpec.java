@@ -26,20 +26,20 @@ import org.waggle.executor.score.ScoreWorker;
 /**
  * A sampler and its rewards, as the user names them outside a training run.
  *
+ * @param samplerName the name of the sampler argument, for messages
  * @param sampler inline YAML, or the name of a YAML file
- * @param reward the same; empty for none
- * @param samplerName the name of the first argument, for messages
- * @param rewardName that of the second
+ * @param rewardName the name of the reward argument, for messages
+ * @param reward inline YAML, or the name of a YAML file; empty for none
  */
 public record SamplerSpec(String samplerName, String sampler, String rewardName, String reward) {
     private static final int REWARD_SECONDS = 600;
 
     /**
-     * Reads and validates both.
+     * Reads and validates the sampler and the rewards.
      *
-     * @param settings fill in the sampler's {@code settings} where it sets none itself
-     * @param samples completions of each prompt
-     * @throws RunException if one is invalid, or does not fit the other or the model
+     * @param settings defaults for the sampler's {@code settings}
+     * @param samples completions per prompt
+     * @throws RunException if the sampler or a reward is invalid, or they do not work with each other or the model
      */
     public SamplerRunner read(
             RunResolutionContext context, ModelSpec model, SamplingSettings settings, int samples, Seed seed) {

@@ -22,7 +22,7 @@ import org.waggle.driver.metrics.MetricsLine;
 record BestStepSelection(Recipe recipe, List<MetricsLine> lines) {
     private static final String EVALUATED = "time/evaluate";
 
-    /** Returns the evaluated step with the best value of {@code checkpoints.best}; the first of equals. */
+    /** Returns the evaluated step with the best value of {@code checkpoints.best}; on a tie, the earliest. */
     OptionalInt best() {
         Criterion criterion = recipe.checkpoints().criterion();
         OptionalInt best = OptionalInt.empty();
@@ -37,7 +37,7 @@ record BestStepSelection(Recipe recipe, List<MetricsLine> lines) {
         return best;
     }
 
-    /** Only evaluators mean the same in every phase, and a result must be of the model that is being trained. */
+    /** Returns whether a step is a candidate for the best step. Only evaluator metrics are comparable across phases. If the best checkpoint is the run's result, the step must also have trained the current model. */
     private boolean competes(Criterion criterion, MetricsLine line, MetricsLine latest) {
         if (recipe.evaluators().keySet().stream()
                 .noneMatch(name -> criterion.metric().startsWith(name + "/"))) {
@@ -71,10 +71,9 @@ record BestStepSelection(Recipe recipe, List<MetricsLine> lines) {
     }
 
     /**
-     * Checks the metrics that a recipe alone cannot: those of training at the phase's first update, the others at its
-     * first evaluation.
+     * Checks that the metrics for early stopping and the best checkpoint are logged, which the recipe alone cannot show. Training metrics are checked at the phase's first update, and others at its first evaluation.
      *
-     * @throws RunException if one was not logged
+     * @throws RunException if a metric was not logged
      */
     void requireMetrics() {
         PhaseRecipe phase = phase(last());

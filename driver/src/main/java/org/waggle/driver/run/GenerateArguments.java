@@ -10,7 +10,7 @@ import org.waggle.executor.policy.ModelSpec;
 
 /** The arguments of {@code waggle generate} that a run's closing summary suggests. */
 record GenerateArguments(Recipe recipe, RunFolder folder) {
-    /** Returns them as shell text; empty for a model that does not generate. */
+    /** Returns the arguments as shell text; empty for a model that does not generate. */
     String of(ModelSpec model, String prompt) {
         return model.isClassifier() ? "" : Shell.line(words(model, prompt));
     }

@@ -129,7 +129,7 @@ public final class RewardCommand implements Callable<Integer> {
         return shown;
     }
 
-    /** JSON has no NaN, which marks a reward that does not apply. */
+    /** Returns the score, or null if it is NaN. NaN marks a reward that does not apply, and JSON cannot represent it. */
     private static @Nullable Double orNull(double score) {
         return Double.isNaN(score) ? null : score;
     }

@@ -283,7 +283,7 @@ public final class GenerateCommand implements Callable<Integer> {
                 .forEach((name, mean) -> System.err.printf(Locale.ROOT, "%s per completion: %.1f%n", name, mean));
     }
 
-    /** Prints all episodes before it reports the first that failed. */
+    /** Prints all episodes, and then reports the first failed episode, if any. */
     private static void printEpisodes(List<List<Completion>> completions) {
         List<Completion> all = completions.stream().flatMap(List::stream).toList();
         for (int i = 0; i < all.size(); i++) {

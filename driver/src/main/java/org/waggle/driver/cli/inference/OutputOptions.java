@@ -34,13 +34,13 @@ final class OutputOptions {
         }
     }
 
-    /** Returns the model with the guidance scale of the option. */
+    /** Returns the model with {@code --guidance-scale} applied, if that option is set. */
     InferenceModel formatted(InferenceModel saved) {
         String negative = saved.spec().prompts() instanceof PromptRecipe.Guided guided ? guided.negativePrompt() : "";
         return guidance == null ? saved : saved.with(new PromptRecipe.Guided(guidance, negative));
     }
 
-    /** Validates the folder, and returns what generates the outputs into it. */
+    /** Validates the {@code --out} folder, and returns a writer that generates the outputs into it. */
     OutputFiles files(MediaShape shape, SamplerRunner runner) {
         if (out == null) {
             throw RunException.input("Missing value: --out (the model generates %s files)", shape.mediaType());

@@ -26,7 +26,7 @@ record PlayedRecipe(String source, EnvironmentSpec environment, RecipeOptions op
         return environment.run().isEmpty() && !EnvironmentSpec.isFile(source);
     }
 
-    /** Returns some keys of the recipe. */
+    /** Reads only the recipe keys that the record type {@code kind} declares. */
     <T extends Record> T part(Class<T> kind) {
         RecipeText text = text();
         RecipeReader reader = environment.run().isPresent()
@@ -42,7 +42,7 @@ record PlayedRecipe(String source, EnvironmentSpec environment, RecipeOptions op
         return isInline() ? new RecipeText("RECIPE", source) : RecipeText.of(source, context.storage());
     }
 
-    /** Returns its rewards; none, with a hint, if they cannot be read. */
+    /** Returns the recipe's rewards. If they cannot be read, prints a hint and returns no rewards. */
     PlayedRewards rewards() {
         RecipeText text = text();
         if (Stream.concat(RecipeKeys.of(text.name(), text.text()).keySet().stream(), options.overrides().stream())

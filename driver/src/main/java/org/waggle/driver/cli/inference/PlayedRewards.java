@@ -33,14 +33,14 @@ public record PlayedRewards(
         @Default("{}") @Doc("Reward functions by name.") Map<String, Reward> rewards) {
     static final PlayedRewards NONE = new PlayedRewards(Map.of());
 
-    /** Returns the rewards that read any column of a row. */
+    /** Returns the rewards that receive all columns of a dataset row. */
     Map<String, Reward> readingColumns() {
         Map<String, Reward> reading = new TreeMap<>(rewards);
         reading.values().removeIf(reward -> !reward.takesSourceColumns());
         return reading;
     }
 
-    /** Returns a line for each reward, unless they only add up what the transcript shows. */
+    /** Returns a line with each reward's score. Returns no lines if the episode has no turns, or if all rewards just sum the environment's rewards, which the transcript already shows. */
     List<String> lines(Trajectory episode, ProblemOptions.Chosen chosen, int timeoutSeconds) {
         if (episode.turns().isEmpty() || rewards.values().stream().allMatch(new EnvironmentReward("")::equals)) {
             return List.of();
@@ -52,7 +52,7 @@ public record PlayedRewards(
                         .toList();
     }
 
-    /** A reward that cannot score is no fault of the episode, which is what the exit code is about. */
+    /** Returns one reward's score as text, or the reason why there is none. A failing reward does not throw, because the exit code reflects only the episode. */
     private String score(String name, Group group, ProblemOptions.Chosen chosen, int timeoutSeconds) {
         Map<String, Reward> channel = Map.of(name, Objects.requireNonNull(rewards.get(name)));
         if (!new ComponentModels(channel).isEmpty()
@@ -73,7 +73,7 @@ public record PlayedRewards(
         }
     }
 
-    /** Without a tokenizer, each turn is one token, and so is each gap between turns. */
+    /** Wraps an episode in a group that rewards can score. There is no tokenizer, so each turn and each gap between turns gets one placeholder token. */
     private static Group group(Trajectory episode, Problem problem) {
         int turns = episode.turns().size();
         boolean[] trained = new boolean[2 * turns - 1];

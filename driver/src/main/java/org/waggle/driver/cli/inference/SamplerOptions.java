@@ -29,7 +29,7 @@ final class SamplerOptions {
         return sampler != null || !reward.isEmpty();
     }
 
-    /** Reads and validates both; see {@link SamplerSpec#read}. */
+    /** Reads and validates {@code --sampler} and {@code --reward}; see {@link SamplerSpec#read}. */
     SamplerRunner read(ModelSpec model, SamplingSettings settings, int samples, Seed seed) {
         return new SamplerSpec("--sampler", sampler == null ? "plain" : sampler, "--reward", reward)
                 .read(new SparkOptions().resolutionContext(), model, settings, samples, seed);

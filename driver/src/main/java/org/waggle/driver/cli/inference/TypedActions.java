@@ -30,7 +30,7 @@ record TypedActions(JsonNode tools) {
     private static final Pattern KEYWORD =
             Pattern.compile("\\G\\s*([\\w-]+)\\s*=\\s*(\"(?:[^\"\\\\]++|\\\\.)*+\"|'[^']*+'|[^,]*+)\\s*(?:,|\\z)");
 
-    /** Returns the action; it never throws. */
+    /** Parses typed text into an action. Never throws. */
     Action parse(String text) {
         if (tools.isEmpty()) {
             return new Action(text);
@@ -46,7 +46,7 @@ record TypedActions(JsonNode tools) {
                 .orElseGet(() -> new Action(text, List.of(ToolCall.malformed("the tool call must be " + FORMS))));
     }
 
-    /** There is no model, so the turn may have any family's syntax: the first that leaves the least text wins. */
+    /** Parses tool calls as a model would write them. No model is loaded, so this tries every model family's syntax and takes the first that leaves the least text outside the calls. */
     private Action asModelsWrite(String text) {
         return CallSyntax.all().stream()
                 .map(syntax -> new TurnParser(syntax, tools).parse("", text).action())
@@ -55,7 +55,7 @@ record TypedActions(JsonNode tools) {
                 .orElse(new Action(text));
     }
 
-    /** An unknown tool can be called too, to see the environment's error. */
+    /** Returns whether the input is a tool call: a known tool's name, or any name followed by arguments. Unknown tools are allowed so that the user can see the environment's error. */
     private boolean isCall(String name, String rest) {
         return Json.elements(tools)
                         .anyMatch(tool ->
@@ -90,7 +90,7 @@ record TypedActions(JsonNode tools) {
         return Optional.of(arguments.set(only, value(parameters.get(only), inner)));
     }
 
-    /** A value is JSON if it can be, except that a string parameter needs no quotes. */
+    /** Parses an argument as JSON if possible, and otherwise as text. A string parameter needs no quotes. */
     private static JsonNode value(JsonNode schema, String text) {
         if (text.matches("'[^']*'")) {
             return TextNode.valueOf(text.substring(1, text.length() - 1));

@@ -44,7 +44,7 @@ public final class ModelOptions {
         return new ModelLoader(storage).read(source, choice()).in(quantization);
     }
 
-    /** As {@link #read}, for a recipe's evaluators, with its prompt settings. */
+    /** Reads a model like {@link #read}, with the recipe's prompt settings, for the recipe's evaluators. */
     public Model readFor(Recipe recipe, Storage storage, String source) {
         Model model = new ModelLoader(storage).readFor(recipe, source, choice());
         return QuantizedModels.forEvaluation(QuantizedModels.of(model, quantization), storage);

@@ -9,7 +9,7 @@ import org.waggle.executor.model.RunFolders;
 public final class Storages {
     private static final String HADOOP = "spark.hadoop.";
 
-    /** Hadoop's XML files, which take longer to parse than their settings take to copy. */
+    /** The settings from Hadoop's XML files, cached because copying them is faster than parsing the files again. */
     private static final Configuration DEFAULTS = new Configuration();
 
     private Storages() {}

@@ -17,7 +17,7 @@ import org.waggle.executor.task.RowTask;
 /**
  * Reads the problems of a task from files or tables.
  *
- * @param spark is not started for other tasks; the problems are available until it is closed
+ * @param spark started only for tasks that read files or tables; the problems are available until it is closed
  */
 public record TaskFiles(LazySpark spark) {
     /**
@@ -32,7 +32,7 @@ public record TaskFiles(LazySpark spark) {
     }
 
     /**
-     * As above, for a task alone.
+     * Returns the task with its dataset loaded.
      *
      * @param snapshot where a run may have stored the task's rows
      */

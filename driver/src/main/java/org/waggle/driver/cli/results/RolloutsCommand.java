@@ -104,7 +104,7 @@ public final class RolloutsCommand implements Callable<Integer> {
         }
     }
 
-    /** Spark throws checked exceptions that it doesn't declare. */
+    /** Converts a SQL analysis failure to an input error. Takes any {@code Exception}, because Spark throws checked exceptions that it does not declare. */
     private static RuntimeException readable(Exception failure, String table) {
         if (failure instanceof AnalysisException) {
             String first = String.valueOf(failure.getMessage())

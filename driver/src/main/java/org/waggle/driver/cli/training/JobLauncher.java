@@ -122,7 +122,7 @@ final class JobLauncher implements Launcher<JobRecipe> {
         return new RunConsole(System.out, Surface.detected());
     }
 
-    /** A job's defaults do not depend on the machine, so parsing has already resolved them. */
+    /** A parsed job recipe. It is already resolved, because a job's defaults do not depend on the machine. */
     private final class JobRequest implements Request<JobRecipe> {
         private final JobRecipe parsed;
 

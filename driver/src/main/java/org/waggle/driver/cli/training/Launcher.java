@@ -20,12 +20,12 @@ import org.waggle.driver.run.ArmRuns;
 import org.waggle.driver.stage.StopSignal;
 
 /**
- * Everything that commands do differently for training runs and for jobs. {@link RunLifecycle} has what both share.
+ * The operations that commands perform differently for training runs and for jobs. The shared logic is in {@link RunLifecycle}.
  *
  * @param <R> the type of a resolved recipe
  */
 public sealed interface Launcher<R> permits TrainingLauncher, JobLauncher {
-    /** Chooses the launcher for a command's recipes. A mix gets the training launcher, which rejects the jobs. */
+    /** Chooses the launcher for a command's recipes. A mix of training and job recipes gets the training launcher, which rejects the jobs. */
     static Launcher<?> of(List<RecipeText> texts, RecipeOptions recipes, SparkOptions spark) {
         return !texts.isEmpty() && texts.stream().allMatch(text -> JobRecipes.isJob(text.name(), text.text()))
                 ? new JobLauncher(recipes, spark)
@@ -79,7 +79,7 @@ public sealed interface Launcher<R> permits TrainingLauncher, JobLauncher {
         /** Resolves the recipe with the defaults of the existing run in a folder. */
         R resolveToResume(LazySpark cluster, RunFolder folder);
 
-        /** Runs the checks of a new run that {@link #resolve} has not, before anything is written. */
+        /** Runs any checks of a new run that {@link #resolve} does not cover. Called before anything is written. */
         default void validate() {}
 
         /** Creates the folder of a new run. The caller holds the lease. */

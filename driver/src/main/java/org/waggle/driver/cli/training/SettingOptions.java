@@ -35,7 +35,7 @@ record SettingOptions(CommandSpec command) {
                 .build();
     }
 
-    /** A flag that means true by itself, and doesn't take a following RECIPE for its value. */
+    /** Builds a flag whose value is optional and defaults to true. Without {@code =}, the next argument is its value only if it matches {@code values}, so a following RECIPE is not consumed. */
     private static OptionSpec optional(OptionSpec.Builder option, String values) {
         return option.arity("0..1")
                 .preprocessor((arguments, command, self, info) -> {
@@ -52,7 +52,7 @@ record SettingOptions(CommandSpec command) {
         return settings().flatMap(setting -> override(setting).stream()).toList();
     }
 
-    /** YAML would read a token such as [EOS] as a list. */
+    /** Quotes a value that starts with a bracket, because YAML would read a token such as [EOS] as a list. */
     private static String asText(String value) {
         return value.startsWith("[") ? new TextNode(value).toString() : value;
     }

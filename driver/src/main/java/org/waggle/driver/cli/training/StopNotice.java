@@ -26,7 +26,7 @@ public final class StopNotice implements AutoCloseable {
         }
     }
 
-    /** Returns whether the JVM is shutting down, in which case failures are side effects of that. */
+    /** Returns whether the JVM is shutting down, in which case failures are side effects of the shutdown. */
     public static boolean isStopping() {
         return ShutdownHookManager.get().isShutdownInProgress();
     }

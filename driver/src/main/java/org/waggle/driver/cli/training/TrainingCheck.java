@@ -58,7 +58,7 @@ record TrainingCheck(RecipeOptions recipes, SparkOptions spark, Launcher.CheckOp
         }
     }
 
-    /** The output ends up in CI logs and bug reports, so it must not contain credentials. */
+    /** Prints the recipe with its secrets masked, because the output ends up in CI logs and bug reports. */
     private void printRedacted(Recipe resolved) {
         String yaml = recipes.write(resolved);
         System.out.println(RecipeSecrets.redact(SOURCE, yaml));

@@ -28,7 +28,7 @@ import org.waggle.executor.task.RowTask;
  * @param labels their labels in the data, in lower case; empty if the data have none
  */
 record AnswerChoices(List<String> texts, List<String> labels) {
-    /** With 0 or 1 appended, the role of an answer column that numbers the choices from there. */
+    /** The role prefix of an answer column that holds choice numbers. The suffix, 0 or 1, is the first choice's number. */
     static final String NUMBERED_FROM = "answer_from_";
 
     private static final int MAX_CHOICES = 26;
@@ -111,7 +111,7 @@ record AnswerChoices(List<String> texts, List<String> labels) {
                         .collect(Collectors.joining("\n", "", "\n\nAnswer with the letter of the correct choice."));
     }
 
-    /** Returns the letter shown for the row's answer; empty if it is withheld, as in many test splits. */
+    /** Returns the letter of the correct choice; empty if the answer is withheld, as in many test splits. */
     String answer(RoleValues row, String answer) throws BadRow {
         String key = answer.strip();
         if (key.isEmpty() || (key.equals("-1") && !texts.contains(key))) {

@@ -84,23 +84,21 @@ final class Completions {
                 .anyMatch(RowMessages.lastText(List.of(message))::equals);
     }
 
-    /** Takes the last turn of a conversation as the completion, unless a column has one or the turn has no content. */
+    /** Takes a conversation's last turn as the completion, unless a column already supplies the completion or the turn has no content. */
     void addFinalTurn(JsonNode message) {
         if (message.hasNonNull(RowMessages.CONTENT) || StructuredCompletion.hasMoreThanText(message)) {
             byRole.putIfAbsent(RowTask.COMPLETION, List.of(message));
         }
     }
 
-    /** The published hh-rlhf and UltraFeedback both have a few pairs with an empty side. */
+    /** Throws {@code NoPreference} if the chosen or rejected completion is empty, as in a few pairs of the published hh-rlhf and UltraFeedback. */
     void skipIfEmptyPair() throws NoPreference {
         if (PAIR.stream().filter(byRole::containsKey).map(this::messages).anyMatch(StructuredCompletion::isEmpty)) {
             throw new NoPreference();
         }
     }
 
-    /**
-     * Splits a pair of transcripts into turns; false, without a change, if they do not diverge at an assistant turn.
-     */
+    /** Splits the chosen and rejected transcripts into turns. Returns false and changes nothing if they do not diverge at an assistant turn. */
     boolean parseTranscripts() throws BadRow {
         List<JsonNode> chosen = HhRlhf.turns(row.value(RowTask.CHOSEN).asText());
         List<JsonNode> rejected = HhRlhf.turns(row.value(RowTask.REJECTED).asText());
@@ -117,7 +115,7 @@ final class Completions {
     }
 
     /**
-     * Removes the prompt from completions that repeat it, and returns it; empty if none does.
+     * Removes the prompt from completions that repeat it. Returns the removed prompt, or an empty list if no completion repeats it.
      *
      * @param question the last message of the row's own prompt
      */
@@ -161,7 +159,7 @@ final class Completions {
         return chosen.subList(0, shared);
     }
 
-    /** Length of the longest common prefix after which both continue with the assistant. */
+    /** Returns the number of messages in the longest common prefix that is followed by an assistant turn in both conversations. */
     private static int sharedLength(List<JsonNode> chosen, List<JsonNode> rejected) {
         int shared = 0;
         for (int i = 1;
@@ -176,7 +174,7 @@ final class Completions {
         return shared;
     }
 
-    /** Stores the text of each completion under its role, and its messages too if they hold more than that. */
+    /** Stores each completion's text under its role. Also stores the completion's messages if they hold more than text. */
     void store(Map<String, String> extra) throws BadRow {
         for (Map.Entry<String, List<JsonNode>> completion : byRole.entrySet()) {
             String role = completion.getKey();

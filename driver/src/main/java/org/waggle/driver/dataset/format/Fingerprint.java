@@ -35,7 +35,7 @@ public record Fingerprint(byte[] bits) {
         }
     }
 
-    /** Returns a key whose bytes sort by a position first. */
+    /** Returns a copy whose first 64 bits encode {@code position}, so that fingerprints sort by position. */
     public Fingerprint at(long position) {
         return new Fingerprint(
                 ByteBuffer.wrap(bits.clone()).putLong(position ^ Long.MIN_VALUE).array());

@@ -18,7 +18,7 @@ record ImplicitPrompt(String text, String chosen, String rejected) {
             "columns '%s' and '%s' have no common prefix to use as the implicit prompt (set the"
                     + " prompt column in task.columns)";
 
-    /** Whether a pair is two texts; otherwise it is two different conversations. */
+    /** Returns true if chosen and rejected are plain texts, and false if they are two different conversations. */
     static boolean areTexts(RoleValues row) throws BadRow {
         String chosen = row.column(RowTask.CHOSEN);
         String rejected = row.column(RowTask.REJECTED);

@@ -30,7 +30,7 @@ import org.waggle.executor.tokenizer.ReservedExtra;
  */
 public record InferenceRows(String prompt, Map<String, String> parts, boolean hasTemplate, PromptRecipe prefills)
         implements Serializable {
-    /** The parts that a chat template reads, whatever a model was trained on, under their usual names. */
+    /** The roles that a chat template reads regardless of the model's training data, mapped to their default column names. */
     public static final Map<String, String> STANDARD_PARTS = Map.of(
             RowTask.SYSTEM,
             RowTask.SYSTEM,
@@ -39,7 +39,7 @@ public record InferenceRows(String prompt, Map<String, String> parts, boolean ha
             RowTask.TEMPLATE_VARIABLES,
             RowTask.TEMPLATE_VARIABLES);
 
-    /** The roles of completions. They matter to a prompt because they may repeat it, with earlier turns. */
+    /** The roles of completions. They affect the prompt, because a completion may repeat the prompt and include earlier turns. */
     public static final Set<String> COMPLETIONS = Set.of(RowTask.COMPLETION, RowTask.CHOSEN, RowTask.REJECTED);
 
     private static final String NO_TEXT = "no text";
@@ -52,12 +52,12 @@ public record InferenceRows(String prompt, Map<String, String> parts, boolean ha
     /** A completion to score, and the problem that it follows. */
     public record Reply(Problem problem, String text) {}
 
-    /** Whether a value is a list of messages, in OpenAI's or ShareGPT's form, also as JSON text. */
+    /** Returns whether a value is a list of messages in OpenAI's or ShareGPT's form, or a string that holds such a list as JSON. */
     public static boolean isConversation(JsonNode value) {
         return RowMessages.isConversation(value);
     }
 
-    /** Returns those of a task's columns that its prompts depend on, by role. */
+    /** Filters a task's role-to-column map to the entries that its prompts depend on. */
     public static Map<String, String> promptInputs(Map<String, String> columns) {
         Map<String, String> parts = new TreeMap<>(columns);
         parts.keySet().removeIf(role -> !RowTask.isPromptPart(role));
@@ -70,9 +70,9 @@ public record InferenceRows(String prompt, Map<String, String> parts, boolean ha
     }
 
     /**
-     * Returns the problem of a row. Unlike in training, its completions may be missing or malformed.
+     * Returns the problem of a row. Unlike in training, the row's completions may be missing or malformed.
      *
-     * @throws BadRow if the prompt is
+     * @throws BadRow if the prompt is missing or malformed
      */
     public Problem problem(JsonNode row) throws BadRow {
         Problem problem;
@@ -91,8 +91,7 @@ public record InferenceRows(String prompt, Map<String, String> parts, boolean ha
     }
 
     /**
-     * Returns the completion in a column, as training reads it if the column has a role. Of the prompt's own column, it
-     * is the final assistant turn.
+     * Returns the completion in a column. A column that has a role is read as in training. For the prompt column, the completion is the final assistant turn.
      *
      * @throws BadRow if the prompt or the completion is missing or malformed
      */
@@ -113,7 +112,7 @@ public record InferenceRows(String prompt, Map<String, String> parts, boolean ha
                 .orElseThrow(() -> new BadRow("column '%s' does not end with an assistant message", column));
     }
 
-    /** Empty if the column has no role, or another value keeps training from reading the row. */
+    /** Returns a column's completion as training reads it; empty if the column has no role, or training would reject the row. */
     private Optional<Reply> trainedReply(JsonNode row, String column) {
         Optional<String> role = List.of(RowTask.COMPLETION, RowTask.CHOSEN, RowTask.REJECTED, RowTask.ANSWER).stream()
                 .filter(each -> column.equals(parts.get(each)))
@@ -164,7 +163,7 @@ public record InferenceRows(String prompt, Map<String, String> parts, boolean ha
                 : problem;
     }
 
-    /** Returns the task that would read a row in the same way. */
+    /** Returns the task settings with which training would read the row as this reader does. */
     public RowTask settings(JsonNode row) throws BadRow {
         boolean isText = !prompt.isEmpty() && !value(row).isArray() && !isConversation(value(row));
         Map<String, String> columns = new TreeMap<>(parts);

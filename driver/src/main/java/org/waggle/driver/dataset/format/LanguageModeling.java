@@ -2,7 +2,7 @@ package org.waggle.driver.dataset.format;
 
 import org.waggle.executor.task.RowTask;
 
-/** TRL's language modeling type: plain {@code text}, or whole conversations . */
+/** TRL's language modeling type: plain {@code text}, or whole conversations. */
 record LanguageModeling() implements DatasetFormat {
     @Override
     public String name() {

@@ -13,7 +13,7 @@ import org.waggle.executor.task.RowTask;
 
 /** Multiple-choice questions: the choices are in one column (MMLU, ARC, HellaSwag) or in one column each. */
 record MultipleChoice() implements DatasetFormat {
-    /** The group is the choice's label in the data. */
+    /** Matches the name of a column that holds one choice, such as {@code option_a}, and captures the choice's label. */
     private static final Pattern CHOICE_COLUMN =
             Pattern.compile("(?i)(?:(?:option|choice|answer|ending|sol|op)[ _-]?|(?=[a-j]))([a-j0-9])");
 
@@ -61,7 +61,7 @@ record MultipleChoice() implements DatasetFormat {
         }
     }
 
-    /** A single row cannot show whether its answer counts from 0 or from 1, but the range of the column can. */
+    /** Infers whether answers number the choices from 0 or from 1. A single row cannot show this, so the range of the whole answer column decides. */
     private static void assignNumbering(Roles roles, Map<String, String> choices, String answer) {
         String list = choices.get(RowTask.CHOICES);
         int count = list == null ? choices.size() : roles.schema().longestList(list);
@@ -72,7 +72,7 @@ record MultipleChoice() implements DatasetFormat {
         }
     }
 
-    /** Returns the top-level columns whose values decide the numbering; none for another format. */
+    /** Returns the top-level columns whose values show whether answers count from 0 or 1; none unless the data are multiple-choice. */
     static Stream<String> numberingColumns(Roles roles) {
         return new MultipleChoice().matches(roles) && roles.has(RowTask.ANSWER)
                 ? Stream.of(RowTask.ANSWER, RowTask.CHOICES)

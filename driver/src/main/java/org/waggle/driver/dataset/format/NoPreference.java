@@ -2,7 +2,7 @@ package org.waggle.driver.dataset.format;
 
 import org.waggle.driver.dataset.schema.BadRow;
 
-/** A tied or half-empty pair of a published dataset. It is counted and dropped, whatever {@code task.invalid} is. */
+/** Thrown for a preference pair that is tied or has an empty completion, as found in published datasets. The row is counted and dropped regardless of {@code task.invalid}. */
 public final class NoPreference extends BadRow {
     private static final long serialVersionUID = 1;
 

@@ -36,7 +36,7 @@ final class RowExample {
         return isContinuation;
     }
 
-    /** Reads a text prompt. Completions that repeat it may bring earlier turns, which are kept. */
+    /** Reads a text prompt. If the completions repeat the prompt with earlier turns before it, those turns are kept. */
     void readText(boolean hasTemplate, boolean mayBeBlank) throws BadRow {
         String column = row.column(RowTask.PROMPT);
         if (RowValues.present(row.json(), column).path(0).has(RowMessages.ROLE)) {

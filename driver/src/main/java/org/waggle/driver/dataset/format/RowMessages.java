@@ -60,7 +60,7 @@ public final class RowMessages {
         return message;
     }
 
-    /** Tables often store calls as JSON text, since their arguments differ in type, and blank text for no call. */
+    /** Normalizes a message's tool calls to a list, in place. Tables often store calls as JSON text, since their arguments differ in type, and use blank text for no call. */
     private static void readCalls(ObjectNode message, String column) throws BadRow {
         JsonNode calls = RowValues.parsed(message.path(CALLS));
         if (calls.isArray()) {
@@ -90,7 +90,7 @@ public final class RowMessages {
         throw new BadRow("column '%s' is %s (must be a list)", column, RowValues.kind(list));
     }
 
-    /** Whether a value is a list of messages, also as JSON text. */
+    /** Returns whether a value is a list of messages, or a string that holds such a list as JSON. */
     public static boolean isConversation(JsonNode value) {
         JsonNode first = RowValues.parsed(value).path(0);
         return (first.has(ROLE) && first.has(CONTENT)) || (first.has("from") && first.has("value"));

@@ -11,7 +11,7 @@ import org.waggle.driver.dataset.schema.RowValues;
 import org.waggle.executor.task.RowTask;
 import org.waggle.executor.tokenizer.ReservedExtra;
 
-/** Keeps what a completion has beside its text: reasoning, tool calls, a weight, or several turns. */
+/** Preserves the parts of a completion other than its text: reasoning, tool calls, a weight, or several turns. */
 final class StructuredCompletion {
     private static final String WEIGHT = "weight";
     private static final Set<String> TEXT = Set.of(RowMessages.ROLE, RowMessages.CONTENT);
@@ -35,7 +35,7 @@ final class StructuredCompletion {
         return RowMessages.lastText(messages).isEmpty() && !hasMoreThanText(messages.get(messages.size() - 1));
     }
 
-    /** Returns the text of the last message, which may be empty only beside reasoning or tool calls. */
+    /** Returns the text of the last message. The text may be empty only if the completion has reasoning or tool calls. */
     static String text(List<JsonNode> messages, String column) throws BadRow {
         JsonNode content = messages.get(messages.size() - 1).path(RowMessages.CONTENT);
         if (isEmpty(messages) || !(content.isTextual() || RowValues.isEmpty(content))) {

@@ -94,7 +94,7 @@ public record TrlRow(JsonNode prompt, SortedMap<String, JsonNode> completions, O
                 : RowMessages.of(row.json(), row.column(role));
     }
 
-    /** Each side keeps at least its last message or character. */
+    /** Returns the length of the common prefix of chosen and rejected, leaving each at least its last message or character. */
     private static int shared(JsonNode chosen, JsonNode rejected) {
         if (chosen.isTextual()) {
             return ImplicitPrompt.promptLength(chosen.asText(), rejected.asText());
@@ -122,7 +122,7 @@ public record TrlRow(JsonNode prompt, SortedMap<String, JsonNode> completions, O
                 .anyMatch(value -> value.path(0).isNumber());
     }
 
-    /** Returns the problem that samplers and rewards see of the row that this was read from. */
+    /** Returns this row as a problem for samplers and rewards. {@code json} must be the original row. */
     public Problem problem(RowTask settings, JsonNode json) throws BadRow {
         RoleValues row = new RoleValues(settings, json);
         Map<String, String> extra = RowProblem.extra(row);

@@ -85,7 +85,7 @@ public final class ColumnText {
         return (isFraction ? when(isnan(column), null).otherwise(column) : column).cast(DataTypes.StringType);
     }
 
-    /** Spark 3.5 has no class for variants. */
+    /** Recognizes the variant type by its name, because Spark 3.5 has no class for it. */
     public static boolean isVariant(DataType type) {
         return type.typeName().equals("variant");
     }

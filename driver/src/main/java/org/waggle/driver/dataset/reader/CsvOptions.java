@@ -5,7 +5,7 @@ import java.util.Set;
 import org.apache.hadoop.fs.Path;
 import org.waggle.common.storage.Storage;
 
-/** Tells Spark's own CSV reader what the start of a file shows about its dialect. */
+/** Derives options for Spark's own CSV reader from the start of a file. */
 public final class CsvOptions {
     private CsvOptions() {}
 
@@ -25,7 +25,7 @@ public final class CsvOptions {
         });
     }
 
-    /** Spreadsheets write Latin-1, in which no letter beyond ASCII is valid UTF-8. */
+    /** Returns the name of the file's encoding. If it has non-ASCII bytes and none decode as UTF-8, assumes Latin-1, which spreadsheets write. */
     private static String encoding(DataText text) {
         if (!text.isUtf8()) {
             return "UTF-16";

@@ -115,7 +115,7 @@ final class DataText extends FilterReader {
         return counted(read == 0 && length > 0 ? -1 : read, read);
     }
 
-    /** A record is above the {@link SizeLimit}, and where the next one starts is unknown. */
+    /** Thrown when a record exceeds the {@link SizeLimit} and the start of the next record is unknown. */
     static final class OversizedException extends IOException {
         private static final long serialVersionUID = 1L;
 

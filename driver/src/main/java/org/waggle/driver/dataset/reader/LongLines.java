@@ -9,7 +9,7 @@ import org.waggle.common.storage.Storage;
 public final class LongLines {
     private LongLines() {}
 
-    /** Returns the number, from 1, of the first line of more than some bytes in a file, which may be compressed. */
+    /** Returns the one-based number of the first line longer than {@code maxBytes}. The file may be compressed. */
     public static OptionalLong first(Storage storage, Path file, long maxBytes) {
         return Storage.reading(file, () -> {
             try (InputStream in = new PackedFile(storage, file).open()) {

@@ -27,7 +27,7 @@ public final class ParquetRecords implements DataRecord.Reader {
         this(file, file.getFileMetaData().getSchema());
     }
 
-    /** Reads only some columns. */
+    /** Creates a reader of only the columns in {@code schema}. */
     ParquetRecords(ParquetFileReader file, MessageType schema) {
         this.file = file;
         this.schema = schema;

@@ -19,7 +19,7 @@ import org.waggle.driver.dataset.schema.SizeLimit;
 
 /** The lines that begin in a part of a file. */
 final class SplitLines implements DataRecord.Reader {
-    /** Bytes that are kept of a line: one more than the limit shows that it is exceeded. */
+    /** The maximum bytes kept per line: the size limit plus one, which is enough to detect an oversized line. */
     private static final int KEPT = SizeLimit.TEXT_BYTES + 1;
 
     private final Text line = new Text();
@@ -30,7 +30,7 @@ final class SplitLines implements DataRecord.Reader {
     private long consumed;
     private long number;
 
-    /** Splits lines as Hadoop's LineRecordReader does, which would skip an oversized one without notice. */
+    /** Splits lines like Hadoop's LineRecordReader. That class is not used, because it silently skips oversized lines. */
     SplitLines(Storage storage, FilePart part) throws IOException {
         isCounted = part.isFirst();
         Configuration hadoop = storage.configuration(part.path());

@@ -19,7 +19,7 @@ final class PythonRepr {
 
     private PythonRepr() {}
 
-    /** Returns any text that does not start like a Python dict, or a list of them, unchanged. */
+    /** Rewrites a printed Python dict, or list of dicts, as single-quoted JSON. Returns any other text unchanged. */
     static String asJson(String text) {
         return START.matcher(text).lookingAt()
                 ? TOKEN.matcher(text).replaceAll(token -> Matcher.quoteReplacement(rewritten(token.group())))

@@ -12,7 +12,7 @@ import java.util.Optional;
 
 /** Reads and validates the values of dataset rows. */
 public final class RowValues {
-    /** pandas writes a list into a CSV cell with single quotes. */
+    /** A parser that accepts single quotes, which pandas uses when it writes a list into a CSV cell. */
     private static final ObjectMapper JSON = JsonMapper.builder()
             .enable(DeserializationFeature.FAIL_ON_TRAILING_TOKENS)
             .enable(JsonReadFeature.ALLOW_SINGLE_QUOTES)
@@ -87,7 +87,7 @@ public final class RowValues {
                 : value.isNull() || value.asText().isBlank();
     }
 
-    /** Returns the list or object that a text holds as JSON or as Python prints it; any other value unchanged. */
+    /** Parses a string that holds a list or object in JSON or Python syntax. Returns any other value unchanged. */
     public static JsonNode parsed(JsonNode value) {
         String text = value.asText().stripLeading();
         if (!text.startsWith("[") && !text.startsWith("{")) {

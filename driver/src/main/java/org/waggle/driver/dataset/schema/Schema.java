@@ -27,7 +27,7 @@ public final class Schema {
             Pattern.compile("-?(0|[1-9][0-9]{0,19})(\\.[0-9]{1,30})?([eE][-+]?[0-9]{1,3})?");
     private static final Pattern INDEX = Pattern.compile("[0-9]{1,2}");
     private static final int SAMPLE_CHARACTERS = 64;
-    /** An object may be a map whose keys differ in every row. */
+    /** The maximum keys recorded per nested object; further keys are ignored. An object may be a map whose keys differ in every row. */
     private static final int MAX_NESTED_KEYS = 64;
 
     private final ObjectNode samples = JsonNodeFactory.instance.objectNode();
@@ -165,7 +165,7 @@ public final class Schema {
         return !RowValues.isEmpty(sample(path));
     }
 
-    /** Whether a column holds lists, also as JSON text. */
+    /** Returns whether a column holds lists, either directly or as JSON text. */
     public boolean isList(String path) {
         return sample(path).isArray() || RowValues.startsLikeList(sample(path));
     }
@@ -175,7 +175,7 @@ public final class Schema {
         return generality(sample(path)) == Generality.LABEL;
     }
 
-    /** Whether a column holds only numbers and labels, also where they are written as text. */
+    /** Returns whether a column holds only numbers and labels, which may be written as text. */
     public boolean isScalar(String path) {
         return generality(sample(path)) != Generality.ANY;
     }

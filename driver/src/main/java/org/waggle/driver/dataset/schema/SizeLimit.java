@@ -5,10 +5,10 @@ import com.fasterxml.jackson.core.StreamReadConstraints;
 
 /** Limits the size of a row, which is copied several times before it is tokenized. */
 public final class SizeLimit {
-    /** Bytes of text in a row of a file, or in a value of a table. */
+    /** The maximum bytes of text in a row of a file, or in a value of a table. */
     public static final int TEXT_BYTES = 20_000_000;
 
-    /** Binary data, such as an image, may be this many times larger. */
+    /** The factor by which binary data, such as an image, may exceed the limit for text. */
     public static final int BINARY_FACTOR = 4;
 
     /** The phrase for an oversized row or value in error messages. */

@@ -24,7 +24,7 @@ final class BucketFiles implements AutoCloseable {
     static final String ROWS = "rows";
     static final String BYTES = "bytes";
 
-    /** The problems in a file: its rows, or their packs. */
+    /** The number of problems in a file: its rows or, with sequence packing, its packs. */
     static final String EXAMPLES = "examples";
 
     /** The number of truncated rows in a file. */

@@ -40,7 +40,7 @@ record ColumnSummary(RowTask settings, RequiredColumns required, Schema schema) 
         return List.of("format: " + content.format(settings, schema), "columns: " + columns);
     }
 
-    /** Rows that spell a column differently make it ambiguous in the merged schema. */
+    /** Resolves a column path. Uses the path as given if it is ambiguous, which happens when rows spell a column differently. */
     private Optional<ColumnPath.Step> step(String path) {
         try {
             return ColumnPath.step(schema.names(), path);

@@ -25,7 +25,7 @@ import org.waggle.executor.tokenizer.Truncation;
  */
 record Packer(Packing strategy, int packTokens, int sequenceTokens) implements Serializable {
 
-    /** Consecutive rows that are packed together: the batch size of {@code Dataset.map}. */
+    /** The number of consecutive rows that are packed together, equal to the batch size of {@code Dataset.map}. */
     static final int WINDOW = 1000;
 
     /** Returns one problem for each pack of tokenized rows. Sequences without a trained token are left out. */

@@ -59,7 +59,7 @@ final class RowGroupWriter implements AutoCloseable {
         }
     }
 
-    /** Makes the file appear, and returns its length in bytes. */
+    /** Commits the file, and returns its length in bytes. */
     long finish() throws IOException {
         group.flush();
         file.end(Map.of());

@@ -74,7 +74,7 @@ public record SnapshotManifest(
         dropped = List.copyOf(dropped);
     }
 
-    /** Whether any row remains to train on; packs without a trained token do not. */
+    /** Returns whether any row remains to train on. Packs without a trained token do not count. */
     public boolean hasTrainingExamples() {
         return counts.containsKey(RowStatus.TRAIN) && parts.stream().anyMatch(part -> part.split() == Split.TRAIN);
     }

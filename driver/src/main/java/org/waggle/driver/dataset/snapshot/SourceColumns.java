@@ -10,9 +10,9 @@ import org.waggle.driver.dataset.schema.Schema;
 import org.waggle.executor.tokenizer.ReservedExtra;
 
 /**
- * Completes the source columns of a problem with what only the whole dataset shows.
+ * Fills in a problem's missing source columns and converts its CSV cells, using the schema of the whole dataset.
  *
- * @param names the columns that rewards receive; a row that lacks one gets null
+ * @param names the columns that rewards receive; a missing column becomes null
  * @param typed the CSV columns whose cells are all numbers or booleans
  */
 public record SourceColumns(List<String> names, List<String> typed) implements Serializable {

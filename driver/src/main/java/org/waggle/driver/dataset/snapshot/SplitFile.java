@@ -10,7 +10,7 @@ import org.waggle.common.data.Problem;
 import org.waggle.driver.dataset.validation.RowStatus;
 import org.waggle.executor.tokenizer.LengthLimit;
 
-/** Writes the rows that one bucket has of one split, packed if there is a packer. */
+/** Writes the rows of one bucket and split to a file, packed if there is a packer. */
 final class SplitFile implements AutoCloseable {
 
     private final ProblemFile file;

@@ -55,7 +55,7 @@ public record ClassLabels(Map<String, List<String>> names) {
         }
     }
 
-    /** Returns the column whose names are the prompts: label or labels, else the only one. */
+    /** Returns the column whose class names are the prompts: {@code label} or {@code labels}, else the only {@code ClassLabel} column. */
     Optional<String> promptColumn() {
         return Stream.of("label", "labels")
                 .filter(names::containsKey)

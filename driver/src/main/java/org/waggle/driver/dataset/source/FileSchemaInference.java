@@ -31,12 +31,12 @@ import org.waggle.executor.task.RowTask;
  * Infers the file type and the column roles of a dataset, without Spark.
  *
  * @param path the task's path
- * @param generatesImages whether the model does; asked only if the data have images
+ * @param generatesImages whether the model generates images; called only if the data have images
  */
 public record FileSchemaInference(Storage storage, String path, BooleanSupplier generatesImages) {
     private static final long PART_BYTES = 64L << 20;
 
-    /** Looks at data for a language model. */
+    /** Creates an instance for a language model's data. */
     public FileSchemaInference(Storage storage, String path) {
         this(storage, path, () -> false);
     }
@@ -89,14 +89,14 @@ public record FileSchemaInference(Storage storage, String path, BooleanSupplier 
         return roles;
     }
 
-    /** A file of prompts often names the images that they once described, without bringing them along. */
+    /** Returns whether a file has prompts, and its first rows name only images that do not exist. Prompt datasets often keep the names of images that they do not include. */
     private boolean isOnlyPrompts(DataFormat format, FileStatus file, Schema schema) {
         return DatasetFormats.inferred(schema).containsKey(RowTask.PROMPT)
                 && missingImage(new FirstRows(storage, format, file), schema).isPresent();
     }
 
     /**
-     * Refuses data that {@link #columns} takes for prompts alone, for a phase that needs their images.
+     * Rejects data that {@link #columns} treats as prompt-only because the images are missing. Call it for a phase that needs the images.
      *
      * @throws RunException if the first rows name images, and none of them exists
      */

@@ -28,7 +28,7 @@ public final class FileSummary {
     }
 
     /**
-     * Returns the same for data that may refer to images.
+     * Returns one line for each group of files with the same use and split, for data that may refer to images.
      *
      * @param hasImagePaths whether rows may name image files
      */
@@ -57,7 +57,7 @@ public final class FileSummary {
         return lines;
     }
 
-    /** A file or a pattern is taken as given, even if it matches a test split. */
+    /** Adds a warning to a training file that is named like a held-out split. An explicit file or pattern is used as given, even if it matches a test split. */
     private static DataFile withWarning(DataFile file) {
         boolean looksHeldOut = SplitName.of(file.name())
                 .kind()
@@ -82,7 +82,7 @@ public final class FileSummary {
                 .toList();
     }
 
-    /** Removes files that hold no rows but may be in use all the same. */
+    /** Removes and returns the files that match {@code kind}. They hold no rows, but a row or the recipe may refer to them. */
     private static List<DataFile> removeNamed(Map<String, DataFile> files, Predicate<DataFile> kind) {
         List<DataFile> named = files.values().stream()
                 .filter(kind)

@@ -23,7 +23,7 @@ final class FileTypes {
             return files.stream().mapToLong(file -> file.status().getLen()).sum();
         }
 
-        /** Small .json files beside data of another type usually describe those data. */
+        /** Returns whether these files are probably metadata for {@code other}: they are all .json and smaller in total, and {@code other} is not plain text. */
         boolean describes(Candidate other) {
             return other.format != DataFormat.TEXT
                     && bytes() < other.bytes()
@@ -32,11 +32,10 @@ final class FileTypes {
     }
 
     /**
-     * Returns the type that has a train split, else the first type that has files. Images come first for a model that
-     * generates them, and else last.
+     * Returns the file type that has a train split, else the first type that has files. Images have the highest priority if the model generates them, and otherwise the lowest.
      *
-     * @param generatesImages asked only if there are images
-     * @throws RunException if no file has a known ending
+     * @param generatesImages called only if there are images
+     * @throws RunException if no file has a known extension
      */
     static DataFormat of(Storage storage, String path, BooleanSupplier generatesImages) {
         ImageDetection detection =

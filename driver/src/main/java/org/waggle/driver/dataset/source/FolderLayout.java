@@ -26,7 +26,7 @@ record FolderLayout(DataFormat format, List<Config> declared) {
             "(dataset[-_])?(infos?|dict|state|config|meta|metadata|manifest|stats|schema|croissant)\\.json|(readme|licen[cs]e)(\\.(md|txt))?|cache-\\w+\\.arrow",
             Pattern.CASE_INSENSITIVE);
     private static final List<String> DEFAULT_CONFIGS = List.of("default", "main", "all");
-    /** UltraFeedback and UltraChat have one variant of each split for each training stage. */
+    /** The suffixes of split names, in order of preference. UltraFeedback and UltraChat have one variant of each split for each training stage. */
     private static final List<String> VARIANTS = List.of("", "_prefs", "_sft");
 
     /** Returns the files with their uses, in the same order. */
@@ -72,7 +72,7 @@ record FolderLayout(DataFormat format, List<Config> declared) {
         return METADATA.matcher(file.status().getPath().getName()).matches();
     }
 
-    /** The default configuration, else the first, among those whose files were downloaded. */
+    /** Returns the default configuration, else the first. Only configurations whose files were downloaded count. */
     private Optional<Config> config(List<String> data) {
         List<Config> present = declared.stream()
                 .filter(config ->
@@ -89,7 +89,7 @@ record FolderLayout(DataFormat format, List<Config> declared) {
                 .findFirst();
     }
 
-    /** Without a card, a subfolder is a configuration if it has a default name and splits of its own. */
+    /** Infers configurations without a dataset card: the subfolders that have a default configuration name and contain splits. */
     private static Stream<Config> undeclared(List<String> data) {
         return DEFAULT_CONFIGS.stream()
                 .filter(folder -> data.stream()

@@ -20,22 +20,22 @@ record ImageColumns(Schema schema) {
     /** The column with the prompt in the rows of an image folder, unless its metadata has another. */
     static final String TEXT = "text";
 
-    /** In place of the prompt's column: every prompt is empty. */
+    /** The prompt column's name when the data have no prompts, so that every prompt is empty. */
     static final String NO_PROMPT = "";
 
     private static final Pattern FILE = Pattern.compile(
             "(?i)(.*_)?(file_?name|file_?path|(image|img)(_?(path|file|name|bytes|data))?)|file|path|origin|jpg|jpeg|png|webp");
 
-    /** Returns the roles if the data have images and the model generates them; the model is asked last. */
+    /** Returns the column roles if the data have images and the model generates images. Calls {@code generatesImages} only if there is an image column. */
     Optional<SortedMap<String, String>> roles(String path, BooleanSupplier generatesImages) {
         return image().filter(column -> generatesImages.getAsBoolean())
                 .map(column -> roles(column, prompt().orElseGet(() -> withoutPrompt(path, column))));
     }
 
     /**
-     * Returns the roles in an image folder.
+     * Returns the column roles of an image folder.
      *
-     * @param hasCaptionFiles whether they give prompts, so that no column has to
+     * @param hasCaptionFiles whether caption files supply the prompts, so that no prompt column is needed
      */
     SortedMap<String, String> rolesOfFolder(String path, boolean hasCaptionFiles) {
         if (prompt().isEmpty() && !hasCaptionFiles) {
@@ -52,7 +52,7 @@ record ImageColumns(Schema schema) {
         return roles;
     }
 
-    /** Refuses to train on empty prompts beside a column that may hold them. */
+    /** Returns {@code NO_PROMPT}, or throws if the data have an unrecognized column that may hold the prompts. */
     private String withoutPrompt(String path, String image) {
         List<String> texts = schema.names().stream()
                 .filter(name -> !name.equals(image) && !FILE.matcher(name).matches() && !isFileAttribute(name))
@@ -67,7 +67,7 @@ record ImageColumns(Schema schema) {
                 path, String.join(", ", schema.names()), texts.get(0), image);
     }
 
-    /** Spark's binaryFile source adds this one. */
+    /** Returns whether a column is the modification time that Spark's binaryFile source adds. */
     private static boolean isFileAttribute(String name) {
         return name.equals("modificationTime");
     }
@@ -97,7 +97,7 @@ record ImageColumns(Schema schema) {
                         .findFirst());
     }
 
-    /** Returns the column with the images. Bytes come before paths, which may be those of another machine. */
+    /** Returns the column with the images. Prefers embedded bytes to paths, which may refer to another machine. */
     Optional<String> image() {
         // The roles of such data are those of text.
         if (schema.find(RowTask.COMPLETION, "response", "output").isPresent()) {

@@ -15,9 +15,9 @@ import org.waggle.driver.dataset.format.DatasetFormats;
 import org.waggle.driver.dataset.schema.Schema;
 import org.waggle.executor.task.DataFormat;
 
-/** Decides whether a folder's images are the data, and not figures beside them or the files that a table refers to. */
+/** Decides whether a folder's images are the dataset itself, rather than illustrations or files that a table refers to. */
 final class ImageDetection {
-    /** img2dataset writes 00000.parquet and 00000_stats.json beside the folder 00000/. */
+    /** Matches img2dataset's shard metadata: 00000.parquet and 00000_stats.json beside the folder 00000/. */
     private static final Pattern SHARD = Pattern.compile("((?:.*/)?[0-9]+)(\\.parquet|_stats\\.json)");
 
     private static final int MAX_TABLES_READ = 20;
@@ -59,7 +59,7 @@ final class ImageDetection {
                 .anyMatch(this::isData);
     }
 
-    /** A .json file is often a note or a model's settings, so it must have both images and prompts. */
+    /** Returns whether a table looks like a dataset. A .json file is often a note or a model's settings, so it counts only if it has both images and prompts. */
     private boolean isData(DataFile table) {
         try {
             FirstRows rows = new FirstRows(storage, format(table).orElseThrow(), table.status());
@@ -85,7 +85,7 @@ final class ImageDetection {
         return file.name().toLowerCase(Locale.ROOT).endsWith(".json");
     }
 
-    /** Such as captions/a.txt or labels/a.txt for images/a.png. */
+    /** Returns whether a text file in a subfolder is named after an image, such as captions/a.txt or labels/a.txt for images/a.png. */
     private static boolean isAnnotation(String name, Set<String> bareStems) {
         return DataFormat.TEXT.fits(name)
                 && name.contains("/")

@@ -34,7 +34,7 @@ final class ImageLayout {
     private final Map<String, ImageMetadata> metadataByFolder = new TreeMap<>();
     private final Map<String, DataFile> assigned = new HashMap<>();
 
-    /** The rows by the file whose split they are in: the image, or the metadata if the image was not found. */
+    /** The rows, keyed by the file that decides their split: the image, or the metadata file if the image was not found. */
     private final Map<Path, List<ImageRow>> rows = new LinkedHashMap<>();
 
     private boolean hasCaptionFiles;
@@ -69,7 +69,7 @@ final class ImageLayout {
                 .toList();
     }
 
-    /** Returns the rows that some of the {@link #files} have. */
+    /** Returns the rows that belong to the selected {@link #files}. */
     List<ImageRow> rows(Set<Path> selected) {
         return rows.entrySet().stream()
                 .filter(file -> selected.contains(file.getKey()))
@@ -77,7 +77,7 @@ final class ImageLayout {
                 .toList();
     }
 
-    /** Returns the distinct prompts of the images that have no caption: subfolders' names, or the empty one. */
+    /** Returns the distinct prompts of the images that have no caption: subfolder names, or the empty string. */
     List<String> labelsWithoutCaption() {
         return rows.values().stream()
                 .flatMap(List::stream)
@@ -183,7 +183,7 @@ final class ImageLayout {
         return new Path(table.status().getPath().getParent(), new Path(null, null, name));
     }
 
-    /** Returns where an image's prompt comes from, and notes that for the report. */
+    /** Returns the source of an image's prompt, and records the source for the file summary. */
     private ImageRow.Prompt prompt(DataFile image) {
         Optional<DataFile> caption = names.caption(image);
         String label = splits.label(image.name());

@@ -36,16 +36,16 @@ record ImageMetadata(DataFile file, List<DataRecord> records, Schema schema, Str
     private static final List<DataFormat> FORMATS =
             List.of(DataFormat.JSONL, DataFormat.CSV, DataFormat.PARQUET, DataFormat.TEXT);
 
-    /** Files with these endings often hold something else. */
+    /** Matches .json and .txt files, which are ignored if they name no images, because they often hold something else. */
     private static final Pattern OPTIONAL = Pattern.compile("(?i).*\\.(json|txt)");
 
-    /** Whether a file is named like such a table. */
+    /** Returns whether a file is named like an image metadata table. */
     static boolean isNamed(String path) {
         String name = ImageNames.fileName(path);
         return NAME.matcher(name).matches() && format(name).isPresent();
     }
 
-    /** Flickr8k's captions.txt is a CSV file. */
+    /** Returns a metadata file's format. A .txt file is read as CSV, like Flickr8k's captions.txt. */
     private static Optional<DataFormat> format(String name) {
         return FORMATS.stream()
                 .filter(format -> format.fits(name))
@@ -64,7 +64,7 @@ record ImageMetadata(DataFile file, List<DataRecord> records, Schema schema, Str
     /**
      * Reads a table; empty if it is a .json or .txt file that names no images.
      *
-     * @throws RunException if it cannot be read, or is another file that names no images
+     * @throws RunException if the file cannot be read, or has any other extension and names no images
      */
     static Optional<ImageMetadata> read(Storage storage, DataFile file) {
         List<DataRecord> records = records(storage, file);

@@ -16,7 +16,7 @@ import org.waggle.executor.task.DataFormat;
 final class ImageNames {
     private static final List<String> CAPTION_ENDINGS = List.of(".txt", ".caption");
 
-    /** Not labels/, where object detection keeps its boxes. */
+    /** Matches folders of caption files. Excludes labels/, where object detection datasets keep bounding boxes. */
     private static final Pattern CAPTION_FOLDER = Pattern.compile("(?i)(?<![^/])(captions?|prompts?|texts?|txts?)/");
 
     private static final Pattern CAPTION_LIKE = Pattern.compile("(?is).*(caption|prompt|meta|annotation).*");
@@ -47,7 +47,7 @@ final class ImageNames {
         }
     }
 
-    /** Returns an image's path with and without its extension, whole and without each one of its folders. */
+    /** Returns an image's path and every variant that omits one folder, each with and without the file extension. */
     private static Stream<String> shortPaths(DataFile image) {
         String path = image.name();
         Stream<String> shortened = IntStream.range(0, path.length())
@@ -62,7 +62,7 @@ final class ImageNames {
         index.computeIfAbsent(key(name), any -> new ArrayList<>(1)).add(file);
     }
 
-    /** Names written on Windows or macOS may differ from the files' in letter case and Unicode form. */
+    /** Normalizes a name for lookup. Names written on Windows or macOS may differ from the actual file names in case and Unicode form. */
     private static String key(String name) {
         return Normalizer.normalize(name, Normalizer.Form.NFC).toLowerCase(Locale.ROOT);
     }
@@ -111,17 +111,14 @@ final class ImageNames {
                 .or(() -> only(alike));
     }
 
-    /** Returns the only image below a folder that has a file name, with or without its extension. */
+    /** Returns the image below a folder with the given file name, if exactly one matches. The name may omit the extension. */
     Optional<DataFile> below(String folder, String name) {
         return only(imagesByName.getOrDefault(key(name), List.of()).stream()
                 .filter(file -> file.name().startsWith(folder))
                 .toList());
     }
 
-    /**
-     * Returns an image's caption file: NAME.txt, NAME.caption, or the same after the image's extension. It is beside
-     * the image, or in a folder such as captions/ if it fits no other image.
-     */
+    /** Returns an image's caption file, whose name has .txt or .caption after or in place of the image's extension. The file is beside the image or, if it matches no other image, in a folder such as captions/. */
     Optional<DataFile> caption(DataFile image) {
         return Stream.of(image.name(), stem(image.name()))
                 .flatMap(name -> CAPTION_ENDINGS.stream().flatMap(ending -> at(name + ending).stream()))

@@ -30,10 +30,10 @@ import org.waggle.executor.task.RowTask;
  * @param promptColumn the column that the recipe takes prompts from
  */
 record ImageRecords(String promptColumn) implements FlatMapFunction<List<ImageRow>, Row> {
-    /** Validation decodes every image, so tasks are small. */
+    /** The maximum rows per Spark task. It is small because validation decodes every image. */
     private static final int MAX_TASK_ROWS = 1000;
 
-    /** Returns the rows of some files of a dataset's folder or of its held-out folder. */
+    /** Returns the rows of the given files, which are in the dataset's folder or its held-out folder. */
     static org.apache.spark.sql.Dataset<Row> rows(SparkSession spark, Dataset settings, List<FileStatus> files) {
         JavaSparkContext context = JavaSparkContext.fromSparkContext(spark.sparkContext());
         List<ImageRow> rows = listed(new Storage(context.hadoopConfiguration()), settings, files);

@@ -26,7 +26,7 @@ final class ImageSplits {
     private final boolean hasClassesAboveSplits;
     private final Map<SplitName, Use> uses;
 
-    /** Takes the paths of all images, relative to the folder. */
+    /** Infers the splits from the paths of all images, relative to the dataset's folder. */
     ImageSplits(List<String> images) {
         parentsOfClasses = parentsOfClasses(images);
         usesFileNames = images.stream()
@@ -83,7 +83,7 @@ final class ImageSplits {
                 .orElse(-1);
     }
 
-    /** Among mostly plain folders, such as classes, "test tube" is one more class. */
+    /** Returns whether a folder names a split. A name of several words, such as "test tube", counts as a class if most sibling folders name no split. */
     private boolean isSplit(List<String> parent, String folder) {
         return hasKeyword(folder) && (!SEVERAL_WORDS.matcher(folder).matches() || !parentsOfClasses.contains(parent));
     }

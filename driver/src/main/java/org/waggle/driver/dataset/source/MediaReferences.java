@@ -27,7 +27,7 @@ import org.waggle.executor.task.DataFormat;
 import org.waggle.executor.task.Dataset;
 import org.waggle.executor.task.RowTask;
 
-/** Turns the forms that an image has in a dataset into text that a model reads: Base64, or an absolute path. */
+/** Converts a dataset's image values to one of the two forms that a model reads: Base64, or an absolute path. */
 public final class MediaReferences implements Serializable {
     private static final long serialVersionUID = 1;
     private static final int MAX_PATH = 4096;
@@ -38,19 +38,19 @@ public final class MediaReferences implements Serializable {
     private final String workingFolder;
     private transient @Nullable Storage storage;
 
-    /** Call it on the driver, whose working folder relative paths may refer to. */
+    /** Creates a converter for a task. Call this on the driver, because relative paths may refer to the driver's working folder. */
     public MediaReferences(Storage storage, RowTask settings) {
         this(storage, settings instanceof Dataset files ? files.path() : "");
     }
 
-    /** Takes the path of a dataset; empty for a table. */
+    /** Creates a converter for the dataset at {@code path}, which is empty for a table. */
     MediaReferences(Storage storage, String path) {
         this.storage = storage;
         root = path.isEmpty() ? "" : new DataFiles(storage, DataFormat.IMAGES).root(path) + "/";
         workingFolder = storage.qualified(".").toString();
     }
 
-    /** Returns where the first of a data file's images should be, if none of them exists. */
+    /** If none of the images that a data file names exists, returns the expected location of the first. */
     Optional<String> firstIfAllMissing(List<String> paths, String file) {
         return paths.stream().anyMatch(path -> exists(path, file))
                 ? Optional.empty()
@@ -88,7 +88,7 @@ public final class MediaReferences implements Serializable {
                 : named;
     }
 
-    /** Returns a table without the decoded pixels of Spark's image source, where the file is read instead. */
+    /** Drops the decoded pixels from a table of Spark's image source, wherever the image file can be read instead. */
     static org.apache.spark.sql.Dataset<Row> withoutPixels(org.apache.spark.sql.Dataset<Row> rows, RowTask settings) {
         String name = settings.columns().getOrDefault(RowTask.COMPLETION, "");
         if (Stream.of(rows.schema().fields())
@@ -103,12 +103,12 @@ public final class MediaReferences implements Serializable {
         return rows.withColumn(name, image.withField("data", functions.when(hasNoFile, image.getField("data"))));
     }
 
-    /** Base64 has no dot, and a point is a list. */
+    /** Returns whether a text is a file path rather than inline data: Base64, which has no dot, a data URI, or a point's list of coordinates. */
     private static boolean isPath(String text) {
         return text.length() <= MAX_PATH && text.contains(".") && !text.startsWith("[") && !text.startsWith("data:");
     }
 
-    /** A relative path starts in the working folder, else beside the row's file, else in the dataset's folder. */
+    /** Makes a path absolute. Looks for a relative path in the working folder, then beside the row's file, then in the dataset's folder. */
     private String resolved(String path, String file) {
         if (ABSOLUTE.matcher(path).matches()) {
             // Spark's image source escapes blanks, which Hadoop reads literally.

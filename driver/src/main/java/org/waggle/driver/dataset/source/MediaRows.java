@@ -47,7 +47,7 @@ public record MediaRows(RowDecoder decoder, RowTask settings, MediaReferences re
         return columns;
     }
 
-    /** A class may be a number. */
+    /** Converts a prompt value to text, replacing a class index by the class name if names are known. */
     private JsonNode text(JsonNode prompt, String column) throws BadRow {
         if (prompt.isNumber() && !classNames.isEmpty()) {
             int index = prompt.asInt();

@@ -55,9 +55,9 @@ public record Source(org.apache.spark.sql.Dataset<Row> rows, RowDecoder decoder,
     public enum Selection {
         /** Only the columns that have a role, such as prompt or answer. */
         WITH_ROLE,
-        /** All of them. */
+        /** All columns. */
         ALL,
-        /** All of them, also as {@link RowDecoder#typed}. */
+        /** All columns, plus their exact values and types for {@link RowDecoder#typed}. */
         ALL_TYPED
     }
 
@@ -136,7 +136,7 @@ public record Source(org.apache.spark.sql.Dataset<Row> rows, RowDecoder decoder,
                 List.of());
     }
 
-    /** Without merging, Spark takes the columns and the fields of messages from one file. */
+    /** Reads Parquet files, merging their schemas if possible. Without merging, Spark takes the columns and the fields of messages from just one file. */
     private static org.apache.spark.sql.Dataset<Row> parquet(SparkSession spark, List<FileStatus> files) {
         files.forEach(file -> requireNoColon(file.getPath()));
         String[] paths = DriverFiles.of(spark).readable(files).stream()
@@ -187,7 +187,7 @@ public record Source(org.apache.spark.sql.Dataset<Row> rows, RowDecoder decoder,
      */
     public record Encoded(List<Column> columns, RowDecoder decoder) {}
 
-    /** Encodes the wanted columns of a table, and all others if the selection has them. */
+    /** Encodes the wanted columns of a table, or all columns if {@code selection} requests them. */
     public static Encoded encoded(Collection<StructField> wanted, StructType table, Selection selection) {
         Set<StructField> fields = new LinkedHashSet<>(wanted);
         if (selection != Selection.WITH_ROLE) {

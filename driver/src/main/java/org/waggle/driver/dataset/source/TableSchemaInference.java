@@ -33,7 +33,7 @@ import org.waggle.driver.dataset.schema.Schema;
 /** Infers column roles from a table's schema, for recipes that name only the table. */
 public final class TableSchemaInference {
 
-    /** Exceeds the number of two-digit indices, so this many values reveal whether a column holds only such indices. */
+    /** The maximum distinct values read from a column. It exceeds the number of two-digit indices, so these values reveal whether the column holds only such indices. */
     private static final int MAX_DISTINCT_VALUES = 128;
 
     /** The number of rows sampled to infer a JSON column's type. */
@@ -108,7 +108,7 @@ public final class TableSchemaInference {
         }
     }
 
-    /** Returns the roles of a table that has images for a model that generates them; else empty. */
+    /** Returns the column roles if the table has images and the model generates images; otherwise empty. */
     public static Optional<SortedMap<String, String>> imageColumns(
             SparkSession spark, String path, String query, BooleanSupplier generatesImages) {
         Schema schema = new Schema().addTypes(sample(rows(spark, path, query).schema()));

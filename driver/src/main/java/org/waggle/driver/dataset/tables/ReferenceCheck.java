@@ -42,7 +42,7 @@ import org.waggle.common.spi.Task;
 import org.waggle.common.storage.Storage;
 import org.waggle.driver.dataset.reader.ReadFailure;
 
-/** Lets a recipe's rewards try their reference queries, and compare them with Spark. */
+/** Runs the reference queries of a recipe's rewards, and compares their results with Spark's. */
 public final class ReferenceCheck {
     private static final int MAX_PROBLEMS_PER_SPLIT = 5000;
     private static final String WARNINGS_FILE = "reference-hints.txt";
@@ -59,12 +59,12 @@ public final class ReferenceCheck {
         }
     }
 
-    /** Returns the report for a bound recipe whose task has been opened. */
+    /** Returns the report on the reference queries. The recipe must be bound to its tables, and its task opened. */
     public List<String> lines(Recipe recipe) {
         return ask(recipe, (reward, problems) -> reward.check(problems, this::rows));
     }
 
-    /** Returns the warnings of a run about the references of such a recipe: those stored at its start, if any. */
+    /** Returns the warnings about reference queries that the run stored at its start, or computes them if no file was stored. The recipe must be bound to its tables, and its task opened. */
     public static List<String> warnings(Recipe recipe, Storage storage, RunFolder run) {
         Path file = new Path(run.tables(), WARNINGS_FILE);
         return storage.exists(file)
@@ -75,9 +75,9 @@ public final class ReferenceCheck {
     }
 
     /**
-     * Tries the references of such a recipe for a new run, and stores the {@link #warnings}.
+     * Tries the reference queries for a new run, and stores the {@link #warnings}. The recipe must be bound to its tables, and its task opened.
      *
-     * @throws RunException if one fails on which a failed reward would stop the run
+     * @throws RunException if the query fails for a problem on which a failed reward would stop the run
      */
     public static void prepare(Recipe recipe, Storage storage, RunFolder run) {
         if (rewards(recipe).isEmpty()) {
@@ -144,7 +144,7 @@ public final class ReferenceCheck {
                 .toList();
     }
 
-    /** Returns the problem with the longest table schemas, if a bound environment shows each its own. */
+    /** Returns the problem with the longest table schemas, if the bound environment shows different schemas for each problem. */
     public static Optional<Problem> withLongestSchemas(Recipe recipe, Environment environment) {
         return Components.find(environment, OwnSchemas.class).stream()
                 .findFirst()
@@ -181,7 +181,7 @@ public final class ReferenceCheck {
         return values;
     }
 
-    /** A row's getters convert Scala's collections, whose types differ between Spark versions. */
+    /** Converts a Spark value to Java types. Collections go through a row's getters, because their Scala types differ between Spark versions. */
     private @Nullable Object value(@Nullable Object value, DataType type) {
         if (value instanceof Row struct) {
             return values(struct);

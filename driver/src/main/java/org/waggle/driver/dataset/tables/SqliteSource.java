@@ -44,7 +44,7 @@ record SqliteSource(Storage storage, String text) {
         return files;
     }
 
-    /** The latest transactions of a database in WAL mode are in a second file. */
+    /** Returns the file, or throws if its -wal file is not empty. In WAL mode, that second file holds the latest transactions. */
     private Path complete(Path file) {
         if (storage.length(file.suffix("-wal")) > 0) {
             throw RunException.input(

@@ -23,10 +23,7 @@ import org.waggle.driver.dataset.schema.SizeLimit;
 import org.waggle.driver.files.ClusterFailures;
 import org.waggle.driver.files.CountedParquet;
 
-/**
- * The copy of one entry of a recipe's tables or databases, in a subfolder of {@code parent}. Its id is written last and
- * commits it.
- */
+/** The copy of one entry of a recipe's tables or databases, in a subfolder of {@code parent}. An id file is written last and marks the copy as complete. */
 record TableCopy(Storage storage, String text, Path parent) {
     private static final String CATALOG = "spark.sql.catalogImplementation";
 
@@ -53,7 +50,7 @@ record TableCopy(Storage storage, String text, Path parent) {
                 .toList();
     }
 
-    /** Lets a writer fill its folder, replacing an unfinished copy. */
+    /** Deletes any unfinished copy, calls {@code writer} to fill the folder, and commits the copy. */
     void write(Consumer<Path> writer) {
         storage.delete(folder());
         writer.accept(folder());
@@ -98,7 +95,7 @@ record TableCopy(Storage storage, String text, Path parent) {
         return ReadFailure.errorMessage(failure);
     }
 
-    /** Unlike a count, this stops scanning at the limit. */
+    /** Throws if there are more than {@code maxRows} rows. Unlike a count, this stops scanning at the limit. */
     private void requireAtMost(Dataset<Row> rows, long maxRows) {
         Dataset<Row> excess =
                 rows.select(functions.lit(1)).offset(Math.toIntExact(maxRows)).limit(1);
@@ -110,7 +107,7 @@ record TableCopy(Storage storage, String text, Path parent) {
         }
     }
 
-    /** Timestamps are stored as the session displays them, so that a day means the same to other engines. */
+    /** Returns a column as it is stored. Timestamps become local times of the session's time zone, so that other engines see the same dates as Spark. */
     private static Column stored(StructField field) {
         Column column = functions.col(quoted(field.name()));
         return field.dataType().equals(DataTypes.TimestampType)

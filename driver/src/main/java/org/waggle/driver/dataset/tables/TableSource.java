@@ -28,7 +28,7 @@ record TableSource(String text) {
         return text.contains("/") || EXTENSION.matcher(text).find();
     }
 
-    /** Returns the parts of its name in SQL. */
+    /** Returns the parts of the table's qualified SQL name. */
     List<String> name() {
         if (isPath()) {
             return List.of(EXTENSION.matcher(new Path(text).getName()).replaceFirst(""));
@@ -91,7 +91,7 @@ record TableSource(String text) {
         return extension.find() ? Optional.of(extension.group(1).toLowerCase(Locale.ROOT)) : Optional.empty();
     }
 
-    /** Returns a file itself, or those below a folder in the order of their names. */
+    /** Returns the path itself if it is a data file or, for a folder, the data files below it in name order. */
     private static Stream<Path> dataFiles(Storage storage, Path path) {
         if (!isFolder(storage, path)) {
             return format(path).map(any -> path).stream();

@@ -14,7 +14,7 @@ import org.waggle.driver.dataset.schema.Schema;
 import org.waggle.executor.task.Preprocessing;
 import org.waggle.executor.task.RowTask;
 
-/** Reports inferred column roles that train on something else than TRL would, or than the data suggest. */
+/** Warns when inferred column roles make a run train on other data than TRL would use, or than the columns suggest. */
 record ColumnHints(RowTask settings, RequiredColumns required, Schema schema) {
     private static final Pattern CLASSES =
             Pattern.compile("(?i)\\s*(category|class|intent|sentiment|topic|emotion|tag|labels?)(_\\w+)?\\s*");
@@ -31,7 +31,7 @@ record ColumnHints(RowTask settings, RequiredColumns required, Schema schema) {
                 .toList();
     }
 
-    /** SFTTrainer reads text unless there are messages, or a prompt and a completion, under exactly these names. */
+    /** Returns a hint if SFT uses other columns where TRL would train on {@code text}. SFTTrainer reads that column unless there are columns named exactly {@code messages}, or {@code prompt} and {@code completion}. */
     private Optional<String> ignoredText() {
         boolean isAsInTrl = RowTask.isPlainText(settings.columns())
                 || settings.columns().containsValue(RowTask.MESSAGES)
@@ -71,7 +71,7 @@ record ColumnHints(RowTask settings, RequiredColumns required, Schema schema) {
                         .formatted(settings.columns().get(RowTask.PROMPT), column, asAnswer(settings, column)));
     }
 
-    /** Returns the column without a role that is named like a class label, or else the only one. */
+    /** Suggests an answer column: an unused column that is named like a class label, or else the only unused column. */
     static Optional<String> answerCandidate(RowTask settings, List<String> names) {
         List<String> unused = names.stream()
                 .filter(name -> !settings.columns().containsValue(name))
@@ -82,7 +82,7 @@ record ColumnHints(RowTask settings, RequiredColumns required, Schema schema) {
                 .or(() -> unused.stream().filter(name -> unused.size() == 1).findFirst());
     }
 
-    /** Returns the settings that make a column the answer. They repeat the other roles, as they turn detection off. */
+    /** Returns advice on the settings that make a column the answer. The advice lists the other roles too, because explicit roles turn detection off. */
     static String asAnswer(RowTask settings, String column) {
         Map<String, String> roles = new LinkedHashMap<>(settings.columns());
         roles.put(RowTask.ANSWER, column);

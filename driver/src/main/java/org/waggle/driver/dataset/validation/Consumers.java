@@ -42,7 +42,7 @@ public record Consumers(
         boolean openEpisodes,
         boolean identifyByRow)
         implements Serializable {
-    /** Nothing reads the problems as they are. */
+    /** No phases or rewards to validate rows against. */
     public static final Consumers NONE =
             new Consumers(List.of(), OfSplit.NONE, OfSplit.NONE, false, false, false, false);
 
@@ -114,7 +114,7 @@ public record Consumers(
                 environment.buildsProblems());
     }
 
-    /** For rows that the rewards do not receive as they are. */
+    /** Returns a copy without rewards, for rows that the rewards may not receive unchanged, such as a derived task's source rows. */
     Consumers withoutRewards() {
         return new Consumers(
                 phases,
@@ -146,9 +146,7 @@ public record Consumers(
         return takeSourceColumns ? Source.Selection.ALL : Source.Selection.WITH_ROLE;
     }
 
-    /**
-     * As {@link #selection()}, but with all columns if a reward lacks its answer, so that the error can suggest one.
-     */
+    /** Like {@link #selection()}, but selects all columns if a reward needs an answer column and there is none, so that the error can suggest a column. */
     public Source.Selection selection(RowTask settings) {
         boolean lacksAnswer = !settings.columns().containsKey(RowTask.ANSWER)
                 && Stream.of(train, heldOut)
@@ -157,7 +155,7 @@ public record Consumers(
         return lacksAnswer && !takeTypedRows ? Source.Selection.ALL : selection();
     }
 
-    /** A reward that also reads other columns may do without an answer. */
+    /** Returns whether the answer is the only column that a reward needs. A reward that also reads other columns may work without an answer. */
     static boolean needsAnswer(Reward reward) {
         return reward.neededColumns(Set.of()).equals(Set.of(RowTask.ANSWER));
     }

@@ -25,12 +25,12 @@ public sealed interface DataRules permits TextDataRules, MediaDataRules {
     /**
      * Validates the truncation and preprocessing settings for the dataset, or a task derived from it.
      *
-     * @throws RunException if one cannot be honored
+     * @throws RunException if a setting cannot be honored
      */
     void requirePreprocessing(Task task);
 
     /**
-     * Returns what the rows hold.
+     * Returns whether the rows hold text or media.
      *
      * @throws RunException if the model cannot use the dataset's format
      */

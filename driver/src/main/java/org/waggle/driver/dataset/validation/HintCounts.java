@@ -36,7 +36,7 @@ public final class HintCounts {
                         : count.plus(1)));
     }
 
-    /** A row gets its field names from a shuffle, which this one does not pass through. */
+    /** Attaches the schema to a row location. Rows normally get their field names from a shuffle, but this row is never shuffled. */
     private static Row withSchema(Row kept) {
         return new GenericRowWithSchema(
                 IntStream.range(0, kept.size()).mapToObj(kept::get).toArray(), RowLocation.KEPT);

@@ -25,12 +25,12 @@ record LengthCheck(RowTask settings, RequiredColumns required, ModelSpec model, 
     /**
      * A row after truncation.
      *
-     * @param excess the limit that it still exceeds, described up to the remedy; empty if it fits
-     * @param isUseful false if it should train tokens, and has none left
+     * @param excess the start of an error message about the limit that the row still exceeds, without the remedy; empty if the row fits
+     * @param isUseful false if the row should have tokens in the loss but has none left
      */
     record Result(Problem problem, String excess, boolean isUseful) {}
 
-    /** Checks a problem that is tokenized on use. */
+    /** Checks the length of a problem whose tokens are not stored in the snapshot. */
     Result of(Problem problem) {
         boolean truncates = settings.truncate() != Truncation.NONE;
         long characters = ProblemLength.characters(problem);
@@ -55,7 +55,7 @@ record LengthCheck(RowTask settings, RequiredColumns required, ModelSpec model, 
         return new Result(problem, excess(length.total(), Math.max(length.prompt() + sampled(), trained)), true);
     }
 
-    /** Checks the sequences of a problem, and stores them with it. */
+    /** Truncates and checks a problem's tokenized sequences, and stores them in the problem. */
     Result of(Problem problem, List<MaskedTokens> whole) throws BadRow {
         int vocabulary = model.text().vocabulary();
         if (whole.stream().flatMapToInt(each -> IntStream.of(each.ids())).anyMatch(id -> id < 0 || id >= vocabulary)) {
@@ -121,7 +121,7 @@ record LengthCheck(RowTask settings, RequiredColumns required, ModelSpec model, 
         return sequences;
     }
 
-    /** A prompt has to fit on its own unless the row is only trained on. */
+    /** Describes the limit that the prompt plus a sampled completion exceeds. Returns an empty string if they fit, or if the row is only trained on and never sampled from. */
     private String promptExcess(Problem problem) {
         if (sampled() == 0 && (required.reply() || required.pair())) {
             return "";

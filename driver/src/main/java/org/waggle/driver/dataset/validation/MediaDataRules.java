@@ -20,7 +20,7 @@ import org.waggle.executor.task.Preprocessing;
 import org.waggle.executor.task.RowTask;
 import org.waggle.executor.tokenizer.Truncation;
 
-/** The rows of a media model have a short prompt and, for SFT, an example that the model can read. */
+/** The data rules for a media model: each row has a short prompt and, for SFT, an example that the model can read. */
 record MediaDataRules(RowTask settings, RequiredColumns required, ModelSpec model, MediaShape shape)
         implements DataRules {
     @Override

@@ -2,7 +2,7 @@ package org.waggle.driver.dataset.validation;
 
 import org.waggle.driver.dataset.schema.BadRow;
 
-/** A row lacks a value because no column has its role. So does every other row: dropping them is no remedy. */
+/** Thrown when no column has a required role. Every row then lacks the value, so dropping invalid rows does not help. */
 final class MissingRole extends BadRow {
     private static final long serialVersionUID = 1;
 

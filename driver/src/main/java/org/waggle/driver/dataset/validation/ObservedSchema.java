@@ -24,7 +24,7 @@ import org.waggle.executor.task.RowTask;
  */
 public record ObservedSchema(CollectionAccumulator<String> partitions, CollectionAccumulator<HintCounts.Count> hints)
         implements Serializable {
-    /** Returns an empty one. */
+    /** Creates an empty collector. */
     public static ObservedSchema on(JavaSparkContext spark) {
         return new ObservedSchema(spark.sc().collectionAccumulator(), spark.sc().collectionAccumulator());
     }

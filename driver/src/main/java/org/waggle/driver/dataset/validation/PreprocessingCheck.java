@@ -23,7 +23,7 @@ record PreprocessingCheck(RowTask settings, RequiredColumns required, ModelSpec 
      * Checks the settings.
      *
      * @param task the dataset, or a task derived from it
-     * @throws RunException if one cannot be honored
+     * @throws RunException if a setting cannot be honored
      */
     void require(Task task) {
         if (settings.truncate() != Truncation.NONE) {
@@ -53,7 +53,7 @@ record PreprocessingCheck(RowTask settings, RequiredColumns required, ModelSpec 
         }
     }
 
-    /** The snapshot stores one set of tokens for each row. */
+    /** Requires one model and either SFT or pairs, because the snapshot stores one set of tokens per row. Also rejects an environment's expert and prompt parts that TRL would not add. */
     private void requireOneReading() {
         long models = required.consumers().phases().stream()
                 .map(PhaseRecipe::model)

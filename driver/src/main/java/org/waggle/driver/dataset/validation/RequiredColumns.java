@@ -71,12 +71,12 @@ public record RequiredColumns(
         return of(recipe.of(phase), List.of(phase)).beside(recipe.task());
     }
 
-    /** Returns these needs for rows that open the episodes of an environment. */
+    /** Returns these requirements for rows that open the episodes of an environment. */
     public RequiredColumns with(Environment environment) {
         return readBy(consumers.with(environment));
     }
 
-    /** Returns these needs for rows that only some rewards read. */
+    /** Returns these requirements for rows that only the given rewards read. */
     public RequiredColumns with(Map<String, Reward> rewards) {
         return readBy(Consumers.of(rewards));
     }

@@ -72,7 +72,7 @@ public record ReservedValues(RowTask settings, RequiredColumns required) {
         return typed;
     }
 
-    /** Returns those of a dataset's columns that rewards receive under their own names, sorted. */
+    /** Returns the sorted names of the dataset columns that rewards receive under their own names. */
     public List<String> sourceColumns(List<String> names) {
         return names.stream()
                 .filter(name -> required.consumers().takeSourceColumns() && !name.equals(RowTask.PROMPT))

@@ -1,6 +1,6 @@
 package org.waggle.driver.dataset.validation;
 
-/** Something in a valid row that is likely to train otherwise than its user expects. */
+/** A warning about a valid row that will probably not train the model as the user expects. */
 enum RowHint {
     EMPTY_PROMPT(
             "the model is conditioned on text but trains on empty prompts (if the data have captions, see the skipped"

@@ -18,7 +18,7 @@ public enum RowStatus {
     CONTAMINATED("dropped as contaminated"),
     /** The row exceeds the token limit. */
     TOO_LONG("dropped as too long"),
-    /** None of its tokens counts in the loss, usually after truncation. */
+    /** None of the row's tokens counts in the loss, usually after truncation. */
     UNTRAINED("dropped with no token left to train on"),
     /** The row is malformed or lacks a required value. */
     INVALID("dropped as invalid");

@@ -12,7 +12,7 @@ import org.waggle.executor.policy.ModelSpec;
 import org.waggle.executor.task.Dataset;
 import org.waggle.executor.task.RowTask;
 
-/** The rows of a text model must fit its chat template and its context length. */
+/** The data rules for a text model: each row must fit the model's chat template and context length. */
 record TextDataRules(RowTask settings, RequiredColumns required, ModelSpec model) implements DataRules {
     @Override
     public void requirePreprocessing(Task task) {

@@ -97,7 +97,7 @@ public record TrlReader(RowTask settings, Preprocessing.Trl rules, RequiredColum
         return MaskedTokens.of(ids, i -> assistant[i] != 0 && (completion[i] != 0 || !rules.completionOnlyLoss()));
     }
 
-    /** Returns ones if no column has the role. */
+    /** Returns a role's per-token integers, [tokens]; all 1 if no column has the role. */
     private int[] perToken(JsonNode json, String role, int tokens) throws BadRow {
         int[] values = has(role)
                 ? integers(json, role)
