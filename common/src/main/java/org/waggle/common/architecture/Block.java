@@ -52,7 +52,9 @@ public record Block(
      */
     public record Rotary(List<Float> frequencies, double factor) implements Serializable {}
 
-    /** Builds a block. Weight and module names are relative to the block's prefix; module names omit {@code .weight}. */
+    /**
+     * Builds a block. Weight and module names are relative to the block's prefix; module names omit {@code .weight}.
+     */
     public static final class Builder {
         /** Transformers' activation functions, numbered as in {@code activate} of blocks.py. */
         private static final Map<String, Integer> ACTIVATIONS = Map.of(
@@ -127,7 +129,10 @@ public record Block(
             return this;
         }
 
-        /** Sets a number that the script reads with {@code setting}, or with {@code layer_setting} if this block is a layer. The normalization functions read the key {@code eps}. */
+        /**
+         * Sets a number that the script reads with {@code setting}, or with {@code layer_setting} if this block is a
+         * layer. The normalization functions read the key {@code eps}.
+         */
         public Builder setting(String key, double value) {
             Check.that(Double.isFinite(value), key, value, "must be finite");
             Check.that(!key.equals("eps") || value > 0, "norm-epsilon", value, "must be > 0");
@@ -135,7 +140,10 @@ public record Block(
             return this;
         }
 
-        /** Reads from a configuration key which activation the script function {@code activate} applies. Call this on the outer block, not on a layer. Without this call, the activation is SiLU. */
+        /**
+         * Reads from a configuration key which activation the script function {@code activate} applies. Call this on
+         * the outer block, not on a layer. Without this call, the activation is SiLU.
+         */
         public Builder activation(ConfigNode config, String key, String otherwise) {
             String name = config.oneOf(key, otherwise, new TreeSet<>(ACTIVATIONS.keySet()).toArray(String[]::new));
             return setting("activation", Objects.requireNonNull(ACTIVATIONS.get(name), name));

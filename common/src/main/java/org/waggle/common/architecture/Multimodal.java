@@ -30,7 +30,10 @@ public record Multimodal(String modelType, List<String> classes, Architecture te
         unsupported = List.copyOf(unsupported);
     }
 
-    /** Returns the object with the vocabulary size and special token ids: {@code text_config} if present, else the root of {@code config.json}. */
+    /**
+     * Returns the object with the vocabulary size and special token ids: {@code text_config} if present, else the root
+     * of {@code config.json}.
+     */
     public static JsonNode textKeys(JsonNode config) {
         return config.path(TEXT_CONFIG).isObject() ? config.path(TEXT_CONFIG) : config;
     }

@@ -137,7 +137,10 @@ public sealed interface RopeScaling extends Serializable {
             return 1f / ((float) factor * pair.period()) * (1 - kept) + 1f / pair.period() * kept;
         }
 
-        /** Returns the larger of the configured and the extended context length, because Qwen's model cards enable YaRN without raising {@code max_position_embeddings}. */
+        /**
+         * Returns the larger of the configured and the extended context length, because Qwen's model cards enable YaRN
+         * without raising {@code max_position_embeddings}.
+         */
         @Override
         public int maxPositions(int configured) {
             return Math.max(configured, (int) (factor * originalPositions));

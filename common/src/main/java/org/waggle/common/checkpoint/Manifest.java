@@ -42,7 +42,10 @@ public record Manifest(
         files = List.copyOf(files);
     }
 
-    /** Returns a copy marked as a recovery checkpoint. The recipe does not schedule such a checkpoint, and it is kept only while it is the newest. */
+    /**
+     * Returns a copy marked as a recovery checkpoint. The recipe does not schedule such a checkpoint, and it is kept
+     * only while it is the newest.
+     */
     public Manifest forRecovery() {
         ObjectNode marked = state.deepCopy();
         return withState(marked.put(RECOVERY, true));
@@ -53,12 +56,18 @@ public record Manifest(
         return new Manifest(version, run, step, updates, phase, created, files, other);
     }
 
-    /** Returns whether this is a recovery checkpoint; see {@link #forRecovery}. The name avoids the prefix {@code is}, which would make Jackson serialize the result. */
+    /**
+     * Returns whether this is a recovery checkpoint; see {@link #forRecovery}. The name avoids the prefix {@code is},
+     * which would make Jackson serialize the result.
+     */
     public boolean onlyForRecovery() {
         return state.path(RECOVERY).asBoolean();
     }
 
-    /** Returns the step of the run's result as of this checkpoint: the best step so far with {@code checkpoints.result: best}, else this checkpoint's step. */
+    /**
+     * Returns the step of the run's result as of this checkpoint: the best step so far with {@code checkpoints.result:
+     * best}, else this checkpoint's step.
+     */
     public int resultStep() {
         return state.path(RESULT).asInt(step);
     }

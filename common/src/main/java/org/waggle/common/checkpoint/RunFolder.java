@@ -181,7 +181,10 @@ public record RunFolder(Path root) {
         return new Path(root, "placement.txt");
     }
 
-    /** The marker file of a run that trains reward models to score at the conversation's last token. Older runs lack it, and score at the end-of-turn token. */
+    /**
+     * The marker file of a run that trains reward models to score at the conversation's last token. Older runs lack it,
+     * and score at the end-of-turn token.
+     */
     public Path scoredToken() {
         return new Path(root, SCORED_TOKEN);
     }

@@ -42,7 +42,9 @@ public record LoggedMetrics(Map<String, List<Double>> values) implements Seriali
         return new LoggedMetrics(all);
     }
 
-    /** Returns the metrics as entries of {@link Completion#extra}, with each metric's values separated by line breaks. */
+    /**
+     * Returns the metrics as entries of {@link Completion#extra}, with each metric's values separated by line breaks.
+     */
     public Map<String, String> asExtra() {
         Map<String, String> extra = new TreeMap<>();
         values.forEach((name, logged) ->

@@ -21,7 +21,10 @@ public final class EpisodeMetrics {
     /** Suffix of the metric that counts a tool's calls per episode. */
     public static final String CALLS = "/calls";
 
-    /** Suffix of the metric for the fraction of a tool's calls that failed. The metric is absent if the tool was not called. */
+    /**
+     * Suffix of the metric for the fraction of a tool's calls that failed. The metric is absent if the tool was not
+     * called.
+     */
     public static final String FAILURE_RATE = "/failure_rate";
 
     /** The placeholder tool name in metrics for the steps of an environment without tools. */

@@ -11,9 +11,16 @@ import org.waggle.common.data.LoggedMetrics;
 import org.waggle.common.data.Observation;
 import org.waggle.common.data.ToolCall;
 
-/** Measures how often a tool returns the same result for different arguments. That reveals a failing tool, whatever the wording of its error. Episodes log hashes of their calls, so the measure covers a whole step without sending text to the driver. */
+/**
+ * Measures how often a tool returns the same result for different arguments. That reveals a failing tool, whatever the
+ * wording of its error. Episodes log hashes of their calls, so the measure covers a whole step without sending text to
+ * the driver.
+ */
 public final class RepeatedResults {
-    /** Suffix of the metric that counts a tool's distinct calls in a step. The metric is absent if there are fewer than two. */
+    /**
+     * Suffix of the metric that counts a tool's distinct calls in a step. The metric is absent if there are fewer than
+     * two.
+     */
     public static final String DISTINCT_CALLS = "/distinct_calls";
 
     /** Suffix of the metric for the fraction of a tool's distinct calls that returned its most common result. */
@@ -44,7 +51,10 @@ public final class RepeatedResults {
         }
     }
 
-    /** Returns the hashes of an episode's tool calls, by metric name. Skips a turn that terminates the episode, since a call such as submitting an answer need not return a meaningful result. */
+    /**
+     * Returns the hashes of an episode's tool calls, by metric name. Skips a turn that terminates the episode, since a
+     * call such as submitting an answer need not return a meaningful result.
+     */
     static Map<String, List<Double>> hashes(Trajectory episode, List<String> tools) {
         Map<String, List<Double>> hashes = new TreeMap<>();
         int turns = episode.turns().size() - (episode.end() == Trajectory.End.TERMINATED ? 1 : 0);
@@ -58,7 +68,10 @@ public final class RepeatedResults {
         return hashes;
     }
 
-    /** Pairs a turn's calls of one tool with their results. Async tools may return last, so results match the call order only within one tool. */
+    /**
+     * Pairs a turn's calls of one tool with their results. Async tools may return last, so results match the call order
+     * only within one tool.
+     */
     private static Stream<Call> calls(Trajectory.Turn turn, String tool) {
         List<ToolCall> calls = turn.action().calls().stream()
                 .filter(call -> call.name().equals(tool))
@@ -88,7 +101,10 @@ public final class RepeatedResults {
         return metrics;
     }
 
-    /** Returns how many calls share the most common result, at least 1. Ignores numeric results if there is only one problem, since different calculations are then expected to agree. */
+    /**
+     * Returns how many calls share the most common result, at least 1. Ignores numeric results if there is only one
+     * problem, since different calculations are then expected to agree.
+     */
     private static long mostRepeated(List<Call> calls, long problems) {
         return calls.stream()
                 .filter(call -> problems > 1 || !call.isNumber())

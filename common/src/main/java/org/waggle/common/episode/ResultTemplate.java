@@ -16,7 +16,10 @@ import org.waggle.common.storage.Json;
 
 /** Reduces a tool's result to a template for comparison, by removing echoed arguments, ids, times and punctuation. */
 final class ResultTemplate {
-    /** Minimum characters that must match an argument's start to count as a truncated echo. A shorter match may be a coincidence. */
+    /**
+     * Minimum characters that must match an argument's start to count as a truncated echo. A shorter match may be a
+     * coincidence.
+     */
     private static final int MIN_PARTIAL_ECHO = 12;
 
     /** Number of leading characters of a result that are normalized, to bound the work. The rest is kept unchanged. */
@@ -24,7 +27,10 @@ final class ResultTemplate {
 
     private static final Pattern ESCAPE = Pattern.compile("\\\\[nrt]|\\\\u(\\p{XDigit}{4})|(?:%\\p{XDigit}{2})++");
 
-    /** Matches a word of lowercased text. In writing systems without case, which often have no spaces either, each letter counts as a word. */
+    /**
+     * Matches a word of lowercased text. In writing systems without case, which often have no spaces either, each
+     * letter counts as a word.
+     */
     private static final Pattern WORD = Pattern.compile("(?:-(?=\\d))?[\\p{Ll}\\p{M}\\p{N}]+|[\\p{L}\\p{So}]");
 
     private static final Pattern ID_OR_TIME = Pattern.compile("""
@@ -33,7 +39,10 @@ final class ResultTemplate {
         | \\d\\d:\\d\\d:\\d\\d(?:[.,]\\d+)? | \\b\\d+(?:\\.\\d+)?\\ ?(?:ms|s)\\b
         """);
 
-    /** Minimum words that must remain for ids and times to be removed. Fewer words are probably just a label, and the id or time is the actual result. */
+    /**
+     * Minimum words that must remain for ids and times to be removed. Fewer words are probably just a label, and the id
+     * or time is the actual result.
+     */
     private static final int MIN_MESSAGE_WORDS = 3;
 
     private ResultTemplate() {}

@@ -2,7 +2,10 @@ package org.waggle.common.episode;
 
 import java.util.Locale;
 
-/** An event in an episode that TRL's {@code GRPOTrainer} handles differently. The event's metric is 1 in steps where it occurs and absent otherwise, and the run prints a hint about it. */
+/**
+ * An event in an episode that TRL's {@code GRPOTrainer} handles differently. The event's metric is 1 in steps where it
+ * occurs and absent otherwise, and the run prints a hint about it.
+ */
 public enum TrlDifference {
     /** A reward function read reasoning as part of a message's content. */
     REASONING("a reward function receives the model's reasoning as part of content, where TRL moves it to"

@@ -15,13 +15,19 @@ public final class Secrets {
     /** The text that replaces a secret. */
     public static final String MASK = "***";
 
-    /** Minimum length of a known secret for it to be masked. Shorter values, such as the 1 of {@code ?v=1}, occur too often in unrelated text. */
+    /**
+     * Minimum length of a known secret for it to be masked. Shorter values, such as the 1 of {@code ?v=1}, occur too
+     * often in unrelated text.
+     */
     private static final int SHORTEST_VALUE = 5;
 
     private static final Pattern NAME =
             Pattern.compile("(?i)(?:.*[-_])?(?:headers|authorization|token|password|secret|credentials|key|apikey)");
 
-    /** Matches the credentials in a URL. Outside HTTP, a user name without a password is not a secret, as in {@code abfss://container@account}. */
+    /**
+     * Matches the credentials in a URL. Outside HTTP, a user name without a password is not a secret, as in
+     * {@code abfss://container@account}.
+     */
     private static final Pattern USER_INFO =
             Pattern.compile("(?i)(?<=https?://)[^/?\\s]*@|(?<=://)[^/:@\\s]*+:[^/\\s]*@");
 
@@ -30,7 +36,10 @@ public final class Secrets {
 
     private static final String QUOTED = "\"[^\"\\n]*+\"|'[^'\\n]*+'";
 
-    /** Patterns of secret settings in command lines and overrides. The first group, the setting's name, is kept, and the rest is masked. */
+    /**
+     * Patterns of secret settings in command lines and overrides. The first group, the setting's name, is kept, and the
+     * rest is masked.
+     */
     private static final List<Pattern> SETTINGS = Stream.of(
                     "(headers[\"']?[:=] *\\{)(?:" + QUOTED + "|\\$\\{\\w++}|[^}\\n])++",
                     "(headers(?:\\.[\\w-]++)?=)(?!\\{)(?:" + QUOTED + "|[^\"'(\\n]*[^\"'(\\s])",

@@ -6,7 +6,11 @@ import org.waggle.common.spi.GeneratingReward;
 import org.waggle.common.spi.Resource;
 import org.waggle.common.spi.Resources;
 
-/** Decides where generation other than training rollouts runs, such as for evaluators and previews. An offloaded base model would be uploaded to the GPU again for every token, so with {@code engine.offload: base} nothing decodes on the executors. */
+/**
+ * Decides where generation other than training rollouts runs, such as for evaluators and previews. An offloaded base
+ * model would be uploaded to the GPU again for every token, so with {@code engine.offload: base} nothing decodes on the
+ * executors.
+ */
 public record AuxiliaryGeneration(Recipe recipe) {
     /** Returns whether evaluators and previews sample from the vLLM servers. */
     public boolean evaluatesOnServers() {
@@ -26,7 +30,10 @@ public record AuxiliaryGeneration(Recipe recipe) {
                         && phase.objective().trainsWriter());
     }
 
-    /** Returns an error message for each setting that needs decoding on the executors although the base model is offloaded. */
+    /**
+     * Returns an error message for each setting that needs decoding on the executors although the base model is
+     * offloaded.
+     */
     List<String> contradictions() {
         List<String> found = new ArrayList<>();
         if (!offloadsBase()) {

@@ -7,7 +7,10 @@ import java.util.Map;
 import java.util.function.Function;
 import org.waggle.common.data.Records;
 
-/** Finds and replaces components at any nesting depth. It uses reflection on records, so it also works for plugins' components. */
+/**
+ * Finds and replaces components at any nesting depth. It uses reflection on records, so it also works for plugins'
+ * components.
+ */
 public final class Components {
     private Components() {}
 

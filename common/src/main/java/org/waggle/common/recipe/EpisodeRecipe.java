@@ -27,7 +27,10 @@ public record EpisodeRecipe(
                 + " the final answer, as in TRL (end).")
         MalformedCalls malformedCalls)
         implements Serializable {
-    /** The default limits as YAML. They are spelled out because a stored recipe omits them, and reading it does not fill in missing keys. */
+    /**
+     * The default limits as YAML. They are spelled out because a stored recipe omits them, and reading it does not fill
+     * in missing keys.
+     */
     static final String DEFAULT_KEYS =
             "{max-turns: 10, max-turn-tokens: 0, max-observation-tokens: 256, max-prompt-tokens: 2048}";
 

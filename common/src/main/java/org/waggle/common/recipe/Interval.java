@@ -23,7 +23,10 @@ public final class Interval implements Serializable {
         this.text = text;
     }
 
-    /** Creates an interval of a number of steps, or of a fraction of the phase if the number is below 1. With 0, no step is due. */
+    /**
+     * Creates an interval of a number of steps, or of a fraction of the phase if the number is below 1. With 0, no step
+     * is due.
+     */
     public static Interval of(double steps) {
         Check.that(isValid(steps), "interval", steps, "must be " + FORMS);
         return new Interval(BigDecimal.valueOf(steps).stripTrailingZeros().toPlainString());
@@ -39,7 +42,10 @@ public final class Interval implements Serializable {
         return number() > 0 && number() < 1;
     }
 
-    /** Returns the interval in steps for a phase of the given length, rounded up as in transformers; 0 for {@link #PASS} and {@link #NEVER}. */
+    /**
+     * Returns the interval in steps for a phase of the given length, rounded up as in transformers; 0 for {@link #PASS}
+     * and {@link #NEVER}.
+     */
     public int steps(int phaseSteps) {
         return (int) (isFraction() ? Math.ceil(number() * phaseSteps) : number());
     }

@@ -17,7 +17,10 @@ public sealed interface LastBatch extends Component {
         return this;
     }
 
-    /** The default: fills the batch unless the phase sets {@code passes}. With passes, it drops the remaining rows when training on rewards, and otherwise uses a smaller batch. */
+    /**
+     * The default: fills the batch unless the phase sets {@code passes}. With passes, it drops the remaining rows when
+     * training on rewards, and otherwise uses a smaller batch.
+     */
     @Doc("Without passes, filled. With passes, as in TRL: dropped in a phase that trains on rewards, else smaller.")
     record Auto() implements LastBatch {
         @Override

@@ -12,6 +12,9 @@ import java.lang.annotation.Target;
 @Retention(RetentionPolicy.RUNTIME)
 @Target(ElementType.RECORD_COMPONENT)
 public @interface Later {
-    /** The value, as YAML, to assume for runs that predate the key. Set it only if the default for new runs differs; the key is then always written. */
+    /**
+     * The value, as YAML, to assume for runs that predate the key. Set it only if the default for new runs differs; the
+     * key is then always written.
+     */
     String value() default "";
 }

@@ -2,7 +2,10 @@ package org.waggle.common.recipe;
 
 /** What training keeps in host memory instead of on the GPU. Gradients stay bitwise identical. */
 public enum Offload {
-    /** The least offloading with which training fits in GPU memory. The driver resolves it whenever a run starts or resumes. */
+    /**
+     * The least offloading with which training fits in GPU memory. The driver resolves it whenever a run starts or
+     * resumes.
+     */
     AUTO,
     /** Nothing. */
     NONE,

@@ -49,7 +49,10 @@ public interface PhaseRecipe extends Component {
         return true;
     }
 
-    /** Returns whether one of the phase's rewards calls the model being trained. Always false in a swarm, whose nodes differ. */
+    /**
+     * Returns whether one of the phase's rewards calls the model being trained. Always false in a swarm, whose nodes
+     * differ.
+     */
     default boolean judgesItself(Recipe recipe) {
         Set<String> called = new HashSet<>();
         for (Reward reward : (rewards().isEmpty() ? recipe.rewards() : rewards()).values()) {
@@ -124,7 +127,9 @@ public interface PhaseRecipe extends Component {
     /** Returns the optimizer settings. */
     OptimizerRecipe optimizer();
 
-    /** Returns the evaluation interval. Unless the interval is {@code never}, the phase's last step is evaluated too. */
+    /**
+     * Returns the evaluation interval. Unless the interval is {@code never}, the phase's last step is evaluated too.
+     */
     Interval evaluateEvery();
 
     /**

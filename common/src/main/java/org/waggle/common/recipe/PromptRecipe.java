@@ -42,7 +42,10 @@ public sealed interface PromptRecipe extends Serializable {
         }
     }
 
-    /** Classifier-free guidance (arXiv:2207.12598). It combines the predictions for the prompt and the negative prompt as negative + scale × (prompt - negative). */
+    /**
+     * Classifier-free guidance (arXiv:2207.12598). It combines the predictions for the prompt and the negative prompt
+     * as negative + scale × (prompt - negative).
+     */
     @Doc("Classifier-free guidance for a text-to-image model. With plain prompts, the pipeline's default scale"
             + " applies.")
     record Guided(

@@ -153,7 +153,10 @@ public record Recipe(
         return (int) Math.min(evaluator.problems(), task.size(Split.HELD_OUT));
     }
 
-    /** Returns how evaluators handle reward failures. If all phases with rewards have the same setting, evaluators use it; otherwise a failure stops the run. */
+    /**
+     * Returns how evaluators handle reward failures. If all phases with rewards have the same setting, evaluators use
+     * it; otherwise a failure stops the run.
+     */
     public FailedReward failedRewards() {
         List<FailedReward> explicit = phases.stream()
                 .flatMap(phase -> phase.failedReward().stream())
@@ -391,7 +394,10 @@ public record Recipe(
         return phases.stream().mapToInt(PhaseRecipe::steps).sum();
     }
 
-    /** Returns a copy with the inference server connection settings of {@code other}; see {@link RolloutsRecipe#connectedLike}. */
+    /**
+     * Returns a copy with the inference server connection settings of {@code other}; see
+     * {@link RolloutsRecipe#connectedLike}.
+     */
     public Recipe connectedLike(Recipe other) {
         return withSeedModelsAndRollouts(seed, models, rollouts.connectedLike(other.rollouts));
     }

@@ -15,7 +15,9 @@ import org.waggle.common.spi.Evaluator;
 import org.waggle.common.spi.Resource;
 import org.waggle.common.spi.Sampler;
 
-/** Where RL phases sample their completions. {@link AuxiliaryGeneration} decides whether evaluators sample there too. */
+/**
+ * Where RL phases sample their completions. {@link AuxiliaryGeneration} decides whether evaluators sample there too.
+ */
 public sealed interface RolloutsRecipe extends Component {
     /** Returns the number of steps by which sampling runs ahead of training. */
     default int staleness() {
@@ -27,7 +29,10 @@ public sealed interface RolloutsRecipe extends Component {
         return List.of();
     }
 
-    /** Returns these settings with the connection keys of {@code other}. Those keys do not affect results and may change on resume. */
+    /**
+     * Returns these settings with the connection keys of {@code other}. Those keys do not affect results and may change
+     * on resume.
+     */
     default RolloutsRecipe connectedLike(RolloutsRecipe other) {
         return this;
     }

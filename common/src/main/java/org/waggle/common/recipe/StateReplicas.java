@@ -5,7 +5,10 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.waggle.common.failure.Check;
 
-/** Handles the key {@code engine.state-replicas}, the number of copies of the optimizer state. A resumed run may change it, because no result depends on it. */
+/**
+ * Handles the key {@code engine.state-replicas}, the number of copies of the optimizer state. A resumed run may change
+ * it, because no result depends on it.
+ */
 public final class StateReplicas {
     /** The value that lets the driver choose while it trains. */
     public static final String AUTO = "auto";
@@ -19,7 +22,10 @@ public final class StateReplicas {
 
     private StateReplicas() {}
 
-    /** Validates a value and normalizes it to {@code auto}, {@code 1} or {@code 2}. As for integer keys, a form such as {@code 2.0} is accepted. */
+    /**
+     * Validates a value and normalizes it to {@code auto}, {@code 1} or {@code 2}. As for integer keys, a form such as
+     * {@code 2.0} is accepted.
+     */
     static String validated(String value) {
         Matcher matcher = VALUE.matcher(value.strip());
         Check.that(matcher.matches(), KEY, value, "must be 1, 2 or auto");
@@ -31,7 +37,10 @@ public final class StateReplicas {
         return value.equals("1") ? 1 : 2;
     }
 
-    /** Returns whether two recipes are equal apart from {@code state-replicas}. They must be formatted as by {@code RecipeWriter} or {@link RawRecipe}. */
+    /**
+     * Returns whether two recipes are equal apart from {@code state-replicas}. They must be formatted as by
+     * {@code RecipeWriter} or {@link RawRecipe}.
+     */
     public static boolean equalOtherwise(String first, String second) {
         return without(first).equals(without(second));
     }

@@ -8,6 +8,9 @@ public enum ToolFormat {
     HERMES,
     /** As bare JSON with {@code name} and {@code parameters}, as Llama 3.1 writes calls. */
     LLAMA3_JSON,
-    /** Like {@link #TEMPLATE}, but episodes use {@link #HERMES} unless the template writes calls as Hermes' or Llama's JSON. This format is assumed for older runs that stored no tool format. */
+    /**
+     * Like {@link #TEMPLATE}, but episodes use {@link #HERMES} unless the template writes calls as Hermes' or Llama's
+     * JSON. This format is assumed for older runs that stored no tool format.
+     */
     TEMPLATE_JSON
 }

@@ -31,7 +31,10 @@ public interface Allocator extends StepComponent {
         return false;
     }
 
-    /** Returns the environment for the phase's training episodes. An allocator that chooses start states wraps the recipe's environment; evaluations still use it unwrapped. */
+    /**
+     * Returns the environment for the phase's training episodes. An allocator that chooses start states wraps the
+     * recipe's environment; evaluations still use it unwrapped.
+     */
     default Environment environment(Environment recipes) {
         return recipes;
     }

@@ -17,7 +17,8 @@ public interface Composer extends Component {
     double[] compose(Group group, SortedMap<String, Scores> channels, StepContext context);
 
     /**
-     * Returns the part of an episode's composed reward that each turn earned, [turns], or an empty array. Estimators that assign credit by token add the remaining reward to the last turn.
+     * Returns the part of an episode's composed reward that each turn earned, [turns], or an empty array. Estimators
+     * that assign credit by token add the remaining reward to the last turn.
      *
      * @param channels as for {@link #compose}; {@link Scores#steps} are turn rewards if there is one for each turn
      * @param index the episode's index in the channels' scores

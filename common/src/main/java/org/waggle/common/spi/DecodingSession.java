@@ -81,7 +81,9 @@ public interface DecodingSession extends AutoCloseable {
     void seat(Prefix prefix, int[] rows, int[] slots);
 
     /**
-     * Appends tokens that the policy did not sample, such as a tool's result, to occupied slots. Only these tokens and each slot's last sampled token pass through the model; the earlier KV cache is kept. The count of {@code min-tokens} restarts.
+     * Appends tokens that the policy did not sample, such as a tool's result, to occupied slots. Only these tokens and
+     * each slot's last sampled token pass through the model; the earlier KV cache is kept. The count of
+     * {@code min-tokens} restarts.
      *
      * @param slots distinct slots
      * @param tokens the tokens for each slot; may be empty, and must leave room for one more token
@@ -93,7 +95,8 @@ public interface DecodingSession extends AutoCloseable {
     }
 
     /**
-     * Copies the sequence in slot {@code from[i]} to slot {@code to[i]}, with its KV cache, so nothing is recomputed. All source slots are read before any target slot is written.
+     * Copies the sequence in slot {@code from[i]} to slot {@code to[i]}, with its KV cache, so nothing is recomputed.
+     * All source slots are read before any target slot is written.
      *
      * @param to distinct slots
      */

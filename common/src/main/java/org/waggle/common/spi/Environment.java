@@ -9,7 +9,10 @@ import org.waggle.common.data.Group;
 import org.waggle.common.data.Problem;
 import org.waggle.common.data.Seed;
 
-/** An environment, such as tools or a game, that the policy interacts with over several turns. An exception or timeout fails the affected episode, which is then handled according to the phase's {@code failed-rewards}. */
+/**
+ * An environment, such as tools or a game, that the policy interacts with over several turns. An exception or timeout
+ * fails the affected episode, which is then handled according to the phase's {@code failed-rewards}.
+ */
 public interface Environment extends Component {
     /**
      * Starts an episode. Called from many threads at once; it may block until a shared resource is free.
@@ -20,7 +23,10 @@ public interface Environment extends Component {
      */
     Episode open(Problem problem, Seed group, int sample);
 
-    /** Loads and validates the resources that all episodes share. Called before each batch of episodes. An exception here stops the run, even if failed episodes are set to be dropped. */
+    /**
+     * Loads and validates the resources that all episodes share. Called before each batch of episodes. An exception
+     * here stops the run, even if failed episodes are set to be dropped.
+     */
     default void prepare() {}
 
     /** Returns false if it enforces its own time limits, instead of {@code engine.component-timeout-seconds}. */
@@ -28,12 +34,18 @@ public interface Environment extends Component {
         return true;
     }
 
-    /** Returns whether the environment may read any dataset column. If so, rows keep all their columns, with the original types. */
+    /**
+     * Returns whether the environment may read any dataset column. If so, rows keep all their columns, with the
+     * original types.
+     */
     default boolean takesSourceColumns() {
         return false;
     }
 
-    /** Returns whether the environment builds each problem from a row's columns. If so, rows with the same prompt count as different problems. */
+    /**
+     * Returns whether the environment builds each problem from a row's columns. If so, rows with the same prompt count
+     * as different problems.
+     */
     default boolean buildsProblems() {
         return false;
     }
@@ -49,7 +61,8 @@ public interface Environment extends Component {
     }
 
     /**
-     * Returns further entries for each completion's {@code extra}, [completions]. Called once per group and sampling round, in the JVM that ran the episodes.
+     * Returns further entries for each completion's {@code extra}, [completions]. Called once per group and sampling
+     * round, in the JVM that ran the episodes.
      *
      * @param group the completions of the episodes that did not fail, at least one
      * @param episodes the episode of each completion, finished and closed

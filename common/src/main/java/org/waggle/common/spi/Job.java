@@ -15,7 +15,8 @@ public interface Job extends Component {
     int steps();
 
     /**
-     * Starts or resumes the algorithm on the driver. {@code waggle check} also calls this method, so it should test the user's code.
+     * Starts or resumes the algorithm on the driver. {@code waggle check} also calls this method, so it should test the
+     * user's code.
      *
      * @throws org.waggle.common.failure.RunException if the settings are incompatible with the user's code
      */

@@ -14,14 +14,17 @@ public interface LearnedReward extends Reward {
     /** Scores a group with a state, as {@link Reward#score} specifies. */
     Scores score(Group group, byte[] state, StepContext context);
 
-    /** Scores with the empty state. Evaluations call this method, so that their scores stay comparable between steps. */
+    /**
+     * Scores with the empty state. Evaluations call this method, so that their scores stay comparable between steps.
+     */
     @Override
     default Scores score(Group group, StepContext context) {
         return score(group, new byte[0], context);
     }
 
     /**
-     * Extracts from a group the data needed to update the state. Runs on an executor without a time limit; the result goes to the driver.
+     * Extracts from a group the data needed to update the state. Runs on an executor without a time limit; the result
+     * goes to the driver.
      *
      * @param group the group without its dropped completions, so possibly empty
      * @param context the step, with a seed for this reward and group

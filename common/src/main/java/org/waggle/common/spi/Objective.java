@@ -32,17 +32,25 @@ public interface Objective extends Component {
         return List.of();
     }
 
-    /** Returns whether the objective reads the model's final hidden state, which only decoders provide. The state is then appended to the value outputs in {@link TokenArrays#values}, and the loss may return derivatives for it. */
+    /**
+     * Returns whether the objective reads the model's final hidden state, which only decoders provide. The state is
+     * then appended to the value outputs in {@link TokenArrays#values}, and the loss may return derivatives for it.
+     */
     default boolean readsHiddenStates() {
         return false;
     }
 
-    /** Returns whether the {@link #values} come from a trained value head. A diffusion policy computes its values without such a head. */
+    /**
+     * Returns whether the {@link #values} come from a trained value head. A diffusion policy computes its values
+     * without such a head.
+     */
     default boolean trainsValueHead() {
         return values() > 0;
     }
 
-    /** Returns whether the critic's scalar value head has a bias, which is initialized to the first batch's mean reward. */
+    /**
+     * Returns whether the critic's scalar value head has a bias, which is initialized to the first batch's mean reward.
+     */
     default boolean valueBias() {
         return false;
     }
@@ -52,7 +60,10 @@ public interface Objective extends Component {
         return 0;
     }
 
-    /** Returns whether the objective trains a generative model. False if it reads only values, so the model needs no LM head. An objective with a critic reads both log-probabilities and values from the same model. */
+    /**
+     * Returns whether the objective trains a generative model. False if it reads only values, so the model needs no LM
+     * head. An objective with a critic reads both log-probabilities and values from the same model.
+     */
     default boolean trainsWriter() {
         return !trainsValueHead();
     }
@@ -70,7 +81,10 @@ public interface Objective extends Component {
         return false;
     }
 
-    /** Returns whether the objective needs a typical sample of the policy in addition to a preference pair. The group's first completion then follows the pair as a third sequence. Only phases that train on groups provide this sample. */
+    /**
+     * Returns whether the objective needs a typical sample of the policy in addition to a preference pair. The group's
+     * first completion then follows the pair as a third sequence. Only phases that train on groups provide this sample.
+     */
     default boolean comparesTypical() {
         return false;
     }

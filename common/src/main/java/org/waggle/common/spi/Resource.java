@@ -22,7 +22,10 @@ public @interface Resource {
     /** The kind of resource that the key names. */
     Kind value();
 
-    /** The name of another string key of the record, such as {@code server}. If that key is not empty, the annotated key is not treated as a resource. */
+    /**
+     * The name of another string key of the record, such as {@code server}. If that key is not empty, the annotated key
+     * is not treated as a resource.
+     */
     String unless() default "";
 
     /** What a key names, which decides how it reaches the executors. */
@@ -32,11 +35,17 @@ public @interface Resource {
          * estimate, and keeps scoring on the GPUs; see {@link ModelUse}.
          */
         MODEL,
-        /** A local file or folder, which the component opens at {@link ResourceFiles#locate}. It is sent to executors if it is small. A Python file is sent with its modules and data files. */
+        /**
+         * A local file or folder, which the component opens at {@link ResourceFiles#locate}. It is sent to executors if
+         * it is small. A Python file is sent with its modules and data files.
+         */
         FILE,
         /** A program and its arguments. Each word that names a file on the driver is treated as a {@link #FILE}. */
         COMMAND,
-        /** Python code that is stored in the run folder. Only for Waggle's own Python components; other components use {@link #FILE}. */
+        /**
+         * Python code that is stored in the run folder. Only for Waggle's own Python components; other components use
+         * {@link #FILE}.
+         */
         PYTHON,
         /** A file, folder or glob of rows, which Waggle's dataset reader copies into a snapshot. */
         DATA,

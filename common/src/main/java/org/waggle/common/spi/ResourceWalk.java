@@ -32,7 +32,10 @@ record ResourceWalk(String key, List<Map.Entry<String, Object>> owners, Function
         return found;
     }
 
-    /** Returns the reward with each declared model name mapped through {@code found}. This is the default implementation of {@link Reward#asking}, which an override may call. */
+    /**
+     * Returns the reward with each declared model name mapped through {@code found}. This is the default implementation
+     * of {@link Reward#asking}, which an override may call.
+     */
     static Reward withModels(Reward reward, UnaryOperator<String> found) {
         Function<Declared, String> models =
                 declared -> declared.kind() == Resource.Kind.MODEL ? found.apply(declared.value()) : declared.value();
@@ -84,7 +87,10 @@ record ResourceWalk(String key, List<Map.Entry<String, Object>> owners, Function
         throw RunException.input("Invalid @Resource on %s: the key must be a String or a List<String>", key);
     }
 
-    /** Replaces the resources of a reward that overrides {@code asking}. The override also reports the models of wrapped rewards, so models that were already replaced are skipped. */
+    /**
+     * Replaces the resources of a reward that overrides {@code asking}. The override also reports the models of wrapped
+     * rewards, so models that were already replaced are skipped.
+     */
     private Reward asked(Reward reward) {
         Set<String> known = new HashSet<>();
         ResourceWalk noting = new ResourceWalk(key, owners, declared -> {
@@ -113,7 +119,9 @@ record ResourceWalk(String key, List<Map.Entry<String, Object>> owners, Function
         return new ResourceWalk(key.isEmpty() ? name.toString() : key + "." + name, owners, replacement);
     }
 
-    /** Returns the walk positioned at a list item. Paths address phases by name, and the items of other lists by index. */
+    /**
+     * Returns the walk positioned at a list item. Paths address phases by name, and the items of other lists by index.
+     */
     private ResourceWalk item(List<?> list, int index) {
         return key.equals("phases") && list.get(index) instanceof Record phase
                 ? child(Records.values(phase).getOrDefault("name", index))

@@ -67,7 +67,8 @@ public interface Reward extends Component {
     default void validate(Problem problem) {}
 
     /**
-     * Returns this reward with its model names replaced, including the model names in wrapped rewards. A record should declare its models with {@link Resource} instead of overriding this method.
+     * Returns this reward with its model names replaced, including the model names in wrapped rewards. A record should
+     * declare its models with {@link Resource} instead of overriding this method.
      *
      * @param found maps the name of a recipe's model to its folder, and returns any other name unchanged
      */
@@ -75,7 +76,10 @@ public interface Reward extends Component {
         return ResourceWalk.withModels(this, found);
     }
 
-    /** Returns whether the reward may read any dataset column. If so, rows also keep the columns that the recipe does not name. */
+    /**
+     * Returns whether the reward may read any dataset column. If so, rows also keep the columns that the recipe does
+     * not name.
+     */
     default boolean takesSourceColumns() {
         return false;
     }

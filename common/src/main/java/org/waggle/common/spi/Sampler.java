@@ -34,7 +34,10 @@ public interface Sampler extends Component {
         /** Returns the tokens that end a completion. */
         int[] ends();
 
-        /** Returns the tokens that append a follow-up message to a completion that lacks its end token. In a chat, they end the assistant turn and add a user turn. In plain text, they are the end token and the message. */
+        /**
+         * Returns the tokens that append a follow-up message to a completion that lacks its end token. In a chat, they
+         * end the assistant turn and add a user turn. In plain text, they are the end token and the message.
+         */
         int[] followUp(Problem problem, String message);
     }
 
@@ -57,11 +60,13 @@ public interface Sampler extends Component {
         }
 
         /**
-         * Scores candidates in one batch, with the {@link Sampler#rewardChannel}. Only for a sampler that {@link Sampler#usesRewards}.
+         * Scores candidates in one batch, with the {@link Sampler#rewardChannel}. Only for a sampler that
+         * {@link Sampler#usesRewards}.
          *
          * @param request index of the candidates' request
          * @param candidates at least one, with distinct sample indices; they need not be finished
-         * @return finite scores, [candidates]. A candidate that {@code failed-rewards} would drop gets the lowest score among the others, or 0 if none has a score
+         * @return finite scores, [candidates]. A candidate that {@code failed-rewards} would drop gets the lowest score
+         *     among the others, or 0 if none has a score
          */
         default double[] score(int request, List<Completion> candidates) {
             throw new UnsupportedOperationException("This rollout has no rewards");
@@ -81,7 +86,10 @@ public interface Sampler extends Component {
             throw new UnsupportedOperationException("This rollout has no step");
         }
 
-        /** Adds to a request's cost, which is logged as {@code cost/NAME} per completion. Calls to {@link #score} are counted automatically. */
+        /**
+         * Adds to a request's cost, which is logged as {@code cost/NAME} per completion. Calls to {@link #score} are
+         * counted automatically.
+         */
         default void spent(int request, String name, double amount) {}
 
         /**
@@ -139,7 +147,10 @@ public interface Sampler extends Component {
         return false;
     }
 
-    /** Validates the sampler's settings for a media type that it {@link #supports}. Returns an error as {@code key value (rule)}, or an empty string if they are valid. */
+    /**
+     * Validates the sampler's settings for a media type that it {@link #supports}. Returns an error as {@code key value
+     * (rule)}, or an empty string if they are valid.
+     */
     default String objection(String mediaType) {
         return "";
     }

@@ -8,7 +8,10 @@ import java.util.stream.Stream;
 import org.waggle.common.data.Problem;
 import org.waggle.common.storage.SerializableStorage;
 
-/** An environment or a reward that reads Spark tables. The driver first copies the tables to Parquet, and replaces this component with the result of {@link #bind}. A run keeps the copies, so it resumes on the same data. */
+/**
+ * An environment or a reward that reads Spark tables. The driver first copies the tables to Parquet, and replaces this
+ * component with the result of {@link #bind}. A run keeps the copies, so it resumes on the same data.
+ */
 public interface TableReader extends Component {
     /** Returns the catalog names or paths of the tables to copy. */
     List<String> sparkTables();
@@ -17,7 +20,8 @@ public interface TableReader extends Component {
     long maxTableRows();
 
     /**
-     * Returns the component that works on the table copies. It must implement the same extension point, but not {@code TableReader}.
+     * Returns the component that works on the table copies. It must implement the same extension point, but not
+     * {@code TableReader}.
      *
      * @param tables the copies in the order of {@link #sparkTables}, followed by {@link SqliteReader#sqliteFolders}
      * @param environment the recipe's bound environment if this is a reward; otherwise {@link Environment.None}
@@ -61,7 +65,10 @@ public interface TableReader extends Component {
         Optional<Problem> withLongestSchemas(Stream<Problem> problems);
     }
 
-    /** A reward returned by {@code bind} whose ground truths are SQL queries. {@code waggle check} compares their results with Spark's. */
+    /**
+     * A reward returned by {@code bind} whose ground truths are SQL queries. {@code waggle check} compares their
+     * results with Spark's.
+     */
     interface ReferenceQueries {
         /**
          * Runs the problems' queries and returns the lines of a report.

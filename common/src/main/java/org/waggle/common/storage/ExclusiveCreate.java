@@ -11,12 +11,18 @@ public final class ExclusiveCreate {
     public static final String REMEDY =
             "start only one driver per run, or use HDFS, or s3a: with Hadoop 3.4.2 or later (Spark 4.1)";
 
-    /** The URI scheme of Google Cloud Storage, whose connector makes every create conditional without declaring the capability. */
+    /**
+     * The URI scheme of Google Cloud Storage, whose connector makes every create conditional without declaring the
+     * capability.
+     */
     private static final String GOOGLE = "gs";
 
     private ExclusiveCreate() {}
 
-    /** Returns a warning if two drivers could both acquire a lease in this folder; empty if file creation there is exclusive. */
+    /**
+     * Returns a warning if two drivers could both acquire a lease in this folder; empty if file creation there is
+     * exclusive.
+     */
     public static Optional<String> weakness(Storage storage, Path folder) {
         FileSystem files = storage.fileSystem(folder);
         String scheme = files.getUri().getScheme();

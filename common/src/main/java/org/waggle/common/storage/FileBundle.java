@@ -22,7 +22,8 @@ import java.util.zip.ZipEntry;
 import java.util.zip.ZipOutputStream;
 
 /**
- * Local files of the driver that are sent to executors in one archive, which {@link ReceivedFiles} unpacks. All paths are absolute and normalized.
+ * Local files of the driver that are sent to executors in one archive, which {@link ReceivedFiles} unpacks. All paths
+ * are absolute and normalized.
  *
  * @param key the name by which executors look up the bundle
  * @param origin the file or folder that the key refers to

@@ -38,7 +38,10 @@ final class FolderEntries {
         return found;
     }
 
-    /** Adds up to {@code max} entries of a local folder to {@code found}. Uses NIO, because Hadoop's iterator loads the entire listing. */
+    /**
+     * Adds up to {@code max} entries of a local folder to {@code found}. Uses NIO, because Hadoop's iterator loads the
+     * entire listing.
+     */
     private static void addLocal(RawLocalFileSystem files, Path folder, int max, List<FileStatus> found)
             throws IOException {
         try (DirectoryStream<java.nio.file.Path> entries =

@@ -9,7 +9,10 @@ import org.apache.hadoop.fs.Path;
 
 /** Creates a small file with a conditional write, which the object store rejects if the file exists. */
 final class PutIfAbsent {
-    /** The name of Hadoop's path capability and create option for conditional writes. Hadoop has a constant for it only since 3.4.2. */
+    /**
+     * The name of Hadoop's path capability and create option for conditional writes. Hadoop has a constant for it only
+     * since 3.4.2.
+     */
     static final String OPTION = "fs.option.create.conditional.overwrite";
 
     private PutIfAbsent() {}

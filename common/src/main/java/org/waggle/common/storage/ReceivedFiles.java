@@ -80,7 +80,10 @@ public final class ReceivedFiles {
         return Stream.ofNullable(parent.listFiles()).flatMap(Stream::of);
     }
 
-    /** Returns the path at which this process reads a driver's file; empty if no bundle was sent for it, or the path works as written. */
+    /**
+     * Returns the path at which this process reads a driver's file; empty if no bundle was sent for it, or the path
+     * works as written.
+     */
     public synchronized Optional<Path> locate(String path) {
         return copy(path)
                 .filter(copy -> !isOwn(folder.resolve(path).normalize(), copy))
@@ -149,7 +152,10 @@ public final class ReceivedFiles {
         }
     }
 
-    /** Adds symbolic links to the unpacked copy for the entries of the folder {@code original} that were not sent. If code on shared storage was edited, its copy runs instead, and still needs the large files next to the original. */
+    /**
+     * Adds symbolic links to the unpacked copy for the entries of the folder {@code original} that were not sent. If
+     * code on shared storage was edited, its copy runs instead, and still needs the large files next to the original.
+     */
     private static void linkUnsent(File original, Path root) throws IOException {
         for (File entry : entries(original).filter(File::exists).toList()) {
             Path link = root.resolve(FileBundle.FILES + entry);
@@ -159,7 +165,10 @@ public final class ReceivedFiles {
         }
     }
 
-    /** Links a file into the executor's working folder, where Spark's {@code --files} would put it. An existing entry is replaced only if this object created it. */
+    /**
+     * Links a file into the executor's working folder, where Spark's {@code --files} would put it. An existing entry is
+     * replaced only if this object created it.
+     */
     private void link(Path target) throws IOException {
         Path link = folder.resolve(target.getFileName());
         if (Files.exists(target)

@@ -25,7 +25,10 @@ public final class SerializableStorage implements Serializable {
         return new Storage(configuration);
     }
 
-    /** Serializes the settings as key-value pairs. Tasks carry them in every step, and {@code Configuration.write} would run gzip once for each of a thousand properties. */
+    /**
+     * Serializes the settings as key-value pairs. Tasks carry them in every step, and {@code Configuration.write} would
+     * run gzip once for each of a thousand properties.
+     */
     private void writeObject(ObjectOutputStream out) throws IOException {
         out.defaultWriteObject();
         List<String> pairs = new ArrayList<>();

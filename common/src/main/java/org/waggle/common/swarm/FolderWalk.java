@@ -94,7 +94,10 @@ final class FolderWalk {
         return List.copyOf(offers);
     }
 
-    /** Returns one offer per group of a file, up to the group limit. A file that claims more groups is rejected when it is read. */
+    /**
+     * Returns one offer per group of a file, up to the group limit. A file that claims more groups is rejected when it
+     * is read.
+     */
     private Stream<Offer> offers(Path folder, OfferName name, long bytes) {
         String file = new Path(folder, name.text()).toString();
         return IntStream.range(0, Math.min(name.groups(), maxGroups))

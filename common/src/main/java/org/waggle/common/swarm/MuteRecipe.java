@@ -6,7 +6,8 @@ import org.waggle.common.data.Doc;
 import org.waggle.common.failure.Check;
 
 /**
- * Settings for muting (temporarily ignoring) a peer. A peer's benefit is the change in the node's own mean reward after a round that trained on the peer's groups.
+ * Settings for muting (temporarily ignoring) a peer. A peer's benefit is the change in the node's own mean reward after
+ * a round that trained on the peer's groups.
  *
  * @param after number of rejected groups and files (with none usable), or of benefit measurements, required for muting
  * @param benefit highest mean benefit that mutes a peer

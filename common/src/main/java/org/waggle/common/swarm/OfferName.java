@@ -20,7 +20,9 @@ record OfferName(long createdMillis, String peer, String node, int round, int gr
     /** Length of a time bucket. All jobs must agree on it to find each other's files. */
     static final long BUCKET_MILLIS = 300_000;
 
-    /** Number of subfolders at each of a time bucket's two folder levels, so a bucket has {@code DIGITS * DIGITS} slots. */
+    /**
+     * Number of subfolders at each of a time bucket's two folder levels, so a bucket has {@code DIGITS * DIGITS} slots.
+     */
     static final int DIGITS = 32;
 
     static final String NODE = "[A-Za-z0-9][A-Za-z0-9_-]{0,63}";

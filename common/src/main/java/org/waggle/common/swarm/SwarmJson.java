@@ -69,7 +69,10 @@ final class SwarmJson {
         }
     }
 
-    /** Rejects JSON with an overlong field name, which Spark 3.5's Jackson cannot limit itself. Uses a temporary factory, because a factory caches the names that it reads. */
+    /**
+     * Rejects JSON with an overlong field name, which Spark 3.5's Jackson cannot limit itself. Uses a temporary
+     * factory, because a factory caches the names that it reads.
+     */
     private static void requireShortNames(byte[] json) throws IOException {
         JsonFactory factory = JsonFactory.builder()
                 .streamReadConstraints(FOREIGN.getFactory().streamReadConstraints())

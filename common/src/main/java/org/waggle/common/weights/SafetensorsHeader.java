@@ -168,7 +168,10 @@ record SafetensorsHeader(long dataBegin, long dataBytes, SortedMap<String, Entry
         return number.longValue();
     }
 
-    /** Returns the end offset of the last tensor, after checking that tensors have no gaps or overlaps, as the format requires. */
+    /**
+     * Returns the end offset of the last tensor, after checking that tensors have no gaps or overlaps, as the format
+     * requires.
+     */
     private static long lastByte(Path path, SortedMap<String, Entry> entries) {
         List<Entry> ordered = entries.values().stream()
                 .sorted(Comparator.comparingLong(Entry::begin).thenComparingLong(Entry::end))

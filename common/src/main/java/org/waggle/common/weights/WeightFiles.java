@@ -28,7 +28,10 @@ public final class WeightFiles implements Closeable {
     /** Name of the file with an adapter's weights. */
     public static final String ADAPTER = "adapter_model.safetensors";
 
-    /** Path of the file with a critic's value head. It is in a subfolder, because vLLM loads every safetensors file in a model folder that has no index. */
+    /**
+     * Path of the file with a critic's value head. It is in a subfolder, because vLLM loads every safetensors file in a
+     * model folder that has no index.
+     */
     public static final String CRITIC = "critic/critic.safetensors";
 
     /** The suffix that turns a weight file's name into that of its shard index. */
@@ -131,7 +134,10 @@ public final class WeightFiles implements Closeable {
                 .toList();
     }
 
-    /** Returns a floating-point tensor's location for memory mapping; empty unless the file is local and the tensor is aligned. */
+    /**
+     * Returns a floating-point tensor's location for memory mapping; empty unless the file is local and the tensor is
+     * aligned.
+     */
     public Optional<FileRegion> region(String tensor) {
         return file(tensor).region(entry(tensor));
     }

@@ -23,7 +23,10 @@ public final class Markup {
         }
     }
 
-    /** Returns false for control characters and lone surrogates. Models do emit them, and they would make the page invalid. */
+    /**
+     * Returns false for control characters and lone surrogates. Models do emit them, and they would make the page
+     * invalid.
+     */
     private static boolean isAllowed(int point) {
         return !Character.isISOControl(point) && (point < 0xD800 || point > 0xDFFF);
     }

@@ -101,7 +101,10 @@ public final class DataCheck implements AutoCloseable {
         return all;
     }
 
-    /** Returns the recipe bound to its table snapshots, and logs a report on all reference queries. This comes before row validation, which stops at the first bad query. */
+    /**
+     * Returns the recipe bound to its table snapshots, and logs a report on all reference queries. This comes before
+     * row validation, which stops at the first bad query.
+     */
     private Recipe withCheckedTables(Recipe recipe) {
         TableSnapshots tables = spark.tables(Optional.empty());
         Recipe bound = tables.bind(recipe);

@@ -39,11 +39,15 @@ public record TrialEpisodes(OptionalInt count, Storage storage, Consumer<String>
     private static final int SHORT_CALL_SECONDS = 10;
     private static final long SMALL_MODEL_PARAMETERS = 200_000_000;
 
-    /** The compute budget of a turn in a short trial, in tokens × model parameters. It limits the turn to a few seconds of decoding on a CPU. */
+    /**
+     * The compute budget of a turn in a short trial, in tokens × model parameters. It limits the turn to a few seconds
+     * of decoding on a CPU.
+     */
     private static final long SHORT_TURN_WORK = 15_000_000_000L;
 
     /**
-     * Plays trial episodes of the first phase that has an environment. A failed episode gives a hint rather than an error, since a real run may never hit that failure, or may drop failed episodes.
+     * Plays trial episodes of the first phase that has an environment. A failed episode gives a hint rather than an
+     * error, since a real run may never hit that failure, or may drop failed episodes.
      *
      * @param phases the recipe's phases, from {@link DataCheck#read}
      */
@@ -82,7 +86,10 @@ public record TrialEpisodes(OptionalInt count, Storage storage, Consumer<String>
         }
     }
 
-    /** Rewrites a timeout message to name the short trial's own limit instead of {@code engine.component-timeout-seconds}, which a short trial does not use. */
+    /**
+     * Rewrites a timeout message to name the short trial's own limit instead of
+     * {@code engine.component-timeout-seconds}, which a short trial does not use.
+     */
     private String namingItsLimit(String line) {
         return count.isPresent()
                 ? line
@@ -150,7 +157,10 @@ public record TrialEpisodes(OptionalInt count, Storage storage, Consumer<String>
                 .toList();
     }
 
-    /** Wraps an environment so that the guard's timeout applies, even if the environment normally enforces its own time limits. */
+    /**
+     * Wraps an environment so that the guard's timeout applies, even if the environment normally enforces its own time
+     * limits.
+     */
     private record TimeLimited(Environment environment) implements Environment {
         @Override
         public void prepare() {

@@ -36,7 +36,10 @@ final class TrialReport {
         return lines;
     }
 
-    /** Returns report lines with the number of observations and the tools that returned no result. Omits the observations' content, which may hold secrets or private data. */
+    /**
+     * Returns report lines with the number of observations and the tools that returned no result. Omits the
+     * observations' content, which may hold secrets or private data.
+     */
     private static List<String> observations(List<Trajectory> episodes) {
         Map<String, Long> counts = episodes.stream()
                 .flatMap(episode -> episode.turns().stream())

@@ -60,7 +60,10 @@ public record ArmResult(String arm, long seed, List<Point> curve, double minutes
         return points;
     }
 
-    /** Returns a metric's value at a step. Pair accuracy is averaged over the whole phase, because the steps of a score phase are equal batches of one evaluation. */
+    /**
+     * Returns a metric's value at a step. Pair accuracy is averaged over the whole phase, because the steps of a score
+     * phase are equal batches of one evaluation.
+     */
     private static double value(List<MetricsLine> lines, MetricsLine line, String metric) {
         Stream<MetricsLine> batches = metric.startsWith(StepMetrics.PAIR_ACCURACY)
                 ? lines.stream().filter(other -> other.phase().equals(line.phase()))

@@ -89,7 +89,8 @@ final class DeviceTests {
     }
 
     /**
-     * Returns the devices that a run could use in a process, with an empty index for the CPU. An executor uses only its assigned GPUs. A GPU that libtorch cannot see is omitted, because the {@code gpus} check reports it.
+     * Returns the devices that a run could use in a process, with an empty index for the CPU. An executor uses only its
+     * assigned GPUs. A GPU that libtorch cannot see is omitted, because the {@code gpus} check reports it.
      *
      * @param assigned addresses of the task's GPUs
      * @param visible number of GPUs that libtorch sees

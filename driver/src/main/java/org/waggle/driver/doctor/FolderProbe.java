@@ -7,7 +7,10 @@ import org.waggle.common.failure.NoExec;
 
 /** Tests whether a JVM can write a file into one of its folders, and execute it there. */
 enum FolderProbe implements Probe {
-    /** The JVM's temporary folder, where most native libraries are unpacked. A problem here is not a failure, because each library can be redirected and has its own check. */
+    /**
+     * The JVM's temporary folder, where most native libraries are unpacked. A problem here is not a failure, because
+     * each library can be redirected and has its own check.
+     */
     TEMPORARY("tmpdir", "java.io.tmpdir", NoExec.TEMPORARY_REMEDY),
 
     WORKING("workdir", "user.dir", "programs from --files and --archives cannot run there");

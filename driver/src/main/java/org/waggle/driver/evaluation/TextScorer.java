@@ -125,7 +125,9 @@ public record TextScorer(ScoreWorker rewards, Function<String, int[]> tokens) {
         return row.toString();
     }
 
-    /** Returns the problem of an input line. A line with a conversation or a system message is read like a dataset row. */
+    /**
+     * Returns the problem of an input line. A line with a conversation or a system message is read like a dataset row.
+     */
     private static Problem prompt(JsonLine line) {
         Optional<String> column = Stream.of(PROMPT, RowTask.MESSAGES)
                 .filter(name -> InferenceRows.isConversation(line.fields().path(name)))

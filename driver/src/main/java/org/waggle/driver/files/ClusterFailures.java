@@ -18,7 +18,10 @@ public final class ClusterFailures {
 
     private ClusterFailures() {}
 
-    /** Returns an error that explains what to change, if the cluster's setup caused the failure. Call this on the driver. */
+    /**
+     * Returns an error that explains what to change, if the cluster's setup caused the failure. Call this on the
+     * driver.
+     */
     public static Optional<RunException> explain(Throwable failure) {
         return find(MISSING, failure)
                 .filter(file -> new File(file).exists())

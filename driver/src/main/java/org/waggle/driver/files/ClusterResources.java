@@ -47,7 +47,10 @@ public record ClusterResources(JavaSparkContext spark, Map<String, PythonCode> s
         return prepare(root, declared -> true);
     }
 
-    /** Like {@link #prepare(Object)}, but only for the resources that pass {@code isNeeded} and the recipe's models that they refer to. */
+    /**
+     * Like {@link #prepare(Object)}, but only for the resources that pass {@code isNeeded} and the recipe's models that
+     * they refer to.
+     */
     public <T> T prepare(T root, Predicate<Declared> isNeeded) {
         Set<String> named = Resources.of(root, Resource.Kind.MODEL).stream()
                 .filter(isNeeded)
@@ -120,7 +123,10 @@ public record ClusterResources(JavaSparkContext spark, Map<String, PythonCode> s
         return value;
     }
 
-    /** Checks that every executor has a file that the driver lacks. The file may come from --files or the executors' image. */
+    /**
+     * Checks that every executor has a file that the driver lacks. The file may come from --files or the executors'
+     * image.
+     */
     private void requireOnExecutors(Declared declared) {
         Optional<String> where =
                 spark.isLocal() ? Optional.of("") : lacking(declared.value()).map(" on the driver or on "::concat);
@@ -156,7 +162,10 @@ public record ClusterResources(JavaSparkContext spark, Map<String, PythonCode> s
                 path, () -> storage().fileSystem(path).getFileStatus(path).isDirectory());
     }
 
-    /** Checks that executors can read a resource that is not sent to them. Returns its absolute path, unless executors have only the relative path, as with --archives. */
+    /**
+     * Checks that executors can read a resource that is not sent to them. Returns its absolute path, unless executors
+     * have only the relative path, as with --archives.
+     */
     private String inPlace(Declared declared) {
         String value = declared.value();
         Optional<Path> path = ModelSource.existing(storage(), value).filter(SharedPaths::isLocal);

@@ -33,7 +33,10 @@ public record DriverFiles(JavaSparkContext spark) {
         }
     }
 
-    /** Returns the path under which tasks can write to a folder, which need not exist. A local folder is always written through the driver, because an executor that joins later might silently write to its own disk. */
+    /**
+     * Returns the path under which tasks can write to a folder, which need not exist. A local folder is always written
+     * through the driver, because an executor that joins later might silently write to its own disk.
+     */
     public Writable writable(Path folder) {
         if (!isOnDriver(folder)) {
             return new Writable(folder, () -> {});
@@ -42,7 +45,10 @@ public record DriverFiles(JavaSparkContext spark) {
         return new Writable(served, endpoint().grantWriting(served.toUri().getPath()));
     }
 
-    /** Returns the path under which tasks can read a file or folder. The path is unchanged if all executors see the same files as the driver. */
+    /**
+     * Returns the path under which tasks can read a file or folder. The path is unchanged if all executors see the same
+     * files as the driver.
+     */
     public Path readable(Path path) {
         if (!isOnDriver(path) || areShared(below(storage(), qualified(path)).toList())) {
             return path;
@@ -121,7 +127,10 @@ public record DriverFiles(JavaSparkContext spark) {
         return new Storage(spark.hadoopConfiguration());
     }
 
-    /** A file's size and modification time, which distinguish a shared file from an executor's outdated copy at the same path. */
+    /**
+     * A file's size and modification time, which distinguish a shared file from an executor's outdated copy at the same
+     * path.
+     */
     private record Stamp(File file, long bytes, long writtenMillis) implements Serializable {
         static Stamp of(File file) {
             return new Stamp(file, file.length(), file.lastModified());

@@ -26,7 +26,10 @@ import scala.Tuple2;
 import scala.runtime.AbstractPartialFunction;
 import scala.runtime.BoxedUnit;
 
-/** Serves the {@link FileService} over Spark's RPC, with the session's authentication and encryption. Executors can access only granted paths and their descendants. */
+/**
+ * Serves the {@link FileService} over Spark's RPC, with the session's authentication and encryption. Executors can
+ * access only granted paths and their descendants.
+ */
 final class FileEndpoint implements IsolatedRpcEndpoint {
     private static final String NAME = "waggle-files";
     private static final int THREADS = 4;

@@ -3,7 +3,10 @@ package org.waggle.driver.files;
 import java.io.IOException;
 import org.apache.hadoop.fs.FileStatus;
 
-/** Operations on the driver's disk. They keep no file open, so a lost executor leaks nothing. Every string is an absolute path. The methods use no Waggle types, because Spark's RPC cannot load classes from the application's jars. */
+/**
+ * Operations on the driver's disk. They keep no file open, so a lost executor leaks nothing. Every string is an
+ * absolute path. The methods use no Waggle types, because Spark's RPC cannot load classes from the application's jars.
+ */
 interface FileService {
     FileStatus status(String path) throws IOException;
 

@@ -52,7 +52,10 @@ final class FileShipping {
                         : FileBundle.smallFiles(path).orElse(List.of()));
     }
 
-    /** Returns whether a program starts with {@code #!}. Only scripts can be sent: a binary, such as a virtual environment's Python, does not work outside its installation. */
+    /**
+     * Returns whether a program starts with {@code #!}. Only scripts can be sent: a binary, such as a virtual
+     * environment's Python, does not work outside its installation.
+     */
     private static boolean isScript(Path program) throws IOException {
         try (InputStream in = Files.newInputStream(program)) {
             return in.read() == '#' && in.read() == '!';

@@ -8,7 +8,10 @@ import org.apache.parquet.hadoop.ParquetFileReader;
 import org.apache.parquet.hadoop.util.HadoopInputFile;
 import org.waggle.common.storage.Storage;
 
-/** Opens Parquet files with a storage's Hadoop settings. If given no settings, Parquet parses Hadoop's XML defaults again for each file. */
+/**
+ * Opens Parquet files with a storage's Hadoop settings. If given no settings, Parquet parses Hadoop's XML defaults
+ * again for each file.
+ */
 public final class ParquetReaders {
     private ParquetReaders() {}
 

@@ -15,7 +15,8 @@ public record SharedPaths(JavaSparkContext spark) {
             "use shared storage such as hdfs: or s3a:, or mount it at the same path on every machine";
 
     /**
-     * Creates a folder if necessary, and checks that executors share it, rather than having their own folder at that path.
+     * Creates a folder if necessary, and checks that executors share it, rather than having their own folder at that
+     * path.
      *
      * @param what describes the folder in the error message
      * @throws RunException if an executor does not share the folder, which is then removed if it is empty

@@ -5,7 +5,10 @@ import java.util.Optional;
 import org.waggle.common.episode.EpisodeMetrics;
 import org.waggle.common.episode.RepeatedResults;
 
-/** Warns when a tool's result does not depend on its arguments, as when the tool returns an error message as a normal result. */
+/**
+ * Warns when a tool's result does not depend on its arguments, as when the tool returns an error message as a normal
+ * result.
+ */
 record ConstantTool(String name) implements Hint {
     private static final int MIN_CALLS = 4;
 

@@ -7,7 +7,8 @@ import java.util.Optional;
 import org.waggle.driver.metrics.NumberText;
 
 /**
- * Warns when the two latest validation losses are above the phase's lowest, while the training loss has fallen since then.
+ * Warns when the two latest validation losses are above the phase's lowest, while the training loss has fallen since
+ * then.
  *
  * @param rise the required increase of both losses, as a fraction of the lowest loss
  */

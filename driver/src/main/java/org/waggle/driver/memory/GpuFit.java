@@ -15,12 +15,18 @@ import org.waggle.common.recipe.Offload;
  * @param lanes the maximum number of lanes that share the GPU
  */
 public record GpuFit(long bytes, int lanes) {
-    /** The fraction of GPU memory that a plan may use. The rest is for the CUDA context, kernel workspaces and fragmentation. */
+    /**
+     * The fraction of GPU memory that a plan may use. The rest is for the CUDA context, kernel workspaces and
+     * fragmentation.
+     */
     static final double USABLE = 0.9;
 
     private static final int MIN_MICRO_BATCH_TOKENS = 1024;
 
-    /** Returns the engine settings with the slots and the micro-batch size lowered to fit. Changes only the settings in {@code open}, which the recipe leaves unset. */
+    /**
+     * Returns the engine settings with the slots and the micro-batch size lowered to fit. Changes only the settings in
+     * {@code open}, which the recipe leaves unset.
+     */
     public EngineRecipe engine(RunMemory run, Set<Choice> open) {
         SlotRange slots = open.contains(Choice.SLOTS)
                 ? SlotRange.of(run)

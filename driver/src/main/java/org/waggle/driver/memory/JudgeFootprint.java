@@ -94,7 +94,10 @@ record JudgeFootprint(JudgeModel judge, BaseModel base, int scoredTokens, List<J
         return reward.compares() ? Math.min(reward.votes(), JudgeModel.SLOTS) : JudgeModel.SLOTS;
     }
 
-    /** Estimates the tokens of an LLM judge's prompt and output, up to its context length. Includes the instructions, any generated criteria, and the whole group if the judge compares completions. */
+    /**
+     * Estimates the tokens of an LLM judge's prompt and output, up to its context length. Includes the instructions,
+     * any generated criteria, and the whole group if the judge compares completions.
+     */
     private int tokens(JudgeReward reward) {
         int instructions = (reward.question() + reward.prompt()).getBytes(StandardCharsets.UTF_8).length;
         long tokens = TEMPLATE_TOKENS

@@ -60,7 +60,10 @@ public record JudgePlan(Recipe recipe, Storage storage) {
         return Optional.empty();
     }
 
-    /** Rejects {@code input} and {@code truncate} on a model that no phase trains. These settings take effect only when training saves them with the model. */
+    /**
+     * Rejects {@code input} and {@code truncate} on a model that no phase trains. These settings take effect only when
+     * training saves them with the model.
+     */
     private void requireInputOnReward(JudgeModel judge) {
         if (training(judge).isEmpty()
                 && recipe.model(judge.source()) instanceof Pretrained model
@@ -172,7 +175,10 @@ public record JudgePlan(Recipe recipe, Storage storage) {
                 : 0;
     }
 
-    /** Returns the models that a recipe's components load. Excludes randomly initialized models that no phase trains, which are never opened. */
+    /**
+     * Returns the models that a recipe's components load. Excludes randomly initialized models that no phase trains,
+     * which are never opened.
+     */
     private List<LoadedModel> models(Recipe some) {
         return LoadedModel.of(ModelJudge.inheritingQuantization(some, recipe)).stream()
                 .filter(loaded -> training(loaded.model()).isPresent()

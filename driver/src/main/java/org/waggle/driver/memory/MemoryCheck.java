@@ -168,7 +168,10 @@ public record MemoryCheck(PlacedRun run) {
         return GpuFit.USABLE * run.gpuBytes();
     }
 
-    /** Returns whether executors run on YARN or Kubernetes, which kill a container that exceeds its heap plus memory overhead. Elsewhere the limit is the machine's memory. */
+    /**
+     * Returns whether executors run on YARN or Kubernetes, which kill a container that exceeds its heap plus memory
+     * overhead. Elsewhere the limit is the machine's memory.
+     */
     private boolean isInContainer() {
         String master = run.conf().get("spark.master");
         return master.startsWith("yarn") || master.startsWith("k8s");

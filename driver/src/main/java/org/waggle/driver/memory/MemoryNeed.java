@@ -20,7 +20,10 @@ record MemoryNeed(List<Stage> stages, EngineRecipe engine) {
     /** The versions of the training state that are held during an update: the old and the new. */
     private static final int VERSIONS = 2;
 
-    /** The memory parts that each model holds during generation or training. All models are open at once, but a lane runs one model at a time. */
+    /**
+     * The memory parts that each model holds during generation or training. All models are open at once, but a lane
+     * runs one model at a time.
+     */
     record Stage(When work, List<List<MemoryPart>> models) {
         static Stream<Stage> of(List<List<MemoryPart>> models) {
             return Stream.of(When.GENERATION, When.GRADIENT).map(work -> new Stage(work, models));
@@ -45,7 +48,9 @@ record MemoryNeed(List<Stage> stages, EngineRecipe engine) {
         }
     }
 
-    /** Returns the heap bytes per executor, given the number of executors. A single process updates the state in place. */
+    /**
+     * Returns the heap bytes per executor, given the number of executors. A single process updates the state in place.
+     */
     double heapBytes(int executors) {
         double heap = peak(stage -> stage.bytes(Owner.RUN, any -> true));
         return executors == 1 ? heap : VERSIONS * StateReplicas.max(engine.stateReplicas()) * heap / executors;

@@ -167,7 +167,10 @@ record MemoryPlan(Recipe recipe, PlannedModel planned, Device device) {
         return (phase.objective().comparesPairs() ? 2 : 1) + (phase.objective().comparesTypical() ? 1 : 0);
     }
 
-    /** Returns the tokens of the longest sequence that a phase trains on; 0 for an offline phase on a generated task, which has no length limit. */
+    /**
+     * Returns the tokens of the longest sequence that a phase trains on; 0 for an offline phase on a generated task,
+     * which has no length limit.
+     */
     private int longestTrained(PhaseRecipe phase) {
         if (phase.sampling().isPresent()) {
             return planned.longestSequence(recipe);

@@ -18,7 +18,10 @@ import org.waggle.executor.task.RowTask;
  * @param longestPrompt the length of the longest prompt, in tokens
  */
 record PlannedModel(BaseModel base, int longestPrompt) {
-    /** Measures a model's longest prompt. Only this model's tasks count, because its tokenizer may not cover another model's tasks. */
+    /**
+     * Measures a model's longest prompt. Only this model's tasks count, because its tokenizer may not cover another
+     * model's tasks.
+     */
     static PlannedModel of(Recipe recipe, Model model) {
         Stream<Recipe> evaluated = recipe.evaluators().isEmpty() ? Stream.empty() : Stream.of(recipe);
         Stream<Recipe> scored = recipe.phases().stream()

@@ -9,7 +9,10 @@ import org.waggle.common.spi.Sampler;
 import org.waggle.driver.phase.Reinforcement;
 import org.waggle.executor.sampler.PlainSampler;
 
-/** The useful range of {@code engine.slots} for a recipe: from the slots that its widest search needs, to one slot for every sequence of a lane. */
+/**
+ * The useful range of {@code engine.slots} for a recipe: from the slots that its widest search needs, to one slot for
+ * every sequence of a lane.
+ */
 record SlotRange(int min, int max) {
     /** A batch is padded to a multiple of this many rows. */
     static final int STEP = 4;
@@ -34,7 +37,10 @@ record SlotRange(int min, int max) {
         return new SlotRange(padded(widest, limit), sequences == 0 ? limit : padded(sequences, limit));
     }
 
-    /** Returns the largest slot count that fits, but at least {@link #min}. If a count fits, all smaller counts must fit too. */
+    /**
+     * Returns the largest slot count that fits, but at least {@link #min}. If a count fits, all smaller counts must fit
+     * too.
+     */
     int largest(IntPredicate fits) {
         int low = min;
         int high = max;
@@ -49,7 +55,10 @@ record SlotRange(int min, int max) {
         return low;
     }
 
-    /** Returns the most sequences that a lane samples in a step or evaluation. Lanes get whole groups. An adaptive allocator's group size is unknown, so it counts as unlimited. */
+    /**
+     * Returns the most sequences that a lane samples in a step or evaluation. Lanes get whole groups. An adaptive
+     * allocator's group size is unknown, so it counts as unlimited.
+     */
     private static long sequencesPerLane(Recipe recipe) {
         int lanes = recipe.engine().rolloutLanes();
         LongStream trained = recipe.phases().stream()

@@ -18,7 +18,10 @@ record WeightMemory(BaseModel base, Precision precision, Offload offload, Device
     /** Bytes per NF4 weight: four bits, plus one float32 scale per 64 weights. */
     private static final double NF4_BYTES = 0.5625;
 
-    /** The temporary GPU memory for dequantizing NF4: the indices and float32 values of one block (see {@code block_rows} in stored.py). */
+    /**
+     * The temporary GPU memory for dequantizing NF4: the indices and float32 values of one block (see
+     * {@code block_rows} in stored.py).
+     */
     private static final double NF4_GPU_TEMPORARY_BYTES = 8.0 * (1 << 24);
 
     boolean isAdapted() {
@@ -78,7 +81,10 @@ record WeightMemory(BaseModel base, Precision precision, Offload offload, Device
                         .on(device));
     }
 
-    /** Returns the memory of the weight copy used for CPU decoding. A frozen base's copy is kept after generation, and omits NF4 matrices. */
+    /**
+     * Returns the memory of the weight copy used for CPU decoding. A frozen base's copy is kept after generation, and
+     * omits NF4 matrices.
+     */
     MemoryPart decodingCopy(When when, DecodingPrecision type) {
         double values = (double) sizes().decoding(precision).reorderedWeights() / precision.bytes()
                 - sizes().quantized().values();

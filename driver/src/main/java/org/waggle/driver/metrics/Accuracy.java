@@ -31,7 +31,11 @@ public record Accuracy(String evaluator, double value, double standardError) {
                 && metric.length() > PREFIX.length() + suffix.length();
     }
 
-    /** Returns the name of the metric that summarizes an evaluation. Uses the alphabetically first evaluator with a pass@1, else the first with a mean reward. Prefers that evaluator's mean reward to its pass@1: they are equal for a 0/1 reward, but pass@1 stays at 0 for a graded reward that never reaches the threshold. */
+    /**
+     * Returns the name of the metric that summarizes an evaluation. Uses the alphabetically first evaluator with a
+     * pass@1, else the first with a mean reward. Prefers that evaluator's mean reward to its pass@1: they are equal for
+     * a 0/1 reward, but pass@1 stays at 0 for a graded reward that never reaches the threshold.
+     */
     static Optional<String> headline(Set<String> metrics) {
         return first(metrics, SUFFIX)
                 .map(pass -> {

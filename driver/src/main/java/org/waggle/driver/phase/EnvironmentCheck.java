@@ -31,7 +31,8 @@ import org.waggle.executor.policy.TokenizerCache;
 import org.waggle.executor.prompt.EpisodeFormat;
 
 /**
- * Opens the episode of a recipe's first problem before training, where {@code failed-rewards: drop} cannot hide a failure.
+ * Opens the episode of a recipe's first problem before training, where {@code failed-rewards: drop} cannot hide a
+ * failure.
  *
  * @param recipe a recipe whose dataset has been read
  * @param environment the recipe's environment, bound to its code and tables
@@ -68,7 +69,10 @@ public record EnvironmentCheck(Recipe recipe, Guarded<Environment> environment, 
         }
     }
 
-    /** Returns an error if the recipe uses a reward that the environment never returns, which would score every episode 0. */
+    /**
+     * Returns an error if the recipe uses a reward that the environment never returns, which would score every episode
+     * 0.
+     */
     private static Optional<DeferredRecipeError> unknownReward(Recipe recipe) {
         return recipe.environment()
                 .rewardNames()

@@ -15,7 +15,10 @@ public interface ExperienceSource {
      */
     Experience collect(Step step, Policies policies, ComponentStates states);
 
-    /** Starts sampling a later step from these policies, if this source supports that. {@link #collect} then uses that batch. */
+    /**
+     * Starts sampling a later step from these policies, if this source supports that. {@link #collect} then uses that
+     * batch.
+     */
     default Lookahead sampleAhead(Step step, Policies policies, ComponentStates states) {
         return Lookahead.NONE;
     }

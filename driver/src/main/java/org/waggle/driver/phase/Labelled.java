@@ -104,7 +104,10 @@ public record Labelled(
         return found;
     }
 
-    /** Returns an error message if an attribute has no rating column. Individual rows may lack a rating, so a misspelt attribute would otherwise silently stay untrained. */
+    /**
+     * Returns an error message if an attribute has no rating column. Individual rows may lack a rating, so a misspelt
+     * attribute would otherwise silently stay untrained.
+     */
     private List<String> missingRatings(Task source) {
         if (!(source instanceof RowTask rows)) {
             return List.of();

@@ -22,7 +22,10 @@ import org.waggle.executor.reward.external.PythonFunction;
 import org.waggle.executor.task.DerivedTask;
 import org.waggle.executor.task.Query;
 
-/** The run rules for a media model, which trains by SFT or on its own local rollouts, without a critic. Its examples show only the prompt. */
+/**
+ * The run rules for a media model, which trains by SFT or on its own local rollouts, without a critic. Its examples
+ * show only the prompt.
+ */
 record MediaRunRules(MediaShape shape) implements RunRules {
     @Override
     public List<String> unsupported(Recipe recipe) {

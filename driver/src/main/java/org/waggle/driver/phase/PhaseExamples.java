@@ -112,7 +112,10 @@ public record PhaseExamples(
         return lines;
     }
 
-    /** Returns a hint if a message contains a control token. Skips datasets, whose rows were all checked when they were read. */
+    /**
+     * Returns a hint if a message contains a control token. Skips datasets, whose rows were all checked when they were
+     * read.
+     */
     Optional<String> controlToken(PromptInspection inspection, List<Problem> probed) {
         return probed.stream()
                 .filter(problem -> !(DerivedTask.source(task.component()) instanceof SnapshotTask))

@@ -90,7 +90,10 @@ public record PhaseTasks(
         }
     }
 
-    /** Returns the query with its {@code chat} column in use, if it selects one, even if {@code columns} does not list it. Logs a hint if the rollouts have conversations but the query omits that column. */
+    /**
+     * Returns the query with its {@code chat} column in use, if it selects one, even if {@code columns} does not list
+     * it. Logs a hint if the rollouts have conversations but the query omits that column.
+     */
     private Query withChat(PhaseRecipe phase, Query query, String rollouts) {
         if (!query.columns().containsKey(RowTask.PROMPT)
                 || query.columns().containsKey(RowTask.CHAT)

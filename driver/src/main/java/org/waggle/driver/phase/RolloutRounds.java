@@ -93,7 +93,10 @@ final class RolloutRounds {
                 .orElse(RolloutStage.NO_NOTES);
     }
 
-    /** Returns whether the trainer must rescore vLLM's completions. Servers return no entropies or unfiltered log-probabilities, which this phase or a replay phase may need. */
+    /**
+     * Returns whether the trainer must rescore vLLM's completions. Servers return no entropies or unfiltered
+     * log-probabilities, which this phase or a replay phase may need.
+     */
     private boolean needsTrainerScores() {
         return context.recipe().rollouts() instanceof RolloutsRecipe.Vllm vllm
                 && (vllm.entropies()

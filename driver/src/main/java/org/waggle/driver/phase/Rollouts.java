@@ -18,12 +18,18 @@ interface Rollouts {
      */
     Scored draw(NodeDecisions decisions, List<ScoreWorker> judges, Policies policies);
 
-    /** Starts sampling a later step's groups from these policies, if this source supports that. {@link #draw} then returns those groups. */
+    /**
+     * Starts sampling a later step's groups from these policies, if this source supports that. {@link #draw} then
+     * returns those groups.
+     */
     default Lookahead drawAhead(NodeDecisions decisions, List<ScoreWorker> judges, Policies policies) {
         return Lookahead.NONE;
     }
 
-    /** Returns whether the run's policies sampled the completions for this step; false for recorded or given completions. */
+    /**
+     * Returns whether the run's policies sampled the completions for this step; false for recorded or given
+     * completions.
+     */
     default boolean areFresh() {
         return true;
     }

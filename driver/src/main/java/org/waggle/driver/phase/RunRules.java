@@ -36,7 +36,8 @@ public sealed interface RunRules permits TextRunRules, MediaRunRules {
     void validatePythonRewards(Recipe recipe);
 
     /**
-     * Validates that a reward given outside training is used: the sampler calls it, or its scores are saved with the outputs.
+     * Validates that a reward given outside training is used: the sampler calls it, or its scores are saved with the
+     * outputs.
      *
      * @throws RunException if the scores would be discarded
      */

@@ -29,7 +29,10 @@ public final class StepMetrics {
     private static final List<String> BY_NODE =
             List.of("reward/mean", "frac_reward_zero_std", "completions/mean_length", "entropy");
 
-    /** Matches built-in metric names that a reward must not use, although they are absent from some steps or added later. */
+    /**
+     * Matches built-in metric names that a reward must not use, although they are absent from some steps or added
+     * later.
+     */
     private static final Pattern RESERVED =
             Pattern.compile("step|phase|node|updates|hints|loss|kl|grad_norm|lr|(eval|node|time)/.*");
 

@@ -72,7 +72,10 @@ public record Supervised(
         return RunRules.of(model).demonstrations(task, seed);
     }
 
-    /** Returns the task that supplies a node's demonstrations. A phase with its own task trains on that task's conversations, rather than on an environment's expert. */
+    /**
+     * Returns the task that supplies a node's demonstrations. A phase with its own task trains on that task's
+     * conversations, rather than on an environment's expert.
+     */
     @Override
     public Guarded<Task> examples(RunContext context, int node) {
         return examples(

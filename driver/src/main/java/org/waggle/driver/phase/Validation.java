@@ -55,7 +55,10 @@ public record Validation(RunContext context, TextPhase phase, Task task) {
         return Optional.of(new Validation(context, text, task));
     }
 
-    /** Returns whether a phase has a validation loss. SFT on an environment's expert has none, because the expert would have to replay the held-out episodes at every evaluation. */
+    /**
+     * Returns whether a phase has a validation loss. SFT on an environment's expert has none, because the expert would
+     * have to replay the held-out episodes at every evaluation.
+     */
     private static boolean applies(Recipe recipe, TextPhase phase) {
         Task task = phase.hasOwnTask() ? phase.task() : recipe.task();
         boolean isWanted = switch (recipe.validation().loss()) {

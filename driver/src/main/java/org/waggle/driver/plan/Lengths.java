@@ -14,7 +14,8 @@ import org.waggle.common.recipe.PhaseRecipe;
 import org.waggle.common.recipe.Recipe;
 
 /**
- * The row counts and early stops that, with the recipe, determine the length of a run's phases. Every checkpoint stores them.
+ * The row counts and early stops that, with the recipe, determine the length of a run's phases. Every checkpoint stores
+ * them.
  *
  * @param rows training problems by phase, for the phases that count their passes
  * @param stopped steps by phase, for the phases that stopped early

@@ -72,7 +72,10 @@ public record ClosingSummary(
                 .collect(Collectors.joining());
     }
 
-    /** Returns why a phase did not train the model; empty if it did. Relies on the gradient norm, which only steps that reach the optimizer log. */
+    /**
+     * Returns why a phase did not train the model; empty if it did. Relies on the gradient norm, which only steps that
+     * reach the optimizer log.
+     */
     private Optional<String> whyNoUpdate(String phase) {
         List<MetricsLine> steps = lines.stream()
                 .filter(line ->

@@ -127,7 +127,10 @@ public final class Recovery {
         return runningTasks() == 0;
     }
 
-    /** Returns Spark's RPC timeout. A task waits this long if it requests a shuffle that was just released, because Spark never answers that request. */
+    /**
+     * Returns Spark's RPC timeout. A task waits this long if it requests a shuffle that was just released, because
+     * Spark never answers that request.
+     */
     private long rpcTimeoutSeconds() {
         SparkConf conf = spark.getConf();
         return conf.getTimeAsSeconds("spark.rpc.askTimeout", conf.get("spark.network.timeout", "120s"));

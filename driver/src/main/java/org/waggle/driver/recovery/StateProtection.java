@@ -8,7 +8,11 @@ import org.apache.spark.api.java.JavaSparkContext;
 import org.waggle.driver.stage.RunContext;
 import org.waggle.driver.state.Replication;
 
-/** Limits the work lost with an executor, through a second replica or recovery checkpoints (decision 0051). Both measures depend on wall-clock time, and neither affects results. An instance lasts until the next rollback or the next part of the run. */
+/**
+ * Limits the work lost with an executor, through a second replica or recovery checkpoints (decision 0051). Both
+ * measures depend on wall-clock time, and neither affects results. An instance lasts until the next rollback or the
+ * next part of the run.
+ */
 public final class StateProtection {
     private static final Duration MAX_REPEATED = Duration.ofMinutes(10);
 

@@ -33,7 +33,10 @@ record ChatHtml(List<Trajectory> episodes) {
         return lines.stream().map(ChatHtml::item).collect(Collectors.joining("", "<ol class=\"chat\">", "</ol>"));
     }
 
-    /** Returns the HTML of a transcript line. Tool schemas are collapsed, because they would push the question out of view. */
+    /**
+     * Returns the HTML of a transcript line. Tool schemas are collapsed, because they would push the question out of
+     * view.
+     */
     private static String item(TranscriptLine line) {
         String label = "<b>" + Markup.escape(line.label()) + "</b>";
         String text = Markup.escape(line.text());

@@ -117,7 +117,10 @@ public record TranscriptLine(Kind kind, String label, String text) {
         return lines;
     }
 
-    /** Formats this entry for a terminal. Continuation lines are indented, so that they cannot be mistaken for another entry. */
+    /**
+     * Formats this entry for a terminal. Continuation lines are indented, so that they cannot be mistaken for another
+     * entry.
+     */
     public String plain() {
         return label + ": " + text.replace("\n", "\n  ");
     }

@@ -78,7 +78,10 @@ public record EnvironmentSpec(EnvironmentRecipe recipe, Optional<RunFolder> run,
         return isPath(spec) && (spec.endsWith(".yaml") || spec.endsWith(".yml") || spec.endsWith(".json"));
     }
 
-    /** Returns whether a spec could be a path. The check is needed because Hadoop's path parser rejects most inline YAML. */
+    /**
+     * Returns whether a spec could be a path. The check is needed because Hadoop's path parser rejects most inline
+     * YAML.
+     */
     private static boolean isPath(String spec) {
         return spec.matches("[a-z][a-z0-9+.-]*:/.*|[^{:\\n]+");
     }

@@ -12,7 +12,9 @@ import org.waggle.common.storage.Storage;
 import org.waggle.driver.dataset.TemporaryData;
 import org.waggle.driver.dataset.tables.TableSnapshots;
 
-/** A Spark context and a temporary folder, each created on first use. Closing this stops Spark and deletes the folder. */
+/**
+ * A Spark context and a temporary folder, each created on first use. Closing this stops Spark and deletes the folder.
+ */
 public final class LazySpark implements AutoCloseable {
     private final Supplier<JavaSparkContext> starter;
     private final Consumer<String> log;
@@ -71,7 +73,10 @@ public final class LazySpark implements AutoCloseable {
         return TableSnapshots.inProcess(hadoop, () -> folder("tables"), run.map(RunFolder::tables), log);
     }
 
-    /** Deletes the temporary folder when the JVM exits. Use this instead of {@link #close} if results are computed lazily. */
+    /**
+     * Deletes the temporary folder when the JVM exits. Use this instead of {@link #close} if results are computed
+     * lazily.
+     */
     public void deleteOnExit() {
         if (temporary != null) {
             temporary.deleteOnExit();

@@ -37,7 +37,10 @@ record BestStepSelection(Recipe recipe, List<MetricsLine> lines) {
         return best;
     }
 
-    /** Returns whether a step is a candidate for the best step. Only evaluator metrics are comparable across phases. If the best checkpoint is the run's result, the step must also have trained the current model. */
+    /**
+     * Returns whether a step is a candidate for the best step. Only evaluator metrics are comparable across phases. If
+     * the best checkpoint is the run's result, the step must also have trained the current model.
+     */
     private boolean competes(Criterion criterion, MetricsLine line, MetricsLine latest) {
         if (recipe.evaluators().keySet().stream()
                 .noneMatch(name -> criterion.metric().startsWith(name + "/"))) {
@@ -71,7 +74,8 @@ record BestStepSelection(Recipe recipe, List<MetricsLine> lines) {
     }
 
     /**
-     * Checks that the metrics for early stopping and the best checkpoint are logged, which the recipe alone cannot show. Training metrics are checked at the phase's first update, and others at its first evaluation.
+     * Checks that the metrics for early stopping and the best checkpoint are logged, which the recipe alone cannot
+     * show. Training metrics are checked at the phase's first update, and others at its first evaluation.
      *
      * @throws RunException if a metric was not logged
      */

@@ -138,7 +138,10 @@ public final class Evaluation {
         }
     }
 
-    /** Resolves {@code engine.offload} for a vLLM recipe, so that a model whose base does not fit the GPU is evaluated on the servers, as in training. */
+    /**
+     * Resolves {@code engine.offload} for a vLLM recipe, so that a model whose base does not fit the GPU is evaluated
+     * on the servers, as in training.
+     */
     private static Recipe offloaded(JavaSparkContext spark, Recipe recipe, Storage storage) {
         return recipe.rollouts() instanceof RolloutsRecipe.Vllm && GpuSize.fromSettings(spark.getConf()) > 0
                 ? PlacedRun.on(spark, RunMemory.of(recipe, storage)).recipe()

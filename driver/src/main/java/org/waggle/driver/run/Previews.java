@@ -27,7 +27,8 @@ import org.waggle.driver.stage.RunContext;
 import org.waggle.driver.state.Policies;
 
 /**
- * Stores previews (sample completions for the report) of the model that a run trains last. They are taken before and after the model's first phase, and after its last phase.
+ * Stores previews (sample completions for the report) of the model that a run trains last. They are taken before and
+ * after the model's first phase, and after its last phase.
  *
  * @param recipe the whole recipe
  * @param context the context of the run part that is being trained
@@ -82,7 +83,9 @@ record Previews(Recipe recipe, RunContext context, Storage storage, RunFolder fo
                 completion.output().map(Attachment::uri).orElse(""));
     }
 
-    /** Returns the previews up to a step. Skips previews of another model, which a comparison arm may have inherited. */
+    /**
+     * Returns the previews up to a step. Skips previews of another model, which a comparison arm may have inherited.
+     */
     static List<Preview> read(Storage storage, RunFolder folder, int lastStep) {
         List<Preview> all = storage.list(folder.previews()).stream()
                 .map(FileStatus::getPath)

@@ -27,7 +27,10 @@ import org.waggle.executor.task.RowTask;
 
 /** Counts, before the first step, the usable rows of each phase whose schedule depends on passes over its data. */
 public final class RowCounts {
-    /** Maximum steps of a phase whose length is given in passes; a longer phase is rejected. One pass over a generated task can have billions of problems. */
+    /**
+     * Maximum steps of a phase whose length is given in passes; a longer phase is rejected. One pass over a generated
+     * task can have billions of problems.
+     */
     private static final long MAX_STEPS = 10_000_000;
 
     private RowCounts() {}

@@ -259,7 +259,10 @@ final class RunJournal implements Journal {
             return new MetricsLine(step.number(), step.phase().name(), node(), policies.version(), numbers, List.of());
         }
 
-        /** Ends the phase early at this step. The step's checkpoint records the decision, so it survives a killed driver. */
+        /**
+         * Ends the phase early at this step. The step's checkpoint records the decision, so it survives a killed
+         * driver.
+         */
         private void endPhase() {
             lengths = lengths.stoppedAt(step);
             evaluation.previews().after(new Schedule(run, lengths).at(step.number()), policies);

@@ -18,7 +18,8 @@ import org.waggle.executor.vllm.Publications;
 /** Prepares the executors for a run: its folders, and the files and models that its recipe declares. */
 record RunResources(JavaSparkContext spark, RunFolder folder) {
     /**
-     * Makes the files and models of the remaining steps available to the executors, and returns the recipe with its paths resolved for them.
+     * Makes the files and models of the remaining steps available to the executors, and returns the recipe with its
+     * paths resolved for them.
      *
      * @param finished number of completed steps
      * @throws org.waggle.common.failure.RunException if an executor cannot read something that the remaining steps need

@@ -94,7 +94,10 @@ record RunSetup(JavaSparkContext spark, Recipe recipe, String yaml) {
         }
     }
 
-    /** Checks later phases' data early, by reading it into a temporary folder. Skips the first phase, which reads its data before step 1 anyway. */
+    /**
+     * Checks later phases' data early, by reading it into a temporary folder. Skips the first phase, which reads its
+     * data before step 1 anyway.
+     */
     private void checkLaterData(Storage storage) {
         for (Recipe part : recipe.parts()) {
             ModelSpec model = Models.ofNodes(part, storage).get(0).spec();

@@ -21,12 +21,19 @@ import org.waggle.driver.stage.RunContext;
 import org.waggle.executor.vllm.Publication;
 import org.waggle.executor.vllm.Publications;
 
-/** The part of a checkpoint that {@code rollouts.staleness: 1} adds: the older policy that the next step samples from. The policy is saved rather than the next batch, which may not exist if the servers have failed or the run is stopping. */
+/**
+ * The part of a checkpoint that {@code rollouts.staleness: 1} adds: the older policy that the next step samples from.
+ * The policy is saved rather than the next batch, which may not exist if the servers have failed or the run is
+ * stopping.
+ */
 record SamplingPolicy(RunContext context) {
     private static final String KEY = "sampling_policy";
     private static final int BUFFER_BYTES = 1 << 20;
 
-    /** Copies the sampling policy, if any, into a step's checkpoint and records it in {@code state}. Returns the copied files. */
+    /**
+     * Copies the sampling policy, if any, into a step's checkpoint and records it in {@code state}. Returns the copied
+     * files.
+     */
     List<ChecksummedFile> save(Step step, Path checkpoint, ObjectNode state) {
         Optional<Publication> next = context.servers()
                 .filter(fleet -> context.recipe().rollouts().staleness() > 0 && !step.isLastOfPhase())
@@ -72,7 +79,9 @@ record SamplingPolicy(RunContext context) {
                 .get(0);
     }
 
-    /** Copies a folder's files to {@code parent/name}. Skips subfolders, which hold a critic that servers do not load. */
+    /**
+     * Copies a folder's files to {@code parent/name}. Skips subfolders, which hold a critic that servers do not load.
+     */
     private static ArrayList<ChecksummedFile> copyFiles(Storage storage, Path source, Path parent, String name) {
         ArrayList<ChecksummedFile> copies = new ArrayList<>();
         for (FileStatus file : storage.list(source)) {

@@ -108,7 +108,10 @@ record Session(
         return withServers(run, run.root().toString());
     }
 
-    /** Like {@link #withServers(RunFolder)}, for evaluation outside training, which needs the servers only if the base of a LoRA policy is offloaded. The adapters of a run that is still training stay loaded on the servers. */
+    /**
+     * Like {@link #withServers(RunFolder)}, for evaluation outside training, which needs the servers only if the base
+     * of a LoRA policy is offloaded. The adapters of a run that is still training stay loaded on the servers.
+     */
     Session forEvaluation(RunFolder run) {
         boolean isOffloaded = context.engine().offload() == Offload.BASE
                 && models.get(0).spec().adapter() instanceof Lora;

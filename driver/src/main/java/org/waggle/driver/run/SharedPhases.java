@@ -33,7 +33,9 @@ record SharedPhases(Collection<Recipe> arms, RecipeWriter writer) {
                 .findFirst();
     }
 
-    /** Returns the number of leading phases that the two recipes share, or 0 if they share all phases of {@code recipe}. */
+    /**
+     * Returns the number of leading phases that the two recipes share, or 0 if they share all phases of {@code recipe}.
+     */
     private int commonPhases(Recipe recipe, Recipe arm) {
         int max = Math.min(recipe.phases().size(), arm.phases().size());
         int count = 0;

@@ -72,7 +72,10 @@ record StartupSummary(JavaSparkContext spark, Recipe recipe, RunFolder folder, S
         }
     }
 
-    /** Prints one training example for each type of phase. A phase with its own task prints its example later, when it reads that task. */
+    /**
+     * Prints one training example for each type of phase. A phase with its own task prints its example later, when it
+     * reads that task.
+     */
     private void showExamples(Session session, int finished) {
         Recipe opened = session.context().recipe();
         ModelSpec model = session.models().get(0).spec();

@@ -9,7 +9,10 @@ public interface StepListener {
     /** Leaves every decision to the recipe. */
     StepListener NONE = paused -> {};
 
-    /** Called when training starts, with {@code finished} steps already done. Called again for each further model, and after a rollback. */
+    /**
+     * Called when training starts, with {@code finished} steps already done. Called again for each further model, and
+     * after a rollback.
+     */
     default void start(Schedule schedule, int finished) {}
 
     /** Called after a step has made its updates. The run then does any evaluation or checkpoint that is still due. */
@@ -23,7 +26,10 @@ public interface StepListener {
         /** Returns the step's metrics so far, named as in {@code metrics.jsonl}. */
         Map<String, Double> numbers();
 
-        /** Evaluates the policy, at most once per step, and adds the results to the metrics. If called after {@link #save}, the results are not written to {@code metrics.jsonl}. */
+        /**
+         * Evaluates the policy, at most once per step, and adds the results to the metrics. If called after
+         * {@link #save}, the results are not written to {@code metrics.jsonl}.
+         */
         void evaluate();
 
         /** Writes the step's metrics and checkpoint, once. */

@@ -67,7 +67,9 @@ public record StoredCode(Storage storage, RunFolder folder) {
                 .distinct();
     }
 
-    /** Returns the path of a file's stored copy. A hash in the name distinguishes same-named files in different folders. */
+    /**
+     * Returns the path of a file's stored copy. A hash in the name distinguishes same-named files in different folders.
+     */
     private Path path(String file) {
         String stem = file.substring(file.lastIndexOf('/') + 1).replaceFirst("(?s)\\W.*", "");
         return new Path(

@@ -18,7 +18,10 @@ import org.waggle.common.storage.Storage;
 import org.waggle.driver.files.ClusterResources;
 import org.waggle.executor.model.ModelSource;
 
-/** Records the absolute form of a recipe's relative paths when a run starts, so that the run can resume from any working folder. The stored recipe keeps the relative paths, so a project that was moved as a whole resumes too. */
+/**
+ * Records the absolute form of a recipe's relative paths when a run starts, so that the run can resume from any working
+ * folder. The stored recipe keeps the relative paths, so a project that was moved as a whole resumes too.
+ */
 public record StoredPaths(Storage storage, RunFolder folder) {
     /** Stores the absolute form of each relative local path in a new run's recipe. */
     public void store(Record recipe) {
@@ -33,7 +36,10 @@ public record StoredPaths(Storage storage, RunFolder folder) {
         }
     }
 
-    /** Returns whether a resource is on the local file system. Only there does a relative path depend on the working folder. */
+    /**
+     * Returns whether a resource is on the local file system. Only there does a relative path depend on the working
+     * folder.
+     */
     private boolean isLocal(Declared declared) {
         boolean isLocalDefault =
                 "file".equals(FileSystem.getDefaultUri(storage.configuration()).getScheme());
@@ -45,7 +51,10 @@ public record StoredPaths(Storage storage, RunFolder folder) {
         };
     }
 
-    /** Returns the run's recipe, or a part of it, with relative paths replaced by the recorded absolute paths if the working folder has changed. Python files and tables keep their names, which identify the run's stored copies. */
+    /**
+     * Returns the run's recipe, or a part of it, with relative paths replaced by the recorded absolute paths if the
+     * working folder has changed. Python files and tables keep their names, which identify the run's stored copies.
+     */
     public <T> T resolve(T root) {
         JsonNode paths = read();
         return Resources.replace(
@@ -57,7 +66,10 @@ public record StoredPaths(Storage storage, RunFolder folder) {
                         : original(paths, declared.value()));
     }
 
-    /** Returns the absolute path recorded for {@code value} if it still exists and {@code value} now resolves elsewhere. Otherwise returns {@code value}. */
+    /**
+     * Returns the absolute path recorded for {@code value} if it still exists and {@code value} now resolves elsewhere.
+     * Otherwise returns {@code value}.
+     */
     String original(String value) {
         return original(read(), value);
     }
@@ -67,7 +79,10 @@ public record StoredPaths(Storage storage, RunFolder folder) {
         return !stored.isEmpty() && !stored.equals(absolute(value)) && exists(stored) ? stored : value;
     }
 
-    /** Returns whether a path exists; for a glob, whether the folder before its first wildcard does. The path may also be a model's name with the commit of its base. */
+    /**
+     * Returns whether a path exists; for a glob, whether the folder before its first wildcard does. The path may also
+     * be a model's name with the commit of its base.
+     */
     private boolean exists(String path) {
         return new File(path.replaceFirst("[^/]*[*?\\[{].*", "")).exists()
                 || ModelSource.existing(storage, path).isPresent();

@@ -17,7 +17,10 @@ import org.waggle.executor.prompt.Prompts;
 import org.waggle.executor.task.DerivedTask;
 import org.waggle.executor.task.RowTask;
 
-/** Warns that a chat template inserts the current date. Waggle supplies a fixed date instead, so that prompts are the same every day. */
+/**
+ * Warns that a chat template inserts the current date. Waggle supplies a fixed date instead, so that prompts are the
+ * same every day.
+ */
 public final class TemplateDateHint {
     private TemplateDateHint() {}
 

@@ -212,7 +212,9 @@ public final class TrainingRun {
         return lines.isEmpty() ? 0 : lines.get(lines.size() - 1).step();
     }
 
-    /** Plans and trains the rest of the run. Plans again whenever a phase stops early, which renumbers the later steps. */
+    /**
+     * Plans and trains the rest of the run. Plans again whenever a phase stops early, which renumbers the later steps.
+     */
     private Finished attempt(Lease lease, CheckpointStore store, Instant start, Trackers trackers) {
         while (true) {
             plan(store);

@@ -20,7 +20,10 @@ public final class Actions {
         run(values, new Count<>());
     }
 
-    /** Returns the function's result for each partition, in order. The session's serializer must support the result type. */
+    /**
+     * Returns the function's result for each partition, in order. The session's serializer must support the result
+     * type.
+     */
     @SuppressWarnings("unchecked") // The array holds the function's results, and does not escape.
     static <T, R> List<R> run(JavaRDD<T> values, PartitionFunction<T, R> function) {
         return Arrays.asList((R[]) values.context().runJob(values.rdd(), function, SparkTypes.<R>anyTag()));

@@ -11,9 +11,11 @@ import org.apache.spark.SerializableWritable;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Carries a serializable value through any of Spark's serializers, without copying it while it stays in memory. Spark always registers {@link SerializableWritable} with Kryo, and writes it by Java serialization.
+ * Carries a serializable value through any of Spark's serializers, without copying it while it stays in memory. Spark
+ * always registers {@link SerializableWritable} with Kryo, and writes it by Java serialization.
  *
- * <p>Hadoop finds this class through the context class loader of the reading thread. A task's class loader has Waggle's jar, but the loaders of Spark's network threads may not.
+ * <p>Hadoop finds this class through the context class loader of the reading thread. A task's class loader has Waggle's
+ * jar, but the loaders of Spark's network threads may not.
  */
 final class Envelope<T> implements Writable {
     private @Nullable T value;

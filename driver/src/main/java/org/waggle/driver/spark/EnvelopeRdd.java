@@ -56,7 +56,10 @@ final class EnvelopeRdd<T> extends RDD<T> {
         return this;
     }
 
-    /** Refers to a partition of the stored RDD, which is looked up when a task is serialized. Holding a partition from before the checkpoint would keep the whole lineage alive. */
+    /**
+     * Refers to a partition of the stored RDD, which is looked up when a task is serialized. Holding a partition from
+     * before the checkpoint would keep the whole lineage alive.
+     */
     private record StoredPartition(RDD<?> stored, int index) implements Partition {
         private Object writeReplace() {
             Partition current = stored.partitions()[index];

@@ -91,7 +91,10 @@ public final class EveryExecutor {
         return List.copyOf(answers.values());
     }
 
-    /** Runs the function on the given executors, in one job each. Within a single job, Spark would move the slowest task to another executor. */
+    /**
+     * Runs the function on the given executors, in one job each. Within a single job, Spark would move the slowest task
+     * to another executor.
+     */
     private static <R> List<Answer<R>> runOnEach(
             JavaSparkContext spark, Question<R> question, List<BlockManagerId> executors) {
         return Transfers.collectEach(executors.stream()

@@ -10,10 +10,15 @@ import org.waggle.executor.natives.CudaDriver;
 
 /** The GPU memory that a run is planned for, in bytes; 0 stands for no GPU. */
 public final class GpuSize {
-    /** The Spark setting for the GPU memory, for a driver that cannot see the GPU or a run that may use only part of the GPU. */
+    /**
+     * The Spark setting for the GPU memory, for a driver that cannot see the GPU or a run that may use only part of the
+     * GPU.
+     */
     public static final String SETTING = "spark.waggle.gpuMemory";
 
-    /** The bytes assumed for a cluster's GPUs if the setting is absent: the memory that an 80 GB A100 or H100 reports. */
+    /**
+     * The bytes assumed for a cluster's GPUs if the setting is absent: the memory that an 80 GB A100 or H100 reports.
+     */
     private static final long ASSUMED = 79L << 30;
 
     private static final Pattern SIZE = Pattern.compile("(?i)[1-9]\\d{0,6}[mg]b?");

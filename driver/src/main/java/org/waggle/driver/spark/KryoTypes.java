@@ -22,7 +22,10 @@ import org.waggle.driver.state.ShardCodec;
 import org.waggle.driver.state.StateShard;
 import org.waggle.driver.state.WeightShard;
 
-/** Fast Kryo encodings of shards and Arrow batches. In a session without them, {@link Transfers} uses Java serialization. */
+/**
+ * Fast Kryo encodings of shards and Arrow batches. In a session without them, {@link Transfers} uses Java
+ * serialization.
+ */
 public final class KryoTypes implements KryoRegistrator {
     private static final String REGISTRATORS = "spark.kryo.registrator";
 
@@ -67,7 +70,9 @@ public final class KryoTypes implements KryoRegistrator {
         registerSparkTypes(kryo);
     }
 
-    /** Registers the Spark types that Spark itself omits, for clusters that set {@code spark.kryo.registrationRequired}. */
+    /**
+     * Registers the Spark types that Spark itself omits, for clusters that set {@code spark.kryo.registrationRequired}.
+     */
     private static void registerSparkTypes(Kryo kryo) {
         // The schema that Spark reads from a Parquet footer, with any column types.
         kryo.register(StructType.class, new JavaSerializer());

@@ -7,7 +7,10 @@ import org.apache.spark.broadcast.Broadcast;
 import org.jspecify.annotations.Nullable;
 import org.waggle.common.failure.RunException;
 
-/** Runs a check in one Spark task. Some checks need software that only executors may have, such as an environment's packages. */
+/**
+ * Runs a check in one Spark task. Some checks need software that only executors may have, such as an environment's
+ * packages.
+ */
 public final class OnExecutor {
     private OnExecutor() {}
 

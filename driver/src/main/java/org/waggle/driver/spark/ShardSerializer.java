@@ -33,7 +33,10 @@ final class ShardSerializer extends Serializer<Object> {
         }
     }
 
-    /** Flushes Kryo's buffer and returns the underlying stream, if any. Kryo flushes the stream whenever its 4 KiB buffer fills, which would cost a system call per page. */
+    /**
+     * Flushes Kryo's buffer and returns the underlying stream, if any. Kryo flushes the stream whenever its 4 KiB
+     * buffer fills, which would cost a system call per page.
+     */
     private static OutputStream unbuffered(Output output) {
         output.flush();
         return Objects.requireNonNullElse(output.getOutputStream(), output);

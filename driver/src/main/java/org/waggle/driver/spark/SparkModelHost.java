@@ -12,7 +12,10 @@ import org.waggle.common.storage.Storage;
 import org.waggle.executor.hub.ShippedSnapshots;
 import org.waggle.executor.model.ModelHost;
 
-/** Gives models the session's file systems and the task's GPU or, without a session, the default file systems and the CPU. */
+/**
+ * Gives models the session's file systems and the task's GPU or, without a session, the default file systems and the
+ * CPU.
+ */
 public final class SparkModelHost implements ModelHost {
     @Override
     public Storage storage() {

@@ -74,7 +74,10 @@ public final class StageClock extends SparkListener implements AutoCloseable {
      */
     public record Reading(long resultBytes, SortedMap<String, Double> secondsByStage, double busySeconds) {}
 
-    /** Waits for Spark's events, then returns and resets the measurements. A stage that ran ahead for a later step counts toward this reading's busy time, but toward the later step's seconds by stage. */
+    /**
+     * Waits for Spark's events, then returns and resets the measurements. A stage that ran ahead for a later step
+     * counts toward this reading's busy time, but toward the later step's seconds by stage.
+     */
     public Reading read(int step) {
         drain();
         synchronized (this) {

@@ -90,7 +90,10 @@ public final class Transfers {
         });
     }
 
-    /** Shuffles shards or Arrow batches, in envelopes if necessary. Setting a serializer for the shuffle alone would not work, because spills use the session's serializer. */
+    /**
+     * Shuffles shards or Arrow batches, in envelopes if necessary. Setting a serializer for the shuffle alone would not
+     * work, because spills use the session's serializer.
+     */
     static <T> JavaRDD<T> shuffle(JavaPairRDD<Integer, T> pairs, Shuffle shuffle) {
         return KryoTypes.areMissingFrom(pairs.context().getConf())
                 ? shuffle.apply(pairs.mapValues(Envelope::wrap)).map(Envelope::unwrap)

@@ -25,7 +25,9 @@ public final class AnnotationStage {
         this.context = context;
     }
 
-    /** Returns the annotated groups. Closing the result also closes {@code scored}. Runs no job for {@code NO_NOTES}. */
+    /**
+     * Returns the annotated groups. Closing the result also closes {@code scored}. Runs no job for {@code NO_NOTES}.
+     */
     public Scored run(Scored scored, Policies policies, RolloutStage.Notes notes) {
         if (RolloutStage.NO_NOTES.equals(notes)) {
             return scored;
@@ -33,7 +35,10 @@ public final class AnnotationStage {
         return run(scored, List.of(policies.weights()), new LaneWork(PolicyGather.of(context, policies), notes));
     }
 
-    /** Like {@link #run}, but annotates with the reference policy, or with the adapter's base model if there are no reference weights. */
+    /**
+     * Like {@link #run}, but annotates with the reference policy, or with the adapter's base model if there are no
+     * reference weights.
+     */
     public Scored withReference(Scored scored, Policies policies, RolloutStage.Notes notes) {
         return run(
                 scored,

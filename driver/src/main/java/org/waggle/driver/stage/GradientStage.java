@@ -41,7 +41,10 @@ import scala.Tuple2;
  * SoCC 2019).
  */
 public final class GradientStage {
-    /** Name of the metric that counts the prompt and completion tokens trained on. It is a plain sum, without a weight to average by. */
+    /**
+     * Name of the metric that counts the prompt and completion tokens trained on. It is a plain sum, without a weight
+     * to average by.
+     */
     public static final String TOKENS = "num_tokens";
 
     private final RunContext context;
@@ -135,7 +138,9 @@ public final class GradientStage {
     public record Gradient(
             JavaRDD<ReducedShard> shards, List<ReducedShard.Partial> partials, LocalGradientTransfer transfer)
             implements AutoCloseable {
-        /** Frees the lane gradients that were passed by reference. Must be called once this gradient has been applied. */
+        /**
+         * Frees the lane gradients that were passed by reference. Must be called once this gradient has been applied.
+         */
         public void spent() {
             transfer.finish();
         }

@@ -17,7 +17,10 @@ record HeldOutSampling(RunContext context) {
         return context.servers().isPresent() && new AuxiliaryGeneration(context.recipe()).evaluatesOnServers();
     }
 
-    /** Samples the requested groups and returns the result of {@code collect} on them. That function must run the Spark job, and is called again after a server failure. */
+    /**
+     * Samples the requested groups and returns the result of {@code collect} on them. That function must run the Spark
+     * job, and is called again after a server failure.
+     */
     <R> R run(
             RolloutWorker worker,
             List<RolloutRequest> requests,
@@ -34,7 +37,10 @@ record HeldOutSampling(RunContext context) {
                         stage.served(worker, requests, servers, policies, afterTrainerScores(notes)), collect));
     }
 
-    /** Wraps {@code notes} so that the trainer first computes entropies and unfiltered log-probabilities, if they are needed. Inference servers return neither. */
+    /**
+     * Wraps {@code notes} so that the trainer first computes entropies and unfiltered log-probabilities, if they are
+     * needed. Inference servers return neither.
+     */
     private RolloutStage.Notes afterTrainerScores(RolloutStage.Notes notes) {
         boolean wantsEntropies = context.recipe().rollouts() instanceof RolloutsRecipe.Vllm vllm && vllm.entropies();
         if (RolloutStage.NO_NOTES.equals(notes) && !wantsEntropies) {

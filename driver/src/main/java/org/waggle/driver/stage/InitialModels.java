@@ -20,7 +20,8 @@ import org.waggle.executor.policy.PolicyKey;
 import org.waggle.executor.policy.TokenizerCache;
 
 /**
- * Scores evaluation samples under each node's initial model. Executors load that model from its source, so it is not part of the training state, and a resumed run gets the same scores.
+ * Scores evaluation samples under each node's initial model. Executors load that model from its source, so it is not
+ * part of the training state, and a resumed run gets the same scores.
  *
  * @param models the initial models, [nodes]
  * @param run unique for each start of a driver

@@ -23,7 +23,10 @@ import org.waggle.driver.spark.Transfers;
 import org.waggle.executor.guard.Guarded;
 import org.waggle.executor.policy.PolicyCache;
 
-/** Gives one step's {@link LearnedReward}s their broadcast states, and computes their next states from the step's groups. Broadcasts nothing and runs no job if there is no such reward. */
+/**
+ * Gives one step's {@link LearnedReward}s their broadcast states, and computes their next states from the step's
+ * groups. Broadcasts nothing and runs no job if there is no such reward.
+ */
 public final class LearnStage {
     private final RunContext context;
     private final Step step;

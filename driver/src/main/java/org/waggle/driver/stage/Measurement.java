@@ -57,7 +57,10 @@ public record Measurement(double mean, double standardError) {
         return new Measurement(sum / nodes.size(), Math.sqrt(squares) / nodes.size());
     }
 
-    /** Returns the geometric mean. Its standard error is derived from the logarithms' standard error by the delta method. */
+    /**
+     * Returns the geometric mean. Its standard error is derived from the logarithms' standard error by the delta
+     * method.
+     */
     private static Measurement geometric(List<Double> values) {
         Measurement logs = of(values.stream().map(Math::log).toList());
         double mean = Math.exp(logs.mean);

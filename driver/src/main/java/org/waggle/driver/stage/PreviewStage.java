@@ -31,7 +31,10 @@ public final class PreviewStage {
 
     private static final int MAX_TOKENS = 128;
 
-    /** Maximum size of the decoding copy of the weights, in a run whose memory plan includes no generation. Above this size, executors generate no previews. */
+    /**
+     * Maximum size of the decoding copy of the weights, in a run whose memory plan includes no generation. Above this
+     * size, executors generate no previews.
+     */
     private static final long UNPLANNED_BYTES = 2L << 30;
 
     private final RunContext context;
@@ -97,7 +100,10 @@ public final class PreviewStage {
                 own.map(SamplingSettings::stop).orElse(List.of())));
     }
 
-    /** Returns the preview requests. They are the same at every step, so that episodes before and after training start alike. */
+    /**
+     * Returns the preview requests. They are the same at every step, so that episodes before and after training start
+     * alike.
+     */
     private List<RolloutRequest> requests(SamplingSettings settings) {
         return IntStream.range(
                         0, (int) Math.min(prompts(), context.recipe().task().size(Split.HELD_OUT)))
@@ -106,7 +112,10 @@ public final class PreviewStage {
                 .toList();
     }
 
-    /** Returns whether a held-out prompt is valid and fits the context. Without an evaluator nothing has validated these prompts, and an unusable prompt must not fail the run. */
+    /**
+     * Returns whether a held-out prompt is valid and fits the context. Without an evaluator nothing has validated these
+     * prompts, and an unusable prompt must not fail the run.
+     */
     private boolean fits(int index, SamplingSettings settings) {
         try {
             Problem problem = context.task()

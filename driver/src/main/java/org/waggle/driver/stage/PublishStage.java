@@ -32,7 +32,10 @@ import org.waggle.executor.vllm.Publication;
 import org.waggle.executor.vllm.Publications;
 import org.waggle.executor.vllm.VersionProbe;
 
-/** Writes a policy version for the inference servers, and scores the probe sequence that the servers are verified with. Runs as one task. */
+/**
+ * Writes a policy version for the inference servers, and scores the probe sequence that the servers are verified with.
+ * Runs as one task.
+ */
 public final class PublishStage {
     private static final int FIXED_PROBE_TOKENS = 32;
 
@@ -66,7 +69,10 @@ public final class PublishStage {
         return new Publication(policies.version(), name, probe, needsProcessedLogprobs());
     }
 
-    /** Returns whether the servers must report log-probabilities after temperature and token filters. Considers all phases and evaluators, so that the first probe already detects an unsuitable server. */
+    /**
+     * Returns whether the servers must report log-probabilities after temperature and token filters. Considers all
+     * phases and evaluators, so that the first probe already detects an unsuitable server.
+     */
     private boolean needsProcessedLogprobs() {
         Recipe recipe = context.recipe();
         Stream<SamplingSettings> evaluated = new AuxiliaryGeneration(recipe).evaluatesOnServers()

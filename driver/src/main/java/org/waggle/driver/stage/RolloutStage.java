@@ -72,7 +72,10 @@ public final class RolloutStage {
         return shuffled(clients.scoring(sampled(requests, List.of(), fromServers(worker, servers))));
     }
 
-    /** Like {@link #run}, but samples from inference servers. A lane loads the policy only if it must annotate the groups. */
+    /**
+     * Like {@link #run}, but samples from inference servers. A lane loads the policy only if it must annotate the
+     * groups.
+     */
     public JavaRDD<ArrowBatch> served(
             RolloutWorker worker, List<RolloutRequest> requests, Deployment servers, Policies policies, Notes notes) {
         if (NO_NOTES.equals(notes)) {

@@ -201,7 +201,10 @@ public record RunContext(
         return replication.replicas() == 1 ? StorageLevel.MEMORY_AND_DISK() : storage();
     }
 
-    /** Returns the storage level for a reference policy. A reference is rarely copied, so {@code state-replicas: auto} always replicates it. */
+    /**
+     * Returns the storage level for a reference policy. A reference is rarely copied, so {@code state-replicas: auto}
+     * always replicates it.
+     */
     public StorageLevel referenceStorage() {
         return StateReplicas.max(engine().stateReplicas()) == 1 ? StorageLevel.MEMORY_AND_DISK() : storage();
     }

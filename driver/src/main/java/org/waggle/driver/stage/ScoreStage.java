@@ -102,7 +102,10 @@ public final class ScoreStage {
             return new Scored(all, ScoreStage.summaries(all), List.copyOf(rounds), () -> {});
         }
 
-        /** Returns a cached copy without lineage, and closes the original. Spark cannot recompute the copy, so losing it rolls the run back. */
+        /**
+         * Returns a cached copy without lineage, and closes the original. Spark cannot recompute the copy, so losing it
+         * rolls the run back.
+         */
         public Scored withoutLineage(StorageLevel level) {
             JavaRDD<ArrowBatch> copy = Transfers.persist(batches.map(batch -> batch), level);
             copy.rdd().localCheckpoint();

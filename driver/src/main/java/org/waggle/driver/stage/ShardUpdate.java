@@ -78,7 +78,9 @@ public record ShardUpdate(
                 .toList();
     }
 
-    /** Returns the shard after the update. {@code stateStorage} decides whether the old version is kept or overwritten. */
+    /**
+     * Returns the shard after the update. {@code stateStorage} decides whether the old version is kept or overwritten.
+     */
     StateShard apply(StateShard shard, StateStorage stateStorage, ReducedShard gradient) {
         int node = layout.node(shard.index());
         if (Double.isNaN(learningRates[node])) {

@@ -77,7 +77,8 @@ public final class UpdateStage {
     }
 
     /**
-     * Sets each given critic's bias, which is its node's last weight, and releases the old state. This is not an optimizer update, so the version and the moments are unchanged.
+     * Sets each given critic's bias, which is its node's last weight, and releases the old state. This is not an
+     * optimizer update, so the version and the moments are unchanged.
      *
      * @param biases the new biases by node index; usually empty
      */

@@ -5,7 +5,10 @@ import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.Iterator;
 
-/** Reuses the arrays that shards are deserialized into. Allocating such a large array is slow: the JVM zeroes it, and the kernel must map new heap pages. References are weak, so an idle pool needs no cleanup. */
+/**
+ * Reuses the arrays that shards are deserialized into. Allocating such a large array is slow: the JVM zeroes it, and
+ * the kernel must map new heap pages. References are weak, so an idle pool needs no cleanup.
+ */
 final class ArrayPool {
 
     private static final Deque<WeakReference<float[]>> FREE = new ArrayDeque<>();

@@ -57,7 +57,9 @@ public record LocalGradientTransfer(long number) implements Serializable {
         return left;
     }
 
-    /** Runs an action that frees gradient memory when this transfer finishes, or immediately for {@link #SERIALIZED}. */
+    /**
+     * Runs an action that frees gradient memory when this transfer finishes, or immediately for {@link #SERIALIZED}.
+     */
     public void freeing(Runnable owner) {
         if (isTravelling()) {
             owner.run();

@@ -100,7 +100,9 @@ public final class ReducedShard implements Serializable {
         return squares;
     }
 
-    /** Adds {@code piece} to {@code sum}. The JIT compiler vectorizes the loop only if both arrays use the same index. */
+    /**
+     * Adds {@code piece} to {@code sum}. The JIT compiler vectorizes the loop only if both arrays use the same index.
+     */
     private static void add(float[] sum, float[] piece) {
         for (int i = 0; i < PIECE; i++) {
             sum[i] += piece[i];

@@ -87,7 +87,10 @@ public sealed interface StateStorage extends Serializable {
                     : LocalGradientTransfer.SERIALIZED;
         }
 
-        /** Returns a range of a lane's gradient. Float32 parts are passed by reference and summed in place, outside the heap. */
+        /**
+         * Returns a range of a lane's gradient. Float32 parts are passed by reference and summed in place, outside the
+         * heap.
+         */
         @Override
         public GradientValues gradient(GradientAccumulator lane, long from, long to) {
             if (transport != GradientTransport.FLOAT32) {
@@ -135,7 +138,10 @@ public sealed interface StateStorage extends Serializable {
             return LocalGradientTransfer.begin();
         }
 
-        /** Sums the parts on the GPU. A node with an empty batch has no parts, and gets a sum on the host that is never read. */
+        /**
+         * Sums the parts on the GPU. A node with an empty batch has no parts, and gets a sum on the host that is never
+         * read.
+         */
         @Override
         public ReducedShard sum(int index, int length, List<GradientShard> parts) {
             return parts.isEmpty() ? ReducedShard.sum(index, length, parts) : ReducedShard.sumOnDevice(index, parts);

@@ -9,7 +9,8 @@ import org.apache.parquet.schema.MessageTypeParser;
 import org.waggle.common.data.Group;
 
 /**
- * The table of completion outputs that are not text, one row each. It is stored next to the rollouts table, is also partitioned by step, and joins that table on {@code group_id} and {@code sample}.
+ * The table of completion outputs that are not text, one row each. It is stored next to the rollouts table, is also
+ * partitioned by step, and joins that table on {@code group_id} and {@code sample}.
  *
  * @param rollouts the rollouts table
  */

@@ -78,7 +78,10 @@ public record RolloutTable(Storage storage, Path root) {
         return steps().isEmpty() ? noRows() : select(SCHEMA);
     }
 
-    /** Returns a query for the schema's columns and {@code step}. The step is cast, because a session may have turned off partition type inference. */
+    /**
+     * Returns a query for the schema's columns and {@code step}. The step is cast, because a session may have turned
+     * off partition type inference.
+     */
     String select(MessageType schema) {
         String columns = schema.getFields().stream()
                 .map(column -> "`%s`".formatted(column.getName()))

@@ -51,7 +51,8 @@ record CompletionColumn(TableInputs inputs, String path) {
     }
 
     /**
-     * Returns the column to score by default: {@code answer}, where generated completions go by default, or else the column that SFT would train on.
+     * Returns the column to score by default: {@code answer}, where generated completions go by default, or else the
+     * column that SFT would train on.
      *
      * @throws RunException if the table has neither column
      */

@@ -6,7 +6,10 @@ import org.waggle.common.storage.Storage;
 import org.waggle.driver.dataset.source.TableSchemaInference;
 import org.waggle.driver.resolve.RunResolutionContext;
 
-/** Finds a table's image column. Needed when the caller names the prompt column, which turns off the recipe's own column detection. */
+/**
+ * Finds a table's image column. Needed when the caller names the prompt column, which turns off the recipe's own column
+ * detection.
+ */
 public final class ImageTables {
     private ImageTables() {}
 

@@ -5,7 +5,10 @@ import org.apache.spark.SparkContext;
 import org.apache.spark.TaskContext;
 import org.apache.spark.util.AccumulatorV2;
 
-/** Prints a hint, once, if two rows of a table have the same seed. It is an accumulator in the generation job, because a separate job would compute the caller's table twice. Only the first rows of each partition are compared. */
+/**
+ * Prints a hint, once, if two rows of a table have the same seed. It is an accumulator in the generation job, because a
+ * separate job would compute the caller's table twice. Only the first rows of each partition are compared.
+ */
 final class RepeatedSeeds extends AccumulatorV2<Long, Boolean> {
     private static final long serialVersionUID = 1;
     private static final int ROWS_PER_TASK = 4096;

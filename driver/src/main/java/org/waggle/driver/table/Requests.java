@@ -45,7 +45,10 @@ record Requests(
         int maxTokens(Request request) throws BadRow;
     }
 
-    /** Samples all valid rows together and returns the results, [rows][samples]. An invalid row's results hold the reason why it is invalid. */
+    /**
+     * Samples all valid rows together and returns the results, [rows][samples]. An invalid row's results hold the
+     * reason why it is invalid.
+     */
     List<List<Result>> sampled(
             OpenPolicy policy,
             List<Input> rows,

@@ -23,7 +23,11 @@ import org.waggle.executor.inference.SharedModels;
 import org.waggle.executor.policy.OpenPolicy;
 import org.waggle.executor.policy.PolicyCache;
 
-/** The rows of a partition with the columns of a {@link Result} appended. Only one batch of rows is held at a time, whatever the partition's size. The last column of an incoming row is the struct that {@link TableInputs.Encoded} adds, and is dropped. */
+/**
+ * The rows of a partition with the columns of a {@link Result} appended. Only one batch of rows is held at a time,
+ * whatever the partition's size. The last column of an incoming row is the struct that {@link TableInputs.Encoded}
+ * adds, and is dropped.
+ */
 final class RowsWithColumns implements Iterator<Row> {
     private static final int SLOTS = 64;
     private static final int SLOTS_PER_GPU = 256;

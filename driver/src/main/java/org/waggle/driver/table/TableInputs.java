@@ -112,7 +112,10 @@ record TableInputs(TableColumns table, InferenceModel model, Map<String, String>
         return new InferenceRows(prompt(), parts, hasTemplate(model), prefills);
     }
 
-    /** Prints hints that name the columns added to the prompts automatically, and the columns left out although training on this table would add them. */
+    /**
+     * Prints hints that name the columns added to the prompts automatically, and the columns left out although training
+     * on this table would add them.
+     */
     void printHints() {
         List<String> added = extending(roles).stream()
                 .filter(column -> model.columns().values().stream().noneMatch(known -> table.areSame(known, column)))

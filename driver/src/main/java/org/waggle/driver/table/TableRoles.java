@@ -26,7 +26,10 @@ record TableRoles(TableColumns table) {
 
     private static final String HIDDEN = "waggle_hidden_";
 
-    /** Returns the prompt column of a role mapping. For preference pairs with an implicit prompt, this is the {@code chosen} column. */
+    /**
+     * Returns the prompt column of a role mapping. For preference pairs with an implicit prompt, this is the
+     * {@code chosen} column.
+     */
     static Optional<String> prompt(Map<String, String> roles) {
         return Stream.of(RowTask.PROMPT, RowTask.MESSAGES, RowTask.CHOSEN)
                 .flatMap(role -> Stream.ofNullable(roles.get(role)))
@@ -34,7 +37,8 @@ record TableRoles(TableColumns table) {
     }
 
     /**
-     * Returns the roles that training would infer. Reads no rows, so it does not determine how multiple-choice options are numbered.
+     * Returns the roles that training would infer. Reads no rows, so it does not determine how multiple-choice options
+     * are numbered.
      *
      * @param input the prompt column; empty to infer that too
      * @throws RunException if the prompt column is missing, ambiguous or of an unsupported type
@@ -53,7 +57,9 @@ record TableRoles(TableColumns table) {
     }
 
     /**
-     * Returns the column roles for inference with a model. The roles from the model's training take precedence, where the table has their columns. If the prompt column is the one used in training, no newly inferred column is added to the prompt, except columns that a chat template reads.
+     * Returns the column roles for inference with a model. The roles from the model's training take precedence, where
+     * the table has their columns. If the prompt column is the one used in training, no newly inferred column is added
+     * to the prompt, except columns that a chat template reads.
      *
      * @param trained the columns of the model's training by role; empty if they are unknown
      */

@@ -4,9 +4,14 @@ import org.waggle.common.data.Problem;
 import org.waggle.driver.dataset.schema.BadRow;
 import org.waggle.executor.policy.OpenPolicy;
 
-/** Rejects a text that is clearly too long for the context without tokenizing it, which takes seconds for every few megabytes. */
+/**
+ * Rejects a text that is clearly too long for the context without tokenizing it, which takes seconds for every few
+ * megabytes.
+ */
 final class TextLimit {
-    /** The characters allowed per token of context before a text is rejected. Far above the length of an average token. */
+    /**
+     * The characters allowed per token of context before a text is rejected. Far above the length of an average token.
+     */
     private static final long CHARACTERS_PER_TOKEN = 64;
 
     private static final long MIN_CHARACTERS = 1_000_000;

@@ -10,7 +10,10 @@ import org.waggle.driver.dataset.source.TableSchemaInference;
 
 /** Connects the prompt column of training with the input column of inference. */
 public final class TrainedColumns {
-    /** The default input column of a model whose training column is unknown. This name means that the column is inferred. */
+    /**
+     * The default input column of a model whose training column is unknown. This name means that the column is
+     * inferred.
+     */
     public static final String DEFAULT_INPUT = "question";
 
     private TrainedColumns() {}
@@ -25,7 +28,10 @@ public final class TrainedColumns {
         return !usual.equals(DEFAULT_INPUT) && new TableColumns(schema, SQLConf.get()).has(usual) ? usual : "";
     }
 
-    /** Returns the default output column: {@code answer}, or {@code prediction} if the table already has {@code answer} or {@code answer_reason}. */
+    /**
+     * Returns the default output column: {@code answer}, or {@code prediction} if the table already has {@code answer}
+     * or {@code answer_reason}.
+     */
     public static String output(StructType schema) {
         TableColumns columns = new TableColumns(schema, SQLConf.get());
         return columns.isFree("answer") && columns.isFree("answer" + TableModel.REASON) ? "answer" : "prediction";

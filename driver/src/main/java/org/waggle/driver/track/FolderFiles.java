@@ -40,7 +40,10 @@ record FolderFiles(Storage storage, Path root) implements TrackerFiles {
         });
     }
 
-    /** Returns the files under a URI. Rewrites {@code s3:} to stock Hadoop's {@code s3a:}, unless {@code s3:} is configured, as on EMR and Databricks. */
+    /**
+     * Returns the files under a URI. Rewrites {@code s3:} to stock Hadoop's {@code s3a:}, unless {@code s3:} is
+     * configured, as on EMR and Databricks.
+     */
     @Override
     public TrackerFiles at(String uri) {
         boolean hasS3 = storage.configuration().get("fs.s3.impl") != null;

@@ -7,7 +7,10 @@ import org.waggle.common.architecture.ConfigNode;
 import org.waggle.common.architecture.Head;
 import org.waggle.common.architecture.Network;
 
-/** BERT (arXiv:1810.04805), and RoBERTa, which differs in its position ids and in the weight names of its classification head. */
+/**
+ * BERT (arXiv:1810.04805), and RoBERTa, which differs in its position ids and in the weight names of its classification
+ * head.
+ */
 enum BertFamily implements Architecture {
     BERT("bert", "Bert", 30_522),
     ROBERTA("roberta", "Roberta", 50_265),

@@ -15,7 +15,10 @@ final class Deberta implements Architecture {
     private static final String ENCODER = "deberta.encoder.";
     private static final String RELATIVE = "relative_attention";
 
-    /** Number of attention score arrays that a layer holds at once per head: content scores, relative-position scores and attention weights. */
+    /**
+     * Number of attention score arrays that a layer holds at once per head: content scores, relative-position scores
+     * and attention weights.
+     */
     private static final long SCORE_COPIES = 4;
 
     @Override
@@ -105,7 +108,10 @@ final class Deberta implements Architecture {
                 key + "_is_gelu", config.oneOf(key, otherwise, "gelu", "tanh").equals("gelu") ? 1 : 0);
     }
 
-    /** Returns a key's value if it is positive, else {@code otherwise}. DeBERTa's configuration uses 0 or -1 for "unset". */
+    /**
+     * Returns a key's value if it is positive, else {@code otherwise}. DeBERTa's configuration uses 0 or -1 for
+     * "unset".
+     */
     private static int positive(ConfigNode config, String key, int otherwise) {
         return config.integer(key, 0) > 0 ? config.size(key) : otherwise;
     }

@@ -7,7 +7,10 @@ import org.waggle.common.architecture.ConfigNode;
 import org.waggle.common.architecture.Head;
 import org.waggle.common.architecture.Network;
 
-/** DistilBERT (arXiv:1910.01108): BERT with different weight names, no token types and a ReLU in its classification head. */
+/**
+ * DistilBERT (arXiv:1910.01108): BERT with different weight names, no token types and a ReLU in its classification
+ * head.
+ */
 final class DistilBert implements Architecture {
     private static final String POOLER = "pre_classifier";
 

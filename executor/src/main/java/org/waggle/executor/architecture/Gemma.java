@@ -95,7 +95,10 @@ enum Gemma implements Architecture {
                 .withScale(1 / Math.sqrt(config.number("query_pre_attn_scalar", 256)));
     }
 
-    /** Returns each layer's sliding window, 0 for full attention. Without {@code layer_types}, every {@code period}-th layer has full attention. */
+    /**
+     * Returns each layer's sliding window, 0 for full attention. Without {@code layer_types}, every {@code period}-th
+     * layer has full attention.
+     */
     private static List<Integer> windows(ConfigNode config, int period) {
         int window = SlidingWindows.size(config, 4096);
         if (window == 0) {
@@ -121,7 +124,10 @@ enum Gemma implements Architecture {
                 modules(config).head(true), 1, softCap(config, "final_logit_softcapping", defaultCap));
     }
 
-    /** Returns the soft cap that a key sets, or {@code whenAbsent} without the key. An explicit null gives 0, which turns the cap off. */
+    /**
+     * Returns the soft cap that a key sets, or {@code whenAbsent} without the key. An explicit null gives 0, which
+     * turns the cap off.
+     */
     private static double softCap(ConfigNode config, String key, double whenAbsent) {
         return config.number(key, config.node().has(key) ? 0 : whenAbsent);
     }

@@ -34,7 +34,8 @@ abstract class LlamaFamily implements Architecture {
     /**
      * Creates a model family.
      *
-     * @param defaults values for absent keys, from the family's config class in transformers; a key set to null does not get its default
+     * @param defaults values for absent keys, from the family's config class in transformers; a key set to null does
+     *     not get its default
      */
     LlamaFamily(String modelType, String classPrefix, Map<String, Object> defaults) {
         this.modelType = modelType;
@@ -123,7 +124,10 @@ abstract class LlamaFamily implements Architecture {
         return false;
     }
 
-    /** Returns each layer's sliding window by Qwen's rule: {@code use_sliding_window} gives a window to the layers from {@code max_window_layers} on. */
+    /**
+     * Returns each layer's sliding window by Qwen's rule: {@code use_sliding_window} gives a window to the layers from
+     * {@code max_window_layers} on.
+     */
     static List<Integer> upperWindows(ConfigNode config, int layers) {
         int window = config.flag("use_sliding_window", false) ? SlidingWindows.size(config, 4096) : 0;
         return SlidingWindows.read(config, layers, window, layer -> layer >= config.integer("max_window_layers", 28));

@@ -64,7 +64,10 @@ record Qwen3Moe() implements Architecture {
                 && !config.integers("mlp_only_layers").contains(layer);
     }
 
-    /** Returns the number of experts, from {@code num_local_experts} or else {@code num_experts}. Transformers 5 renamed the key. */
+    /**
+     * Returns the number of experts, from {@code num_local_experts} or else {@code num_experts}. Transformers 5 renamed
+     * the key.
+     */
     private static int experts(ConfigNode config) {
         String key = config.has("num_local_experts") ? "num_local_experts" : "num_experts";
         int experts = config.integer(key, 128);

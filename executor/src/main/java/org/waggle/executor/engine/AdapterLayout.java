@@ -123,7 +123,10 @@ public final class AdapterLayout {
                 .toArray();
     }
 
-    /** Returns three numbers per target, [targets * 3]: the index of its fused parameter group in the base model, the index of its first output within that group, and the group's total outputs. */
+    /**
+     * Returns three numbers per target, [targets * 3]: the index of its fused parameter group in the base model, the
+     * index of its first output within that group, and the group's total outputs.
+     */
     public long[] joins(ParameterLayout ofBase) {
         Set<Parameter> adapted = targets.stream().map(Target::base).collect(Collectors.toSet());
         LongStream.Builder joins = LongStream.builder();

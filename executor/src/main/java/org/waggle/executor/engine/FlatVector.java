@@ -22,7 +22,10 @@ import org.waggle.executor.engine.runtime.Tensors;
 import org.waggle.executor.engine.runtime.TorchArguments;
 import org.waggle.executor.engine.runtime.TorchRuntime;
 
-/** A flat vector in libtorch's memory, on the device of its manager, that Java fills and reads in pieces. Its values are rounded to the requested precision, but may be stored in a wider dtype. */
+/**
+ * A flat vector in libtorch's memory, on the device of its manager, that Java fills and reads in pieces. Its values are
+ * rounded to the requested precision, but may be stored in a wider dtype.
+ */
 public final class FlatVector {
     /** Number of values written per chunk. */
     private static final int PIECE = 1 << 20;

@@ -73,13 +73,17 @@ public final class GpuMemory {
         return cache;
     }
 
-    /** Returns an estimate, not a bound, for a model that saves {@code bytesPerToken} of activations for its backward pass. */
+    /**
+     * Returns an estimate, not a bound, for a model that saves {@code bytesPerToken} of activations for its backward
+     * pass.
+     */
     public static GpuMemory linear(ModelShape shape, Precision precision, long bytesPerToken) {
         return new GpuMemory(shape, precision, new Layers(1, 0, bytesPerToken, 0, 0, 0, 0, false), Widths.NONE);
     }
 
     /**
-     * Returns the token count of the largest micro-batch. It exceeds the limit if a single item does, since items are never split.
+     * Returns the token count of the largest micro-batch. It exceeds the limit if a single item does, since items are
+     * never split.
      *
      * @param limit {@code micro-batch-tokens}
      * @param sequences maximum sequences per item
@@ -140,12 +144,18 @@ public final class GpuMemory {
         return FLOAT * widths.hidden();
     }
 
-    /** Returns attention's bytes per key: a query block's scores, weights, their gradient and masks, plus copies and gradients of the keys and values. */
+    /**
+     * Returns attention's bytes per key: a query block's scores, weights, their gradient and masks, plus copies and
+     * gradients of the keys and values.
+     */
     private long attention(long queries) {
         return FLOAT * (queries * (3L * layers.heads() + 1) + 10 * layers.keyWidth());
     }
 
-    /** Returns the LM head's bytes: the logits of two chunks, three float32 temporaries (six with a soft cap), and the weight's gradient. */
+    /**
+     * Returns the LM head's bytes: the logits of two chunks, three float32 temporaries (six with a soft cap), and the
+     * weight's gradient.
+     */
     private long head(long chunk) {
         long perLogit = 2L * precision.bytes() + FLOAT * (layers.capsLogits() ? 6 : 3);
         return widths.vocabulary() * (chunk * perLogit + (long) widths.hidden() * precision.bytes());

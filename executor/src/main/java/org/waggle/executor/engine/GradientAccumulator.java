@@ -22,7 +22,9 @@ public interface GradientAccumulator extends AutoCloseable {
     /** Returns the range [from, to) of the sum, without a copy on the CPU. Read-only, and valid until closed. */
     FloatBuffer slice(long from, long to);
 
-    /** Returns the range [from, to) of the sum on the device that computed it. Valid until this accumulator is closed. */
+    /**
+     * Returns the range [from, to) of the sum on the device that computed it. Valid until this accumulator is closed.
+     */
     DeviceValues onDevice(long from, long to);
 
     /** Zeroes the sum. */

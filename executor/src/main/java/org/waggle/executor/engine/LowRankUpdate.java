@@ -8,7 +8,10 @@ import org.waggle.executor.engine.runtime.Tensors;
 import org.waggle.executor.engine.runtime.TorchArguments;
 import org.waggle.executor.engine.runtime.TorchRuntime;
 
-/** The update scale · B A that a LoRA adapter adds to one matrix, in float32 and in native memory. The product is computed whole, because libtorch's rounding can depend on the shape. */
+/**
+ * The update scale · B A that a LoRA adapter adds to one matrix, in float32 and in native memory. The product is
+ * computed whole, because libtorch's rounding can depend on the shape.
+ */
 public final class LowRankUpdate implements AutoCloseable {
     private final TorchRuntime runtime = TorchRuntime.instance();
     private final PtNDManager manager = runtime.manager(Device.cpu());

@@ -44,7 +44,8 @@ public interface ModelShape extends Serializable {
     /**
      * Opens the model with frozen weights. Text models with equal sources share one copy per device.
      *
-     * @param forLora whether to round as the policies of {@link Policy#adapted} do, so that a new adapter has a KL divergence of exactly 0 from the frozen model
+     * @param forLora whether to round as the policies of {@link Policy#adapted} do, so that a new adapter has a KL
+     *     divergence of exactly 0 from the frozen model
      */
     default Policy openFrozen(ComputeSettings settings, FrozenSource source, boolean forLora) {
         return open(settings, source.values(0, layout().size(), settings.precision()));

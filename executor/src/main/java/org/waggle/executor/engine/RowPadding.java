@@ -8,9 +8,15 @@ package org.waggle.executor.engine;
  * @param stateTokens padded tokens that are added to each row for its recurrent state
  */
 public record RowPadding(double weight, int stateTokens) {
-    /** Does not count padding. Used on CPUs, where different micro-batch boundaries would change the rounding of existing recipes. */
+    /**
+     * Does not count padding. Used on CPUs, where different micro-batch boundaries would change the rounding of
+     * existing recipes.
+     */
     public static final RowPadding IGNORED = new RowPadding(0, 0);
 
-    /** Counts a padded token as 1/32 of a token. Blockwise attention pads no activations, so padding only lengthens an index. */
+    /**
+     * Counts a padded token as 1/32 of a token. Blockwise attention pads no activations, so padding only lengthens an
+     * index.
+     */
     public static final RowPadding INDEX_ONLY = new RowPadding(1.0 / 32, 0);
 }

@@ -22,7 +22,10 @@ public record SequenceCost(int shared, int own, RowPadding padding) {
         return shape.isEncoder() ? new SequenceCost(0, cost.shared + cost.own, cost.padding) : cost;
     }
 
-    /** Returns a sequence's cost on a GPU. Every scored token counts, since the output heads keep a row for each. A value head also scores the sequence's end. */
+    /**
+     * Returns a sequence's cost on a GPU. Every scored token counts, since the output heads keep a row for each. A
+     * value head also scores the sequence's end.
+     */
     private static SequenceCost onGpu(TrainingSequence sequence, TextShape shape) {
         int scored = sequence.tokens().length + (shape.values() > 0 ? 1 : 0);
         return new SequenceCost(sequence.promptTokens().length, scored, shape.gpuPadding());

@@ -73,7 +73,10 @@ public final class TokenBatch {
         return new TokenBatch(this, other, returnsHiddenStates);
     }
 
-    /** Returns a copy of this batch that requests hidden states: a decoder appends its {@link TextShape#hidden} final hidden states to {@link TokenScores#values}, and backpropagates their derivatives. */
+    /**
+     * Returns a copy of this batch that requests hidden states: a decoder appends its {@link TextShape#hidden} final
+     * hidden states to {@link TokenScores#values}, and backpropagates their derivatives.
+     */
     public TokenBatch withHiddenStates() {
         return new TokenBatch(this, source, true);
     }
@@ -188,7 +191,10 @@ public final class TokenBatch {
             return new TokenBatch(families, packed.plan(), packed.sizes(), predictors, targets);
         }
 
-        /** Returns whether a family has only one completion, and so is packed with its prompt as a root without branches. */
+        /**
+         * Returns whether a family has only one completion, and so is packed with its prompt as a root without
+         * branches.
+         */
         private static boolean isWhole(Family family) {
             return family.completions().size() == 1;
         }

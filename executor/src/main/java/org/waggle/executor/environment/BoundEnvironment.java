@@ -22,7 +22,8 @@ import org.waggle.executor.reward.external.TrlCall;
 import org.waggle.executor.reward.external.TrlReward;
 
 /**
- * A Python environment with its code. Environment instances never leave their worker processes, so reward functions that may read an instance run in the episode's JVM, before the scoring stage.
+ * A Python environment with its code. Environment instances never leave their worker processes, so reward functions
+ * that may read an instance run in the episode's JVM, before the scoring stage.
  *
  * @param rewards the rewards that will score the episodes
  * @param optionalColumns the task's optional columns

@@ -25,7 +25,10 @@ record EpisodeCalls(PythonEnvironment spec, PythonCalls worker, Supplier<PythonP
     /** Time limit for loading the environment's code. Imports may take much longer than a call. */
     static final int LOAD_SECONDS = 600;
 
-    /** Time limit for abandoning a hung call. A worker that takes longer counts as frozen, as when native code holds Python's GIL. */
+    /**
+     * Time limit for abandoning a hung call. A worker that takes longer counts as frozen, as when native code holds
+     * Python's GIL.
+     */
     private static final int ABANDON_SECONDS = 5;
 
     /** The worker died or was killed during a call. */
@@ -46,7 +49,8 @@ record EpisodeCalls(PythonEnvironment spec, PythonCalls worker, Supplier<PythonP
     /**
      * Runs requests in the worker. If the worker is lost, they may run again in a new process.
      *
-     * @param blocks whether the requests run synchronous code. Unless the environment uses threads, such requests wait until the worker is free, and only then do their time limits start.
+     * @param blocks whether the requests run synchronous code. Unless the environment uses threads, such requests wait
+     *     until the worker is free, and only then do their time limits start.
      */
     <R> R run(boolean blocks, Function<PythonProcess, R> requests) {
         boolean isAlone = blocks && !spec.threads();

@@ -43,7 +43,8 @@ public sealed interface PythonEnvironment extends Environment, PythonComponent p
     }
 
     /**
-     * Returns an environment that also calls the reward functions in its Python file, passing them the environment instances.
+     * Returns an environment that also calls the reward functions in its Python file, passing them the environment
+     * instances.
      *
      * @param environment returned unchanged unless it is a result of {@link #bind}
      * @param rewards the rewards, bound to the current step

@@ -27,7 +27,10 @@ import org.waggle.executor.python.WorkerMessages;
 import org.waggle.executor.reward.external.RewardRequest;
 import org.waggle.executor.reward.external.TrlArguments;
 
-/** An episode in a Python worker. If the worker is lost, the episode is restored by replaying its calls in the replacement worker. */
+/**
+ * An episode in a Python worker. If the worker is lost, the episode is restored by replaying its calls in the
+ * replacement worker.
+ */
 final class PythonEpisode implements Episode, InstanceRelay.Owner {
     private static final AtomicLong IDS = new AtomicLong();
 
@@ -171,7 +174,10 @@ final class PythonEpisode implements Episode, InstanceRelay.Owner {
                 .asText();
     }
 
-    /** Returns a handle to the episode's environment instance. If the instance belongs to the worker that runs the reward functions, first restores it there if necessary. */
+    /**
+     * Returns a handle to the episode's environment instance. If the instance belongs to the worker that runs the
+     * reward functions, first restores it there if necessary.
+     */
     @Override
     public InstanceRelay.Instance instance() {
         return new InstanceRelay.Instance(
@@ -227,7 +233,10 @@ final class PythonEpisode implements Episode, InstanceRelay.Owner {
         }
     }
 
-    /** Closes the episode in its worker. Does not wait for a response, because later requests are queued behind this one. */
+    /**
+     * Closes the episode in its worker. Does not wait for a response, because later requests are queued behind this
+     * one.
+     */
     @Override
     public void release() {
         if (worker != null) {

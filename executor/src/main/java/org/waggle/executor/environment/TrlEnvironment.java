@@ -13,7 +13,10 @@ import org.waggle.common.spi.Resource;
 import org.waggle.common.storage.Json;
 import org.waggle.executor.python.PythonCode;
 
-/** The {@code tools} and {@code environment_factory} of TRL's {@code GRPOTrainer}. Unlike in TRL, episodes run concurrently, in several processes. */
+/**
+ * The {@code tools} and {@code environment_factory} of TRL's {@code GRPOTrainer}. Unlike in TRL, episodes run
+ * concurrently, in several processes.
+ */
 @Doc("Python tools or an environment class written for TRL's GRPOTrainer. The run stores the code.")
 public record TrlEnvironment(
         @Resource(Resource.Kind.PYTHON)

@@ -23,7 +23,11 @@ import org.waggle.executor.python.PythonCalls;
 import org.waggle.executor.python.PythonProcess;
 import org.waggle.executor.python.WorkerProgram;
 
-/** The worker processes of an environment in this JVM. An episode stays with one worker. A new episode gets a new worker if all workers are busy and the limit allows it. The first worker also calls the reward functions in the environment's code. */
+/**
+ * The worker processes of an environment in this JVM. An episode stays with one worker. A new episode gets a new worker
+ * if all workers are busy and the limit allows it. The first worker also calls the reward functions in the
+ * environment's code.
+ */
 final class WorkerPool implements PythonCalls.Pool {
     private static final Logger LOG = LoggerFactory.getLogger(WorkerPool.class);
     private static final ExecutorService WATCHERS = Background.pool("waggle-python-memory", 8);
@@ -102,7 +106,11 @@ final class WorkerPool implements PythonCalls.Pool {
         }
     }
 
-    /** Returns the worker in which a stateless episode calls a tool: its assigned worker, unless the worker limit now excludes that worker. A tool may load a model on its first call, so other workers wait until that call's memory stops growing. */
+    /**
+     * Returns the worker in which a stateless episode calls a tool: its assigned worker, unless the worker limit now
+     * excludes that worker. A tool may load a model on its first call, so other workers wait until that call's memory
+     * stops growing.
+     */
     Worker admit(Worker worker, String tool) {
         if (spec.workers() > 0 || !blocking().contains(tool) || isSingle()) {
             return worker;
@@ -180,7 +188,10 @@ final class WorkerPool implements PythonCalls.Pool {
         return worker;
     }
 
-    /** Sets the worker limit. Unless one worker is enough, starts a second worker to measure the cost of each additional process. */
+    /**
+     * Sets the worker limit. Unless one worker is enough, starts a second worker to measure the cost of each additional
+     * process.
+     */
     private void decideLimit() {
         if (isSingle()) {
             limit = 1;
@@ -199,7 +210,10 @@ final class WorkerPool implements PythonCalls.Pool {
         }
     }
 
-    /** Removes and stops a worker that failed to load the code, so that episodes share the other workers. Code that locks a file or listens on a port can be loaded only once. */
+    /**
+     * Removes and stops a worker that failed to load the code, so that episodes share the other workers. Code that
+     * locks a file or listens on a port can be loaded only once.
+     */
     private synchronized void retire(Worker worker, RunException cause) {
         if (cause.kind() == FailureKind.INTERNAL) {
             throw cause;

@@ -18,7 +18,10 @@ import org.waggle.executor.prompt.Prompts;
  * Episodes that share a generator. Each runs on a thread of its own, so one can wait for a tool while others decode.
  */
 final class EpisodeBatch {
-    /** Maximum wait for the initial episodes to request their first turn before decoding starts. Waiting for all could hang, since an environment may serve fewer episodes at once than there are slots. */
+    /**
+     * Maximum wait for the initial episodes to request their first turn before decoding starts. Waiting for all could
+     * hang, since an environment may serve fewer episodes at once than there are slots.
+     */
     private static final int GATHER_MILLIS = 500;
 
     private final Generator generator;

@@ -93,7 +93,10 @@ public record Episodes(
         }
     }
 
-    /** Combines played episodes into a group. An episode that failed before its first turn has no prompt, and takes another episode's. */
+    /**
+     * Combines played episodes into a group. An episode that failed before its first turn has no prompt, and takes
+     * another episode's.
+     */
     private static Group joined(Group empty, List<Played> played) {
         int[] usual = played.stream()
                 .map(Played::prompt)

@@ -22,7 +22,11 @@ import org.waggle.executor.guard.Guarded;
 import org.waggle.executor.prompt.EpisodeFormat;
 import org.waggle.executor.tokenizer.ReservedExtra;
 
-/** A task for SFT whose prompts are an environment's opening messages, so that SFT and RL see the same tools and observations. The completion is the expert's episode if there is an expert, and otherwise the wrapped task's completion. */
+/**
+ * A task for SFT whose prompts are an environment's opening messages, so that SFT and RL see the same tools and
+ * observations. The completion is the expert's episode if there is an expert, and otherwise the wrapped task's
+ * completion.
+ */
 public record ExpertTask(Task task, Guarded<Environment> environment, int maxTurns) implements Task {
     private static final String LAST_TURN = "expert-last-turn";
 

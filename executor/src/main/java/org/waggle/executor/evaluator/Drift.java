@@ -38,7 +38,10 @@ public record Drift(
 
     private static final List<String> ADDED = List.of(PERPLEXITY, KL);
 
-    /** Returns the metric names with the added metrics last, because by default the best checkpoint is the one that maximizes the first metric. */
+    /**
+     * Returns the metric names with the added metrics last, because by default the best checkpoint is the one that
+     * maximizes the first metric.
+     */
     @Override
     public SortedSet<String> metrics() {
         SortedSet<String> metrics = new TreeSet<>(

@@ -42,7 +42,10 @@ final class MicroBatch {
         this.positions = sequences.stream().mapToInt(this::positions).sum();
     }
 
-    /** Returns a micro-batch whose values at each position are all of a decoder's value head outputs, followed by its final hidden state. */
+    /**
+     * Returns a micro-batch whose values at each position are all of a decoder's value head outputs, followed by its
+     * final hidden state.
+     */
     static MicroBatch withHiddenStates(List<TrainingItem> items, TextShape model) {
         return new MicroBatch(items, model.values() + model.hidden(), true);
     }

@@ -52,7 +52,10 @@ public record ReasoningSteps(String separator) implements Serializable {
         return ends;
     }
 
-    /** Returns the number of tokens up to the end of each step of a completion, [steps]. Lines that the chat template adds before the completion, such as Qwen3's empty reasoning block, do not count as steps. */
+    /**
+     * Returns the number of tokens up to the end of each step of a completion, [steps]. Lines that the chat template
+     * adds before the completion, such as Qwen3's empty reasoning block, do not count as steps.
+     */
     public int[] ends(Tokenizer tokenizer, int[] tokens, String completion) {
         int[] ends = ends(tokenizer, tokens, tokens.length);
         return Arrays.copyOfRange(ends, Math.max(0, ends.length - count(completion)), ends.length);

@@ -28,7 +28,10 @@ import org.waggle.executor.guard.TimeLeft;
  * @param retries further attempts, at least 0
  */
 record RetryingRequest(String url, int timeoutSeconds, int retries) {
-    /** The shared client, limited to HTTP/1.1. By default Java offers HTTP/2 with every unencrypted request, and uvicorn then drops the body. */
+    /**
+     * The shared client, limited to HTTP/1.1. By default Java offers HTTP/2 with every unencrypted request, and uvicorn
+     * then drops the body.
+     */
     static final HttpClient CLIENT = HttpClient.newBuilder()
             .version(HttpClient.Version.HTTP_1_1)
             .connectTimeout(Duration.ofSeconds(10))
@@ -121,7 +124,10 @@ record RetryingRequest(String url, int timeoutSeconds, int retries) {
                 .formatted(wait.plusMillis(999).toSeconds(), why);
     }
 
-    /** Returns whether a request failed because the response exceeded the size limit. Java's HTTP client wraps that exception, so the cause is checked. */
+    /**
+     * Returns whether a request failed because the response exceeded the size limit. Java's HTTP client wraps that
+     * exception, so the cause is checked.
+     */
     private static boolean isTooLong(@Nullable Throwable failure) {
         return failure != null && failure.getCause() instanceof LimitedBody.TooLongException;
     }

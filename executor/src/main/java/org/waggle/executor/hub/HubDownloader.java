@@ -101,7 +101,10 @@ public record HubDownloader(HubEnvironment environment) {
         }
     }
 
-    /** Waits for a download and returns its exit code. Only the Hub's first response has a deadline, without which a mistyped path would hang behind a firewall. */
+    /**
+     * Waits for a download and returns its exit code. Only the Hub's first response has a deadline, without which a
+     * mistyped path would hang behind a firewall.
+     */
     private int await(HubId id, Process process) throws IOException, InterruptedException {
         int seconds = STARTUP_SECONDS
                 + environment

@@ -40,7 +40,10 @@ public final class HubEnvironment {
         sparkSettings = Map.copyOf(settings);
     }
 
-    /** Returns the Python interpreter that started Waggle, then the interpreters configured for PySpark, skipping any that is not installed. */
+    /**
+     * Returns the Python interpreter that started Waggle, then the interpreters configured for PySpark, skipping any
+     * that is not installed.
+     */
     public Stream<String> pythons() {
         return Stream.of(
                         first("WAGGLE_PYTHON"),

@@ -24,7 +24,10 @@ public record ComponentModels(Object root) {
         return declared().findAny().isEmpty();
     }
 
-    /** Returns the declared models that are not a {@link LoadedModel}, such as image encoders. Equal components share one model. */
+    /**
+     * Returns the declared models that are not a {@link LoadedModel}, such as image encoders. Equal components share
+     * one model.
+     */
     public List<Declared> others() {
         Map<List<Object>, Declared> distinct = new LinkedHashMap<>();
         declared()
@@ -39,7 +42,9 @@ public record ComponentModels(Object root) {
                 .filter(model -> !(model.owner() instanceof ModelRecipe));
     }
 
-    /** Validates all declared models outside a run, and returns the reward models and LLM judges without their weights.
+    /**
+     * Validates all declared models outside a run, and returns the reward models and LLM judges without their weights.
+     *
      * @throws org.waggle.common.failure.RunException if a model is missing or does not fit its component
      */
     public List<Model> validated(Storage storage) {

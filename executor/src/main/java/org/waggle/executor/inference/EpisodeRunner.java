@@ -28,7 +28,10 @@ import org.waggle.executor.rollout.GroupSampler;
  */
 public record EpisodeRunner(Guarded<Environment> environment, EpisodeRecipe limits) implements Serializable {
     private static final int MAX_TOKENS = 1024;
-    /** Maximum number of concurrent episodes. Each needs a thread, and a decoding slot sized for the longest prompt allowed. */
+    /**
+     * Maximum number of concurrent episodes. Each needs a thread, and a decoding slot sized for the longest prompt
+     * allowed.
+     */
     private static final int MAX_SLOTS = 32;
 
     /**

@@ -63,7 +63,10 @@ public record JudgeModel(
         return isChat ? model.chat("", variables) : model.plain();
     }
 
-    /** Reads the source's model, preferring a model with the head that the reward needs: a run may have trained both a reward model and a policy. */
+    /**
+     * Reads the source's model, preferring a model with the head that the reward needs: a run may have trained both a
+     * reward model and a policy.
+     */
     private InferenceModel withHead(Storage storage) {
         ModelLoader loader = new ModelLoader(storage);
         InferenceModel first = loader.read(source, ModelChoice.NEWEST);
@@ -81,7 +84,9 @@ public record JudgeModel(
         return model.spec().isClassifier() == (answer == Answer.VALUES);
     }
 
-    /** Validates that a model has the head that the reward needs.
+    /**
+     * Validates that a model has the head that the reward needs.
+     *
      * @throws RunException if a reward model lacks a value head, or an LLM judge lacks an LM head
      */
     public void requireHead(ModelSpec spec) {

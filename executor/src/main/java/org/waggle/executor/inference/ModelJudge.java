@@ -28,7 +28,10 @@ public interface ModelJudge extends Reward {
         return false;
     }
 
-    /** Returns the component tree with quantization settings filled in. A reward that refers to one of the recipe's models inherits that model's quantization, unless the reward sets its own. */
+    /**
+     * Returns the component tree with quantization settings filled in. A reward that refers to one of the recipe's
+     * models inherits that model's quantization, unless the reward sets its own.
+     */
     static Object inheritingQuantization(Object root, Recipe recipe) {
         return Components.replace(root, ModelJudge.class, judge -> {
             if (!(judge instanceof Record keys)) {
@@ -49,7 +52,10 @@ public interface ModelJudge extends Reward {
         return Kind.LEARNED_SCORE;
     }
 
-    /** Returns false: scoring a group has no time limit. A local model's time grows with its input, and the first call also loads the model. A request to a server has its own timeout and retries, which a limit would cut short. */
+    /**
+     * Returns false: scoring a group has no time limit. A local model's time grows with its input, and the first call
+     * also loads the model. A request to a server has its own timeout and retries, which a limit would cut short.
+     */
     @Override
     default boolean hasTimeLimit() {
         return false;

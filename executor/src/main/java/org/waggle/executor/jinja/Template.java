@@ -18,7 +18,10 @@ public final class Template {
 
     private static final int LONGEST = 1_000_000;
 
-    /** Stack size of the parser's thread. The deepest allowed expression takes over 4,000 frames, which can exceed the default 1 MiB once JIT-compiled. */
+    /**
+     * Stack size of the parser's thread. The deepest allowed expression takes over 4,000 frames, which can exceed the
+     * default 1 MiB once JIT-compiled.
+     */
     private static final long PARSER_STACK_BYTES = 16L << 20;
 
     private final Body body;

@@ -37,7 +37,10 @@ public record AdapterConfig(JsonNode root, String path) {
     /** Advice in error messages about an adapter that is not a plain LoRA. */
     static final String MERGE = "merge it into its base model with PEFT's merge_and_unload, and use that model";
 
-    /** Keys of unsupported LoRA variants. Any value but false, null, 0, empty or "none" changes what an adapter computes. */
+    /**
+     * Keys of unsupported LoRA variants. Any value but false, null, 0, empty or "none" changes what an adapter
+     * computes.
+     */
     private static final List<String> UNSUPPORTED = List.of(
             "use_dora",
             "use_qalora",
@@ -135,7 +138,9 @@ public record AdapterConfig(JsonNode root, String path) {
         return new FusedExperts(stacks, rank, isDoubled() ? 2 * rank : rank);
     }
 
-    /** Returns the adapter's LoRA settings.
+    /**
+     * Returns the adapter's LoRA settings.
+     *
      * @param adapted full names of the modules that the adapter has tensors for
      * @throws RunException if such a module is not a target of the base model, or rank or alpha is out of range
      */
@@ -170,7 +175,10 @@ public record AdapterConfig(JsonNode root, String path) {
                 };
     }
 
-    /** Returns whether the experts' fused gate and up projections have twice the rank of the other modules, at the same LoRA scale. */
+    /**
+     * Returns whether the experts' fused gate and up projections have twice the rank of the other modules, at the same
+     * LoRA scale.
+     */
     private boolean isDoubled() {
         return names(PARAMETERS).stream().anyMatch(name -> name.endsWith(FusedExperts.GATE_UP))
                 && root.path("rank_pattern").path(FUSED).intValue()
@@ -227,7 +235,10 @@ public record AdapterConfig(JsonNode root, String path) {
         };
     }
 
-    /** Returns the text of {@code adapter_config.json}. A base model from the Hub is named by id and commit, so that the adapter also opens on other machines. */
+    /**
+     * Returns the text of {@code adapter_config.json}. A base model from the Hub is named by id and commit, so that the
+     * adapter also opens on other machines.
+     */
     private static String json(Lora lora, ModelSource base, Modality modality) {
         List<Parameter> parameters = modality.shape().layout().parameters();
         ObjectNode root = JSON.createObjectNode();
@@ -258,7 +269,10 @@ public record AdapterConfig(JsonNode root, String path) {
         return root.toPrettyString() + "\n";
     }
 
-    /** Returns the head that a module belongs to, such as {@code classifier} for {@code classifier.dense}, or else the module itself. PEFT wraps a head as a whole, and cannot also wrap its submodules. */
+    /**
+     * Returns the head that a module belongs to, such as {@code classifier} for {@code classifier.dense}, or else the
+     * module itself. PEFT wraps a head as a whole, and cannot also wrap its submodules.
+     */
     private static String savedModule(String module) {
         return Stream.of(module.split("\\.", -1))
                 .filter(HEADS::contains)

@@ -126,7 +126,10 @@ record AdapterFolder(Storage storage, Path folder, String baseRevision) {
         }
     }
 
-    /** Returns the classifier configuration that Waggle saved with the adapter. PEFT saves none; the base model's configuration is then used, and a decoder's padding token is inferred. */
+    /**
+     * Returns the classifier configuration that Waggle saved with the adapter. PEFT saves none; the base model's
+     * configuration is then used, and a decoder's padding token is inferred.
+     */
     private ClassifierConfig classifier(ModelSpec spec) {
         if (storage.exists(new Path(folder, ModelFolder.CONFIG))) {
             return ClassifierConfig.of(
@@ -162,7 +165,10 @@ record AdapterFolder(Storage storage, Path folder, String baseRevision) {
         return localBase(config());
     }
 
-    /** Returns the folder of a local base model. A relative path is resolved against the working directory, then against the adapter's parent folder. */
+    /**
+     * Returns the folder of a local base model. A relative path is resolved against the working directory, then against
+     * the adapter's parent folder.
+     */
     private Path localBase(AdapterConfig adapter) {
         Path named = storage.qualified(adapter.base());
         return storage.exists(named) ? named : new Path(folder.getParent(), adapter.base());

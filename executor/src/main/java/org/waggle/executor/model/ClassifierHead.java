@@ -51,7 +51,10 @@ final class ClassifierHead {
                 encoder.valueBias());
     }
 
-    /** Returns an adapter's base model with a new pooler moved into the head, because the adapter may hold the pooler's weights. The stored weights are remapped to the changed parameter layout. */
+    /**
+     * Returns an adapter's base model with a new pooler moved into the head, because the adapter may hold the pooler's
+     * weights. The stored weights are remapped to the changed parameter layout.
+     */
     static Model withPooler(Model base, Predicate<String> isNew) {
         ModelSpec spec = base.spec();
         TextShape shape = withPooler(spec.text(), isNew);
@@ -97,7 +100,10 @@ final class ClassifierHead {
                 : new Model(model.spec(), new Seeded(stored, missing, deviation, seed), model.base(), model.hints());
     }
 
-    /** Stored weights plus random values for the missing parameters. Values are seeded by parameter name and index, so they don't depend on sharding. */
+    /**
+     * Stored weights plus random values for the missing parameters. Values are seeded by parameter name and index, so
+     * they don't depend on sharding.
+     */
     private record Seeded(StoredWeights stored, List<Parameter> missing, double deviation, Seed seed)
             implements InitialWeights {
         @Override

@@ -33,7 +33,10 @@ public final class FrozenTensors {
         this.copy = copy;
     }
 
-    /** Returns the non-text tensors that are stored with a model's base weights. Reads no file unless the model is multimodal. */
+    /**
+     * Returns the non-text tensors that are stored with a model's base weights. Reads no file unless the model is
+     * multimodal.
+     */
     public static FrozenTensors of(ModelShape shape, InitialWeights base) {
         if (!MultimodalNames.isMultimodal(shape.layout().parameters()) || !(base instanceof StoredWeights stored)) {
             return NONE;

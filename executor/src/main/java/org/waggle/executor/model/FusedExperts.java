@@ -15,9 +15,12 @@ import org.waggle.common.weights.WeightFiles;
 import org.waggle.executor.engine.ParameterLayout.Parameter;
 import org.waggle.executor.policy.InitialWeights;
 
-/** Splits an adapter that PEFT trained on the stacked experts of transformers 5 into LoRA matrices A and B per expert.
+/**
+ * Splits an adapter that PEFT trained on the stacked experts of transformers 5 into LoRA matrices A and B per expert.
  *
- * <p>For E experts and rank r, PEFT stores A as [E, r, inputs] and B as [outputs, r, E], flattened to matrices. The gate and up projections share their A, and usually have twice the rank of the other modules at the same scale. The other modules' matrices are then padded with zeros, which leaves B A unchanged.
+ * <p>For E experts and rank r, PEFT stores A as [E, r, inputs] and B as [outputs, r, E], flattened to matrices. The
+ * gate and up projections share their A, and usually have twice the rank of the other modules at the same scale. The
+ * other modules' matrices are then padded with zeros, which leaves B A unchanged.
  *
  * @param parameters which of {@code gate_up_proj} and {@code down_proj} are adapted; empty for a plain adapter
  * @param rank rank of all modules except {@code gate_up_proj}
@@ -40,7 +43,9 @@ record FusedExperts(Set<String> parameters, int rank, int gateUpRank) {
         return expert.group(1) + (!isDown(expert) && parameters.contains(DOWN) ? ".base_layer" : "") + expert.group(4);
     }
 
-    /** Returns an adapter's tensor names, with each stacked tensor replaced by the per-expert matrices that it contains. */
+    /**
+     * Returns an adapter's tensor names, with each stacked tensor replaced by the per-expert matrices that it contains.
+     */
     Set<String> unstacked(Set<String> tensors, Stream<String> matrices) {
         Set<String> names = new TreeSet<>(tensors);
         matrices.filter(name -> tensors.contains(storedName(name))).forEach(name -> {
@@ -94,7 +99,10 @@ record FusedExperts(Set<String> parameters, int rank, int gateUpRank) {
         return new Parameter(name, List.of(rows, columns), 0, Role.OTHER);
     }
 
-    /** Locates a LoRA matrix in a stored tensor. The target's upper left [rows, columns] block is every {@code stride}-th value of the source, from index {@code first}; the rest is zero. */
+    /**
+     * Locates a LoRA matrix in a stored tensor. The target's upper left [rows, columns] block is every
+     * {@code stride}-th value of the source, from index {@code first}; the rest is zero.
+     */
     private record Slice(Parameter target, Parameter source, int first, int stride, int rows, int columns)
             implements Serializable {
         float value(float[] stored, long index) {

@@ -48,7 +48,10 @@ public record HubModels(Storage storage, HubEnvironment environment) {
         this(storage, HubEnvironment.current());
     }
 
-    /** Returns the id pinned to its cached commit; empty unless the cache has all required files. First downloads any optional files that an earlier download skipped. */
+    /**
+     * Returns the id pinned to its cached commit; empty unless the cache has all required files. First downloads any
+     * optional files that an earlier download skipped.
+     */
     Optional<HubId> cached(HubId id) {
         Optional<HubId> cached = environment
                 .cache()
@@ -60,7 +63,10 @@ public record HubModels(Storage storage, HubEnvironment environment) {
         return cached;
     }
 
-    /** Downloads a model and returns its pinned id. The weights come last, so an unsupported model fails early and an interrupted download looks incomplete. */
+    /**
+     * Downloads a model and returns its pinned id. The weights come last, so an unsupported model fails early and an
+     * interrupted download looks incomplete.
+     */
     HubId download(HubId id) {
         if (environment.isOffline()) {
             throw RunException.input(
@@ -112,7 +118,9 @@ public record HubModels(Storage storage, HubEnvironment environment) {
         return local(environment.cache().snapshot(pinned));
     }
 
-    /** Converts a local path to a Hadoop path with the {@code file} scheme, since the default file system may be HDFS. */
+    /**
+     * Converts a local path to a Hadoop path with the {@code file} scheme, since the default file system may be HDFS.
+     */
     static Path local(java.nio.file.Path path) {
         return new Path("file", null, path.toAbsolutePath().toString());
     }

@@ -60,7 +60,10 @@ public record LoraSelection(ModelShape shape, String rule) {
         }
     }
 
-    /** Rejects a rule that selects a module which cannot be adapted, such as the embeddings or the LM head. PEFT would adapt these modules, so they must not be skipped silently. */
+    /**
+     * Rejects a rule that selects a module which cannot be adapted, such as the embeddings or the LM head. PEFT would
+     * adapt these modules, so they must not be skipped silently.
+     */
     private void requireLinear(Predicate<String> selects) {
         Stream<String> others = shape.layout().parameters().stream()
                 .filter(parameter -> parameter.shape().size() > 1 && !parameter.isLinear() && !parameter.isValueHead())

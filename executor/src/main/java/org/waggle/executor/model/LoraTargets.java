@@ -54,9 +54,13 @@ public record LoraTargets(List<String> modules) {
                 : Optional.empty();
     }
 
-    /** Infers the targets of a stored adapter from its tensors, since its configuration may hold a pattern or name modules of other architectures.
+    /**
+     * Infers the targets of a stored adapter from its tensors, since its configuration may hold a pattern or name
+     * modules of other architectures.
+     *
      * @param adapted full names of the modules that the adapter has tensors for
-     * @param listed the targets in the adapter's configuration; each that matches a module of this model must have tensors
+     * @param listed the targets in the adapter's configuration; each that matches a module of this model must have
+     *     tensors
      */
     List<String> ofAdapter(Set<String> adapted, List<String> listed) {
         Set<String> tooWide = selectors(
@@ -95,7 +99,10 @@ public record LoraTargets(List<String> modules) {
         return modules.stream().flatMap(module -> endings(module).stream()).collect(Collectors.toSet());
     }
 
-    /** Returns the suffixes of a module's name that can be targets, such as {@code c_proj} and {@code attn.c_proj} for {@code h.0.attn.c_proj}. They omit the layer index, because a target applies to all layers. */
+    /**
+     * Returns the suffixes of a module's name that can be targets, such as {@code c_proj} and {@code attn.c_proj} for
+     * {@code h.0.attn.c_proj}. They omit the layer index, because a target applies to all layers.
+     */
     private static List<String> endings(String module) {
         List<String> parts = List.of(module.split("\\.", -1));
         List<String> endings = new ArrayList<>();

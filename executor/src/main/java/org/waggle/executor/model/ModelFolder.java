@@ -128,7 +128,10 @@ public record ModelFolder(Storage storage, Path folder, String baseRevision) {
                 .filter(run -> storage.exists(run.recipe()));
     }
 
-    /** Reads the model's shape. If a classifier's configuration lists no labels, their number is the number of rows of its head. */
+    /**
+     * Reads the model's shape. If a classifier's configuration lists no labels, their number is the number of rows of
+     * its head.
+     */
     private TextShape shape() {
         String config = text(CONFIG);
         TextShape shape = ModelConfig.read(config, new Path(folder, CONFIG).toString());
@@ -182,7 +185,10 @@ public record ModelFolder(Storage storage, Path folder, String baseRevision) {
         }
     }
 
-    /** Returns a hint about any stored tensors that the configuration does not use. As in transformers, they are not an error. */
+    /**
+     * Returns a hint about any stored tensors that the configuration does not use. As in transformers, they are not an
+     * error.
+     */
     private List<String> hints(List<String> unused) {
         if (unused.isEmpty()) {
             return List.of();

@@ -25,12 +25,18 @@ public interface ModelFormat extends Plugin {
      */
     List<String> files(ModelFolder folder);
 
-    /** Returns glob patterns for substitutes to download if a repository lacks some of {@link #files}. Once the substitutes are in the folder, {@link #files} returns their names instead. */
+    /**
+     * Returns glob patterns for substitutes to download if a repository lacks some of {@link #files}. Once the
+     * substitutes are in the folder, {@link #files} returns their names instead.
+     */
     default List<String> alternatives(ModelFolder folder) {
         return List.of();
     }
 
-    /** Returns an explanation with conversion advice if a path holds a model of this format in a form that cannot be read; otherwise empty.
+    /**
+     * Returns an explanation with conversion advice if a path holds a model of this format in a form that cannot be
+     * read; otherwise empty.
+     *
      * @param path any file or folder that exists
      */
     default Optional<String> objection(ModelFolder path) {

@@ -27,7 +27,10 @@ public record ModelSource(Storage storage, Path path, Optional<HubId> hub, Strin
     private static final String BASE = "#base=";
     private static final Pattern NAME = Pattern.compile("(.*?)(?:" + BASE + "([0-9a-f]{40}))?\\z", Pattern.DOTALL);
 
-    /** Matches paths in commonly named local folders. A missing model with such a path is treated as a typo, and is not looked up on the Hub. */
+    /**
+     * Matches paths in commonly named local folders. A missing model with such a path is treated as a typo, and is not
+     * looked up on the Hub.
+     */
     private static final Pattern LOCAL =
             Pattern.compile("(runs|models|checkpoints|adapters|outputs?|results|target|tmp)/[^@]*");
 
@@ -66,7 +69,10 @@ public record ModelSource(Storage storage, Path path, Optional<HubId> hub, Strin
                 .or(this::unreadableForm);
     }
 
-    /** Returns an error reason if the path is a single file, or holds a quantized format that {@code config.json} does not declare (GGUF or ModelOpt). */
+    /**
+     * Returns an error reason if the path is a single file, or holds a quantized format that {@code config.json} does
+     * not declare (GGUF or ModelOpt).
+     */
     private Optional<String> unreadableForm() {
         if (Storage.reading(
                 path, () -> storage.fileSystem(path).getFileStatus(path).isFile())) {

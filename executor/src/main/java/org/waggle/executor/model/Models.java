@@ -74,7 +74,10 @@ public final class Models {
                 .orElse(models);
     }
 
-    /** Returns the model with the tokenizer saved in a checkpoint, or unchanged if there is none. The checkpoint may hold another model, from an earlier phase, or a model without a tokenizer file. */
+    /**
+     * Returns the model with the tokenizer saved in a checkpoint, or unchanged if there is none. The checkpoint may
+     * hold another model, from an earlier phase, or a model without a tokenizer file.
+     */
     private static Model withSavedTokenizer(Model model, Storage storage, Path checkpoint) {
         Path saved = new Path(checkpoint, model.spec().name());
         return storage.exists(new Path(saved, Tokenizer.RULES_FILE))

@@ -13,18 +13,27 @@ import org.waggle.executor.engine.AdapterLayout;
 import org.waggle.executor.engine.ModelShape;
 import org.waggle.executor.engine.ParameterLayout.Parameter;
 
-/** File and tensor names of {@link Multimodal} models. Tensor names vary with the transformers class that saved the model. */
+/**
+ * File and tensor names of {@link Multimodal} models. Tensor names vary with the transformers class that saved the
+ * model.
+ */
 final class MultimodalNames {
     /** The settings of the image and video processors. */
     static final List<String> PROCESSOR_FILES =
             List.of("processor_config.json", "preprocessor_config.json", "video_preprocessor_config.json");
 
-    /** Matches modules outside the text model. Used as PEFT's {@code exclude_modules}, since a target such as {@code q_proj} also matches in a vision encoder. */
+    /**
+     * Matches modules outside the text model. Used as PEFT's {@code exclude_modules}, since a target such as
+     * {@code q_proj} also matches in a vision encoder.
+     */
     static final String OTHER_MODULES = "(?!model\\.language_model\\.).*";
 
     private static final List<String> PREFIXES = List.of(Multimodal.PREFIX, "language_model.model.", "model.");
 
-    /** Matches a tensor name of the text model. Group 1 is PEFT's prefix, which may be empty, and group 2 is the name within the text model. */
+    /**
+     * Matches a tensor name of the text model. Group 1 is PEFT's prefix, which may be empty, and group 2 is the name
+     * within the text model.
+     */
     private static final Pattern TEXT = Pattern.compile("(base_model\\.model\\.|)model\\.(?:language_model\\.)?(.+)");
 
     private static final Pattern ADAPTED =

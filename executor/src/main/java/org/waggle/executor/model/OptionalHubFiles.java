@@ -21,7 +21,10 @@ import org.waggle.executor.hub.HubEnvironment;
 import org.waggle.executor.hub.HubId;
 import org.waggle.executor.prompt.ChatTemplate;
 
-/** Completes a cached model's optional files. Without them the model still loads, but with different prompts or stop tokens. The cache holds only files that were requested, so an absent file may still exist on the Hub.
+/**
+ * Completes a cached model's optional files. Without them the model still loads, but with different prompts or stop
+ * tokens. The cache holds only files that were requested, so an absent file may still exist on the Hub.
+ *
  * @param environment locates the cache and the client
  * @param pinned a model whose configuration, tokenizer and weights are cached
  */
@@ -106,7 +109,10 @@ record OptionalHubFiles(HubEnvironment environment, HubId pinned) {
                 .toList();
     }
 
-    /** Returns the files that this kind of model often has but the cache lacks, except files known not to exist on the Hub. */
+    /**
+     * Returns the files that this kind of model often has but the cache lacks, except files known not to exist on the
+     * Hub.
+     */
     private List<String> doubtful() {
         boolean hasTemplate = json(TOKENIZER_CONFIG).hasNonNull("chat_template");
         boolean generates = GENERATING
@@ -119,7 +125,10 @@ record OptionalHubFiles(HubEnvironment environment, HubId pinned) {
                 .toList();
     }
 
-    /** Parses a cached JSON file, or returns a missing node on failure. A damaged file is reported later, when the model is read. */
+    /**
+     * Parses a cached JSON file, or returns a missing node on failure. A damaged file is reported later, when the model
+     * is read.
+     */
     private JsonNode json(String file) {
         try {
             return Json.parse(Files.readAllBytes(snapshot().resolve(file)));

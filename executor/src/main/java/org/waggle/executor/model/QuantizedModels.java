@@ -19,7 +19,10 @@ import org.waggle.executor.policy.ModelSpec;
 public final class QuantizedModels {
     private QuantizedModels() {}
 
-    /** Returns the spec with another quantization. NF4 applies to all linear layers but heads and routers, unless a bitsandbytes checkpoint already determines the quantized layers.
+    /**
+     * Returns the spec with another quantization. NF4 applies to all linear layers but heads and routers, unless a
+     * bitsandbytes checkpoint already determines the quantized layers.
+     *
      * @throws RunException if NF4 is requested for a diffusion model
      */
     public static ModelSpec spec(ModelSpec spec, Quantization quantization) {
@@ -58,7 +61,10 @@ public final class QuantizedModels {
         return new Model(spec, model.weights().equals(stored) ? base : model.weights(), base, model.hints());
     }
 
-    /** Prepares a model for evaluation in Spark stages without dequantizing it. The stages hold trainable weights in float32, so a quantized model becomes the frozen base of a new adapter whose update is zero. */
+    /**
+     * Prepares a model for evaluation in Spark stages without dequantizing it. The stages hold trainable weights in
+     * float32, so a quantized model becomes the frozen base of a new adapter whose update is zero.
+     */
     public static Model forEvaluation(Model model, Storage storage) {
         if (model.spec().quantization() == Quantization.NONE || model.spec().adapter() instanceof Lora) {
             return model;
@@ -86,7 +92,10 @@ public final class QuantizedModels {
         return spec.withQuantized(names);
     }
 
-    /** Returns a predicate for the listed parameters that pass the test. It compares offsets, since a file may store the parameters under other names. */
+    /**
+     * Returns a predicate for the listed parameters that pass the test. It compares offsets, since a file may store the
+     * parameters under other names.
+     */
     private static Predicate<Parameter> matching(List<Parameter> parameters, Predicate<Parameter> test) {
         Set<Long> offsets =
                 parameters.stream().filter(test).map(Parameter::offset).collect(Collectors.toSet());

@@ -22,14 +22,20 @@ import org.waggle.executor.tokenizer.Tokenizer;
 public final class RewardModels {
     private RewardModels() {}
 
-    /** Writes the marker file which records that a new run's reward models score at {@link ScoredToken#LAST}. Call this before the run's recipe is written. */
+    /**
+     * Writes the marker file which records that a new run's reward models score at {@link ScoredToken#LAST}. Call this
+     * before the run's recipe is written.
+     */
     public static void markNewRun(Recipe recipe, Storage storage, RunFolder folder) {
         if (recipe.phases().stream().anyMatch(phase -> !phase.objective().trainsWriter())) {
             storage.replace(folder.scoredToken(), ScoredToken.LAST.stored().getBytes(StandardCharsets.UTF_8));
         }
     }
 
-    /** Returns the token at which a run's reward models are scored. A run started by an earlier release has no marker file, and keeps scoring at the end of the turn. */
+    /**
+     * Returns the token at which a run's reward models are scored. A run started by an earlier release has no marker
+     * file, and keeps scoring at the end of the turn.
+     */
     static ScoredToken scoredToken(Storage storage, RunFolder folder) {
         return storage.exists(folder.recipe()) && !storage.exists(folder.scoredToken())
                 ? ScoredToken.END_OF_TURN
@@ -82,7 +88,10 @@ public final class RewardModels {
                 .orElse(model);
     }
 
-    /** Returns a classifier configured for training. A model that was trained to score at the end-of-turn token keeps scoring there. */
+    /**
+     * Returns a classifier configured for training. A model that was trained to score at the end-of-turn token keeps
+     * scoring there.
+     */
     static Model forTraining(Model model, ScoredToken ofRun) {
         ModelSpec spec = model.spec();
         ClassifierConfig config = ClassifierConfig.of(spec.files());

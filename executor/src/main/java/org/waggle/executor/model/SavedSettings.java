@@ -24,13 +24,18 @@ import org.waggle.executor.prompt.ChatTemplate;
  * @param folder the model's folder
  */
 public record SavedSettings(Storage storage, Path folder) {
-    /** File name of the prompt settings. The file exists only if they differ from what the model's other files imply. */
+    /**
+     * File name of the prompt settings. The file exists only if they differ from what the model's other files imply.
+     */
     static final String PROMPTS_FILE = "waggle_prompts.yaml";
 
     static final String COLUMNS_FILE = "waggle_columns.yaml";
     static final String PRECISION_FILE = "waggle_precision.txt";
 
-    /** Name of the file which records that an adapter was trained on a quantized base. It is separate because PEFT warns of unknown keys in {@code adapter_config.json}. */
+    /**
+     * Name of the file which records that an adapter was trained on a quantized base. It is separate because PEFT warns
+     * of unknown keys in {@code adapter_config.json}.
+     */
     static final String QUANTIZATION_FILE = "waggle_quantization.txt";
 
     private static final String NF4 = "nf4";
@@ -62,7 +67,9 @@ public record SavedSettings(Storage storage, Path folder) {
                 .orElseGet(() -> implied(spec));
     }
 
-    /** Returns the guidance settings that a diffusion model was trained with; empty if it used its pipeline's default. */
+    /**
+     * Returns the guidance settings that a diffusion model was trained with; empty if it used its pipeline's default.
+     */
     public Optional<PromptRecipe> guidance() {
         return storedPrompts().filter(PromptRecipe.Guided.class::isInstance);
     }
@@ -71,7 +78,10 @@ public record SavedSettings(Storage storage, Path folder) {
         return text(PROMPTS_FILE).map(yaml -> StoredPrompts.read(shown(PROMPTS_FILE), yaml));
     }
 
-    /** Reads the prompt settings from the recipe of this checkpoint's run, the only place where earlier releases stored them. */
+    /**
+     * Reads the prompt settings from the recipe of this checkpoint's run, the only place where earlier releases stored
+     * them.
+     */
     private Optional<PromptRecipe> promptsOfRun() {
         return new ModelFolder(storage, folder)
                 .run()

@@ -61,7 +61,10 @@ public final class CudaDriver {
         return FOUND.gpus();
     }
 
-    /** Returns default values for the environment variables of CUDA and libtorch. A default applies only if its variable is not set. */
+    /**
+     * Returns default values for the environment variables of CUDA and libtorch. A default applies only if its variable
+     * is not set.
+     */
     static Map<String, String> defaults(Map<String, String> environment) {
         Map<String, String> defaults = new HashMap<>(SETTINGS);
         if ("0".equals(environment.get(TF32))) {

@@ -5,7 +5,10 @@ import java.util.stream.Stream;
 
 /** Explains the errors that libtorch raises when its build, the NVIDIA driver and the GPU do not fit together. */
 public final class CudaErrors {
-    /** The command that installs the CUDA 12.8 build. PyPI has the 12.6 build, which supports compute capabilities only up to 9.0. */
+    /**
+     * The command that installs the CUDA 12.8 build. PyPI has the 12.6 build, which supports compute capabilities only
+     * up to 9.0.
+     */
     public static final String INSTALL =
             "pip install torch==2.7.1+cu128 --index-url https://download.pytorch.org/whl/cu128";
 

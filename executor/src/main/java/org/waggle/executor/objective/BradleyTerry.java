@@ -59,7 +59,9 @@ public record BradleyTerry(
         this(1);
     }
 
-    /** Validates that the {@code objective} setting of a wrapping loss is a pairwise reward modeling loss with one head. */
+    /**
+     * Validates that the {@code objective} setting of a wrapping loss is a pairwise reward modeling loss with one head.
+     */
     public static void require(Objective objective) {
         Check.that(
                 objective.comparesPairs() && objective.values() == 1,

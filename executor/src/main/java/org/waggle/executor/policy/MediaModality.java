@@ -17,7 +17,10 @@ import org.waggle.executor.prompt.Prompts;
 
 /** The behavior of models that generate images or other media. */
 record MediaModality(MediaShape shape) implements Modality {
-    /** Default number of prompts previewed in the report. It is higher than for text, because images are compared at a glance. */
+    /**
+     * Default number of prompts previewed in the report. It is higher than for text, because images are compared at a
+     * glance.
+     */
     private static final int PREVIEWS = 10;
 
     @Override

@@ -71,7 +71,9 @@ public interface MediaShape extends ModelShape {
      */
     void validate(SamplingSettings settings);
 
-    /** Returns the SFT example of a prompt, with one trained token.
+    /**
+     * Returns the SFT example of a prompt, with one trained token.
+     *
      * @param completion a reference to the target output, such as a path, or that output encoded as text
      * @throws RunException if the target output cannot be read
      */
@@ -114,7 +116,10 @@ public interface MediaShape extends ModelShape {
         return GpuMemory.linear(this, precision, bytesPerStep() / tokensPerStep());
     }
 
-    /** Estimates sampling memory as a quarter of a training step's activations: without a backward pass, only the skip connections and one block's activations are kept. */
+    /**
+     * Estimates sampling memory as a quarter of a training step's activations: without a backward pass, only the skip
+     * connections and one block's activations are kept.
+     */
     @Override
     default DecodingMemory decodingMemory(Precision precision) {
         return new DecodingMemory(0, bytesPerStep() / 4, 0);

@@ -89,7 +89,10 @@ public sealed interface Modality extends Serializable permits TextModality, Medi
     /** Returns the texts of all tokens that completions can hold, joined in the order of their ids. */
     String vocabularyText(ModelSpec spec);
 
-    /** Caps the combined length of a prompt and its completion at the context length, if the model holds both in one context. */
+    /**
+     * Caps the combined length of a prompt and its completion at the context length, if the model holds both in one
+     * context.
+     */
     int withinContext(long tokens);
 
     /**
@@ -109,7 +112,10 @@ public sealed interface Modality extends Serializable permits TextModality, Medi
     /** Returns the defaults for sampling lengths and previews that a recipe does not set. */
     SamplingDefaults samplingDefaults();
 
-    /** Tests on this machine the batch invariance that {@link #reproducibility} describes. Returns the smallest batch size that violates it, or else 0. */
+    /**
+     * Tests on this machine the batch invariance that {@link #reproducibility} describes. Returns the smallest batch
+     * size that violates it, or else 0.
+     */
     int firstBatchDifference(ComputeSettings settings);
 
     /** Returns a user-facing description of how far sampling is batch-invariant. */
@@ -118,6 +124,9 @@ public sealed interface Modality extends Serializable permits TextModality, Medi
     /** Returns the reasons why a repeated step on a GPU can give other weights. */
     List<String> gpuWarnings();
 
-    /** Applies {@code text} or {@code media} to the shape, according to the modality. This lets packages that this package cannot depend on choose an implementation; each does so in one place. */
+    /**
+     * Applies {@code text} or {@code media} to the shape, according to the modality. This lets packages that this
+     * package cannot depend on choose an implementation; each does so in one place.
+     */
     <T> T select(Function<TextShape, T> text, Function<MediaShape, T> media);
 }

@@ -95,7 +95,10 @@ public record ModelSpec(
         return modality.weightsFile();
     }
 
-    /** Returns the trainable parameters in flat-vector order: the adapter's if there is an adapter, else all of the model's. */
+    /**
+     * Returns the trainable parameters in flat-vector order: the adapter's if there is an adapter, else all of the
+     * model's.
+     */
     public List<Parameter> trained() {
         return adapter instanceof Lora lora
                 ? AdapterLayout.of(shape(), lora).parameters()

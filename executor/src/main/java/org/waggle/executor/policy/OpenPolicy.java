@@ -24,7 +24,10 @@ public record OpenPolicy(ModelSpec spec, Policy policy, Prompts prompts) impleme
         return new OpenPolicy(spec, spec.shape().open(settings, weights), TokenizerCache.prompts(spec));
     }
 
-    /** Opens a frozen model, for inference or as an adapter's base. Models opened from equal sources share the memory of their weights. */
+    /**
+     * Opens a frozen model, for inference or as an adapter's base. Models opened from equal sources share the memory of
+     * their weights.
+     */
     public static OpenPolicy frozen(ModelSpec spec, ComputeSettings settings, FrozenSource weights) {
         Prompts prompts = TokenizerCache.prompts(spec);
         return new OpenPolicy(

@@ -12,7 +12,10 @@ import java.io.Serializable;
  * @param inTurn whether the nodes' weights of this model are loaded one at a time
  */
 public record PolicyKey(String run, String model, int node, long version, boolean inTurn) implements Serializable {
-    /** Returns whether opening {@code other} evicts this entry. A driver's runs are sequential, so a key of another run always evicts it. */
+    /**
+     * Returns whether opening {@code other} evicts this entry. A driver's runs are sequential, so a key of another run
+     * always evicts it.
+     */
     boolean isOutdatedBy(PolicyKey other) {
         return !run.equals(other.run) || (model.equals(other.model) && isOlderOrInTurnBefore(other));
     }

@@ -28,7 +28,10 @@ final class Continuation {
                 .orElseGet(() -> tokenizer.encode(piece));
     }
 
-    /** Returns the tokens of {@code piece} when it follows {@code context}; empty if the piece changes the context's tokens, or the vocabulary lacks a character. */
+    /**
+     * Returns the tokens of {@code piece} when it follows {@code context}; empty if the piece changes the context's
+     * tokens, or the vocabulary lacks a character.
+     */
     private static Optional<int[]> after(Tokenizer tokenizer, String context, String piece) {
         try {
             int[] before = tokenizer.encode(context);

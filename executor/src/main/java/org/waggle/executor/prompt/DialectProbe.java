@@ -36,7 +36,10 @@ record DialectProbe(Function<ObjectNode, String> template) {
     private static final List<UnaryOperator<ObjectNode>> RESULTS =
             List.of(UnaryOperator.identity(), ToolInputs::withCallIds, ToolInputs::asToolResponses);
 
-    /** The tool call formats of Phi-4-mini, Granite 3 and SmolLM3, whose templates expect calls as part of the assistant's text. */
+    /**
+     * The tool call formats of Phi-4-mini, Granite 3 and SmolLM3, whose templates expect calls as part of the
+     * assistant's text.
+     */
     private static final List<TextCalls> TEXT_CALLS = List.of(
             new TextCalls("<|/tool|>", new MarkedJson(), InlineTools.listed("<|tool_call|>[", "]<|/tool_call|>")),
             new TextCalls("<|start_of_role|>", new MarkedJson(), InlineTools.listed("<|tool_call|>[", "]")),
@@ -45,7 +48,10 @@ record DialectProbe(Function<ObjectNode, String> template) {
     private static final Pattern HERMES = Pattern.compile("<tool_call>\\s*\\{\"name\": \"probe_call\"");
     private static final String LLAMA = "{\"name\": \"probe_call\", \"parameters\"";
 
-    /** How to parse and write tool calls for a template that is recognized by the text {@code cue} in a prompt with tools. */
+    /**
+     * How to parse and write tool calls for a template that is recognized by the text {@code cue} in a prompt with
+     * tools.
+     */
     private record TextCalls(String cue, CallSyntax syntax, InlineTools writer) {}
 
     /** Returns the template's own dialect; empty if it omits tools, or writes calls in a syntax that is not parsed. */
@@ -104,7 +110,10 @@ record DialectProbe(Function<ObjectNode, String> template) {
                         chat -> calls.writer().rewriteCalls(rewrite.apply(chat))));
     }
 
-    /** Renders the probe conversation; empty unless the text contains the tool's definition and its result. The result uses another tool name, so that it cannot be mistaken for the call. */
+    /**
+     * Renders the probe conversation; empty unless the text contains the tool's definition and its result. The result
+     * uses another tool name, so that it cannot be mistaken for the call.
+     */
     private Optional<String> rendered(UnaryOperator<ObjectNode> rewrite) {
         String schema = Chats.toolSchema(TOOL, "x", "{\"type\": \"object\", \"properties\": {}}");
         ObjectNode chat = Chats.tree(Chats.withTools(question(), List.of(schema)));

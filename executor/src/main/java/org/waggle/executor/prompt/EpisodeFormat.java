@@ -31,13 +31,19 @@ import org.waggle.executor.toolcall.TurnParser;
  * <p>An instance follows one episode, on one thread: {@link #prompt}, then {@link #action} and {@link #bridge} in turn.
  */
 public final class EpisodeFormat {
-    /** The JSON key that marks a chat whose tool calls will be parsed. Such a chat must be rendered in a tool syntax that Waggle can parse. */
+    /**
+     * The JSON key that marks a chat whose tool calls will be parsed. Such a chat must be rendered in a tool syntax
+     * that Waggle can parse.
+     */
     static final String PARSES_CALLS = "parses_tool_calls";
 
     private static final String TURN = "waggleprobeturn";
     private static final String TRUNCATED = "\n[truncated]";
 
-    /** Assumed maximum characters per token; few tokens are longer. A text to truncate is first cut by this estimate, to avoid tokenizing all of it. */
+    /**
+     * Assumed maximum characters per token; few tokens are longer. A text to truncate is first cut by this estimate, to
+     * avoid tokenizing all of it.
+     */
     private static final int TOKEN_CHARACTERS = 64;
 
     private final Prompts prompts;
@@ -78,7 +84,10 @@ public final class EpisodeFormat {
                 : new Chat(tree.put(PARSES_CALLS, true).toString());
     }
 
-    /** Returns the problem marked so that its stored tool calls render as in an episode, where the environment has added its tools. */
+    /**
+     * Returns the problem marked so that its stored tool calls render as in an episode, where the environment has added
+     * its tools.
+     */
     public static Problem withCallsParsed(Problem problem) {
         Chat chat =
                 new Chat(Chats.tree(Chats.of(problem)).put(PARSES_CALLS, true).toString());
@@ -90,7 +99,10 @@ public final class EpisodeFormat {
         return opening.has(PARSES_CALLS) && prompts.dialect().source() == ToolDialect.Source.FALLBACK;
     }
 
-    /** Returns the prompt of the first turn. Special tokens in a message are encoded as ordinary text, except in assistant messages. */
+    /**
+     * Returns the prompt of the first turn. Special tokens in a message are encoded as ordinary text, except in
+     * assistant messages.
+     */
     public int[] prompt() {
         ObjectNode chat = opening.deepCopy();
         char mark = Turns.unused(chat.toString());
@@ -111,7 +123,10 @@ public final class EpisodeFormat {
         return encode(text, 0, mark);
     }
 
-    /** Returns whether the prompt or an observation so far contained the text of a control token, which was encoded as ordinary text. */
+    /**
+     * Returns whether the prompt or an observation so far contained the text of a control token, which was encoded as
+     * ordinary text.
+     */
     public boolean hasEscapedControlTokens() {
         return hasEscapedControlTokens;
     }
@@ -165,7 +180,10 @@ public final class EpisodeFormat {
                 .orElseThrow();
     }
 
-    /** Returns an assistant message that stands in for a sampled turn. As in TRL, one tool call stands for any number, because Llama's templates reject more. */
+    /**
+     * Returns an assistant message that stands in for a sampled turn. As in TRL, one tool call stands for any number,
+     * because Llama's templates reject more.
+     */
     private static ObjectNode placeholder(String word, boolean isCall) {
         return Chats.message(isCall ? new Action("", List.of(new ToolCall(word, "{\"x\":1}"))) : new Action(word));
     }

@@ -40,7 +40,10 @@ record InlineTools(String arguments, String before, String between, String after
         return new InlineTools(OpenAiToolCalls.ARGUMENTS, before, ", ", after, "%s");
     }
 
-    /** Returns a copy of the chat with its tool calls written as message text. Definitions and results are left to the template. */
+    /**
+     * Returns a copy of the chat with its tool calls written as message text. Definitions and results are left to the
+     * template.
+     */
     ObjectNode rewriteCalls(ObjectNode chat) {
         ObjectNode rewritten = chat.deepCopy();
         ArrayNode messages = rewritten.putArray(MESSAGES);

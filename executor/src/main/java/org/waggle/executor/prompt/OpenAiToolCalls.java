@@ -72,7 +72,10 @@ final class OpenAiToolCalls {
         }
     }
 
-    /** Returns whether the template accepts tool arguments as JSON objects. Some, such as DeepSeek's, paste arguments as text, so an object fails or prints as a Python dict. */
+    /**
+     * Returns whether the template accepts tool arguments as JSON objects. Some, such as DeepSeek's, paste arguments as
+     * text, so an object fails or prints as a Python dict.
+     */
     private static boolean takesObjects(ObjectNode chat, Function<ObjectNode, String> render) {
         ObjectNode probe = chat.deepCopy();
         functions(probe).forEach(function -> function.putObject(ARGUMENTS).put("waggle_probe", "x"));

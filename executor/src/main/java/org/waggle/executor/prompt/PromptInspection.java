@@ -28,7 +28,10 @@ public record PromptInspection(Prompts prompts) {
                 .findFirst();
     }
 
-    /** Returns the EOS token if a plain-text completion ends in EOS followed by whitespace, which causes a second EOS to be appended. */
+    /**
+     * Returns the EOS token if a plain-text completion ends in EOS followed by whitespace, which causes a second EOS to
+     * be appended.
+     */
     public Optional<String> repeatedEos(Problem problem, Stream<String> completions) {
         if (usesTemplate(problem) || prompts.isEncoder()) {
             return Optional.empty();

@@ -86,7 +86,10 @@ public final class Prompts {
         return new Prompts(tokenizer, template, recipe, Clock.system(ZoneId.systemDefault()), pooling, encoder);
     }
 
-    /** Returns a formatter for a reward model, which reads a prompt and its completion as one text and scores it at the end. */
+    /**
+     * Returns a formatter for a reward model, which reads a prompt and its completion as one text and scores it at the
+     * end.
+     */
     public Prompts pooled(Pooling rule) {
         return new Prompts(tokenizer, template, recipe, clock, Optional.of(rule), Optional.empty());
     }
@@ -278,7 +281,10 @@ public final class Prompts {
                 .toList();
     }
 
-    /** Returns a completion as messages: the problem's stored messages, with any reasoning or tool calls, if they end with {@code text}; else a new assistant message. */
+    /**
+     * Returns a completion as messages: the problem's stored messages, with any reasoning or tool calls, if they end
+     * with {@code text}; else a new assistant message.
+     */
     private static ArrayNode completion(Problem problem, String text) {
         ArrayNode stored = stored(problem, REPLY);
         JsonNode last = stored.path(stored.size() - 1);
@@ -333,7 +339,10 @@ public final class Prompts {
         return isChat(problem) && !usesTranscript();
     }
 
-    /** Returns whether the model is an encoder that reads a plain transcript instead of using a chat template. A template yields one text, so it can apply only to joined input. */
+    /**
+     * Returns whether the model is an encoder that reads a plain transcript instead of using a chat template. A
+     * template yields one text, so it can apply only to joined input.
+     */
     private boolean usesTranscript() {
         return encoder.isPresent() && (settings.isEmpty() || encoder.get().input() != EncoderInput.JOINED);
     }

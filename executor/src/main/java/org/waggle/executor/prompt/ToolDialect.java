@@ -44,7 +44,10 @@ record ToolDialect(CallSyntax syntax, Source source, UnaryOperator<ObjectNode> r
         return new ToolDialect(syntax, source, rewrite);
     }
 
-    /** Returns whether a chat is rewritten for this dialect: in an episode, or if the recipe selects the Hermes or Llama 3 format. Otherwise the template gets the chat as transformers would pass it. */
+    /**
+     * Returns whether a chat is rewritten for this dialect: in an episode, or if the recipe selects the Hermes or Llama
+     * 3 format. Otherwise the template gets the chat as transformers would pass it.
+     */
     static boolean appliesTo(ObjectNode chat, ToolFormat format) {
         return chat.has(EpisodeFormat.PARSES_CALLS) || format == ToolFormat.HERMES || format == ToolFormat.LLAMA3_JSON;
     }

@@ -29,7 +29,10 @@ final class ToolInputs {
         return copy.has(Chats.TOOLS) ? copy.set("xml_tools", copy.get(Chats.TOOLS)) : copy;
     }
 
-    /** Puts the tool definitions as JSON text in the system message's {@code tools}, where Phi-4-mini's template reads them. */
+    /**
+     * Puts the tool definitions as JSON text in the system message's {@code tools}, where Phi-4-mini's template reads
+     * them.
+     */
     static ObjectNode inSystemMessage(ObjectNode chat) {
         ObjectNode copy = chat.deepCopy();
         ArrayNode functions = copy.arrayNode();
@@ -41,7 +44,10 @@ final class ToolInputs {
         return copy;
     }
 
-    /** Moves the system message to the start of the last user message. Mistral's earlier templates write it there, but drop it once another message follows. An episode keeps its prompt, so SFT must keep the system message too. */
+    /**
+     * Moves the system message to the start of the last user message. Mistral's earlier templates write it there, but
+     * drop it once another message follows. An episode keeps its prompt, so SFT must keep the system message too.
+     */
     static ObjectNode systemInLastQuestion(ObjectNode chat) {
         ObjectNode copy = chat.deepCopy();
         ArrayNode messages = copy.withArray(Chats.MESSAGES);
@@ -64,7 +70,9 @@ final class ToolInputs {
         return message.path(Chats.CONTENT).asText();
     }
 
-    /** Gives tool results the role {@code tool_response}, the only role by which Granite 3.0's template recognizes them. */
+    /**
+     * Gives tool results the role {@code tool_response}, the only role by which Granite 3.0's template recognizes them.
+     */
     static ObjectNode asToolResponses(ObjectNode chat) {
         ObjectNode copy = chat.deepCopy();
         for (JsonNode message : copy.path(Chats.MESSAGES)) {

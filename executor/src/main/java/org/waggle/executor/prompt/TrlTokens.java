@@ -21,7 +21,10 @@ import org.waggle.executor.tokenizer.Tokenizer;
  */
 public record TrlTokens(Prompts prompts, ObjectNode variables) {
 
-    /** Tokenizes a prompt with its completion, and marks all tokens as trained. EOS is appended to plain text that does not end with EOS. */
+    /**
+     * Tokenizes a prompt with its completion, and marks all tokens as trained. EOS is appended to plain text that does
+     * not end with EOS.
+     */
     public MaskedTokens whole(JsonNode prompt, JsonNode completion) {
         Tokenizer tokenizer = prompts.tokenizer();
         if (prompt.isArray()) {

@@ -58,7 +58,10 @@ record Turns(Tokenizer tokenizer, Function<ObjectNode, String> template, ObjectN
         return passages;
     }
 
-    /** Renders the conversation with {@code mark} before and after each assistant turn. Each turn is rendered as if it were the final message, so it keeps its reasoning, as in TRL's training templates. */
+    /**
+     * Renders the conversation with {@code mark} before and after each assistant turn. Each turn is rendered as if it
+     * were the final message, so it keeps its reasoning, as in TRL's training templates.
+     */
     String marked(char mark) {
         JsonNode messages = chat.path(MESSAGES);
         String whole = upTo(messages.size(), false);
@@ -93,7 +96,10 @@ record Turns(Tokenizer tokenizer, Function<ObjectNode, String> template, ObjectN
                 : end;
     }
 
-    /** Returns a turn with {@code mark} around its trained text. Restores any text, such as a reasoning block, that the template writes before the turn's content only in the final message. */
+    /**
+     * Returns a turn with {@code mark} around its trained text. Restores any text, such as a reasoning block, that the
+     * template writes before the turn's content only in the final message.
+     */
     private String asLast(int message, String context, String turn, char mark) {
         String before = upTo(message, true);
         String through = upTo(message + 1, false);

@@ -73,7 +73,9 @@ public final class ForkedProcess extends Process {
         }
     }
 
-    /** Has the parent kill this worker and collect its exit code. Until then, the worker's process id cannot be reused. */
+    /**
+     * Has the parent kill this worker and collect its exit code. Until then, the worker's process id cannot be reused.
+     */
     private synchronized void reap() {
         if (exit == null) {
             exit = parent.send(JsonNodeFactory.instance

@@ -8,7 +8,10 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ExecutorService;
 import org.waggle.executor.guard.Background;
 
-/** Relays messages between a reward function and the workers that hold its episodes' environment instances; see {@code remote.py}. */
+/**
+ * Relays messages between a reward function and the workers that hold its episodes' environment instances; see
+ * {@code remote.py}.
+ */
 public final class InstanceRelay implements AutoCloseable {
     private static final Map<Long, Owner> LENT = new ConcurrentHashMap<>();
     private static final ExecutorService RELAY = Background.pool("waggle-python-relay", 16);

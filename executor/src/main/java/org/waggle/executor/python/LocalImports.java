@@ -50,7 +50,10 @@ public final class LocalImports {
         return imports.sources;
     }
 
-    /** Returns the import root of a file, given its absolute path. This is the file's folder, or the folder above its package if the file has a top-level relative import. */
+    /**
+     * Returns the import root of a file, given its absolute path. This is the file's folder, or the folder above its
+     * package if the file has a top-level relative import.
+     */
     public static Path rootOf(Path file) {
         int levels = relativeLevels(file);
         Path root = Objects.requireNonNull(file.getParent());

@@ -35,7 +35,10 @@ public final class PythonCalls {
     private final AtomicInteger inFlight = new AtomicInteger();
     private volatile long lastUsedNanos = System.nanoTime();
 
-    /** Identifies a worker. It includes the Spark session's file folder, because a driver can outlive its session and an old worker would keep looking in the old folder. */
+    /**
+     * Identifies a worker. It includes the Spark session's file folder, because a driver can outlive its session and an
+     * old worker would keep looking in the old folder.
+     */
     private record Key(String run, Object code, Optional<Path> sparkFiles) {}
 
     /** Additional workers that run the same code as this worker, and stop with it. */

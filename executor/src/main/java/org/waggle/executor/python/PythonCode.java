@@ -136,7 +136,9 @@ public record PythonCode(byte[] archive) implements Serializable {
         return new PythonCode(bytes.toByteArray());
     }
 
-    /** Returns whether this archive and {@code other} have the same sources and pickle, wherever they were read from. */
+    /**
+     * Returns whether this archive and {@code other} have the same sources and pickle, wherever they were read from.
+     */
     public boolean hasSameCode(PythonCode other) {
         Map<String, byte[]> others = other.entries();
         return entries().entrySet().stream()
@@ -166,7 +168,9 @@ public record PythonCode(byte[] archive) implements Serializable {
         return data.bundle(file, workingFolder.resolve(file).normalize());
     }
 
-    /** Returns this code, redirected to the received copies of its {@link #files} if this machine lacks the originals. */
+    /**
+     * Returns this code, redirected to the received copies of its {@link #files} if this machine lacks the originals.
+     */
     PythonCode located(String file) {
         return ReceivedFiles.ofProcess()
                 .copy(file)

@@ -25,7 +25,10 @@ import org.waggle.common.storage.FileBundle;
 final class PythonData {
     private static final Logger LOG = LoggerFactory.getLogger(PythonData.class);
 
-    /** Matches a relative path in a string literal, up to any placeholder. Hidden files such as .env are left out, because they tend to hold secrets. */
+    /**
+     * Matches a relative path in a string literal, up to any placeholder. Hidden files such as .env are left out,
+     * because they tend to hold secrets.
+     */
     private static final Pattern LITERAL =
             Pattern.compile("(?U)(?<=[\"']|}/)((?:\\.\\.?/){0,9}\\w[\\w .+/-]{0,255}?)(?=[\"']|/[\\w.-]*+[{*%])");
 

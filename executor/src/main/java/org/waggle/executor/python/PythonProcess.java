@@ -70,7 +70,10 @@ public final class PythonProcess {
     private final AtomicLong sent = new AtomicLong();
     private volatile @Nullable Exception failure;
 
-    /** The thread that writes requests. A write blocks while the worker is busy, which must not hold a caller past its time limit. */
+    /**
+     * The thread that writes requests. A write blocks while the worker is busy, which must not hold a caller past its
+     * time limit.
+     */
     private final ExecutorService writer = Background.pool("waggle-python-stdin", 1);
 
     private PythonProcess(Process process, String firstLines) {
@@ -208,7 +211,10 @@ public final class PythonProcess {
         }
     }
 
-    /** Closes the worker's standard input so that it runs its exit handlers, and kills it if it is still running after a second. */
+    /**
+     * Closes the worker's standard input so that it runs its exit handlers, and kills it if it is still running after a
+     * second.
+     */
     public void stop() {
         CompletableFuture.delayedExecutor(1, TimeUnit.SECONDS).execute(this::kill);
         try {

@@ -34,7 +34,10 @@ public record WorkerProgram(String run, String file, String executable, CodeSour
                 () -> PythonCode.read(ResourceFiles.locate(file).toString()));
     }
 
-    /** Returns a program for code that the driver has read outside a run. Equal code shares a worker. After a long idle time, that worker is stopped when another run starts its own. */
+    /**
+     * Returns a program for code that the driver has read outside a run. Equal code shares a worker. After a long idle
+     * time, that worker is stopped when another run starts its own.
+     */
     public static WorkerProgram of(PythonComponent component, PythonCode code) {
         String version = UUID.nameUUIDFromBytes(code.archive()).toString();
         String file = component.file();
@@ -62,7 +65,9 @@ public record WorkerProgram(String run, String file, String executable, CodeSour
         return PythonProcess.start(function, interpreter(fetched), description(fetched));
     }
 
-    /** Starts the process that further workers are forked from.
+    /**
+     * Starts the process that further workers are forked from.
+     *
      * @param libraries the libraries to import, as the first worker reported them
      */
     public PythonProcess startParent(String function, String libraries) {

@@ -92,7 +92,10 @@ public record Ensemble(
         members.forEach(member -> member.validate(problem));
     }
 
-    /** Returns the highest-ranking kind among the members: learned kinds rank first, and ties go to a kind that is a score. */
+    /**
+     * Returns the highest-ranking kind among the members: learned kinds rank first, and ties go to a kind that is a
+     * score.
+     */
     @Override
     public Kind kind() {
         return members.stream()

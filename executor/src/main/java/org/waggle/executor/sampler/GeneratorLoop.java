@@ -21,7 +21,9 @@ public abstract class GeneratorLoop implements Generator {
     private final AtomicInteger opened = new AtomicInteger();
     private int closed;
 
-    /** A request to generate one turn of a sequence.
+    /**
+     * A request to generate one turn of a sequence.
+     *
      * @param sequence index of the sequence, in the order of opening
      * @param joined supplies all tokens before the turn as one array
      * @param appended the trailing context tokens that were in neither the prompt nor an earlier turn

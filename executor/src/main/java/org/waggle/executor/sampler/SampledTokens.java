@@ -67,7 +67,10 @@ public final class SampledTokens {
         return length > 0 && stop.endsAfter(tokens, length);
     }
 
-    /** Returns the sampled tokens, of which there must be at least one, as a completion. An unfinished completion counts as truncated by length. */
+    /**
+     * Returns the sampled tokens, of which there must be at least one, as a completion. An unfinished completion counts
+     * as truncated by length.
+     */
     public Completion completion() {
         TokenTrace trace = TokenTrace.sampled(
                 Arrays.copyOf(logpSampled, length), Arrays.copyOf(logpPolicy, length), Arrays.copyOf(entropy, length));

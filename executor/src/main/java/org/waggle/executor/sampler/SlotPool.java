@@ -27,7 +27,10 @@ public final class SlotPool {
         return free.size();
     }
 
-    /** Returns whether at least a quarter of the slots are free. Refilling waits for this, because prefilling a few prompts costs nearly as much as prefilling many. */
+    /**
+     * Returns whether at least a quarter of the slots are free. Refilling waits for this, because prefilling a few
+     * prompts costs nearly as much as prefilling many.
+     */
     public boolean isWorthRefilling() {
         return free.size() * 4 >= session.slots();
     }

@@ -21,11 +21,16 @@ import org.waggle.executor.reward.external.TrlReward;
 import org.waggle.executor.rollout.GroupSampling;
 import org.waggle.executor.rollout.SingleTurns;
 
-/** Runs a user-specified sampler outside a training run.
+/**
+ * Runs a user-specified sampler outside a training run.
+ *
  * @param scorer holds the rewards that the user specified for the sampler; null if there are none
  */
 public record SamplerRunner(Sampler sampler, @Nullable ScoreWorker scorer) implements Serializable {
-    /** Maximum number of decoding slots that a sampler may need outside a run, where there is no recipe to plan memory from. */
+    /**
+     * Maximum number of decoding slots that a sampler may need outside a run, where there is no recipe to plan memory
+     * from.
+     */
     public static final int MAX_SLOTS = 256;
 
     /** Returns the worker that computes the sampler's rewards; empty if there are no rewards. */
@@ -45,7 +50,9 @@ public record SamplerRunner(Sampler sampler, @Nullable ScoreWorker scorer) imple
                 .orElse(Map.of());
     }
 
-    /** Returns a copy in which the code of the TRL rewards is already read, so that executors need not read their files. */
+    /**
+     * Returns a copy in which the code of the TRL rewards is already read, so that executors need not read their files.
+     */
     public SamplerRunner withCode() {
         SortedMap<String, Reward> bound = new TreeMap<>(channels());
         bound.replaceAll((name, reward) -> (Reward) Components.replace(reward, TrlReward.class, TrlReward::withCode));
@@ -82,7 +89,9 @@ public record SamplerRunner(Sampler sampler, @Nullable ScoreWorker scorer) imple
                 rewards().flatMap(worker -> worker.guiding(sampler)));
     }
 
-    /** Samples a group for each request. All groups share one id, so that no reward's seed depends on a request's index. */
+    /**
+     * Samples a group for each request. All groups share one id, so that no reward's seed depends on a request's index.
+     */
     public List<Group> run(OpenPolicy policy, List<Sampler.Request> requests, int slots) {
         List<GroupId> ids = Collections.nCopies(requests.size(), new GroupId(1, 0, 0));
         return requests.isEmpty() ? List.of() : sampling(slots).run(policy, 0, ids, requests);

@@ -56,7 +56,9 @@ public record ScoreWorker(ChannelWorker channels, Guarded<Composer> composer) im
                 scores -> worker.apply(scores.group()).compose(scores));
     }
 
-    /** Returns a worker that scores with the named channel, or with the sum of all channels if {@code channel} is empty. */
+    /**
+     * Returns a worker that scores with the named channel, or with the sum of all channels if {@code channel} is empty.
+     */
     public static ScoreWorker summing(ChannelWorker channels, String channel) {
         ChannelWorker used = channels.only(name -> channel.isEmpty() || name.equals(channel));
         Map<String, Double> weights =

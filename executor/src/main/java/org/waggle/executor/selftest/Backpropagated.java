@@ -29,7 +29,10 @@ record Backpropagated(TokenScores scores, float[] gradient) {
         return new Backpropagated(scores, gradient);
     }
 
-    /** Returns the forward and backward errors against a reference model. Each parameter's gradient is compared separately, so that a large matrix cannot hide an error in a norm weight or bias. */
+    /**
+     * Returns the forward and backward errors against a reference model. Each parameter's gradient is compared
+     * separately, so that a large matrix cannot hide an error in a norm weight or bias.
+     */
     Map<Stage, Double> errors(TinyModel model, Policy reference) {
         try (GradientAccumulator sum = reference.accumulator()) {
             Backpropagated expected = by(model, sum);

@@ -26,7 +26,10 @@ record Decoded(int[][] tokens, float[][] logp) {
     private static final int STEPS = 2 * TURN;
     private static final SamplingSettings PLAIN = new SamplingSettings(1, 0, 1, 0, STEPS);
 
-    /** Sampling settings that exercise the top-p and min-p kernels, but exclude too little probability for rounding at their thresholds to matter. */
+    /**
+     * Sampling settings that exercise the top-p and min-p kernels, but exclude too little probability for rounding at
+     * their thresholds to matter.
+     */
     private static final SamplingSettings FILTERED = new SamplingSettings(1, 0, 0.9999, 1e-6, STEPS);
 
     private static final int[] APPENDED = TinyModel.tokens(8, 3);
@@ -55,7 +58,10 @@ record Decoded(int[][] tokens, float[][] logp) {
         return decoded;
     }
 
-    /** Returns the decoding and sampling errors against a reference model. Rounding can change a sampled token, so the reference scores these tokens instead of sampling its own. */
+    /**
+     * Returns the decoding and sampling errors against a reference model. Rounding can change a sampled token, so the
+     * reference scores these tokens instead of sampling its own.
+     */
     Map<Stage, Double> errors(Policy reference) {
         if (Arrays.stream(tokens).flatMapToInt(Arrays::stream).anyMatch(id -> id < 0 || id >= TinyModel.VOCABULARY)) {
             return Map.of(Stage.SAMPLING, Double.POSITIVE_INFINITY);

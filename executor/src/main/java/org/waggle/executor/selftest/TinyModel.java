@@ -40,7 +40,10 @@ record TinyModel(String name, ModelSpec spec, Activations activations, Offload o
              "head_dim": 16, "linear_num_key_heads": 2, "linear_key_head_dim": 16, "linear_num_value_heads": 4,
              "linear_value_head_dim": 8}""";
 
-    /** Returns the test models, which cover the engine's tuned and general paths. The Llama has five layers, because the outer four always train in float32. */
+    /**
+     * Returns the test models, which cover the engine's tuned and general paths. The Llama has five layers, because the
+     * outer four always train in float32.
+     */
     static List<TinyModel> all() {
         ModelSpec llama = specOf(new DecoderShape(VOCABULARY, 64, 128, 5, 4, 2, 32, 64, 10_000, 1e-5, false));
         ModelSpec gpt2 = specOf(ModelConfig.read(GPT2, "the self-test"));
@@ -63,7 +66,10 @@ record TinyModel(String name, ModelSpec spec, Activations activations, Offload o
         return spec.with(new Lora(8, 2, List.of(targets)), spec.files());
     }
 
-    /** Returns the spec with its linear layers in NF4, except in layer 1, so that both quantized and unquantized matrices are uploaded to the device. */
+    /**
+     * Returns the spec with its linear layers in NF4, except in layer 1, so that both quantized and unquantized
+     * matrices are uploaded to the device.
+     */
     private static ModelSpec inNf4(ModelSpec spec) {
         Set<String> names = spec.shape().layout().parameters().stream()
                 .filter(Parameter::isLinear)

@@ -37,7 +37,10 @@ record Updated(double squaredNorm, OptimizerShard state) {
         }
     }
 
-    /** Returns the largest relative error against AdamW in Java. The reference uses the device's gradient, because AdamW would turn a rounding error near zero into a full step. */
+    /**
+     * Returns the largest relative error against AdamW in Java. The reference uses the device's gradient, because AdamW
+     * would turn a rounding error near zero into a full step.
+     */
     double error(TinyModel model, float[] gradient) {
         float[] initial = model.trainedWeights();
         OptimizerShard expected = OptimizerShard.fresh(0, initial.clone());

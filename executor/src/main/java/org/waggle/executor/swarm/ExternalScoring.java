@@ -53,7 +53,10 @@ public record ExternalScoring(double temperature, int microBatchTokens) implemen
         return new ScoredGroup(group.with(seen), scored.channels(), scored.rewards());
     }
 
-    /** Returns a sequence's cost for micro-batching. The last token counts even on CPUs, because other micro-batch boundaries would change the rounding of existing recipes. */
+    /**
+     * Returns a sequence's cost for micro-batching. The last token counts even on CPUs, because other micro-batch
+     * boundaries would change the rounding of existing recipes.
+     */
     private static SequenceCost cost(OpenPolicy policy, TrainingSequence sequence) {
         SequenceCost cost = policy.policy().cost(sequence);
         return new SequenceCost(cost.shared(), sequence.tokens().length, cost.padding());

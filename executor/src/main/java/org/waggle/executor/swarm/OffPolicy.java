@@ -16,7 +16,10 @@ import org.waggle.common.spi.Component;
  * <p>a completion's loss can be weighted by a function of ρ, if the sender published its sum.
  */
 public sealed interface OffPolicy extends Component {
-    /** Returns whether the old log-probabilities are computed by the receiver's policy when a completion arrives. Otherwise every importance ratio is 1. */
+    /**
+     * Returns whether the old log-probabilities are computed by the receiver's policy when a completion arrives.
+     * Otherwise every importance ratio is 1.
+     */
     default boolean comparesWithArrival() {
         return true;
     }

@@ -237,7 +237,10 @@ public sealed interface RowTask extends Task permits Dataset, Query, Table {
         return Set.of(CONTEXT, INPUT, CHOICES).contains(role) || role.startsWith(CHOICE);
     }
 
-    /** Returns whether the rows are plain documents: the prompt comes from the column or role {@code text}, and there is no other prompt part, completion, answer or label. */
+    /**
+     * Returns whether the rows are plain documents: the prompt comes from the column or role {@code text}, and there is
+     * no other prompt part, completion, answer or label.
+     */
     static boolean isPlainText(Map<String, String> columns) {
         String prompt = columns.getOrDefault(PROMPT, "");
         return (prompt.strip().equalsIgnoreCase(TEXT) || prompt.equals(columns.get(TEXT)))

@@ -71,7 +71,10 @@ final class CharacterMap {
         }
     }
 
-    /** Validates a trie node and returns the base index of its children. The entry at that index also locates the node's own replacement, if any. */
+    /**
+     * Validates a trie node and returns the base index of its children. The entry at that index also locates the node's
+     * own replacement, if any.
+     */
     private int children(int node) {
         int unit = trie.get(node);
         int block = node ^ ((unit >>> 10) << ((unit & WIDE_OFFSET) == 0 ? 0 : 8));

@@ -27,7 +27,10 @@ public record ControlTokens(List<String> special, List<String> all) {
         return tokens;
     }
 
-    /** Inserts {@code mark} after the first character of each occurrence of the tokens. Tokenization is split at the marks, so these tokens are encoded as ordinary text. */
+    /**
+     * Inserts {@code mark} after the first character of each occurrence of the tokens. Tokenization is split at the
+     * marks, so these tokens are encoded as ordinary text.
+     */
     public static String marked(String text, List<String> tokens, char mark) {
         String marked = text;
         for (String token : tokens) {

@@ -34,7 +34,9 @@ public final class EncoderFormat {
         return new EncoderFormat(files, input, Integer.MAX_VALUE);
     }
 
-    /** Returns a format that truncates to the context length, or to the tokenizer's {@code model_max_length} if lower. */
+    /**
+     * Returns a format that truncates to the context length, or to the tokenizer's {@code model_max_length} if lower.
+     */
     public static EncoderFormat truncating(Map<String, String> files, EncoderInput input, int contextLength) {
         double declared = UntrustedJson.object(files, Tokenizer.CONFIG_FILE)
                 .path("model_max_length")

@@ -52,7 +52,11 @@ public final class ReservedExtra {
     /** The row's columns as a JSON object, with their original names and types. */
     public static final String COLUMNS = "source-columns";
 
-    /** Key of a JSON object with the data that TRL reward functions need beyond {@link #COLUMNS}. {@code values} holds the columns that are missing or inexact there, and {@code schema} their Spark types if known. {@code conversational} is present if the dataset decides whether prompts are message lists. */
+    /**
+     * Key of a JSON object with the data that TRL reward functions need beyond {@link #COLUMNS}. {@code values} holds
+     * the columns that are missing or inexact there, and {@code schema} their Spark types if known.
+     * {@code conversational} is present if the dataset decides whether prompts are message lists.
+     */
     public static final String ROW = "source-row";
 
     /** All reserved keys. */

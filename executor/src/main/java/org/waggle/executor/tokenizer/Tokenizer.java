@@ -217,7 +217,10 @@ public final class Tokenizer implements AutoCloseable {
         }
     }
 
-    /** Returns whether a token's span covers any of the positions. An empty span counts as the character before it, because a tokenizer that trims offsets reports a space that way. */
+    /**
+     * Returns whether a token's span covers any of the positions. An empty span counts as the character before it,
+     * because a tokenizer that trims offsets reports a space that way.
+     */
     private static boolean overlaps(CharSpan span, BitSet positions) {
         int start = Math.max(0, Math.min(span.getStart(), span.getEnd() - 1));
         return !positions.get(start, span.getEnd()).isEmpty();

@@ -36,7 +36,10 @@ enum TokenizerClass {
         this.modelType = modelType;
     }
 
-    /** Returns the tokenizer class that a model's files declare, or else its model type's default class; empty for a class not listed here. */
+    /**
+     * Returns the tokenizer class that a model's files declare, or else its model type's default class; empty for a
+     * class not listed here.
+     */
     static Optional<TokenizerClass> of(Map<String, String> files) {
         String name = declared(files);
         String type = UntrustedJson.object(files, Tokenizer.MODEL_FILE)

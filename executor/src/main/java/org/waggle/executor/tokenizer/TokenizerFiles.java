@@ -37,7 +37,9 @@ public final class TokenizerFiles {
     }
 
     /**
-     * Returns a model's files, completed so that they include {@code tokenizer.json} and a {@code tokenizer_config.json} that names the tokenizer class and its special tokens. Files that are already complete are unchanged.
+     * Returns a model's files, completed so that they include {@code tokenizer.json} and a
+     * {@code tokenizer_config.json} that names the tokenizer class and its special tokens. Files that are already
+     * complete are unchanged.
      *
      * @param files contents of the model's small files by name, including {@code config.json}
      * @param folder the model's location, for messages
@@ -61,7 +63,10 @@ public final class TokenizerFiles {
         return all;
     }
 
-    /** Returns whether the files declare GPT-2's tokenizer class but define a complete tokenizer of their own, as many decoders do. GPT-2's defaults then don't apply. */
+    /**
+     * Returns whether the files declare GPT-2's tokenizer class but define a complete tokenizer of their own, as many
+     * decoders do. GPT-2's defaults then don't apply.
+     */
     private static boolean isSelfContained(TokenizerClass type, Map<String, String> files) {
         return type == TokenizerClass.GPT2
                 && files.containsKey(Tokenizer.RULES_FILE)

@@ -10,7 +10,10 @@ final class TokenizerJsonCheck {
     /** Maximum regex nesting: far above real tokenizers, and far below a stack overflow that kills the process. */
     private static final int MAX_DEPTH = 200;
 
-    /** Maximum number of characters that one character may expand into under all normalizers together; NFKC needs up to 18. */
+    /**
+     * Maximum number of characters that one character may expand into under all normalizers together; NFKC needs up to
+     * 18.
+     */
     private static final long MAX_GROWTH = 64;
 
     private TokenizerJsonCheck() {}

@@ -44,7 +44,8 @@ final class VocabularyFiles {
     }
 
     /**
-     * Returns new content for {@code tokenizer.json}; empty if the stored file needs no change, or if no content can be derived.
+     * Returns new content for {@code tokenizer.json}; empty if the stored file needs no change, or if no content can be
+     * derived.
      *
      * @throws RunException if the vocabulary is malformed or lacks a special token
      */
@@ -59,7 +60,10 @@ final class VocabularyFiles {
         return rules.map(JsonNode::toString);
     }
 
-    /** Returns {@code tokenizer.json} with the settings applied to one stage; empty if nothing changes. As in transformers, the settings of {@code tokenizer_config.json}, such as casing, take precedence. */
+    /**
+     * Returns {@code tokenizer.json} with the settings applied to one stage; empty if nothing changes. As in
+     * transformers, the settings of {@code tokenizer_config.json}, such as casing, take precedence.
+     */
     private Optional<ObjectNode> reconfigured(String stage, ObjectNode settings) {
         ObjectNode rules = UntrustedJson.object(files, Tokenizer.RULES_FILE);
         if (rules.path(stage) instanceof ObjectNode stored

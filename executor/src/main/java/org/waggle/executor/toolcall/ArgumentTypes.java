@@ -29,7 +29,10 @@ import org.waggle.common.storage.Json;
  * @param tools the episode's tool schemas
  */
 public record ArgumentTypes(JsonNode tools) {
-    /** Strings of this length or more are not converted to numbers, since Jackson rejects numbers of over 1,000 characters. */
+    /**
+     * Strings of this length or more are not converted to numbers, since Jackson rejects numbers of over 1,000
+     * characters.
+     */
     private static final int MAX_DIGITS = 1000;
 
     private static final String DIGITS = "\\d++(?:_\\d++)*+";
@@ -76,7 +79,10 @@ public record ArgumentTypes(JsonNode tools) {
         return new ToolCall(call.name(), JsonCalls.written(arguments), call.error());
     }
 
-    /** Returns the JSON types that a schema allows. Each reference into the tool's root schema is followed only once, because references may form a cycle. */
+    /**
+     * Returns the JSON types that a schema allows. Each reference into the tool's root schema is followed only once,
+     * because references may form a cycle.
+     */
     private static List<String> types(JsonNode schema, JsonNode root, Set<String> followed) {
         List<String> types = new ArrayList<>();
         JsonNode declared = schema.path("type");
@@ -147,7 +153,10 @@ public record ArgumentTypes(JsonNode tools) {
                 : Optional.empty();
     }
 
-    /** Returns a Python number literal with ASCII digits and no underscores; empty if it is too long or does not match {@code form}. Python accepts the digits of any script. */
+    /**
+     * Returns a Python number literal with ASCII digits and no underscores; empty if it is too long or does not match
+     * {@code form}. Python accepts the digits of any script.
+     */
     private static Optional<String> numeral(String text, Pattern form) {
         return Optional.of(text)
                 .filter(any -> text.length() < MAX_DIGITS)

@@ -16,7 +16,10 @@ public record BareJson() implements CallSyntax {
     private static final Pattern OPEN = Pattern.compile(
             "(?:%s)?\\{(?=\\s*+\"(?:name|type|parameters|arguments)\")|%s[\\w-]++\\.call(?=\\()".formatted(TAG, TAG));
     private static final Pattern NEXT = Pattern.compile("\\s*+[;,]?\\s*+(?:%s)?(?=\\{)".formatted(TAG));
-    /** Matches an optional semicolon before the end of the text or an end-of-turn token. That token is part of the text in a rendered conversation, or if it is not an EOS token. */
+    /**
+     * Matches an optional semicolon before the end of the text or an end-of-turn token. That token is part of the text
+     * in a rendered conversation, or if it is not an EOS token.
+     */
     private static final Pattern END_OF_TURN = Pattern.compile("(?:\\s*+;)?(?=\\s*+(?:\\z|<\\||</s>))");
 
     private static final Pattern ARGUMENTS = Pattern.compile("\"(?:parameters|arguments)\"\\s*+:");

@@ -18,7 +18,10 @@ import org.waggle.common.data.ToolCall;
 
 /** Reads calls that are JSON objects with a name and arguments. */
 final class JsonCalls {
-    /** Maximum JSON nesting depth of a call. It is far below Jackson's limit, so that the arguments can still be serialized inside a message. */
+    /**
+     * Maximum JSON nesting depth of a call. It is far below Jackson's limit, so that the arguments can still be
+     * serialized inside a message.
+     */
     static final int MAX_DEPTH = 200;
 
     /** The error shown to the policy for invalid JSON. Jackson's own message would differ between Spark versions. */
@@ -105,7 +108,10 @@ final class JsonCalls {
                 : ToolCall.malformed("the tool call's arguments must be a JSON object");
     }
 
-    /** Returns the index after the JSON object or list that begins at {@code from}, skipping leading whitespace. Returns the text's length if the brackets never close, and {@code from} if there is no bracket. */
+    /**
+     * Returns the index after the JSON object or list that begins at {@code from}, skipping leading whitespace. Returns
+     * the text's length if the brackets never close, and {@code from} if there is no bracket.
+     */
     static int endOfValue(String text, int from) {
         int depth = 0;
         boolean isInString = false;

@@ -31,7 +31,10 @@ public record TaggedJson(boolean allowsLists) implements CallSyntax {
         return allowsLists ? JsonCalls.oneOrMore(json, end) : JsonCalls.one(json, end);
     }
 
-    /** Returns the index of the next closing tag outside JSON strings, or -1. An unclosed string ends with its line, since strings cannot span lines. */
+    /**
+     * Returns the index of the next closing tag outside JSON strings, or -1. An unclosed string ends with its line,
+     * since strings cannot span lines.
+     */
     private static int closingTag(String text, int from) {
         boolean isInString = false;
         boolean isEscaped = false;

@@ -9,7 +9,10 @@ import org.waggle.common.data.Action;
 import org.waggle.common.data.Reasoning;
 import org.waggle.common.data.ToolCall;
 
-/** Splits a turn into text and tool calls with typed arguments. Reasoning blocks and calls do not nest: a call inside a reasoning block is plain text, and so is a reasoning tag inside a call's argument. */
+/**
+ * Splits a turn into text and tool calls with typed arguments. Reasoning blocks and calls do not nest: a call inside a
+ * reasoning block is plain text, and so is a reasoning tag inside a call's argument.
+ */
 public final class TurnParser {
     private final CallSyntax syntax;
     private final ArgumentTypes types;

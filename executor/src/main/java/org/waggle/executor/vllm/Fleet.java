@@ -120,7 +120,10 @@ public final class Fleet implements AutoCloseable {
         return loads.stream().flatMap(load -> Background.await(load).stream()).toList();
     }
 
-    /** Runs work that samples from the loaded version. If all servers fail, reloads the version, which recovers restarted servers, and retries the work once. */
+    /**
+     * Runs work that samples from the loaded version. If all servers fail, reloads the version, which recovers
+     * restarted servers, and retries the work once.
+     */
     public <R> R sampling(Function<Deployment, R> work) {
         Publication publication = replicas.get(0).publication();
         try {

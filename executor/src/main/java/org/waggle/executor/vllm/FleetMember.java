@@ -24,7 +24,10 @@ final class FleetMember {
         this.check = check;
     }
 
-    /** Advances the backoff by one publication, and returns whether this server is due for a load. The backoff keeps a hanging server from delaying every step. */
+    /**
+     * Advances the backoff by one publication, and returns whether this server is due for a load. The backoff keeps a
+     * hanging server from delaying every step.
+     */
     boolean takeTurn() {
         pause--;
         return pause < 0;
@@ -35,7 +38,10 @@ final class FleetMember {
         return failure;
     }
 
-    /** Loads and verifies a version, replacing this run's earlier versions, including any left by a killed driver. Returns empty if that fails; {@link #failure} then has the reason. */
+    /**
+     * Loads and verifies a version, replacing this run's earlier versions, including any left by a killed driver.
+     * Returns empty if that fails; {@link #failure} then has the reason.
+     */
     Optional<Replica> load(
             Publication publication, String folder, ModelSpec spec, Optional<QuantizationProbe> quantization) {
         try {

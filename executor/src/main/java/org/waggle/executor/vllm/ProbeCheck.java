@@ -10,11 +10,14 @@ import org.waggle.common.data.Precision;
 import org.waggle.common.recipe.AdapterRecipe;
 
 /**
- * Decides whether one server holds the published weights, from its log-probabilities of a probe sequence. An update can be smaller than any fixed tolerance, so a server also fails if it repeats an earlier result although the trainer's log-probabilities have since changed.
+ * Decides whether one server holds the published weights, from its log-probabilities of a probe sequence. An update can
+ * be smaller than any fixed tolerance, so a server also fails if it repeats an earlier result although the trainer's
+ * log-probabilities have since changed.
  *
  * @param tolerance largest accepted {@link VersionProbe#distance}
  * @param adapts whether the next accepted result, which shows the server's rounding error, tightens the tolerance
- * @param earlier the first accepted result, which a restarted server would repeat, and the latest result that differs from it
+ * @param earlier the first accepted result, which a restarted server would repeat, and the latest result that differs
+ *     from it
  */
 record ProbeCheck(double tolerance, boolean adapts, List<Result> earlier) implements Serializable {
     private static final double FLOAT32_TOLERANCE = 0.01;

@@ -27,7 +27,8 @@ public final class Publications {
     /**
      * Creates an empty set of publications, without writing any file.
      *
-     * @param owner identifies the run across driver restarts, so that an earlier driver's files and adapters are replaced
+     * @param owner identifies the run across driver restarts, so that an earlier driver's files and adapters are
+     *     replaced
      * @throws RunException as {@link #folderOf} does
      */
     public Publications(RolloutsRecipe.Vllm settings, Storage storage, RunFolder run, String owner) {
@@ -65,7 +66,11 @@ public final class Publications {
         return name;
     }
 
-    /** Records the version that a step samples from, and deletes the run's older versions, including any left by a killed driver. With staleness, the preceding step's version stays, because a checkpoint needs it if that step is abandoned. */
+    /**
+     * Records the version that a step samples from, and deletes the run's older versions, including any left by a
+     * killed driver. With staleness, the preceding step's version stays, because a checkpoint needs it if that step is
+     * abandoned.
+     */
     public void put(int step, Publication publication) {
         byStep.put(step, publication);
         byStep.headMap(step - staleness).clear();

@@ -17,13 +17,18 @@ import org.waggle.executor.policy.ModelSpec;
 import org.waggle.executor.policy.OpenPolicy;
 
 /**
- * Tests whether a server's base model is quantized, by scoring one sequence without an adapter. Quantization can move a large model's log-probabilities by less than any tolerance that allows for rounding, so the test is whether the server is closer to the quantized or to the original weights.
+ * Tests whether a server's base model is quantized, by scoring one sequence without an adapter. Quantization can move a
+ * large model's log-probabilities by less than any tolerance that allows for rounding, so the test is whether the
+ * server is closer to the quantized or to the original weights.
  *
  * @param quantized log-probabilities under the trainer's quantized base model
  * @param original log-probabilities under the unquantized weights in the model's files
  */
 public record QuantizationProbe(VersionProbe quantized, VersionProbe original) implements Serializable {
-    /** How many times closer to the original weights a server must be to count as unquantized, so that rounding alone cannot decide. */
+    /**
+     * How many times closer to the original weights a server must be to count as unquantized, so that rounding alone
+     * cannot decide.
+     */
     private static final double MARGIN = 2;
 
     /**

@@ -27,7 +27,10 @@ import org.waggle.executor.tokenizer.Tokenizer;
  * @param model the name under which the server offers it
  */
 record Replica(VllmServer server, String model, Publication publication, ProbeCheck check) implements Serializable {
-    /** Maximum number of stop strings that vLLM accepts. Further stop strings are applied here, by truncating each response at the first match. */
+    /**
+     * Maximum number of stop strings that vLLM accepts. Further stop strings are applied here, by truncating each
+     * response at the first match.
+     */
     private static final int MAX_STOP_STRINGS = 4;
 
     private static final String QUANTIZE =
@@ -94,7 +97,10 @@ record Replica(VllmServer server, String model, Publication publication, ProbeCh
                 + "; if it only computes in a lower precision, raise rollouts.probe-tolerance";
     }
 
-    /** Samples one turn. The server reports only log-probabilities after temperature and filters, so these also stand in for the unfiltered values. Entropies are NaN. */
+    /**
+     * Samples one turn. The server reports only log-probabilities after temperature and filters, so these also stand in
+     * for the unfiltered values. Entropies are NaN.
+     */
     Completion sample(GeneratorLoop.Turn turn, ModelSpec spec, Tokenizer tokenizer) {
         SamplingSettings settings = turn.settings();
         Map<String, Object> request = request(turn.context(), settings, turn.seed());
@@ -115,7 +121,10 @@ record Replica(VllmServer server, String model, Publication publication, ProbeCh
                 TokenTrace.sampled(settings.temperature() == 0 ? new float[length] : logp, logp, entropy));
     }
 
-    /** Returns the error for a completion that ended before any stop condition. vLLM silently lowers max_tokens to fit its context length. */
+    /**
+     * Returns the error for a completion that ended before any stop condition. vLLM silently lowers max_tokens to fit
+     * its context length.
+     */
     private RunException endedEarly(GeneratorLoop.Turn turn, int length, String reason) {
         int maxTokens = turn.settings().maxTokens();
         return server.failure("it ended a completion after %d of %d tokens (%s)"
@@ -128,7 +137,10 @@ record Replica(VllmServer server, String model, Publication publication, ProbeCh
                                 : "finish_reason " + OneLine.of(reason)));
     }
 
-    /** Builds a completions request. It sets every parameter for which the server would take a default from its options or generation_config.json. */
+    /**
+     * Builds a completions request. It sets every parameter for which the server would take a default from its options
+     * or generation_config.json.
+     */
     private Map<String, Object> request(int[] context, SamplingSettings settings, Seed seed) {
         Map<String, Object> request = new TreeMap<>();
         request.put("model", model);

@@ -72,7 +72,10 @@ record VllmServer(String url, RolloutsRecipe.Vllm settings) implements Serializa
         }
     }
 
-    /** Pauses the server, clears its KV cache and reloads the weights. The cache takes nearly all free GPU memory, which a reload can use only during such a pause. */
+    /**
+     * Pauses the server, clears its KV cache and reloads the weights. The cache takes nearly all free GPU memory, which
+     * a reload can use only during such a pause.
+     */
     void reloadWeights(String folder) {
         control("/pause?mode=abort&clear_cache=true", Map.of(), folder);
         try {

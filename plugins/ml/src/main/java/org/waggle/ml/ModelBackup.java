@@ -63,7 +63,10 @@ final class ModelBackup {
         }
     }
 
-    /** Lists the files to back up, including those in direct subfolders, which hold a diffusion pipeline's networks and further chat templates. Skips {@code metadata}, which Spark writes itself. */
+    /**
+     * Lists the files to back up, including those in direct subfolders, which hold a diffusion pipeline's networks and
+     * further chat templates. Skips {@code metadata}, which Spark writes itself.
+     */
     private static List<String> names(FileSystem files, Path model) throws IOException {
         List<String> names = new ArrayList<>();
         for (FileStatus entry : files.listStatus(model)) {

@@ -82,7 +82,8 @@ public final class PolicyModel extends SamplingParams implements DefaultParamsWr
     }
 
     /**
-     * Opens and validates a saved Spark ML stage, or else any model that {@link #source} accepts. In the latter case the input column defaults to the prompt column used in training, and {@link #outputCol} to empty.
+     * Opens and validates a saved Spark ML stage, or else any model that {@link #source} accepts. In the latter case
+     * the input column defaults to the prompt column used in training, and {@link #outputCol} to empty.
      *
      * @param uid the new model's uid; ignored for a saved stage
      * @throws org.waggle.common.failure.RunException if there is no such model
@@ -176,7 +177,10 @@ public final class PolicyModel extends SamplingParams implements DefaultParamsWr
         return replyCol;
     }
 
-    /** Name of the output column. If empty, the name is {@code answer}, or {@code prediction} if the input already has a column {@code answer}. */
+    /**
+     * Name of the output column. If empty, the name is {@code answer}, or {@code prediction} if the input already has a
+     * column {@code answer}.
+     */
     public Param<String> outputCol() {
         return outputCol;
     }

@@ -60,7 +60,10 @@ final class PolicyModelWriter extends MLWriter {
         }
     }
 
-    /** Overwrites the target. If it holds the adapter's base model, saving only the adapter is rejected, and after a merged save the model switches to the merged weights, so that the adapter is not applied twice. */
+    /**
+     * Overwrites the target. If it holds the adapter's base model, saving only the adapter is rejected, and after a
+     * merged save the model switches to the merged weights, so that the adapter is not applied twice.
+     */
     private void overwrite(Storage storage, Path target) throws IOException {
         boolean replacesBase = holdsBase(target);
         if (replacesBase && contents() == ModelExport.Contents.ADAPTER_ONLY) {
@@ -90,7 +93,10 @@ final class PolicyModelWriter extends MLWriter {
                 && RunTables.isInside(sparkSession(), base.file(), folder.toString());
     }
 
-    /** Saves a model whose source has been deleted, as when Spark overwrites a pipeline. On failure, the backup is kept in a folder that the error names. */
+    /**
+     * Saves a model whose source has been deleted, as when Spark overwrites a pipeline. On failure, the backup is kept
+     * in a folder that the error names.
+     */
     private void saveLastCopy(String path, ModelBackup backup) throws IOException {
         try {
             super.save(path);
@@ -102,7 +108,10 @@ final class PolicyModelWriter extends MLWriter {
         }
     }
 
-    /** Replaces the target, deleting the old folder only once the new folder is in place. Spark would delete the target first. */
+    /**
+     * Replaces the target, deleting the old folder only once the new folder is in place. Spark would delete the target
+     * first.
+     */
     private void replace(Storage storage, Path target) throws IOException {
         UUID id = UUID.randomUUID();
         Path fresh = target.suffix(".new-" + id);
@@ -144,7 +153,10 @@ final class PolicyModelWriter extends MLWriter {
         }
     }
 
-    /** Applies the {@code quantization} param to a LoRA model's base. A full model is returned unchanged, since the saved param quantizes it again after loading. */
+    /**
+     * Applies the {@code quantization} param to a LoRA model's base. A full model is returned unchanged, since the
+     * saved param quantizes it again after loading.
+     */
     private TableModel onChosenBase(TableModel opened) {
         if (!(opened.model().spec().adapter() instanceof Lora)) {
             return opened;

@@ -67,12 +67,18 @@ public abstract sealed class SamplingParams extends Model<PolicyModel> permits P
         return uid;
     }
 
-    /** A sampler, as inline YAML or a YAML file; empty for plain sampling. The sampling params fill in the sampler's settings, with a default temperature of 1. */
+    /**
+     * A sampler, as inline YAML or a YAML file; empty for plain sampling. The sampling params fill in the sampler's
+     * settings, with a default temperature of 1.
+     */
     public Param<String> sampler() {
         return sampler;
     }
 
-    /** The reward that the sampler optimizes, as inline YAML or a YAML file. {@link PolicyModel#load} clears this param, because a reward may run code. */
+    /**
+     * The reward that the sampler optimizes, as inline YAML or a YAML file. {@link PolicyModel#load} clears this param,
+     * because a reward may run code.
+     */
     public Param<String> reward() {
         return reward;
     }
@@ -97,7 +103,10 @@ public abstract sealed class SamplingParams extends Model<PolicyModel> permits P
         return minP;
     }
 
-    /** Maximum completion length in tokens. The default is 256, or half the context length if the context has at most 256 tokens. For episodes the default is 1,024, capped at half the context length. */
+    /**
+     * Maximum completion length in tokens. The default is 256, or half the context length if the context has at most
+     * 256 tokens. For episodes the default is 1,024, capped at half the context length.
+     */
     public IntParam maxTokens() {
         return maxTokens;
     }
@@ -115,7 +124,10 @@ public abstract sealed class SamplingParams extends Model<PolicyModel> permits P
         return seedCol;
     }
 
-    /** Number of completions per input row, each in its own output row. If this param is set, a column ending in {@code _sample} numbers them from 0. Above 1, the default temperature is 1. */
+    /**
+     * Number of completions per input row, each in its own output row. If this param is set, a column ending in
+     * {@code _sample} numbers them from 0. Above 1, the default temperature is 1.
+     */
     public IntParam n() {
         return n;
     }

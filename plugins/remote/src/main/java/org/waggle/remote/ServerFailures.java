@@ -25,7 +25,10 @@ public enum ServerFailures {
             + "|All connection attempts failed|Network is unreachable|No space left on device|Too many open files"
             + "|Bad Gateway|Service Unavailable|Gateway Time-?out)");
 
-    /** Matches the messages of unhandled exceptions. The MCP SDK appends a reason only to errors that a tool raised on purpose. */
+    /**
+     * Matches the messages of unhandled exceptions. The MCP SDK appends a reason only to errors that a tool raised on
+     * purpose.
+     */
     private static final Pattern CRASH = Pattern.compile("Error calling tool '|Error executing tool [^\\s:]+$");
 
     /** Returns why a tool's error message fails the episode; empty if the policy observes it. */

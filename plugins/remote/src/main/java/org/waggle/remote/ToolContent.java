@@ -29,7 +29,10 @@ public record ToolContent(JsonNode blocks, JsonNode structured) {
                         .collect(Collectors.joining("\n"));
     }
 
-    /** Returns whether the text blocks repeat the structured content. The Python SDKs wrap a non-object value in {@code result}, and write a list as one block per item. */
+    /**
+     * Returns whether the text blocks repeat the structured content. The Python SDKs wrap a non-object value in
+     * {@code result}, and write a list as one block per item.
+     */
     private boolean repeatsTheStructure(List<String> texts) {
         JsonNode value = structured.size() == 1 && structured.has("result") ? structured.get("result") : structured;
         boolean isItemized = value.isArray()

@@ -47,7 +47,10 @@ record ExecutionMatch(Databases databases, double tolerance, boolean anyColumnOr
                 differences.stream().map(text -> new Remark(text, "")).toList());
     }
 
-    /** Returns the text to extract the final query from. An exploratory query does not count as an answer, even if the episode is cut off after it. */
+    /**
+     * Returns the text to extract the final query from. An exploratory query does not count as an answer, even if the
+     * episode is cut off after it.
+     */
     private static String finalText(Completion completion) {
         return Trajectory.of(completion)
                 .flatMap(episode -> episode.turns().stream().reduce((first, second) -> second))

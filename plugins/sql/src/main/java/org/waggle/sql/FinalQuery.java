@@ -36,7 +36,10 @@ final class FinalQuery {
 
     private FinalQuery() {}
 
-    /** Extracts the query that follows any reasoning: from the last answer tag, else from the last code block, else from the prose. If no query is found, returns the text itself, for the database to reject. */
+    /**
+     * Extracts the query that follows any reasoning: from the last answer tag, else from the last code block, else from
+     * the prose. If no query is found, returns the text itself, for the database to reject.
+     */
     static String of(String completion) {
         String answer = withoutReasoning(completion);
         Optional<String> tagged = lastTagged(answer).flatMap(FinalQuery::untagged);
@@ -61,7 +64,10 @@ final class FinalQuery {
         return Optional.of(of(text.substring(start.end(), end(text, start.end(), "</sql>"))));
     }
 
-    /** Returns the query in a ground truth: extracted if it is wrapped in answer markup or a JSON object, otherwise unchanged. */
+    /**
+     * Returns the query in a ground truth: extracted if it is wrapped in answer markup or a JSON object, otherwise
+     * unchanged.
+     */
     static String ofReference(String answer) {
         boolean isWrapped = !ProseQuery.isQuery(answer)
                 && Stream.of(BLOCK, ANSWER_TAG, REASONING_END)
@@ -142,7 +148,10 @@ final class FinalQuery {
         return blocks;
     }
 
-    /** Returns the index where a code block ends: at its closing mark, at the start of the next block, or at the end of the text. A backtick that closes a quoted name just before the fence stays in the block. */
+    /**
+     * Returns the index where a code block ends: at its closing mark, at the start of the next block, or at the end of
+     * the text. A backtick that closes a quoted name just before the fence stays in the block.
+     */
     private static int end(String text, int from, String mark) {
         if (mark.startsWith("<")) {
             Matcher next = BLOCK_TAG.matcher(text);

@@ -17,7 +17,10 @@ final class ProseQuery {
     private static final Pattern CAPITALIZED = Pattern.compile("\\b(?=[A-Z][a-z])(?i:" + START + ")");
     private static final Pattern QUERY = Pattern.compile("(?i)" + START);
 
-    /** Matches the first keyword of a SQL statement. A capitalized word such as "Select" is taken for prose, since keywords are all upper or all lower case. */
+    /**
+     * Matches the first keyword of a SQL statement. A capitalized word such as "Select" is taken for prose, since
+     * keywords are all upper or all lower case.
+     */
     private static final Pattern STATEMENT =
             Pattern.compile("(?![A-Z][a-z])(?i:" + START + "|(?:" + OTHER_STARTS + "|" + COMMANDS + ")\\b)");
 
@@ -54,7 +57,10 @@ final class ProseQuery {
         return isQuery(text) || startsWith(text, 0, STATEMENT);
     }
 
-    /** Returns whether {@code query} is just the start of the query {@code of}, without its FROM, as quoted in an explanation. */
+    /**
+     * Returns whether {@code query} is just the start of the query {@code of}, without its FROM, as quoted in an
+     * explanation.
+     */
     static boolean isFragment(String query, String of) {
         return !FROM.matcher(query).find() && FROM.matcher(of).find() && of.startsWith(query);
     }
@@ -68,7 +74,10 @@ final class ProseQuery {
         return pattern.matcher(text).region(start, text.length()).lookingAt();
     }
 
-    /** Removes non-SQL text, such as a printed result, after the first semicolon. Further statements are kept, so that the query is rejected. */
+    /**
+     * Removes non-SQL text, such as a printed result, after the first semicolon. Further statements are kept, so that
+     * the query is rejected.
+     */
     static String statement(String code) {
         int end = QueryEnd.ofStatement(code);
         return end == code.length() || startsWith(code, end + 1, STATEMENT)

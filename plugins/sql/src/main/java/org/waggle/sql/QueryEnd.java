@@ -11,7 +11,10 @@ import java.util.regex.Pattern;
  * chance.
  */
 final class QueryEnd {
-    /** Matches a comment, string, quoted name, word or symbol. A quote directly after a word, such as an apostrophe, does not open a string or name. */
+    /**
+     * Matches a comment, string, quoted name, word or symbol. A quote directly after a word, such as an apostrophe,
+     * does not open a string or name.
+     */
     private static final Pattern TOKEN = Pattern.compile("--[^\\n]*+|/\\*(?s:.*?)(?:\\*/|\\z)"
             + "|(?i:like|[xen])?'[^']*+'?|(?<![^\\s(,.=<>|+*/\\[\"-])\"[^\"]*+\""
             + "|(?<![^\\s(,.=<>|+*/-])`[^`\\n]++`|\\[[^\\[\\]\\n'\"]*+(?:'s[^\\[\\]\\n'\"]*+)?]"

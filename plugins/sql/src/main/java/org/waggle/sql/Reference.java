@@ -9,7 +9,10 @@ import org.waggle.sql.database.QueryResult;
 import org.waggle.sql.database.RowMatch;
 import org.waggle.sql.database.Ties;
 
-/** A reference query with its result. Finding the rows that tie under its ORDER BY takes two more queries, so that is done lazily. */
+/**
+ * A reference query with its result. Finding the rows that tie under its ORDER BY takes two more queries, so that is
+ * done lazily.
+ */
 final class Reference {
     private final Database database;
     private final String sql;
@@ -33,7 +36,10 @@ final class Reference {
         return ties;
     }
 
-    /** Returns why the rows are not a valid result of the reference query, allowing for ties; an empty string if they are valid. */
+    /**
+     * Returns why the rows are not a valid result of the reference query, allowing for ties; an empty string if they
+     * are valid.
+     */
     String difference(List<List<Object>> rows, RowMatch match) {
         String difference = match.difference(result, rows);
         boolean isTie = !difference.isEmpty() && rows.size() == result.rows().size() && ties().allow(rows, match);

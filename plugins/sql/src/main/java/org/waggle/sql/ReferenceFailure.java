@@ -27,7 +27,10 @@ final class ReferenceFailure {
                 : message;
     }
 
-    /** Returns whether an error suggests that the query was written for SQLite. One sign is an unknown double-quoted column, which SQLite would read as a string. */
+    /**
+     * Returns whether an error suggests that the query was written for SQLite. One sign is an unknown double-quoted
+     * column, which SQLite would read as a string.
+     */
     private static boolean suggestsSqlite(String sql, String message) {
         Matcher column = UNKNOWN_COLUMN.matcher(message);
         return OF_SQLITE.matcher(message).find() || (column.find() && sql.contains(column.group(1)));

@@ -67,7 +67,10 @@ final class ReferenceReport {
         return lines;
     }
 
-    /** Runs as many reference queries as the time budget allows, each once and the required problems first, and returns the failures and hints. */
+    /**
+     * Runs as many reference queries as the time budget allows, each once and the required problems first, and returns
+     * the failures and hints.
+     */
     Findings findings(List<Problem> required, List<Problem> all) {
         long start = System.nanoTime();
         runForAWhile(required, start);

@@ -71,7 +71,10 @@ record SqlEpisodes(Databases databases, String instruction, String sharedSchemas
         };
     }
 
-    /** Returns whether the prompt requests SkyRL-SQL's format: queries in {@code <sql>} tags, and the answer in {@code <solution>} tags. */
+    /**
+     * Returns whether the prompt requests SkyRL-SQL's format: queries in {@code <sql>} tags, and the answer in
+     * {@code <solution>} tags.
+     */
     private boolean exploresInTags(Problem problem) {
         String asked = instruction + Chats.of(problem).json();
         return asked.contains("<sql>") && asked.contains("<solution>");
@@ -102,7 +105,10 @@ record SqlEpisodes(Databases databases, String instruction, String sharedSchemas
                 databases.of(problem), database -> database.schemas().length())));
     }
 
-    /** Returns the problem's chat with the query tool added, and with {@code system} appended to its system message, which is created if missing. */
+    /**
+     * Returns the problem's chat with the query tool added, and with {@code system} appended to its system message,
+     * which is created if missing.
+     */
     private static Chat opening(Problem problem, String system) {
         ObjectNode chat = Chats.tree(Chats.of(problem));
         ArrayNode messages = chat.withArray(Chats.MESSAGES);
@@ -117,7 +123,10 @@ record SqlEpisodes(Databases databases, String instruction, String sharedSchemas
         return Chats.withTools(new Chat(chat.toString()), List.of(TOOL));
     }
 
-    /** Returns false: queries have their own timeout, which excludes importing the tables and waiting for a free connection. */
+    /**
+     * Returns false: queries have their own timeout, which excludes importing the tables and waiting for a free
+     * connection.
+     */
     @Override
     public boolean hasTimeLimit() {
         return false;

@@ -36,7 +36,10 @@ record SqliteFolders(List<Snapshot> folders, SqlLimits limits) implements Databa
         return new Sqlite(List.of(FOUND.computeIfAbsent(key, any -> find(id, problem))), limits);
     }
 
-    /** Finds the one SQLite file for a {@code db_id}. Matches of equal size count as the same file, because Spider has its development databases in two folders. */
+    /**
+     * Finds the one SQLite file for a {@code db_id}. Matches of equal size count as the same file, because Spider has
+     * its development databases in two folders.
+     */
     private SqliteFile find(String id, Problem problem) {
         Storage storage = folders.get(0).storage().open();
         List<SqliteFile> found = folders.stream()

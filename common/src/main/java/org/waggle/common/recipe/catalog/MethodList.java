@@ -60,7 +60,10 @@ record MethodList(
         return text.toString();
     }
 
-    /** Returns the listing's entries, one per name. A name that several papers share is attributed to the paper that has it as its main name. */
+    /**
+     * Returns the listing's entries, one per name. A name that several papers share is attributed to the paper that has
+     * it as its main name.
+     */
     private Collection<Entry> entries() {
         Map<String, Paper> owners = new HashMap<>();
         papers.forEach(paper -> owners.putIfAbsent(paper.mainName(), paper));

@@ -44,7 +44,9 @@ record CompletionLengths(AutoValues recipe, Optional<YamlNode> requested) {
         return new YamlNode.Scalar(String.valueOf(cap), false, "auto of " + path);
     }
 
-    /** Returns the smallest cap on the default {@code max-tokens} among the recipe's models; empty if none has a cap. */
+    /**
+     * Returns the smallest cap on the default {@code max-tokens} among the recipe's models; empty if none has a cap.
+     */
     private OptionalInt defaultTokens() {
         return recipe.names("models").stream()
                 .flatMapToInt(name -> defaultTokens("models." + name))

@@ -48,7 +48,8 @@ final class DefaultKeys {
     /**
      * Fills the defaults of a type into a YAML node, in place if possible.
      *
-     * @throws org.waggle.common.failure.RunException if the node has the wrong structure; this is checked here because {@link AutoValues} uses the tree before it is parsed into records
+     * @throws org.waggle.common.failure.RunException if the node has the wrong structure; this is checked here because
+     *     {@link AutoValues} uses the tree before it is parsed into records
      */
     YamlNode filled(Type type, YamlNode node, String path) {
         if (type instanceof ParameterizedType generic) {

@@ -29,7 +29,8 @@ public final class FormerDefaults {
     }
 
     /**
-     * Returns {@code given} with former defaults restored. A key takes its stored value if {@code given} has the current default and {@code stored} has the former default.
+     * Returns {@code given} with former defaults restored. A key takes its stored value if {@code given} has the
+     * current default and {@code stored} has the former default.
      *
      * @param storedYaml the text that {@code stored} was read from
      * @param log receives a line for each restored key
@@ -95,7 +96,10 @@ public final class FormerDefaults {
                 .orElse(given);
     }
 
-    /** Returns the key's former default if the stored YAML, {@code written}, may predate the current default; otherwise empty. */
+    /**
+     * Returns the key's former default if the stored YAML, {@code written}, may predate the current default; otherwise
+     * empty.
+     */
     private static Optional<YamlNode> defaultWhenStored(RecipeSchema.Key key, YamlNode written) {
         if (YamlPath.child(written, key.name()).isEmpty()) {
             return key.unwritten().isEmpty() ? key.valueIfMissing() : Optional.empty();

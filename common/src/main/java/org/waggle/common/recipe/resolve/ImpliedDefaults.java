@@ -8,7 +8,11 @@ import org.waggle.common.recipe.yaml.ScalarReader;
 import org.waggle.common.recipe.yaml.YamlNode;
 import org.waggle.common.recipe.yaml.YamlPath;
 
-/** Adjusts filled-in defaults that depend on other keys: for example, {@code passes} overrides the default {@code steps}. Values that the user set are kept. This runs after the {@link RawRecipe} is captured, so a command that started a run in an earlier release still resumes it. */
+/**
+ * Adjusts filled-in defaults that depend on other keys: for example, {@code passes} overrides the default
+ * {@code steps}. Values that the user set are kept. This runs after the {@link RawRecipe} is captured, so a command
+ * that started a run in an earlier release still resumes it.
+ */
 record ImpliedDefaults(YamlNode root, SettingOverrides settings) {
     void apply() {
         boolean needsMetric = text(root, "checkpoints.result").equals("best");

@@ -42,7 +42,9 @@ public final class PhaseKeys {
         return values.getOrDefault(path, "");
     }
 
-    /** Resolves {@code component.key} to the shortest path that starts with {@code component} and ends with {@code key}. */
+    /**
+     * Resolves {@code component.key} to the shortest path that starts with {@code component} and ends with {@code key}.
+     */
     Optional<String> nearest(String key) {
         int dot = key.indexOf('.');
         if (dot < 0) {

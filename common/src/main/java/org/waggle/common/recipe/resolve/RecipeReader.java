@@ -304,7 +304,10 @@ public final class RecipeReader {
         return kind.cast(records.read(kind, complete(kind, root), ""));
     }
 
-    /** Reads a recipe's environment and episode keys, like {@link #part}. The text may also be just an environment component. */
+    /**
+     * Reads a recipe's environment and episode keys, like {@link #part}. The text may also be just an environment
+     * component.
+     */
     public EnvironmentRecipe environment(String source, String yamlText, List<String> overrides) {
         YamlNode root = parsed(source, yamlText);
         YamlNode recipe = RecipeParts.isRecipe(root) ? root : ShortForms.map("environment", root);

@@ -15,7 +15,10 @@ public final class ReplicasOverride {
         return override.startsWith(PREFIX);
     }
 
-    /** Returns an override that copies {@code state-replicas} from the user's recipe to a stored recipe; empty if the user's recipe omits the key. */
+    /**
+     * Returns an override that copies {@code state-replicas} from the user's recipe to a stored recipe; empty if the
+     * user's recipe omits the key.
+     */
     public static List<String> of(RawRecipe given) {
         return YamlPath.child(RecipeReader.parsed("recipe", given.text()), "engine")
                 .flatMap(engine -> YamlPath.child(engine, StateReplicas.KEY))

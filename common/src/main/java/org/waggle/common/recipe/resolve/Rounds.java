@@ -50,7 +50,10 @@ final class Rounds {
         return phases;
     }
 
-    /** Makes a phase keep the previous phase's optimizer moments by default. In a short phase, the harm of resetting them would outweigh the gain from training. */
+    /**
+     * Makes a phase keep the previous phase's optimizer moments by default. In a short phase, the harm of resetting
+     * them would outweigh the gain from training.
+     */
     private static void keepMoments(YamlNode.Mapping phase) {
         YamlNode optimizer = phase.values()
                 .computeIfAbsent(OPTIMIZER, key -> new YamlNode.Mapping(new LinkedHashMap<>(), phase.place()));

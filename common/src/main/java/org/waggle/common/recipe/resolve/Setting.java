@@ -222,7 +222,10 @@ public record Setting(List<String> names, Class<?> type, Scope scope, List<Strin
         return "%s %s%s=%s".formatted(flag, SettingOverrides.MARK, names.get(0), yaml);
     }
 
-    /** Returns the key paths that this setting changes in a phase. If the phase, such as a plugin's, has a key named like the setting, that key is used instead of {@code keys}. */
+    /**
+     * Returns the key paths that this setting changes in a phase. If the phase, such as a plugin's, has a key named
+     * like the setting, that key is used instead of {@code keys}.
+     */
     public List<String> paths(PhaseKeys phase) {
         List<String> own = names.stream().filter(phase::has).toList();
         Stream<String> wanted = scope == Scope.PHASE ? keys.stream() : Stream.empty();

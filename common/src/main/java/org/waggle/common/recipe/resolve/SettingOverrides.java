@@ -8,7 +8,10 @@ import org.waggle.common.recipe.yaml.RecipeSchema;
 import org.waggle.common.recipe.yaml.YamlNode;
 import org.waggle.common.recipe.yaml.YamlPath;
 
-/** Applies the overrides that name a {@link Setting}. They are applied last, because the other overrides decide which phases and components exist. They never replace a value from {@code --set}, which is more specific. */
+/**
+ * Applies the overrides that name a {@link Setting}. They are applied last, because the other overrides decide which
+ * phases and components exist. They never replace a value from {@code --set}, which is more specific.
+ */
 final class SettingOverrides {
     /** The prefix that marks an override's target as a setting's name rather than a recipe path. */
     static final String MARK = "@";
@@ -50,7 +53,10 @@ final class SettingOverrides {
         }
     }
 
-    /** Makes the epochs setting override the recipe's steps. As in transformers, setting steps to -1 without epochs means three epochs. */
+    /**
+     * Makes the epochs setting override the recipe's steps. As in transformers, setting steps to -1 without epochs
+     * means three epochs.
+     */
     private void chooseEpochs(YamlNode root, RecipeSchema schema) {
         of(Setting.EPOCHS)
                 .ifPresent(epochs -> apply(Setting.STEPS, SettingValues.word("-1", epochs.value()), root, schema));

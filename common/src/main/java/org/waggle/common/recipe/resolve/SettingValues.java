@@ -74,7 +74,10 @@ final class SettingValues {
         return new YamlNode.Items(trackers, value.place());
     }
 
-    /** Converts the LoRA setting to an adapter component. The value may be true, false, a rank, or a map of adapter keys. */
+    /**
+     * Converts the LoRA setting to an adapter component. The value may be true, false, a rank, or a map of adapter
+     * keys.
+     */
     private static YamlNode adapter(YamlNode value) {
         YamlNode.Mapping adapter = ShortForms.map("type", word(is(value, "false") ? "none" : "lora", value));
         if (value instanceof YamlNode.Mapping keys) {

@@ -45,7 +45,10 @@ public final class StoredPrompts {
         return model(source, yaml, node).flatMap(StoredPrompts::prompts);
     }
 
-    /** Returns the folder or Hub id that a node's model started from; empty for random weights. The arguments are as for {@link #ofRun}. */
+    /**
+     * Returns the folder or Hub id that a node's model started from; empty for random weights. The arguments are as for
+     * {@link #ofRun}.
+     */
     public static Optional<String> sourceOfRun(String source, String yaml, String node) {
         return model(source, yaml, node)
                 .filter(model -> text(model, "type").equals("pretrained"))

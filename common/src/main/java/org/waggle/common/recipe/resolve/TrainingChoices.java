@@ -26,7 +26,10 @@ record TrainingChoices(AutoValues recipe, Undecided key) {
             Choice.LORA_TARGETS, Pattern.compile("^(all-linear|query-value|(?:any-of|matching) (?s:.+))$"),
             Choice.VERDICT, Pattern.compile("^auto ([a-z-]+)$"));
 
-    /** Returns the argument of an {@code auto} value, such as the rate in {@code auto 2e-5}; empty if none is given or the choice takes none. */
+    /**
+     * Returns the argument of an {@code auto} value, such as the rate in {@code auto 2e-5}; empty if none is given or
+     * the choice takes none.
+     */
     static Optional<String> argument(Choice choice, YamlNode.Scalar value) {
         return Stream.ofNullable(ARGUMENTS.get(choice))
                 .flatMap(pattern -> pattern.matcher(value.text()).results())
@@ -53,7 +56,10 @@ record TrainingChoices(AutoValues recipe, Undecided key) {
         return parameters <= 1_500_000_000 ? "3e-6" : "1e-6";
     }
 
-    /** Returns the value head's learning rate: 0.2 / hidden size, or 0 if that size is unknown. AdamW moves every weight by about the learning rate, so the head's output moves by about the rate times the hidden size. */
+    /**
+     * Returns the value head's learning rate: 0.2 / hidden size, or 0 if that size is unknown. AdamW moves every weight
+     * by about the learning rate, so the head's output moves by about the rate times the hidden size.
+     */
     String valueLearningRate() {
         int hidden = recipe.at(model() + ".path")
                 .map(path -> recipe.context().checkpoint(path).hiddenSize())
@@ -69,7 +75,11 @@ record TrainingChoices(AutoValues recipe, Undecided key) {
         return number.scaleByPowerOfTen(-exponent).toPlainString() + "e" + exponent;
     }
 
-    /** Chooses the reference policy: {@code none} if unused, {@code base} for an untrained LoRA adapter, else {@code initial}. The base model no longer equals the policy once an earlier phase, or an earlier run of a series, has trained the adapter. */
+    /**
+     * Chooses the reference policy: {@code none} if unused, {@code base} for an untrained LoRA adapter, else
+     * {@code initial}. The base model no longer equals the policy once an earlier phase, or an earlier run of a series,
+     * has trained the adapter.
+     */
     String reference() {
         if (read(Objective.class, phase() + ".objective")
                         .filter(Objective::usesReference)
@@ -89,7 +99,10 @@ record TrainingChoices(AutoValues recipe, Undecided key) {
                 .isPresent();
     }
 
-    /** Returns whether the phase trains on stale rollouts with one update per step, and so needs importance sampling correction. With several updates, the objective's own importance ratios cover the staleness. */
+    /**
+     * Returns whether the phase trains on stale rollouts with one update per step, and so needs importance sampling
+     * correction. With several updates, the objective's own importance ratios cover the staleness.
+     */
     boolean isStaleWithOneUpdate() {
         return recipe.at(phase() + ".completions").filter("drawn"::equals).isPresent()
                 && Stream.of("rollouts.staleness", phase() + ".epochs", phase() + ".mini-batches")
@@ -111,14 +124,20 @@ record TrainingChoices(AutoValues recipe, Undecided key) {
         return rewardKinds().anyMatch(Reward.Kind::isScore) ? "-1e300" : "1";
     }
 
-    /** Returns whether the threshold is relative to the group's mean: true if it is 0 and a reward's scale has no value for "correct". A nonzero threshold is assumed to be on the reward's own scale. */
+    /**
+     * Returns whether the threshold is relative to the group's mean: true if it is 0 and a reward's scale has no value
+     * for "correct". A nonzero threshold is assumed to be on the reward's own scale.
+     */
     String relativeThreshold() {
         boolean isZero = key.record().values().get("threshold") instanceof YamlNode.Scalar value
                 && value.text().equals("0");
         return String.valueOf(isZero && rewardKinds().anyMatch(Reward.Kind::isScore));
     }
 
-    /** Returns the first LLM judge verdict format found in this phase, then in earlier phases from the latest, then at the recipe's top level. */
+    /**
+     * Returns the first LLM judge verdict format found in this phase, then in earlier phases from the latest, then at
+     * the recipe's top level.
+     */
     Optional<YamlNode> verdict() {
         String reward = key.path().substring(phase().length()).replaceFirst("^\\.", "");
         return Stream.concat(

@@ -11,7 +11,10 @@ import org.waggle.common.failure.RunException;
 final class UnicodeSpaces {
     private static final String SPACE = "[\\p{Zs}\\u200B\\u2060&&[^ ]]";
 
-    /** Matches a Unicode space where it affects YAML syntax: in indentation, next to punctuation or at the end of a line, but not between words. */
+    /**
+     * Matches a Unicode space where it affects YAML syntax: in indentation, next to punctuation or at the end of a
+     * line, but not between words.
+     */
     private static final Pattern IN_SYNTAX =
             Pattern.compile("(?:^ *+|[-:,{\\[] *+)(%1$s)|(%1$s) *+(?:$|[:,}\\]#])".formatted(SPACE));
 
@@ -19,7 +22,10 @@ final class UnicodeSpaces {
 
     private UnicodeSpaces() {}
 
-    /** Runs {@code reading}. If it fails, adds to the error the first Unicode space in {@code text} that affects YAML syntax, if any. */
+    /**
+     * Runs {@code reading}. If it fails, adds to the error the first Unicode space in {@code text} that affects YAML
+     * syntax, if any.
+     */
     static <T> T named(String text, Supplier<T> reading) {
         try {
             return reading.get();

@@ -170,7 +170,10 @@ public final class RecipeSchema {
         return all.size() == 1 ? Optional.of(all.get(0).component()) : Optional.empty();
     }
 
-    /** Returns whether a map without a type is meant for the extension point's default component: the map has a {@code path} key, which the default component accepts and {@code component} does not. */
+    /**
+     * Returns whether a map without a type is meant for the extension point's default component: the map has a
+     * {@code path} key, which the default component accepts and {@code component} does not.
+     */
     public boolean impliesAnother(Class<?> axis, Class<?> component, YamlNode.Mapping mapping) {
         if (!axis.isInterface() || defaultType(axis).isEmpty()) {
             return false;
@@ -251,7 +254,10 @@ public final class RecipeSchema {
                     : Optional.of(new YamlParser(location, line -> location).parse(otherwise.value()));
         }
 
-        /** Returns this key's value in a mapping, or null if absent. The value of a {@link NameOrIndex} key is marked as quoted, so that a number reads as text. */
+        /**
+         * Returns this key's value in a mapping, or null if absent. The value of a {@link NameOrIndex} key is marked as
+         * quoted, so that a number reads as text.
+         */
         @Nullable
         public YamlNode in(YamlNode.Mapping mapping) {
             YamlNode value = mapping.values().get(name());
@@ -303,7 +309,10 @@ public final class RecipeSchema {
                     : "`%s`".formatted(otherwise.value());
         }
 
-        /** Returns whether omitting this key means {@code auto}. A fixed default takes precedence, except for {@code held-out}, whose default only supplies the type of a map such as {@code {share: 0.1}}. */
+        /**
+         * Returns whether omitting this key means {@code auto}. A fixed default takes precedence, except for
+         * {@code held-out}, whose default only supplies the type of a map such as {@code {share: 0.1}}.
+         */
         public boolean isAutoIfOmitted() {
             return choice().filter(choice ->
                             choice == Choice.HELD_OUT || defaultValue().isEmpty())

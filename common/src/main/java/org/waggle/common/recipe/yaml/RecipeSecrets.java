@@ -9,7 +9,9 @@ import org.waggle.common.failure.Secrets;
 
 /** Applies the rules of {@link Secrets} to recipes and arms files. */
 public final class RecipeSecrets {
-    /** Maps whose keys are user-chosen names, which do not indicate a secret: a reward may be called {@code answer-key}. */
+    /**
+     * Maps whose keys are user-chosen names, which do not indicate a secret: a reward may be called {@code answer-key}.
+     */
     private static final Set<String> USER_NAMED =
             Set.of("models", "rewards", "weights", "evaluators", "phases", "nodes", "columns");
 

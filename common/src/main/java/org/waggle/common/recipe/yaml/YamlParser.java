@@ -28,7 +28,9 @@ import org.yaml.snakeyaml.reader.ReaderException;
  * duplicate keys or tags. Aliases become independent copies, and {@code <<} merges maps as in YAML 1.1.
  */
 public final class YamlParser {
-    /** Maximum number of nodes copied by alias expansion before parsing fails. Nested aliases can grow exponentially. */
+    /**
+     * Maximum number of nodes copied by alias expansion before parsing fails. Nested aliases can grow exponentially.
+     */
     static final int MAX_COPIES = 10_000;
 
     private static final String MERGE = "<<";

@@ -129,7 +129,9 @@ public final class RewardCommand implements Callable<Integer> {
         return shown;
     }
 
-    /** Returns the score, or null if it is NaN. NaN marks a reward that does not apply, and JSON cannot represent it. */
+    /**
+     * Returns the score, or null if it is NaN. NaN marks a reward that does not apply, and JSON cannot represent it.
+     */
     private static @Nullable Double orNull(double score) {
         return Double.isNaN(score) ? null : score;
     }

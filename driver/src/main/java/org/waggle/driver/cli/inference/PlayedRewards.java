@@ -40,7 +40,10 @@ public record PlayedRewards(
         return reading;
     }
 
-    /** Returns a line with each reward's score. Returns no lines if the episode has no turns, or if all rewards just sum the environment's rewards, which the transcript already shows. */
+    /**
+     * Returns a line with each reward's score. Returns no lines if the episode has no turns, or if all rewards just sum
+     * the environment's rewards, which the transcript already shows.
+     */
     List<String> lines(Trajectory episode, ProblemOptions.Chosen chosen, int timeoutSeconds) {
         if (episode.turns().isEmpty() || rewards.values().stream().allMatch(new EnvironmentReward("")::equals)) {
             return List.of();
@@ -52,7 +55,10 @@ public record PlayedRewards(
                         .toList();
     }
 
-    /** Returns one reward's score as text, or the reason why there is none. A failing reward does not throw, because the exit code reflects only the episode. */
+    /**
+     * Returns one reward's score as text, or the reason why there is none. A failing reward does not throw, because the
+     * exit code reflects only the episode.
+     */
     private String score(String name, Group group, ProblemOptions.Chosen chosen, int timeoutSeconds) {
         Map<String, Reward> channel = Map.of(name, Objects.requireNonNull(rewards.get(name)));
         if (!new ComponentModels(channel).isEmpty()
@@ -73,7 +79,10 @@ public record PlayedRewards(
         }
     }
 
-    /** Wraps an episode in a group that rewards can score. There is no tokenizer, so each turn and each gap between turns gets one placeholder token. */
+    /**
+     * Wraps an episode in a group that rewards can score. There is no tokenizer, so each turn and each gap between
+     * turns gets one placeholder token.
+     */
     private static Group group(Trajectory episode, Problem problem) {
         int turns = episode.turns().size();
         boolean[] trained = new boolean[2 * turns - 1];

@@ -46,7 +46,10 @@ record TypedActions(JsonNode tools) {
                 .orElseGet(() -> new Action(text, List.of(ToolCall.malformed("the tool call must be " + FORMS))));
     }
 
-    /** Parses tool calls as a model would write them. No model is loaded, so this tries every model family's syntax and takes the first that leaves the least text outside the calls. */
+    /**
+     * Parses tool calls as a model would write them. No model is loaded, so this tries every model family's syntax and
+     * takes the first that leaves the least text outside the calls.
+     */
     private Action asModelsWrite(String text) {
         return CallSyntax.all().stream()
                 .map(syntax -> new TurnParser(syntax, tools).parse("", text).action())
@@ -55,7 +58,10 @@ record TypedActions(JsonNode tools) {
                 .orElse(new Action(text));
     }
 
-    /** Returns whether the input is a tool call: a known tool's name, or any name followed by arguments. Unknown tools are allowed so that the user can see the environment's error. */
+    /**
+     * Returns whether the input is a tool call: a known tool's name, or any name followed by arguments. Unknown tools
+     * are allowed so that the user can see the environment's error.
+     */
     private boolean isCall(String name, String rest) {
         return Json.elements(tools)
                         .anyMatch(tool ->

@@ -41,7 +41,10 @@ public final class EnvironmentOption {
                 .formatted(type, run);
     }
 
-    /** Returns the run folder if the model path is a run, or one of a run's checkpoints ({@code RUN/checkpoints/STEP/MODEL}). */
+    /**
+     * Returns the run folder if the model path is a run, or one of a run's checkpoints
+     * ({@code RUN/checkpoints/STEP/MODEL}).
+     */
     private static Optional<String> run(RunFolders runs, String model) {
         return Optional.of(model)
                 .filter(runs::isRun)

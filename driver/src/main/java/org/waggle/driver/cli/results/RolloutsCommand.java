@@ -104,7 +104,10 @@ public final class RolloutsCommand implements Callable<Integer> {
         }
     }
 
-    /** Converts a SQL analysis failure to an input error. Takes any {@code Exception}, because Spark throws checked exceptions that it does not declare. */
+    /**
+     * Converts a SQL analysis failure to an input error. Takes any {@code Exception}, because Spark throws checked
+     * exceptions that it does not declare.
+     */
     private static RuntimeException readable(Exception failure, String table) {
         if (failure instanceof AnalysisException) {
             String first = String.valueOf(failure.getMessage())

@@ -40,7 +40,10 @@ final class ArmRecipes implements ArmRuns.Arms {
 
     private record Kept(Recipe recipe, String given) {}
 
-    /** Adds an arm's recipe for each seed. Returns an error if any of these recipes does not measure the compared metric. */
+    /**
+     * Adds an arm's recipe for each seed. Returns an error if any of these recipes does not measure the compared
+     * metric.
+     */
     Optional<DeferredRecipeError> add(ComparisonInput input, Arm arm) {
         String metric = input.file().metric();
         for (long seed : input.file().seeds()) {

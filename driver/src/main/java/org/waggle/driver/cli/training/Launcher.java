@@ -20,12 +20,16 @@ import org.waggle.driver.run.ArmRuns;
 import org.waggle.driver.stage.StopSignal;
 
 /**
- * The operations that commands perform differently for training runs and for jobs. The shared logic is in {@link RunLifecycle}.
+ * The operations that commands perform differently for training runs and for jobs. The shared logic is in
+ * {@link RunLifecycle}.
  *
  * @param <R> the type of a resolved recipe
  */
 public sealed interface Launcher<R> permits TrainingLauncher, JobLauncher {
-    /** Chooses the launcher for a command's recipes. A mix of training and job recipes gets the training launcher, which rejects the jobs. */
+    /**
+     * Chooses the launcher for a command's recipes. A mix of training and job recipes gets the training launcher, which
+     * rejects the jobs.
+     */
     static Launcher<?> of(List<RecipeText> texts, RecipeOptions recipes, SparkOptions spark) {
         return !texts.isEmpty() && texts.stream().allMatch(text -> JobRecipes.isJob(text.name(), text.text()))
                 ? new JobLauncher(recipes, spark)

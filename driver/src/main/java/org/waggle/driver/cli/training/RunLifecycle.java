@@ -76,7 +76,10 @@ record RunLifecycle<R>(Launcher<R> launcher, SparkOptions spark, Duration grace)
         return new RunFolder(storage.qualified(run == null ? "runs/" + request.name() : run));
     }
 
-    /** Starts Spark, takes the lease, prepares the folder and runs the recipe. Spark starts first, so that a failed start leaves no run behind. */
+    /**
+     * Starts Spark, takes the lease, prepares the folder and runs the recipe. Spark starts first, so that a failed
+     * start leaves no run behind.
+     */
     private void launch(
             LazySpark cluster,
             R recipe,

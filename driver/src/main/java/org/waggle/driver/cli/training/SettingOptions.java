@@ -35,7 +35,10 @@ record SettingOptions(CommandSpec command) {
                 .build();
     }
 
-    /** Builds a flag whose value is optional and defaults to true. Without {@code =}, the next argument is its value only if it matches {@code values}, so a following RECIPE is not consumed. */
+    /**
+     * Builds a flag whose value is optional and defaults to true. Without {@code =}, the next argument is its value
+     * only if it matches {@code values}, so a following RECIPE is not consumed.
+     */
     private static OptionSpec optional(OptionSpec.Builder option, String values) {
         return option.arity("0..1")
                 .preprocessor((arguments, command, self, info) -> {

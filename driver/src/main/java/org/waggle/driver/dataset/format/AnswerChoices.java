@@ -28,7 +28,9 @@ import org.waggle.executor.task.RowTask;
  * @param labels their labels in the data, in lower case; empty if the data have none
  */
 record AnswerChoices(List<String> texts, List<String> labels) {
-    /** The role prefix of an answer column that holds choice numbers. The suffix, 0 or 1, is the first choice's number. */
+    /**
+     * The role prefix of an answer column that holds choice numbers. The suffix, 0 or 1, is the first choice's number.
+     */
     static final String NUMBERED_FROM = "answer_from_";
 
     private static final int MAX_CHOICES = 26;

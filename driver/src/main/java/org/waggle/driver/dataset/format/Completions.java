@@ -84,21 +84,30 @@ final class Completions {
                 .anyMatch(RowMessages.lastText(List.of(message))::equals);
     }
 
-    /** Takes a conversation's last turn as the completion, unless a column already supplies the completion or the turn has no content. */
+    /**
+     * Takes a conversation's last turn as the completion, unless a column already supplies the completion or the turn
+     * has no content.
+     */
     void addFinalTurn(JsonNode message) {
         if (message.hasNonNull(RowMessages.CONTENT) || StructuredCompletion.hasMoreThanText(message)) {
             byRole.putIfAbsent(RowTask.COMPLETION, List.of(message));
         }
     }
 
-    /** Throws {@code NoPreference} if the chosen or rejected completion is empty, as in a few pairs of the published hh-rlhf and UltraFeedback. */
+    /**
+     * Throws {@code NoPreference} if the chosen or rejected completion is empty, as in a few pairs of the published
+     * hh-rlhf and UltraFeedback.
+     */
     void skipIfEmptyPair() throws NoPreference {
         if (PAIR.stream().filter(byRole::containsKey).map(this::messages).anyMatch(StructuredCompletion::isEmpty)) {
             throw new NoPreference();
         }
     }
 
-    /** Splits the chosen and rejected transcripts into turns. Returns false and changes nothing if they do not diverge at an assistant turn. */
+    /**
+     * Splits the chosen and rejected transcripts into turns. Returns false and changes nothing if they do not diverge
+     * at an assistant turn.
+     */
     boolean parseTranscripts() throws BadRow {
         List<JsonNode> chosen = HhRlhf.turns(row.value(RowTask.CHOSEN).asText());
         List<JsonNode> rejected = HhRlhf.turns(row.value(RowTask.REJECTED).asText());
@@ -115,7 +124,8 @@ final class Completions {
     }
 
     /**
-     * Removes the prompt from completions that repeat it. Returns the removed prompt, or an empty list if no completion repeats it.
+     * Removes the prompt from completions that repeat it. Returns the removed prompt, or an empty list if no completion
+     * repeats it.
      *
      * @param question the last message of the row's own prompt
      */
@@ -159,7 +169,10 @@ final class Completions {
         return chosen.subList(0, shared);
     }
 
-    /** Returns the number of messages in the longest common prefix that is followed by an assistant turn in both conversations. */
+    /**
+     * Returns the number of messages in the longest common prefix that is followed by an assistant turn in both
+     * conversations.
+     */
     private static int sharedLength(List<JsonNode> chosen, List<JsonNode> rejected) {
         int shared = 0;
         for (int i = 1;
@@ -174,7 +187,9 @@ final class Completions {
         return shared;
     }
 
-    /** Stores each completion's text under its role. Also stores the completion's messages if they hold more than text. */
+    /**
+     * Stores each completion's text under its role. Also stores the completion's messages if they hold more than text.
+     */
     void store(Map<String, String> extra) throws BadRow {
         for (Map.Entry<String, List<JsonNode>> completion : byRole.entrySet()) {
             String role = completion.getKey();

@@ -11,7 +11,10 @@ import org.waggle.executor.task.RowTask;
 
 /** Recognises the format of a dataset from its schema. */
 public final class DatasetFormats {
-    /** The known formats, most specific first. Earlier formats assign their columns first, and the first match is reported as the dataset's format. */
+    /**
+     * The known formats, most specific first. Earlier formats assign their columns first, and the first match is
+     * reported as the dataset's format.
+     */
     private static final List<DatasetFormat> KNOWN = List.of(
             new OpenAiPreference(),
             new UltraFeedback(),

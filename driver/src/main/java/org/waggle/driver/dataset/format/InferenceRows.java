@@ -30,7 +30,10 @@ import org.waggle.executor.tokenizer.ReservedExtra;
  */
 public record InferenceRows(String prompt, Map<String, String> parts, boolean hasTemplate, PromptRecipe prefills)
         implements Serializable {
-    /** The roles that a chat template reads regardless of the model's training data, mapped to their default column names. */
+    /**
+     * The roles that a chat template reads regardless of the model's training data, mapped to their default column
+     * names.
+     */
     public static final Map<String, String> STANDARD_PARTS = Map.of(
             RowTask.SYSTEM,
             RowTask.SYSTEM,
@@ -39,7 +42,10 @@ public record InferenceRows(String prompt, Map<String, String> parts, boolean ha
             RowTask.TEMPLATE_VARIABLES,
             RowTask.TEMPLATE_VARIABLES);
 
-    /** The roles of completions. They affect the prompt, because a completion may repeat the prompt and include earlier turns. */
+    /**
+     * The roles of completions. They affect the prompt, because a completion may repeat the prompt and include earlier
+     * turns.
+     */
     public static final Set<String> COMPLETIONS = Set.of(RowTask.COMPLETION, RowTask.CHOSEN, RowTask.REJECTED);
 
     private static final String NO_TEXT = "no text";
@@ -52,7 +58,10 @@ public record InferenceRows(String prompt, Map<String, String> parts, boolean ha
     /** A completion to score, and the problem that it follows. */
     public record Reply(Problem problem, String text) {}
 
-    /** Returns whether a value is a list of messages in OpenAI's or ShareGPT's form, or a string that holds such a list as JSON. */
+    /**
+     * Returns whether a value is a list of messages in OpenAI's or ShareGPT's form, or a string that holds such a list
+     * as JSON.
+     */
     public static boolean isConversation(JsonNode value) {
         return RowMessages.isConversation(value);
     }
@@ -91,7 +100,8 @@ public record InferenceRows(String prompt, Map<String, String> parts, boolean ha
     }
 
     /**
-     * Returns the completion in a column. A column that has a role is read as in training. For the prompt column, the completion is the final assistant turn.
+     * Returns the completion in a column. A column that has a role is read as in training. For the prompt column, the
+     * completion is the final assistant turn.
      *
      * @throws BadRow if the prompt or the completion is missing or malformed
      */
@@ -112,7 +122,10 @@ public record InferenceRows(String prompt, Map<String, String> parts, boolean ha
                 .orElseThrow(() -> new BadRow("column '%s' does not end with an assistant message", column));
     }
 
-    /** Returns a column's completion as training reads it; empty if the column has no role, or training would reject the row. */
+    /**
+     * Returns a column's completion as training reads it; empty if the column has no role, or training would reject the
+     * row.
+     */
     private Optional<Reply> trainedReply(JsonNode row, String column) {
         Optional<String> role = List.of(RowTask.COMPLETION, RowTask.CHOSEN, RowTask.REJECTED, RowTask.ANSWER).stream()
                 .filter(each -> column.equals(parts.get(each)))

@@ -13,7 +13,9 @@ import org.waggle.executor.task.RowTask;
 
 /** Multiple-choice questions: the choices are in one column (MMLU, ARC, HellaSwag) or in one column each. */
 record MultipleChoice() implements DatasetFormat {
-    /** Matches the name of a column that holds one choice, such as {@code option_a}, and captures the choice's label. */
+    /**
+     * Matches the name of a column that holds one choice, such as {@code option_a}, and captures the choice's label.
+     */
     private static final Pattern CHOICE_COLUMN =
             Pattern.compile("(?i)(?:(?:option|choice|answer|ending|sol|op)[ _-]?|(?=[a-j]))([a-j0-9])");
 
@@ -61,7 +63,10 @@ record MultipleChoice() implements DatasetFormat {
         }
     }
 
-    /** Infers whether answers number the choices from 0 or from 1. A single row cannot show this, so the range of the whole answer column decides. */
+    /**
+     * Infers whether answers number the choices from 0 or from 1. A single row cannot show this, so the range of the
+     * whole answer column decides.
+     */
     private static void assignNumbering(Roles roles, Map<String, String> choices, String answer) {
         String list = choices.get(RowTask.CHOICES);
         int count = list == null ? choices.size() : roles.schema().longestList(list);
@@ -72,7 +77,10 @@ record MultipleChoice() implements DatasetFormat {
         }
     }
 
-    /** Returns the top-level columns whose values show whether answers count from 0 or 1; none unless the data are multiple-choice. */
+    /**
+     * Returns the top-level columns whose values show whether answers count from 0 or 1; none unless the data are
+     * multiple-choice.
+     */
     static Stream<String> numberingColumns(Roles roles) {
         return new MultipleChoice().matches(roles) && roles.has(RowTask.ANSWER)
                 ? Stream.of(RowTask.ANSWER, RowTask.CHOICES)

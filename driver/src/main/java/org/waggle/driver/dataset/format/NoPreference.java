@@ -2,7 +2,10 @@ package org.waggle.driver.dataset.format;
 
 import org.waggle.driver.dataset.schema.BadRow;
 
-/** Thrown for a preference pair that is tied or has an empty completion, as found in published datasets. The row is counted and dropped regardless of {@code task.invalid}. */
+/**
+ * Thrown for a preference pair that is tied or has an empty completion, as found in published datasets. The row is
+ * counted and dropped regardless of {@code task.invalid}.
+ */
 public final class NoPreference extends BadRow {
     private static final long serialVersionUID = 1;
 

@@ -23,7 +23,10 @@ record OpenAiChat() implements DatasetFormat {
         return roles.isIn(RowTask.MESSAGES, "messages");
     }
 
-    /** Adapts a message for chat templates, in place: the role {@code developer} becomes {@code system}, and a list of text parts becomes a string. Rejects parts that are not text. */
+    /**
+     * Adapts a message for chat templates, in place: the role {@code developer} becomes {@code system}, and a list of
+     * text parts becomes a string. Rejects parts that are not text.
+     */
     static void convert(ObjectNode message, String column) throws BadRow {
         if (message.path(RowMessages.ROLE).asText().equals("developer")) {
             message.put(RowMessages.ROLE, RowMessages.SYSTEM);

@@ -16,7 +16,10 @@ import org.waggle.executor.task.RowTask;
 
 /** Adds the optional parts of a row to its prompt: system message, history, context, input, choices and tools. */
 record PromptParts(RoleValues row, AnswerChoices choices) {
-    /** The length from which a part that the prompt already contains is not added again. A shorter match may be a coincidence. */
+    /**
+     * The length from which a part that the prompt already contains is not added again. A shorter match may be a
+     * coincidence.
+     */
     private static final int QUOTED_CHARACTERS = 24;
 
     /** Returns all messages of the prompt. */
@@ -66,7 +69,10 @@ record PromptParts(RoleValues row, AnswerChoices choices) {
         }
     }
 
-    /** Returns the input of the chat template. An empty list of tools is kept, because the hash of this JSON decides the row's split. */
+    /**
+     * Returns the input of the chat template. An empty list of tools is kept, because the hash of this JSON decides the
+     * row's split.
+     */
     Chat chat(ArrayNode messages, boolean isPrefilled) throws BadRow {
         ObjectNode chat = JsonNodeFactory.instance.objectNode();
         chat.set(RowTask.MESSAGES, messages);

@@ -60,7 +60,10 @@ public final class RowMessages {
         return message;
     }
 
-    /** Normalizes a message's tool calls to a list, in place. Tables often store calls as JSON text, since their arguments differ in type, and use blank text for no call. */
+    /**
+     * Normalizes a message's tool calls to a list, in place. Tables often store calls as JSON text, since their
+     * arguments differ in type, and use blank text for no call.
+     */
     private static void readCalls(ObjectNode message, String column) throws BadRow {
         JsonNode calls = RowValues.parsed(message.path(CALLS));
         if (calls.isArray()) {

@@ -39,7 +39,9 @@ public record RowProblem(
         this(settings, hasTemplate, isSupervised, mayBeBlank, false);
     }
 
-    /** Returns a copy that treats a final assistant message as a prefill if the model's template variables request that. */
+    /**
+     * Returns a copy that treats a final assistant message as a prefill if the model's template variables request that.
+     */
     public RowProblem continuing(PromptRecipe prompts) {
         boolean asked = prompts instanceof PromptRecipe.Chat chat
                 && "true".equals(chat.variables().get(Prefill.KEY));
@@ -82,7 +84,10 @@ public record RowProblem(
                 Fingerprint.question(chat.json()).name(), RowMessages.question(messages), chat, answer, extra);
     }
 
-    /** Returns whether the row ends in an assistant message that the completion continues. This is false in SFT without a completion column, where that message is the completion itself. */
+    /**
+     * Returns whether the row ends in an assistant message that the completion continues. This is false in SFT without
+     * a completion column, where that message is the completion itself.
+     */
     private boolean endsInPrefill(RoleValues row) throws BadRow {
         if (!RowValues.parsed(row.value(RowTask.TEMPLATE_VARIABLES))
                         .path(Prefill.KEY)

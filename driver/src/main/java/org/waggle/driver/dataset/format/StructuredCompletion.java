@@ -35,7 +35,9 @@ final class StructuredCompletion {
         return RowMessages.lastText(messages).isEmpty() && !hasMoreThanText(messages.get(messages.size() - 1));
     }
 
-    /** Returns the text of the last message. The text may be empty only if the completion has reasoning or tool calls. */
+    /**
+     * Returns the text of the last message. The text may be empty only if the completion has reasoning or tool calls.
+     */
     static String text(List<JsonNode> messages, String column) throws BadRow {
         JsonNode content = messages.get(messages.size() - 1).path(RowMessages.CONTENT);
         if (isEmpty(messages) || !(content.isTextual() || RowValues.isEmpty(content))) {

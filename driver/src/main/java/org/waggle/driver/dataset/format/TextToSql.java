@@ -30,7 +30,10 @@ record TextToSql() implements DatasetFormat {
         }
     }
 
-    /** Returns the column with the reference SQL query. The name alone is not enough: Spider's {@code sql} is a parse tree, and elsewhere {@code query} may be a search query. */
+    /**
+     * Returns the column with the reference SQL query. The name alone is not enough: Spider's {@code sql} is a parse
+     * tree, and elsewhere {@code query} may be a search query.
+     */
     private static Optional<String> reference(Roles roles) {
         return Stream.of("sql", "query", "gold_sql", "sql_query")
                 .flatMap(name -> roles.free(name).stream())

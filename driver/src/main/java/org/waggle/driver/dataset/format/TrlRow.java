@@ -94,7 +94,10 @@ public record TrlRow(JsonNode prompt, SortedMap<String, JsonNode> completions, O
                 : RowMessages.of(row.json(), row.column(role));
     }
 
-    /** Returns the length of the common prefix of chosen and rejected, leaving each at least its last message or character. */
+    /**
+     * Returns the length of the common prefix of chosen and rejected, leaving each at least its last message or
+     * character.
+     */
     private static int shared(JsonNode chosen, JsonNode rejected) {
         if (chosen.isTextual()) {
             return ImplicitPrompt.promptLength(chosen.asText(), rejected.asText());

@@ -25,7 +25,10 @@ public final class CsvOptions {
         });
     }
 
-    /** Returns the name of the file's encoding. If it has non-ASCII bytes and none decode as UTF-8, assumes Latin-1, which spreadsheets write. */
+    /**
+     * Returns the name of the file's encoding. If it has non-ASCII bytes and none decode as UTF-8, assumes Latin-1,
+     * which spreadsheets write.
+     */
     private static String encoding(DataText text) {
         if (!text.isUtf8()) {
             return "UTF-16";

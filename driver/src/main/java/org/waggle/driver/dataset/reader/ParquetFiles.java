@@ -27,10 +27,16 @@ import org.waggle.driver.dataset.schema.SizeLimit;
 
 /** Reads from Parquet metadata what Spark does not report. */
 public record ParquetFiles(SparkSession spark, List<FileStatus> files) {
-    /** The bytes of heap needed per byte of a Parquet page. Spark holds a page compressed, uncompressed, and in a column vector that grows by doubling. */
+    /**
+     * The bytes of heap needed per byte of a Parquet page. Spark holds a page compressed, uncompressed, and in a column
+     * vector that grows by doubling.
+     */
     private static final int HEAP_PER_PAGE = 6;
 
-    /** Returns the schema with the fields of Parquet type JSON marked, because Spark reads them as plain strings. {@code datasets} uses that type for its Json features. */
+    /**
+     * Returns the schema with the fields of Parquet type JSON marked, because Spark reads them as plain strings.
+     * {@code datasets} uses that type for its Json features.
+     */
     public StructType withJsonMarked(StructType schema) {
         MessageType stored = footer(files.get(0).getPath()).getFileMetaData().getSchema();
         return new StructType(Stream.of(schema.fields())
@@ -57,7 +63,8 @@ public record ParquetFiles(SparkSession spark, List<FileStatus> files) {
     }
 
     /**
-     * Validates that an executor can load each page of the given columns. Spark loads a page before it can measure a value.
+     * Validates that an executor can load each page of the given columns. Spark loads a page before it can measure a
+     * value.
      *
      * @throws RunException if a page is too large for the heap
      */

@@ -29,7 +29,10 @@ public record ParquetSchema(Storage storage, Path file) {
         }
     }
 
-    /** Reads only one top-level column, and returns a schema with its value range or list length; an empty schema if the file lacks the column. */
+    /**
+     * Reads only one top-level column, and returns a schema with its value range or list length; an empty schema if the
+     * file lacks the column.
+     */
     public Schema range(String column) throws IOException {
         Schema schema = new Schema();
         try (ParquetFileReader reader = open()) {

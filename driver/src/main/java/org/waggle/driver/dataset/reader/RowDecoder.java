@@ -39,7 +39,10 @@ public interface RowDecoder extends Serializable {
         return problem;
     }
 
-    /** Returns the fingerprint that decides a problem's split and its position in the snapshot; by default, the fingerprint of its text. */
+    /**
+     * Returns the fingerprint that decides a problem's split and its position in the snapshot; by default, the
+     * fingerprint of its text.
+     */
     default Fingerprint question(Problem problem, Fingerprint ofText) {
         return ofText;
     }

@@ -30,7 +30,9 @@ final class SplitLines implements DataRecord.Reader {
     private long consumed;
     private long number;
 
-    /** Splits lines like Hadoop's LineRecordReader. That class is not used, because it silently skips oversized lines. */
+    /**
+     * Splits lines like Hadoop's LineRecordReader. That class is not used, because it silently skips oversized lines.
+     */
     SplitLines(Storage storage, FilePart part) throws IOException {
         isCounted = part.isFirst();
         Configuration hadoop = storage.configuration(part.path());

@@ -27,7 +27,10 @@ public final class Schema {
             Pattern.compile("-?(0|[1-9][0-9]{0,19})(\\.[0-9]{1,30})?([eE][-+]?[0-9]{1,3})?");
     private static final Pattern INDEX = Pattern.compile("[0-9]{1,2}");
     private static final int SAMPLE_CHARACTERS = 64;
-    /** The maximum keys recorded per nested object; further keys are ignored. An object may be a map whose keys differ in every row. */
+    /**
+     * The maximum keys recorded per nested object; further keys are ignored. An object may be a map whose keys differ
+     * in every row.
+     */
     private static final int MAX_NESTED_KEYS = 64;
 
     private final ObjectNode samples = JsonNodeFactory.instance.objectNode();

@@ -40,7 +40,10 @@ record ColumnSummary(RowTask settings, RequiredColumns required, Schema schema) 
         return List.of("format: " + content.format(settings, schema), "columns: " + columns);
     }
 
-    /** Resolves a column path. Uses the path as given if it is ambiguous, which happens when rows spell a column differently. */
+    /**
+     * Resolves a column path. Uses the path as given if it is ambiguous, which happens when rows spell a column
+     * differently.
+     */
     private Optional<ColumnPath.Step> step(String path) {
         try {
             return ColumnPath.step(schema.names(), path);

@@ -60,7 +60,10 @@ record EvaluationQuestions(Snapshot snapshot) {
                 new DataOrigin.Files(new DataFiles(snapshot.storage(), format).all(path)), true, 1);
     }
 
-    /** Returns the column roles without optional prompt parts other than the input. A training row that quotes a question leaks it even without the benchmark's passage and choices. */
+    /**
+     * Returns the column roles without optional prompt parts other than the input. A training row that quotes a
+     * question leaks it even without the benchmark's passage and choices.
+     */
     private static Map<String, String> questionOnly(Map<String, String> columns) {
         Map<String, String> kept = new TreeMap<>(columns);
         kept.keySet().removeIf(role -> RowTask.isPromptPart(role) && !role.equals(RowTask.INPUT));

@@ -7,7 +7,10 @@ import org.apache.spark.unsafe.hash.Murmur3_x86_32;
  * themselves would leave a third of the tasks idle and give others several buckets.
  */
 final class PartitionKeys {
-    /** The seed of Spark's partitioning hash. Spark cannot change the hash or the seed, because stored bucketed tables depend on them. */
+    /**
+     * The seed of Spark's partitioning hash. Spark cannot change the hash or the seed, because stored bucketed tables
+     * depend on them.
+     */
     private static final int SEED = 42;
 
     private PartitionKeys() {}

@@ -55,7 +55,10 @@ public record ClassLabels(Map<String, List<String>> names) {
         }
     }
 
-    /** Returns the column whose class names are the prompts: {@code label} or {@code labels}, else the only {@code ClassLabel} column. */
+    /**
+     * Returns the column whose class names are the prompts: {@code label} or {@code labels}, else the only
+     * {@code ClassLabel} column.
+     */
     Optional<String> promptColumn() {
         return Stream.of("label", "labels")
                 .filter(names::containsKey)

@@ -129,7 +129,10 @@ public record DataFiles(Storage storage, DataFormat format) {
                 storage, imageFolder(path), matches(path).get(0).getPath().equals(root(path)));
     }
 
-    /** Returns the visible files of an image folder. If the path matches individual images, also includes the caption and metadata files in their folders. */
+    /**
+     * Returns the visible files of an image folder. If the path matches individual images, also includes the caption
+     * and metadata files in their folders.
+     */
     List<DataFile> imageFolder(String path) {
         List<FileStatus> matches = matches(path);
         Path root = root(matches);
@@ -149,7 +152,9 @@ public record DataFiles(Storage storage, DataFormat format) {
                 .toList();
     }
 
-    /** Returns the folder that a path names or, for a file or pattern, the innermost folder that contains all matches. */
+    /**
+     * Returns the folder that a path names or, for a file or pattern, the innermost folder that contains all matches.
+     */
     Path root(String path) {
         return root(matches(path));
     }

@@ -89,14 +89,18 @@ public record FileSchemaInference(Storage storage, String path, BooleanSupplier 
         return roles;
     }
 
-    /** Returns whether a file has prompts, and its first rows name only images that do not exist. Prompt datasets often keep the names of images that they do not include. */
+    /**
+     * Returns whether a file has prompts, and its first rows name only images that do not exist. Prompt datasets often
+     * keep the names of images that they do not include.
+     */
     private boolean isOnlyPrompts(DataFormat format, FileStatus file, Schema schema) {
         return DatasetFormats.inferred(schema).containsKey(RowTask.PROMPT)
                 && missingImage(new FirstRows(storage, format, file), schema).isPresent();
     }
 
     /**
-     * Rejects data that {@link #columns} treats as prompt-only because the images are missing. Call it for a phase that needs the images.
+     * Rejects data that {@link #columns} treats as prompt-only because the images are missing. Call it for a phase that
+     * needs the images.
      *
      * @throws RunException if the first rows name images, and none of them exists
      */

@@ -57,7 +57,10 @@ public final class FileSummary {
         return lines;
     }
 
-    /** Adds a warning to a training file that is named like a held-out split. An explicit file or pattern is used as given, even if it matches a test split. */
+    /**
+     * Adds a warning to a training file that is named like a held-out split. An explicit file or pattern is used as
+     * given, even if it matches a test split.
+     */
     private static DataFile withWarning(DataFile file) {
         boolean looksHeldOut = SplitName.of(file.name())
                 .kind()
@@ -82,7 +85,10 @@ public final class FileSummary {
                 .toList();
     }
 
-    /** Removes and returns the files that match {@code kind}. They hold no rows, but a row or the recipe may refer to them. */
+    /**
+     * Removes and returns the files that match {@code kind}. They hold no rows, but a row or the recipe may refer to
+     * them.
+     */
     private static List<DataFile> removeNamed(Map<String, DataFile> files, Predicate<DataFile> kind) {
         List<DataFile> named = files.values().stream()
                 .filter(kind)

@@ -23,7 +23,10 @@ final class FileTypes {
             return files.stream().mapToLong(file -> file.status().getLen()).sum();
         }
 
-        /** Returns whether these files are probably metadata for {@code other}: they are all .json and smaller in total, and {@code other} is not plain text. */
+        /**
+         * Returns whether these files are probably metadata for {@code other}: they are all .json and smaller in total,
+         * and {@code other} is not plain text.
+         */
         boolean describes(Candidate other) {
             return other.format != DataFormat.TEXT
                     && bytes() < other.bytes()
@@ -32,7 +35,8 @@ final class FileTypes {
     }
 
     /**
-     * Returns the file type that has a train split, else the first type that has files. Images have the highest priority if the model generates them, and otherwise the lowest.
+     * Returns the file type that has a train split, else the first type that has files. Images have the highest
+     * priority if the model generates them, and otherwise the lowest.
      *
      * @param generatesImages called only if there are images
      * @throws RunException if no file has a known extension

@@ -26,7 +26,10 @@ record FolderLayout(DataFormat format, List<Config> declared) {
             "(dataset[-_])?(infos?|dict|state|config|meta|metadata|manifest|stats|schema|croissant)\\.json|(readme|licen[cs]e)(\\.(md|txt))?|cache-\\w+\\.arrow",
             Pattern.CASE_INSENSITIVE);
     private static final List<String> DEFAULT_CONFIGS = List.of("default", "main", "all");
-    /** The suffixes of split names, in order of preference. UltraFeedback and UltraChat have one variant of each split for each training stage. */
+    /**
+     * The suffixes of split names, in order of preference. UltraFeedback and UltraChat have one variant of each split
+     * for each training stage.
+     */
     private static final List<String> VARIANTS = List.of("", "_prefs", "_sft");
 
     /** Returns the files with their uses, in the same order. */
@@ -89,7 +92,10 @@ record FolderLayout(DataFormat format, List<Config> declared) {
                 .findFirst();
     }
 
-    /** Infers configurations without a dataset card: the subfolders that have a default configuration name and contain splits. */
+    /**
+     * Infers configurations without a dataset card: the subfolders that have a default configuration name and contain
+     * splits.
+     */
     private static Stream<Config> undeclared(List<String> data) {
         return DEFAULT_CONFIGS.stream()
                 .filter(folder -> data.stream()

@@ -26,7 +26,10 @@ record ImageColumns(Schema schema) {
     private static final Pattern FILE = Pattern.compile(
             "(?i)(.*_)?(file_?name|file_?path|(image|img)(_?(path|file|name|bytes|data))?)|file|path|origin|jpg|jpeg|png|webp");
 
-    /** Returns the column roles if the data have images and the model generates images. Calls {@code generatesImages} only if there is an image column. */
+    /**
+     * Returns the column roles if the data have images and the model generates images. Calls {@code generatesImages}
+     * only if there is an image column.
+     */
     Optional<SortedMap<String, String>> roles(String path, BooleanSupplier generatesImages) {
         return image().filter(column -> generatesImages.getAsBoolean())
                 .map(column -> roles(column, prompt().orElseGet(() -> withoutPrompt(path, column))));

@@ -15,7 +15,9 @@ import org.waggle.driver.dataset.format.DatasetFormats;
 import org.waggle.driver.dataset.schema.Schema;
 import org.waggle.executor.task.DataFormat;
 
-/** Decides whether a folder's images are the dataset itself, rather than illustrations or files that a table refers to. */
+/**
+ * Decides whether a folder's images are the dataset itself, rather than illustrations or files that a table refers to.
+ */
 final class ImageDetection {
     /** Matches img2dataset's shard metadata: 00000.parquet and 00000_stats.json beside the folder 00000/. */
     private static final Pattern SHARD = Pattern.compile("((?:.*/)?[0-9]+)(\\.parquet|_stats\\.json)");
@@ -59,7 +61,10 @@ final class ImageDetection {
                 .anyMatch(this::isData);
     }
 
-    /** Returns whether a table looks like a dataset. A .json file is often a note or a model's settings, so it counts only if it has both images and prompts. */
+    /**
+     * Returns whether a table looks like a dataset. A .json file is often a note or a model's settings, so it counts
+     * only if it has both images and prompts.
+     */
     private boolean isData(DataFile table) {
         try {
             FirstRows rows = new FirstRows(storage, format(table).orElseThrow(), table.status());
@@ -85,7 +90,10 @@ final class ImageDetection {
         return file.name().toLowerCase(Locale.ROOT).endsWith(".json");
     }
 
-    /** Returns whether a text file in a subfolder is named after an image, such as captions/a.txt or labels/a.txt for images/a.png. */
+    /**
+     * Returns whether a text file in a subfolder is named after an image, such as captions/a.txt or labels/a.txt for
+     * images/a.png.
+     */
     private static boolean isAnnotation(String name, Set<String> bareStems) {
         return DataFormat.TEXT.fits(name)
                 && name.contains("/")

@@ -10,7 +10,10 @@ import org.waggle.executor.task.Dataset;
 
 /** Reports prompts of an image folder that are probably not the intended ones. */
 public final class ImageHints {
-    /** Matches folder names that are probably not class labels: a name with kohya's repeat count, a shard number, or a generic word such as "images". */
+    /**
+     * Matches folder names that are probably not class labels: a name with kohya's repeat count, a shard number, or a
+     * generic word such as "images".
+     */
     private static final Pattern NO_CLASS = Pattern.compile("(?i)[0-9]+_\\D.*|0[0-9]{4}|images?|imgs?|photos|data");
 
     private ImageHints() {}

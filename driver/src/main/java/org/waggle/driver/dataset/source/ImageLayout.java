@@ -34,7 +34,9 @@ final class ImageLayout {
     private final Map<String, ImageMetadata> metadataByFolder = new TreeMap<>();
     private final Map<String, DataFile> assigned = new HashMap<>();
 
-    /** The rows, keyed by the file that decides their split: the image, or the metadata file if the image was not found. */
+    /**
+     * The rows, keyed by the file that decides their split: the image, or the metadata file if the image was not found.
+     */
     private final Map<Path, List<ImageRow>> rows = new LinkedHashMap<>();
 
     private boolean hasCaptionFiles;

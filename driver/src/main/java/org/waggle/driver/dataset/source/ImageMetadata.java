@@ -36,7 +36,9 @@ record ImageMetadata(DataFile file, List<DataRecord> records, Schema schema, Str
     private static final List<DataFormat> FORMATS =
             List.of(DataFormat.JSONL, DataFormat.CSV, DataFormat.PARQUET, DataFormat.TEXT);
 
-    /** Matches .json and .txt files, which are ignored if they name no images, because they often hold something else. */
+    /**
+     * Matches .json and .txt files, which are ignored if they name no images, because they often hold something else.
+     */
     private static final Pattern OPTIONAL = Pattern.compile("(?i).*\\.(json|txt)");
 
     /** Returns whether a file is named like an image metadata table. */

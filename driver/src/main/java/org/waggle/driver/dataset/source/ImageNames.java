@@ -62,7 +62,10 @@ final class ImageNames {
         index.computeIfAbsent(key(name), any -> new ArrayList<>(1)).add(file);
     }
 
-    /** Normalizes a name for lookup. Names written on Windows or macOS may differ from the actual file names in case and Unicode form. */
+    /**
+     * Normalizes a name for lookup. Names written on Windows or macOS may differ from the actual file names in case and
+     * Unicode form.
+     */
     private static String key(String name) {
         return Normalizer.normalize(name, Normalizer.Form.NFC).toLowerCase(Locale.ROOT);
     }
@@ -111,14 +114,20 @@ final class ImageNames {
                 .or(() -> only(alike));
     }
 
-    /** Returns the image below a folder with the given file name, if exactly one matches. The name may omit the extension. */
+    /**
+     * Returns the image below a folder with the given file name, if exactly one matches. The name may omit the
+     * extension.
+     */
     Optional<DataFile> below(String folder, String name) {
         return only(imagesByName.getOrDefault(key(name), List.of()).stream()
                 .filter(file -> file.name().startsWith(folder))
                 .toList());
     }
 
-    /** Returns an image's caption file, whose name has .txt or .caption after or in place of the image's extension. The file is beside the image or, if it matches no other image, in a folder such as captions/. */
+    /**
+     * Returns an image's caption file, whose name has .txt or .caption after or in place of the image's extension. The
+     * file is beside the image or, if it matches no other image, in a folder such as captions/.
+     */
     Optional<DataFile> caption(DataFile image) {
         return Stream.of(image.name(), stem(image.name()))
                 .flatMap(name -> CAPTION_ENDINGS.stream().flatMap(ending -> at(name + ending).stream()))

@@ -83,7 +83,10 @@ final class ImageSplits {
                 .orElse(-1);
     }
 
-    /** Returns whether a folder names a split. A name of several words, such as "test tube", counts as a class if most sibling folders name no split. */
+    /**
+     * Returns whether a folder names a split. A name of several words, such as "test tube", counts as a class if most
+     * sibling folders name no split.
+     */
     private boolean isSplit(List<String> parent, String folder) {
         return hasKeyword(folder) && (!SEVERAL_WORDS.matcher(folder).matches() || !parentsOfClasses.contains(parent));
     }

@@ -38,7 +38,10 @@ public final class MediaReferences implements Serializable {
     private final String workingFolder;
     private transient @Nullable Storage storage;
 
-    /** Creates a converter for a task. Call this on the driver, because relative paths may refer to the driver's working folder. */
+    /**
+     * Creates a converter for a task. Call this on the driver, because relative paths may refer to the driver's working
+     * folder.
+     */
     public MediaReferences(Storage storage, RowTask settings) {
         this(storage, settings instanceof Dataset files ? files.path() : "");
     }
@@ -103,12 +106,18 @@ public final class MediaReferences implements Serializable {
         return rows.withColumn(name, image.withField("data", functions.when(hasNoFile, image.getField("data"))));
     }
 
-    /** Returns whether a text is a file path rather than inline data: Base64, which has no dot, a data URI, or a point's list of coordinates. */
+    /**
+     * Returns whether a text is a file path rather than inline data: Base64, which has no dot, a data URI, or a point's
+     * list of coordinates.
+     */
     private static boolean isPath(String text) {
         return text.length() <= MAX_PATH && text.contains(".") && !text.startsWith("[") && !text.startsWith("data:");
     }
 
-    /** Makes a path absolute. Looks for a relative path in the working folder, then beside the row's file, then in the dataset's folder. */
+    /**
+     * Makes a path absolute. Looks for a relative path in the working folder, then beside the row's file, then in the
+     * dataset's folder.
+     */
     private String resolved(String path, String file) {
         if (ABSOLUTE.matcher(path).matches()) {
             // Spark's image source escapes blanks, which Hadoop reads literally.

@@ -136,7 +136,10 @@ public record Source(org.apache.spark.sql.Dataset<Row> rows, RowDecoder decoder,
                 List.of());
     }
 
-    /** Reads Parquet files, merging their schemas if possible. Without merging, Spark takes the columns and the fields of messages from just one file. */
+    /**
+     * Reads Parquet files, merging their schemas if possible. Without merging, Spark takes the columns and the fields
+     * of messages from just one file.
+     */
     private static org.apache.spark.sql.Dataset<Row> parquet(SparkSession spark, List<FileStatus> files) {
         files.forEach(file -> requireNoColon(file.getPath()));
         String[] paths = DriverFiles.of(spark).readable(files).stream()

@@ -60,7 +60,10 @@ record SplitName(String name) {
         return kind(name);
     }
 
-    /** Returns the kind of split that a name indicates. The last keyword decides, so unit_test_train.jsonl is a train split. */
+    /**
+     * Returns the kind of split that a name indicates. The last keyword decides, so unit_test_train.jsonl is a train
+     * split.
+     */
     private static Optional<Kind> kind(String text) {
         return SEPARATORS
                 .splitAsStream(text)

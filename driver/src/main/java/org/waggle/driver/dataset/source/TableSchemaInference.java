@@ -33,7 +33,10 @@ import org.waggle.driver.dataset.schema.Schema;
 /** Infers column roles from a table's schema, for recipes that name only the table. */
 public final class TableSchemaInference {
 
-    /** The maximum distinct values read from a column. It exceeds the number of two-digit indices, so these values reveal whether the column holds only such indices. */
+    /**
+     * The maximum distinct values read from a column. It exceeds the number of two-digit indices, so these values
+     * reveal whether the column holds only such indices.
+     */
     private static final int MAX_DISTINCT_VALUES = 128;
 
     /** The number of rows sampled to infer a JSON column's type. */

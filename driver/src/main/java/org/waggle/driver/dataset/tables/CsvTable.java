@@ -25,7 +25,10 @@ import org.waggle.driver.dataset.schema.SizeLimit;
  * @param dialect Spark's options for the separator and the encoding
  */
 record CsvTable(SparkSession spark, String path, Map<String, String> dialect) {
-    /** Matches values that are safe to read as numbers. Excludes leading zeros, more digits than a decimal holds, and telephone numbers with a plus sign. */
+    /**
+     * Matches values that are safe to read as numbers. Excludes leading zeros, more digits than a decimal holds, and
+     * telephone numbers with a plus sign.
+     */
     private static final String NUMBER = "^\\s*(?!\\+\\d{7,}\\s*$)[+-]?(((0|[1-9]\\d{0,37})(\\.\\d*)?|\\.\\d+)"
             + "([eE][+-]?\\d+)?|NaN|Inf(inity)?)\\s*$";
 

@@ -64,7 +64,10 @@ public final class ReferenceCheck {
         return ask(recipe, (reward, problems) -> reward.check(problems, this::rows));
     }
 
-    /** Returns the warnings about reference queries that the run stored at its start, or computes them if no file was stored. The recipe must be bound to its tables, and its task opened. */
+    /**
+     * Returns the warnings about reference queries that the run stored at its start, or computes them if no file was
+     * stored. The recipe must be bound to its tables, and its task opened.
+     */
     public static List<String> warnings(Recipe recipe, Storage storage, RunFolder run) {
         Path file = new Path(run.tables(), WARNINGS_FILE);
         return storage.exists(file)
@@ -75,7 +78,8 @@ public final class ReferenceCheck {
     }
 
     /**
-     * Tries the reference queries for a new run, and stores the {@link #warnings}. The recipe must be bound to its tables, and its task opened.
+     * Tries the reference queries for a new run, and stores the {@link #warnings}. The recipe must be bound to its
+     * tables, and its task opened.
      *
      * @throws RunException if the query fails for a problem on which a failed reward would stop the run
      */
@@ -144,7 +148,10 @@ public final class ReferenceCheck {
                 .toList();
     }
 
-    /** Returns the problem with the longest table schemas, if the bound environment shows different schemas for each problem. */
+    /**
+     * Returns the problem with the longest table schemas, if the bound environment shows different schemas for each
+     * problem.
+     */
     public static Optional<Problem> withLongestSchemas(Recipe recipe, Environment environment) {
         return Components.find(environment, OwnSchemas.class).stream()
                 .findFirst()
@@ -181,7 +188,10 @@ public final class ReferenceCheck {
         return values;
     }
 
-    /** Converts a Spark value to Java types. Collections go through a row's getters, because their Scala types differ between Spark versions. */
+    /**
+     * Converts a Spark value to Java types. Collections go through a row's getters, because their Scala types differ
+     * between Spark versions.
+     */
     private @Nullable Object value(@Nullable Object value, DataType type) {
         if (value instanceof Row struct) {
             return values(struct);

@@ -44,7 +44,10 @@ record SqliteSource(Storage storage, String text) {
         return files;
     }
 
-    /** Returns the file, or throws if its -wal file is not empty. In WAL mode, that second file holds the latest transactions. */
+    /**
+     * Returns the file, or throws if its -wal file is not empty. In WAL mode, that second file holds the latest
+     * transactions.
+     */
     private Path complete(Path file) {
         if (storage.length(file.suffix("-wal")) > 0) {
             throw RunException.input(

@@ -23,7 +23,10 @@ import org.waggle.driver.dataset.schema.SizeLimit;
 import org.waggle.driver.files.ClusterFailures;
 import org.waggle.driver.files.CountedParquet;
 
-/** The copy of one entry of a recipe's tables or databases, in a subfolder of {@code parent}. An id file is written last and marks the copy as complete. */
+/**
+ * The copy of one entry of a recipe's tables or databases, in a subfolder of {@code parent}. An id file is written last
+ * and marks the copy as complete.
+ */
 record TableCopy(Storage storage, String text, Path parent) {
     private static final String CATALOG = "spark.sql.catalogImplementation";
 
@@ -107,7 +110,10 @@ record TableCopy(Storage storage, String text, Path parent) {
         }
     }
 
-    /** Returns a column as it is stored. Timestamps become local times of the session's time zone, so that other engines see the same dates as Spark. */
+    /**
+     * Returns a column as it is stored. Timestamps become local times of the session's time zone, so that other engines
+     * see the same dates as Spark.
+     */
     private static Column stored(StructField field) {
         Column column = functions.col(quoted(field.name()));
         return field.dataType().equals(DataTypes.TimestampType)

@@ -31,7 +31,10 @@ record ColumnHints(RowTask settings, RequiredColumns required, Schema schema) {
                 .toList();
     }
 
-    /** Returns a hint if SFT uses other columns where TRL would train on {@code text}. SFTTrainer reads that column unless there are columns named exactly {@code messages}, or {@code prompt} and {@code completion}. */
+    /**
+     * Returns a hint if SFT uses other columns where TRL would train on {@code text}. SFTTrainer reads that column
+     * unless there are columns named exactly {@code messages}, or {@code prompt} and {@code completion}.
+     */
     private Optional<String> ignoredText() {
         boolean isAsInTrl = RowTask.isPlainText(settings.columns())
                 || settings.columns().containsValue(RowTask.MESSAGES)
@@ -82,7 +85,10 @@ record ColumnHints(RowTask settings, RequiredColumns required, Schema schema) {
                 .or(() -> unused.stream().filter(name -> unused.size() == 1).findFirst());
     }
 
-    /** Returns advice on the settings that make a column the answer. The advice lists the other roles too, because explicit roles turn detection off. */
+    /**
+     * Returns advice on the settings that make a column the answer. The advice lists the other roles too, because
+     * explicit roles turn detection off.
+     */
     static String asAnswer(RowTask settings, String column) {
         Map<String, String> roles = new LinkedHashMap<>(settings.columns());
         roles.put(RowTask.ANSWER, column);

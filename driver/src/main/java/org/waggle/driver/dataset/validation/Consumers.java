@@ -114,7 +114,10 @@ public record Consumers(
                 environment.buildsProblems());
     }
 
-    /** Returns a copy without rewards, for rows that the rewards may not receive unchanged, such as a derived task's source rows. */
+    /**
+     * Returns a copy without rewards, for rows that the rewards may not receive unchanged, such as a derived task's
+     * source rows.
+     */
     Consumers withoutRewards() {
         return new Consumers(
                 phases,
@@ -146,7 +149,10 @@ public record Consumers(
         return takeSourceColumns ? Source.Selection.ALL : Source.Selection.WITH_ROLE;
     }
 
-    /** Like {@link #selection()}, but selects all columns if a reward needs an answer column and there is none, so that the error can suggest a column. */
+    /**
+     * Like {@link #selection()}, but selects all columns if a reward needs an answer column and there is none, so that
+     * the error can suggest a column.
+     */
     public Source.Selection selection(RowTask settings) {
         boolean lacksAnswer = !settings.columns().containsKey(RowTask.ANSWER)
                 && Stream.of(train, heldOut)
@@ -155,7 +161,10 @@ public record Consumers(
         return lacksAnswer && !takeTypedRows ? Source.Selection.ALL : selection();
     }
 
-    /** Returns whether the answer is the only column that a reward needs. A reward that also reads other columns may work without an answer. */
+    /**
+     * Returns whether the answer is the only column that a reward needs. A reward that also reads other columns may
+     * work without an answer.
+     */
     static boolean needsAnswer(Reward reward) {
         return reward.neededColumns(Set.of()).equals(Set.of(RowTask.ANSWER));
     }

@@ -36,7 +36,10 @@ public final class HintCounts {
                         : count.plus(1)));
     }
 
-    /** Attaches the schema to a row location. Rows normally get their field names from a shuffle, but this row is never shuffled. */
+    /**
+     * Attaches the schema to a row location. Rows normally get their field names from a shuffle, but this row is never
+     * shuffled.
+     */
     private static Row withSchema(Row kept) {
         return new GenericRowWithSchema(
                 IntStream.range(0, kept.size()).mapToObj(kept::get).toArray(), RowLocation.KEPT);

@@ -25,7 +25,8 @@ record LengthCheck(RowTask settings, RequiredColumns required, ModelSpec model, 
     /**
      * A row after truncation.
      *
-     * @param excess the start of an error message about the limit that the row still exceeds, without the remedy; empty if the row fits
+     * @param excess the start of an error message about the limit that the row still exceeds, without the remedy; empty
+     *     if the row fits
      * @param isUseful false if the row should have tokens in the loss but has none left
      */
     record Result(Problem problem, String excess, boolean isUseful) {}
@@ -121,7 +122,10 @@ record LengthCheck(RowTask settings, RequiredColumns required, ModelSpec model, 
         return sequences;
     }
 
-    /** Describes the limit that the prompt plus a sampled completion exceeds. Returns an empty string if they fit, or if the row is only trained on and never sampled from. */
+    /**
+     * Describes the limit that the prompt plus a sampled completion exceeds. Returns an empty string if they fit, or if
+     * the row is only trained on and never sampled from.
+     */
     private String promptExcess(Problem problem) {
         if (sampled() == 0 && (required.reply() || required.pair())) {
             return "";

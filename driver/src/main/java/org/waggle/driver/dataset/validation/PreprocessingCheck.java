@@ -53,7 +53,10 @@ record PreprocessingCheck(RowTask settings, RequiredColumns required, ModelSpec 
         }
     }
 
-    /** Requires one model and either SFT or pairs, because the snapshot stores one set of tokens per row. Also rejects an environment's expert and prompt parts that TRL would not add. */
+    /**
+     * Requires one model and either SFT or pairs, because the snapshot stores one set of tokens per row. Also rejects
+     * an environment's expert and prompt parts that TRL would not add.
+     */
     private void requireOneReading() {
         long models = required.consumers().phases().stream()
                 .map(PhaseRecipe::model)

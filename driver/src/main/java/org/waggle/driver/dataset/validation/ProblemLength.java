@@ -52,7 +52,10 @@ record ProblemLength(int prompt, int total) {
                 + Math.max(problem.prompt().length(), problem.chat().json().length());
     }
 
-    /** Returns the character count above which a problem counts as too long without being tokenized. Tokenizing such a text could take gigabytes. */
+    /**
+     * Returns the character count above which a problem counts as too long without being tokenized. Tokenizing such a
+     * text could take gigabytes.
+     */
     static long maxCharacters(int tokens) {
         return Math.max(1_000_000, (long) LONGEST_TOKEN * tokens);
     }

@@ -60,7 +60,10 @@ record RowInspection(RowTask settings, RequiredColumns required, ModelSpec model
         return found;
     }
 
-    /** Returns why standard preprocessing would reject a row that TRL preprocessing has tokenized; empty if it would not. */
+    /**
+     * Returns why standard preprocessing would reject a row that TRL preprocessing has tokenized; empty if it would
+     * not.
+     */
     private Optional<String> flaw(Problem problem) {
         try {
             if (problem.extra().containsKey(ReservedExtra.TOKENS)) {
@@ -88,7 +91,10 @@ record RowInspection(RowTask settings, RequiredColumns required, ModelSpec model
         }
     }
 
-    /** Returns whether a role's column is named {@code prompt}, the only column that TRL reads prompts from. Queries are excluded, because they may read the run's own rollouts. */
+    /**
+     * Returns whether a role's column is named {@code prompt}, the only column that TRL reads prompts from. Queries are
+     * excluded, because they may read the run's own rollouts.
+     */
     private boolean isTrlPrompt(String role) {
         return RowTask.PROMPT.equals(settings.columns().get(role))
                 && !(settings instanceof Table table && table.name().isBlank());

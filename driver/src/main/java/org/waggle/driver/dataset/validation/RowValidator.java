@@ -169,7 +169,10 @@ public record RowValidator(
         return new ReservedValues(settings, required).added(row, typed, problem, hasTemplate);
     }
 
-    /** Returns whether a model accepts conversations: it has a chat template, or is an encoder, which reads them as transcripts. */
+    /**
+     * Returns whether a model accepts conversations: it has a chat template, or is an encoder, which reads them as
+     * transcripts.
+     */
     private static boolean readsConversations(ModelSpec spec) {
         return spec.prompts() instanceof PromptRecipe.Chat || spec.isEncoder();
     }

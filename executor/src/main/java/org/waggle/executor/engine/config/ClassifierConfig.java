@@ -69,7 +69,10 @@ public final class ClassifierConfig {
         return root.path(PROMPTS).asText().equals("plain");
     }
 
-    /** Returns the token at which the score is read. For models from earlier releases, which recorded only the prompt format, this is {@code END_OF_TURN}. */
+    /**
+     * Returns the token at which the score is read. For models from earlier releases, which recorded only the prompt
+     * format, this is {@code END_OF_TURN}.
+     */
     public ScoredToken scoredToken() {
         if (!root.has(SCORED_TOKEN)) {
             return root.has(PROMPTS) && !root.has(INPUT) ? ScoredToken.END_OF_TURN : ScoredToken.LAST;
@@ -82,7 +85,9 @@ public final class ClassifierConfig {
                         FILE, SCORED_TOKEN, root.path(SCORED_TOKEN)));
     }
 
-    /** Returns whether the configuration names a sequence classification class. A base encoder's configuration does not. */
+    /**
+     * Returns whether the configuration names a sequence classification class. A base encoder's configuration does not.
+     */
     public boolean isClassifier() {
         return Architectures.isClassifier(node());
     }
@@ -140,7 +145,10 @@ public final class ClassifierConfig {
                 .toList();
     }
 
-    /** Returns whether the labels, if there are several, are mutually exclusive, so that their probabilities are a softmax. */
+    /**
+     * Returns whether the labels, if there are several, are mutually exclusive, so that their probabilities are a
+     * softmax.
+     */
     public boolean hasExclusiveLabels() {
         return !isTrainedHere()
                 && !Set.of("multi_label_classification", REGRESSION)
@@ -154,7 +162,10 @@ public final class ClassifierConfig {
         return new ClassifierConfig(changed).withEncoderHead(labels);
     }
 
-    /** Returns a copy for an encoder with a new classification head. Keeps the padding token, on which RoBERTa's position ids depend. */
+    /**
+     * Returns a copy for an encoder with a new classification head. Keeps the padding token, on which RoBERTa's
+     * position ids depend.
+     */
     public ClassifierConfig withEncoderHead(int labels) {
         ObjectNode changed = root.deepCopy();
         changed.putArray("architectures").add(Architectures.classifier(node()));

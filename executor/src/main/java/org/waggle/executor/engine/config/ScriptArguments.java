@@ -61,7 +61,8 @@ public record ScriptArguments(TextShape shape, ComputeSettings settings) {
     }
 
     /**
-     * Returns the parameter groups and adapter layout from which {@code FrozenLoader} and {@code Adapter.factors} build the script's argument {@code extras}.
+     * Returns the parameter groups and adapter layout from which {@code FrozenLoader} and {@code Adapter.factors} build
+     * the script's argument {@code extras}.
      *
      * @param quantized tests whether a matrix of the base model is in NF4
      */
@@ -101,7 +102,11 @@ public record ScriptArguments(TextShape shape, ComputeSettings settings) {
         return arguments;
     }
 
-    /** Returns the largest decoding shapes, assuming that every slot has its own prompt: the rows and tokens of a prefill ({@code ids}) and of the KV cache ({@code cache}), and the tokens of an append and of one span ({@code append}). */
+    /**
+     * Returns the largest decoding shapes, assuming that every slot has its own prompt: the rows and tokens of a
+     * prefill ({@code ids}) and of the KV cache ({@code cache}), and the tokens of an append and of one span
+     * ({@code append}).
+     */
     public Map<String, Object> decoding(int slots, int promptTokens, int tokens) {
         int length = Padding.prompt(promptTokens);
         return Map.of(

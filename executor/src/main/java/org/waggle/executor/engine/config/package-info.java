@@ -1,4 +1,7 @@
-/** Converts between model shapes and their descriptions, such as {@code config.json}, which selects the engine's tuned or general path. */
+/**
+ * Converts between model shapes and their descriptions, such as {@code config.json}, which selects the engine's tuned
+ * or general path.
+ */
 @NullMarked
 package org.waggle.executor.engine.config;
 

@@ -9,7 +9,10 @@ import org.waggle.executor.engine.Padding;
 import org.waggle.executor.engine.PrefillLimits;
 import org.waggle.executor.engine.runtime.Tensors;
 
-/** One forward pass that appends packed tokens to sequences in the KV cache (spans.py). Each slot's tokens are split into spans independently of the other slots. */
+/**
+ * One forward pass that appends packed tokens to sequences in the KV cache (spans.py). Each slot's tokens are split
+ * into spans independently of the other slots.
+ */
 final class AppendPass {
 
     private final List<Span> spans = new ArrayList<>();

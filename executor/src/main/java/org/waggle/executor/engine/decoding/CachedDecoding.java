@@ -22,7 +22,8 @@ import org.waggle.executor.tokenizer.Tokenizer;
 /**
  * A decoding session with a preallocated KV cache, which has one position for each token of each slot.
  *
- * <p>Rows and lengths are padded ({@link Padding}) and each slot has its own positions, so other slots can affect only the rounding of a slot's logits. On a CPU, {@link #isolate} removes that effect too. Not thread-safe.
+ * <p>Rows and lengths are padded ({@link Padding}) and each slot has its own positions, so other slots can affect only
+ * the rounding of a slot's logits. On a CPU, {@link #isolate} removes that effect too. Not thread-safe.
  */
 final class CachedDecoding implements DecodingSession {
     private final GeneratingPolicy policy;
@@ -95,7 +96,10 @@ final class CachedDecoding implements DecodingSession {
         return tokenizer.decode(tokens);
     }
 
-    /** Makes each slot's rounding independent of the other slots. Does nothing on a GPU, whose matrix multiplications depend on the batch anyway, so the extra calls would only cost time. */
+    /**
+     * Makes each slot's rounding independent of the other slots. Does nothing on a GPU, whose matrix multiplications
+     * depend on the batch anyway, so the extra calls would only cost time.
+     */
     @Override
     public void isolate() {
         isIsolated = policy.settings().gpu().isEmpty();

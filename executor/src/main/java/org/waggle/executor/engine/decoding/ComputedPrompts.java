@@ -14,7 +14,11 @@ import org.waggle.executor.engine.Padding;
 import org.waggle.executor.engine.PrefillLimits;
 import org.waggle.executor.engine.runtime.Tensors;
 
-/** The KV cache entries of prefilled prompts, which can be copied into any number of slots. Together they could be as large as the KV cache, so the first {@code seat} call computes and releases one part at a time. Later calls keep the parts that they compute. */
+/**
+ * The KV cache entries of prefilled prompts, which can be copied into any number of slots. Together they could be as
+ * large as the KV cache, so the first {@code seat} call computes and releases one part at a time. Later calls keep the
+ * parts that they compute.
+ */
 final class ComputedPrompts implements DecodingSession.Prefix {
 
     private final GeneratingPolicy policy;
@@ -33,7 +37,10 @@ final class ComputedPrompts implements DecodingSession.Prefix {
      */
     private record Part(int from, int to, int rows, int length) {}
 
-    /** Prepares the prompts for prefill. If {@code isolated}, each prompt gets its own forward pass, whose shapes depend on no other prompt. */
+    /**
+     * Prepares the prompts for prefill. If {@code isolated}, each prompt gets its own forward pass, whose shapes depend
+     * on no other prompt.
+     */
     ComputedPrompts(GeneratingPolicy policy, IValue weights, List<int[]> prompts, boolean isolated) {
         prompts.forEach(prompt -> policy.requireKnown(Arrays.stream(prompt).asLongStream()));
         this.policy = policy;

@@ -57,7 +57,10 @@ final class DecodingModel {
         }
     }
 
-    /** Returns the effective dtype of the decoding copy for this policy and machine. Copies are keyed by it, not by the requested dtype, so that equal copies are shared. */
+    /**
+     * Returns the effective dtype of the decoding copy for this policy and machine. Copies are keyed by it, not by the
+     * requested dtype, so that equal copies are shared.
+     */
     private DecodingPrecision type() {
         ComputeSettings settings = policy.settings();
         DecodingPrecision requested = settings.decodingWeights();

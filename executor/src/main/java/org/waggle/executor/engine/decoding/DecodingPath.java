@@ -53,6 +53,9 @@ public interface DecodingPath {
      */
     long step(TorchArguments arguments, PtNDArray graphBuffer);
 
-    /** Runs the forward pass of {@link #step} without sampling, and returns the logits, [rows, vocabulary]. The arguments are {@link #stepArguments} followed by the step's input tensor. */
+    /**
+     * Runs the forward pass of {@link #step} without sampling, and returns the logits, [rows, vocabulary]. The
+     * arguments are {@link #stepArguments} followed by the step's input tensor.
+     */
     PtNDArray logits(TorchArguments arguments, PtNDManager owner);
 }

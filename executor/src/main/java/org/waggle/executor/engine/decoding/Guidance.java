@@ -17,7 +17,10 @@ import org.waggle.executor.engine.runtime.TorchArguments;
 final class Guidance {
     private Guidance() {}
 
-    /** Appends the logit biases as three script arguments: {@code others}, each row's bias for unlisted tokens; {@code named}, the listed (row, token) pairs; and {@code shifts}, the biases of those pairs. */
+    /**
+     * Appends the logit biases as three script arguments: {@code others}, each row's bias for unlisted tokens;
+     * {@code named}, the listed (row, token) pairs; and {@code shifts}, the biases of those pairs.
+     */
     static void addBiases(List<Bias> biases, TorchArguments arguments, PtNDManager scope) {
         float[] others = new float[biases.size()];
         FloatBuffer shifts = FloatBuffer.allocate(
@@ -32,7 +35,9 @@ final class Guidance {
                 .tensor(Tensors.floats(scope, shifts.array(), shifts.capacity()));
     }
 
-    /** Returns each row's {@code top} most likely tokens, followed by the tokens that {@code named} lists for the row. */
+    /**
+     * Returns each row's {@code top} most likely tokens, followed by the tokens that {@code named} lists for the row.
+     */
     static List<Candidates> candidates(
             GeneratingPolicy policy,
             PtNDArray logits,

@@ -3,7 +3,10 @@ package org.waggle.executor.engine.decoding;
 import java.util.Arrays;
 import org.waggle.executor.engine.Padding;
 
-/** Splits the rows of a decoding step into runs of consecutive rows that share one attention call ({@code Runs} in attention.py), so that no row is padded to a length that changes its rounding. */
+/**
+ * Splits the rows of a decoding step into runs of consecutive rows that share one attention call ({@code Runs} in
+ * attention.py), so that no row is padded to a length that changes its rounding.
+ */
 final class KeyRuns {
     private KeyRuns() {}
 

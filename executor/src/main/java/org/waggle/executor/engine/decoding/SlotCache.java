@@ -36,7 +36,10 @@ public final class SlotCache implements AutoCloseable {
         return entries;
     }
 
-    /** Returns views of the cache tensors from {@code row} on, which belong to {@code owner}. For row 0, returns the cache's own tensors. */
+    /**
+     * Returns views of the cache tensors from {@code row} on, which belong to {@code owner}. For row 0, returns the
+     * cache's own tensors.
+     */
     List<PtNDArray> entriesFrom(int row, PtNDManager owner) {
         if (row == 0) {
             return entries;

@@ -59,7 +59,10 @@ final class SlotTable {
         pending[slot] = NOTHING_TO_FEED;
     }
 
-    /** Records that tokens were appended to a slot. A non-empty append also clears the pending token, which was fed with it. */
+    /**
+     * Records that tokens were appended to a slot. A non-empty append also clears the pending token, which was fed with
+     * it.
+     */
     void extend(int slot, int tokens) {
         lengths[slot] += tokens;
         prompts[slot] = lengths[slot];

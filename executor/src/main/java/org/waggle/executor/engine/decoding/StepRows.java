@@ -26,7 +26,8 @@ final class StepRows {
     /**
      * Selects {@code rows} cache rows, starting at {@code first}.
      *
-     * @param slots all slots of this decoding step, including those outside the range; a row whose slot is not listed is idle
+     * @param slots all slots of this decoding step, including those outside the range; a row whose slot is not listed
+     *     is idle
      */
     StepRows(SlotTable table, int first, int rows, int[] slots) {
         this.table = table;
@@ -72,7 +73,9 @@ final class StepRows {
         return new DecodingStep.Order(tensor, first, used, isolated ? KeyRuns.of(keys) : new int[0], early, settings);
     }
 
-    /** Copies the script's output into these rows' entries of {@code draw}, and appends each sampled token to its slot. */
+    /**
+     * Copies the script's output into these rows' entries of {@code draw}, and appends each sampled token to its slot.
+     */
     void read(FloatBuffer out, Draw draw) {
         for (int i : own) {
             int row = row(i);
@@ -99,7 +102,10 @@ final class StepRows {
         }
     }
 
-    /** Initializes every row's input as idle. An idle row is fed token 0 after its last token, a position that its next real token overwrites. */
+    /**
+     * Initializes every row's input as idle. An idle row is fed token 0 after its last token, a position that its next
+     * real token overwrites.
+     */
     private void writeIdle(FloatBuffer feed) {
         for (int row = 0; row < rows; row++) {
             feed.put(row, 0);

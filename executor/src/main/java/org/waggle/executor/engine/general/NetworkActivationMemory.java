@@ -17,7 +17,10 @@ import org.waggle.executor.engine.ParameterLayout.Parameter;
  * as float32 in any precision, since only the inputs of matrix multiplications are narrower.
  */
 record NetworkActivationMemory(NetworkShape shape, Precision precision) implements ActivationMemory {
-    /** Maximum attention scores saved per query, in multiples of the head size. With more keys, fused attention is used and saves none. */
+    /**
+     * Maximum attention scores saved per query, in multiples of the head size. With more keys, fused attention is used
+     * and saves none.
+     */
     private static final long SCORES = 4;
 
     @Override
@@ -46,7 +49,9 @@ record NetworkActivationMemory(NetworkShape shape, Precision precision) implemen
         return shape.hasLmHead() ? tokens * shape.vocabulary() * precision.bytes() : 0;
     }
 
-    /** Returns the layers' memory use on a GPU, where a layer's autograd graph and its gradients are in memory together. */
+    /**
+     * Returns the layers' memory use on a GPU, where a layer's autograd graph and its gradients are in memory together.
+     */
     GpuMemory.Layers onGpu() {
         List<Block> layers = shape.network().layers();
         LongSummaryStatistics saved =

@@ -11,7 +11,10 @@ import org.waggle.executor.engine.runtime.TorchArguments;
 
 /** Decoding on the general path, by network_api.py. */
 record NetworkDecoding(NetworkPolicy policy) implements DecodingPath {
-    /** Returns {@code GROWING}, even on GPUs: a CUDA graph cannot capture data-dependent shapes, such as those in a mixture of experts. */
+    /**
+     * Returns {@code GROWING}, even on GPUs: a CUDA graph cannot capture data-dependent shapes, such as those in a
+     * mixture of experts.
+     */
     @Override
     public DecodingForm form() {
         return DecodingForm.GROWING;

@@ -56,7 +56,8 @@ public final class Adapter {
     }
 
     /**
-     * Returns the LoRA factors as the entries {@code NAME.a} and {@code NAME.b} of the script's {@code extras} (operands.py).
+     * Returns the LoRA factors as the entries {@code NAME.a} and {@code NAME.b} of the script's {@code extras}
+     * (operands.py).
      *
      * @param names maps an index in the base's {@link ParameterLayout#groups} to NAME
      * @param like a tensor with the dtype to compute in

@@ -4,7 +4,9 @@ import ai.djl.pytorch.jni.IValue;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/** A copy of the weights in the layout for decoding. The first decoding session creates it, and all sessions share it. */
+/**
+ * A copy of the weights in the layout for decoding. The first decoding session creates it, and all sessions share it.
+ */
 public final class DecodingWeights {
 
     private final boolean outlivesSessions;
@@ -20,7 +22,9 @@ public final class DecodingWeights {
         this.outlivesSessions = outlivesSessions;
     }
 
-    /** Returns the weights, creating them with {@code make} if necessary. Each call needs a matching {@link #release}. */
+    /**
+     * Returns the weights, creating them with {@code make} if necessary. Each call needs a matching {@link #release}.
+     */
     public synchronized IValue acquire(Supplier<IValue> make) {
         IValue held = value == null ? make.get() : value;
         value = held;

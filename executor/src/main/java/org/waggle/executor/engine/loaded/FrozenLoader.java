@@ -21,7 +21,10 @@ import org.waggle.executor.engine.ParameterLayout.Parameter;
 import org.waggle.executor.engine.runtime.Tensors;
 import org.waggle.executor.engine.runtime.TorchRuntime;
 
-/** Loads frozen weights in the form that takes the least memory. Linear layers stay in NF4, or in host memory in their file's dtype, and are converted on each use. All other weights are ready to use. */
+/**
+ * Loads frozen weights in the form that takes the least memory. Linear layers stay in NF4, or in host memory in their
+ * file's dtype, and are converted on each use. All other weights are ready to use.
+ */
 final class FrozenLoader {
 
     private final FrozenSource source;
@@ -38,7 +41,8 @@ final class FrozenLoader {
     /**
      * Creates a loader.
      *
-     * @param expands whether a matrix in another dtype stays memory-mapped and is converted on each use. False on the general path, where autograd would keep the converted matrices of every lane.
+     * @param expands whether a matrix in another dtype stays memory-mapped and is converted on each use. False on the
+     *     general path, where autograd would keep the converted matrices of every lane.
      * @param owner takes ownership of the loaded tensors
      */
     FrozenLoader(FrozenSource source, ComputeSettings settings, boolean expands, PtNDManager owner) {
@@ -76,7 +80,10 @@ final class FrozenLoader {
         return files.stamps();
     }
 
-    /** Adds a matrix to {@code parts} if it is kept in NF4, memory-mapped for conversion on use, or offloaded to the host. Otherwise adds nothing. */
+    /**
+     * Adds a matrix to {@code parts} if it is kept in NF4, memory-mapped for conversion on use, or offloaded to the
+     * host. Otherwise adds nothing.
+     */
     private void addPart(String key, Parameter matrix, Map<String, PtNDArray> parts) {
         Optional<Nf4Matrix> quantized = source.quantized(matrix);
         if (quantized.isPresent()) {
@@ -118,7 +125,10 @@ final class FrozenLoader {
                 .orElseGet(() -> read(group, device, computed));
     }
 
-    /** Returns a parameter's region in its file; empty if it cannot be mapped, or the compute precision would round its values. */
+    /**
+     * Returns a parameter's region in its file; empty if it cannot be mapped, or the compute precision would round its
+     * values.
+     */
     private Optional<FileRegion> exactRegion(Parameter parameter) {
         return Optional.ofNullable(regions.get(parameter.offset()))
                 .filter(region -> settings.precision() == Precision.FLOAT32 || region.dtype() == Dtype.BF16);

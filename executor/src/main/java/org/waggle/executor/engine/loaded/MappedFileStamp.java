@@ -9,7 +9,8 @@ import java.util.Optional;
 import org.waggle.common.failure.RunException;
 
 /**
- * A file's state when it was memory-mapped. A mapping survives the file's deletion or replacement, but reflects in-place writes.
+ * A file's state when it was memory-mapped. A mapping survives the file's deletion or replacement, but reflects
+ * in-place writes.
  *
  * @param inode distinguishes the file from a later file at the same path
  */
@@ -26,7 +27,9 @@ record MappedFileStamp(Path file, String inode, FileTime modified) {
         }
     }
 
-    /** Fails if the file was modified in place since it was mapped, which would change the weights or crash the process. */
+    /**
+     * Fails if the file was modified in place since it was mapped, which would change the weights or crash the process.
+     */
     void requireUnchanged() {
         if (of(file).filter(now -> now.inode.equals(inode) && !now.modified.equals(modified))
                 .isPresent()) {

@@ -35,7 +35,10 @@ final class MappedFiles {
     private final TorchScript script = TorchRuntime.instance().script();
     private final PtNDManager owner;
 
-    /** The mapped files, by path and dtype. TorchScript cannot reinterpret a tensor's dtype, so a file is mapped once per dtype. */
+    /**
+     * The mapped files, by path and dtype. TorchScript cannot reinterpret a tensor's dtype, so a file is mapped once
+     * per dtype.
+     */
     private final Map<Map.Entry<String, Dtype>, Optional<PtNDArray>> files = new HashMap<>();
 
     MappedFiles(PtNDManager owner) {

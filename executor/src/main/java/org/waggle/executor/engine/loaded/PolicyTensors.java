@@ -128,7 +128,10 @@ public final class PolicyTensors implements AutoCloseable {
                 loaded.weight(), extents.size() > 2 ? kernel : loaded.weight().getShape()));
     }
 
-    /** Returns this policy's own view of a shared tensor. DJL passes a tensor by the name set on it, so policies cannot share views. */
+    /**
+     * Returns this policy's own view of a shared tensor. DJL passes a tensor by the name set on it, so policies cannot
+     * share views.
+     */
     private PtNDArray view(PtNDArray shared, Shape extents) {
         PtNDArray view = shared.reshape(extents);
         view.attach(manager);

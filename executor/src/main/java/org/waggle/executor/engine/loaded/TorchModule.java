@@ -79,7 +79,10 @@ public final class TorchModule implements NativeModel {
         return initialized(definition, settings, module -> module.weights.load(source));
     }
 
-    /** Like {@link #open}, for an adapter's base model. The output is bitwise equal to the output with a newly initialized adapter. */
+    /**
+     * Like {@link #open}, for an adapter's base model. The output is bitwise equal to the output with a newly
+     * initialized adapter.
+     */
     public static TorchModule openBase(ModuleDefinition definition, ComputeSettings settings, WeightSource source) {
         return initialized(definition, settings, module -> {
             module.weights.load(source);
@@ -97,7 +100,10 @@ public final class TorchModule implements NativeModel {
         });
     }
 
-    /** Attaches an adapter. In float32 on a CPU it is merged into the weights, which is faster. Otherwise it stays separate, because bfloat16, and TF32 on a GPU, would round a small update away. */
+    /**
+     * Attaches an adapter. In float32 on a CPU it is merged into the weights, which is faster. Otherwise it stays
+     * separate, because bfloat16, and TF32 on a GPU, would round a small update away.
+     */
     private void add(Adapter added) {
         adapter = added;
         if (settings.precision() == Precision.FLOAT32 && settings.gpu().isEmpty()) {

@@ -62,7 +62,9 @@ public abstract class TorchPolicy implements Policy {
     /** Returns the weights and extras, named for {@link TorchScript#withGradients}. */
     protected abstract NDList parameters();
 
-    /** Returns the model's script arguments other than {@link #parameters}, named for {@link TorchScript#withGradients}. */
+    /**
+     * Returns the model's script arguments other than {@link #parameters}, named for {@link TorchScript#withGradients}.
+     */
     protected abstract NDList constants();
 
     /** Appends {@link #parameters} and {@link #constants} for a call without gradients. */

@@ -24,10 +24,16 @@ import org.waggle.common.failure.RunException;
  * @param place jar or folder
  */
 record LibtorchSource(String version, String flavor, String place) {
-    /** The environment variable that names a folder with {@code libtorch.so}, on a shared path or in a container image. The folder takes precedence over jars. */
+    /**
+     * The environment variable that names a folder with {@code libtorch.so}, on a shared path or in a container image.
+     * The folder takes precedence over jars.
+     */
     static final String FOLDER = "PYTORCH_LIBRARY_PATH";
 
-    /** The environment variable that overrides the version that DJL looks for. PyTorch's container images set it to their own version. */
+    /**
+     * The environment variable that overrides the version that DJL looks for. PyTorch's container images set it to
+     * their own version.
+     */
     static final String VERSION = "PYTORCH_VERSION";
 
     /** The environment variable that selects DJL's JNI binding when libtorch is loaded from a folder. */

@@ -65,7 +65,10 @@ record NativesJar(String place, String version, String flavor, String platform, 
                 : "is for CUDA, which this machine lacks";
     }
 
-    /** Returns whether this build runs on a machine of the given flavor. A CUDA build needs its own CUDA version or a newer one. Since CUDA 10, flavors like {@code cu128} sort as strings. */
+    /**
+     * Returns whether this build runs on a machine of the given flavor. A CUDA build needs its own CUDA version or a
+     * newer one. Since CUDA 10, flavors like {@code cu128} sort as strings.
+     */
     private boolean runsOn(String machine) {
         return !flavor.startsWith(CUDA) || (machine.startsWith(CUDA) && flavor.compareTo(machine) <= 0);
     }

@@ -25,7 +25,8 @@ import org.waggle.executor.natives.CudaErrors;
 /**
  * A compiled script, through which all computation in libtorch goes.
  *
- * <p>The graph optimizer, the gradient mode and the thread count are thread-local in libtorch, and affect rounding. So every call sets them on the {@link EngineThreads} thread that runs it.
+ * <p>The graph optimizer, the gradient mode and the thread count are thread-local in libtorch, and affect rounding. So
+ * every call sets them on the {@link EngineThreads} thread that runs it.
  */
 public final class TorchScript {
     private static final String METHOD = "module_method:";

@@ -44,7 +44,10 @@ public record DecoderVariant(
         return new DecoderVariant(Collections.nCopies(layers, 0), Set.of(), Multipliers.llama(headSize), false);
     }
 
-    /** Returns the variant for the one-layer model that tests batch invariance. Its layer has a sliding window if any layer here does. */
+    /**
+     * Returns the variant for the one-layer model that tests batch invariance. Its layer has a sliding window if any
+     * layer here does.
+     */
     DecoderVariant probe() {
         return new DecoderVariant(List.of(Collections.max(windows)), Set.of(), multipliers, fusedProjections);
     }

@@ -16,7 +16,9 @@ import org.waggle.executor.policy.ModelSpec;
 public final class FrozenFiles {
     private FrozenFiles() {}
 
-    /** Writes a model's frozen weight files in float32; a language model has none.
+    /**
+     * Writes a model's frozen weight files in float32; a language model has none.
+     *
      * @param prefix path from {@code root} to the model's folder, with a trailing slash unless it is empty
      * @return the files, by their paths below {@code root}
      */
@@ -24,7 +26,10 @@ public final class FrozenFiles {
         return write(model, storage, root, prefix, file -> TensorDtypes.all(Dtype.F32));
     }
 
-    /** Writes a model's frozen weight files. {@code dtypes} maps a file's path in the model's folder to the dtypes to write. */
+    /**
+     * Writes a model's frozen weight files. {@code dtypes} maps a file's path in the model's folder to the dtypes to
+     * write.
+     */
     static List<ChecksummedFile> write(
             ModelSpec model, Storage storage, Path root, String prefix, Function<String, TensorDtypes> dtypes) {
         List<ChecksummedFile> written = new ArrayList<>();

@@ -97,7 +97,10 @@ public record ModelExport(Storage storage, Path folder, ExportDtype dtype, Conte
         files.forEach((name, bytes) -> storage.replace(new Path(folder, name), bytes));
     }
 
-    /** Returns the files to export besides the weights. The configurations declare the exported dtypes, because transformers loads each weight file in the declared dtype. */
+    /**
+     * Returns the files to export besides the weights. The configurations declare the exported dtypes, because
+     * transformers loads each weight file in the declared dtype.
+     */
     private static Map<String, byte[]> smallFiles(ModelSpec spec, Function<String, TensorDtypes> dtypes) {
         Map<String, byte[]> files = new TreeMap<>(ModelFolder.whole(spec));
         List<String> weightFiles = new ArrayList<>(List.of(spec.weightsFile()));

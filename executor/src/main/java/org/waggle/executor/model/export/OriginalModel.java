@@ -15,7 +15,10 @@ import org.waggle.executor.model.ModelFolder;
 import org.waggle.executor.model.ModelSource;
 import org.waggle.executor.model.StoredWeights;
 
-/** The model that training started from. A full checkpoint is always float32, so the original dtypes can only be found through its run's recipe. */
+/**
+ * The model that training started from. A full checkpoint is always float32, so the original dtypes can only be found
+ * through its run's recipe.
+ */
 record OriginalModel(Model model) {
     /**
      * Follows an adapter to its base, and a checkpoint to the model in its run's recipe, through any number of runs.

@@ -13,7 +13,9 @@ import org.waggle.executor.model.StoredWeights;
 import org.waggle.executor.model.nf4.PackedTensor;
 import org.waggle.executor.policy.InitialWeights;
 
-/** The dtypes of a weight file.
+/**
+ * The dtypes of a weight file.
+ *
  * @param main the dtype that the configuration declares, used for every parameter not in {@code byName}
  * @param byName dtypes of individual parameters
  */

@@ -11,7 +11,10 @@ final class Nf4Quantizer {
     private static final int CHUNK = 1 << 17;
     private static final float SMALLEST_SCALE = 1e-38f;
 
-    /** Number of lookup table cells over [-2, 2). Each cell is narrow enough to hold at most one boundary between two NF4 levels. */
+    /**
+     * Number of lookup table cells over [-2, 2). Each cell is narrow enough to hold at most one boundary between two
+     * NF4 levels.
+     */
     private static final int CELLS = 64;
 
     private static final int[] LOWER_CODE = new int[CELLS];
@@ -59,7 +62,10 @@ final class Nf4Quantizer {
         }
     }
 
-    /** Returns a block's largest absolute value, or NaN if it has one. Compares the bits as integers, which is faster than comparing floats. */
+    /**
+     * Returns a block's largest absolute value, or NaN if it has one. Compares the bits as integers, which is faster
+     * than comparing floats.
+     */
     private static float largest(float[] values, int from) {
         int bits = 0;
         for (int i = 0; i < BLOCK; i++) {
@@ -76,13 +82,18 @@ final class Nf4Quantizer {
         }
     }
 
-    /** Returns the code of the nearest NF4 level, the lower at a tie. Uses a sign bit to avoid an unpredictable branch. */
+    /**
+     * Returns the code of the nearest NF4 level, the lower at a tie. Uses a sign bit to avoid an unpredictable branch.
+     */
     private static int code(float scaled) {
         int cell = cell(scaled);
         return LOWER_CODE[cell] + (Float.floatToRawIntBits(NEXT_BOUNDARY[cell] - scaled) >>> 31);
     }
 
-    /** Returns the lookup table cell of a value in [-2, 2). Adding 6 moves it into [4, 8), where all floats share an exponent, so the top six mantissa bits are the cell index. */
+    /**
+     * Returns the lookup table cell of a value in [-2, 2). Adding 6 moves it into [4, 8), where all floats share an
+     * exponent, so the top six mantissa bits are the cell index.
+     */
     private static int cell(float scaled) {
         return (Float.floatToRawIntBits(scaled + 6) >> 17) & (CELLS - 1);
     }

@@ -51,7 +51,10 @@ public record Nf4Reader(WeightFiles files, Parameter parameter) {
         return target;
     }
 
-    /** Returns a Conv1D's weight transposed to [outputs, inputs]. Transformers does so before quantizing, so that blocks run along the inputs as in a linear layer. */
+    /**
+     * Returns a Conv1D's weight transposed to [outputs, inputs]. Transformers does so before quantizing, so that blocks
+     * run along the inputs as in a linear layer.
+     */
     private InitialWeights byOutput() {
         float[] all = stored(0, Math.toIntExact(parameter.size()));
         int inputs = parameter.shape().get(0);

@@ -14,7 +14,10 @@ import org.waggle.common.weights.TensorSpec;
 import org.waggle.common.weights.WeightFiles;
 import org.waggle.executor.engine.Nf4Matrix;
 
-/** A matrix that bitsandbytes saved in NF4. The tensor with the matrix's name holds the 4-bit codes, in the dtype set by {@code bnb_4bit_quant_storage}. Auxiliary tensors, named with suffixes, hold the scales, and the shape as JSON. */
+/**
+ * A matrix that bitsandbytes saved in NF4. The tensor with the matrix's name holds the 4-bit codes, in the dtype set by
+ * {@code bnb_4bit_quant_storage}. Auxiliary tensors, named with suffixes, hold the scales, and the shape as JSON.
+ */
 public final class PackedTensor {
     private static final String STATE = ".quant_state.bitsandbytes__nf4";
     private static final String SCALES = ".absmax";
@@ -45,7 +48,10 @@ public final class PackedTensor {
         return files.has(name + STATE);
     }
 
-    /** Returns the names of the tensors in the files, except the auxiliary tensors that hold the scales and quantization state of NF4 matrices. */
+    /**
+     * Returns the names of the tensors in the files, except the auxiliary tensors that hold the scales and quantization
+     * state of NF4 matrices.
+     */
     public static Set<String> names(WeightFiles files) {
         Set<String> names = new TreeSet<>(files.names());
         for (String name : List.copyOf(names)) {
@@ -56,7 +62,10 @@ public final class PackedTensor {
         return names;
     }
 
-    /** As {@link WeightFiles#spec}, but reports an NF4 tensor with its dtype before quantization and the shape [outputs, inputs]. */
+    /**
+     * As {@link WeightFiles#spec}, but reports an NF4 tensor with its dtype before quantization and the shape [outputs,
+     * inputs].
+     */
     public static TensorSpec spec(WeightFiles files, String name) {
         return isPacked(files, name) ? new PackedTensor(files, name).unpacked() : files.spec(name);
     }
@@ -86,7 +95,10 @@ public final class PackedTensor {
         }
     }
 
-    /** Reads the scales of {@code count} blocks. With double quantization, each is stored as a byte that indexes a table, and is restored with a second-level scale and an offset. */
+    /**
+     * Reads the scales of {@code count} blocks. With double quantization, each is stored as a byte that indexes a
+     * table, and is restored with a second-level scale and an offset.
+     */
     private float[] scales(long first, int count) {
         if (!isNested()) {
             return floats(SCALES, first, count);

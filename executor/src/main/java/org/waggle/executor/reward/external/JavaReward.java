@@ -8,7 +8,10 @@ import org.waggle.common.spi.Reward;
 import org.waggle.common.spi.StepContext;
 import org.waggle.executor.guard.UserClasses;
 
-/** A reward that delegates to a named Java class, which implements {@link Reward} or {@link org.waggle.common.spi.CompletionReward}. */
+/**
+ * A reward that delegates to a named Java class, which implements {@link Reward} or
+ * {@link org.waggle.common.spi.CompletionReward}.
+ */
 @Doc("A custom class (add its jar with --jars) that implements Reward or CompletionReward.")
 public record JavaReward(
         @Doc("Fully qualified name of a public class with a public no-argument constructor; instantiated once per JVM.")

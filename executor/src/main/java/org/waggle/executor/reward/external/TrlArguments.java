@@ -87,7 +87,10 @@ public final class TrlArguments {
         return messages;
     }
 
-    /** In TRL's message form, moves a message's reasoning to {@code reasoning_content}. Returns true if reasoning remains in the content, which happens only in the text form. */
+    /**
+     * In TRL's message form, moves a message's reasoning to {@code reasoning_content}. Returns true if reasoning
+     * remains in the content, which happens only in the text form.
+     */
     private boolean splitReasoning(ObjectNode message, Completion completion) {
         String text = message.path(Chats.CONTENT).asText();
         Reasoning parts = Reasoning.split(completion.extra().getOrDefault(Completion.OPENED, ""), text);

@@ -35,7 +35,10 @@ public record TrlCall(TrlReward reward, WorkerProgram program, TrainerState stat
         return reward.hasTimeLimit();
     }
 
-    /** Returns how many groups to score at once: several for an async function, else 1. This loads the code, so a load error stops the run even if failed rewards are dropped. */
+    /**
+     * Returns how many groups to score at once: several for an async function, else 1. This loads the code, so a load
+     * error stops the run even if failed rewards are dropped.
+     */
     @Override
     public int concurrentGroups() {
         return isAsync() ? CONCURRENT_ASYNC_GROUPS : 1;
@@ -59,7 +62,10 @@ public record TrlCall(TrlReward reward, WorkerProgram program, TrainerState stat
                 results.stream().map(TrlCall::remark).toList());
     }
 
-    /** Calls the function with the environment instances of a group's episodes, which this JVM's workers must still hold.
+    /**
+     * Calls the function with the environment instances of a group's episodes, which this JVM's workers must still
+     * hold.
+     *
      * @return for each completion, an entry for its {@code extra} that stores the result until {@link #score} reads it
      */
     public List<Map<String, String>> precomputed(

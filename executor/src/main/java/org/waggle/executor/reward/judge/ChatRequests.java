@@ -60,7 +60,10 @@ record ChatRequests(String model, Map<String, String> variables, ObjectNode extr
         return body;
     }
 
-    /** Adds optional fields such as {@code top_k}, but only if they have an effect, because not every server supports them. */
+    /**
+     * Adds optional fields such as {@code top_k}, but only if they have an effect, because not every server supports
+     * them.
+     */
     private void addOptional(ObjectNode body, SamplingSettings settings) {
         if (settings.topP() < 1) {
             body.put("top_p", settings.topP());

@@ -222,7 +222,9 @@ public record JudgeReward(
         return score(group, context, UnaryOperator.identity());
     }
 
-    /** Scores a group using only the votes that a filter keeps.
+    /**
+     * Scores a group using only the votes that a filter keeps.
+     *
      * @param filter receives all votes on the same completions, and returns the votes that count
      */
     public Scores score(Group group, StepContext context, UnaryOperator<List<Vote>> filter) {
@@ -244,7 +246,10 @@ public record JudgeReward(
         return new JudgePrompt(question, prompt, criteriaPrompt, showsAnswer, reasoning);
     }
 
-    /** Returns the sampling settings for generating {@code samples} responses to one prompt. A single response uses greedy decoding. */
+    /**
+     * Returns the sampling settings for generating {@code samples} responses to one prompt. A single response uses
+     * greedy decoding.
+     */
     public SamplingSettings settings(int samples) {
         return samples > 1
                 ? sampling

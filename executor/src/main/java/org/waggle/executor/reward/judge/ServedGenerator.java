@@ -30,7 +30,10 @@ record ServedGenerator(Service service, ChatRequests requests, int concurrency) 
     private static final Logger LOG = LoggerFactory.getLogger(ServedGenerator.class);
     private static final Map<Limit, ExecutorService> POOLS = new ConcurrentHashMap<>();
 
-    /** The request fields that each server has rejected. Later requests avoid them from the start, which saves a failed attempt and results in the same final request. */
+    /**
+     * The request fields that each server has rejected. Later requests avoid them from the start, which saves a failed
+     * attempt and results in the same final request.
+     */
     private static final Map<ServedGenerator, Set<RejectedField>> REJECTED = new ConcurrentHashMap<>();
 
     private record Limit(String url, int concurrency) {}
@@ -77,7 +80,10 @@ record ServedGenerator(Service service, ChatRequests requests, int concurrency) 
         }
     }
 
-    /** Posts a request body and returns the response body. If the server rejects a field that the recipe did not set, retries with that field renamed or removed. */
+    /**
+     * Posts a request body and returns the response body. If the server rejects a field that the recipe did not set,
+     * retries with that field renamed or removed.
+     */
     private String post(ObjectNode body) {
         Set<RejectedField> known = REJECTED.computeIfAbsent(this, any -> ConcurrentHashMap.newKeySet());
         known.forEach(field -> field.avoidIn(body));

@@ -25,7 +25,10 @@ final class VerdictJson {
     /** Maximum number of opening braces tried as the start of the JSON object, which bounds the parsing time. */
     private static final int MAX_BRACES = 64;
 
-    /** Patterns for the verdict's JSON key, in order of precedence. {@code answer} comes last: next to a verdict key, it more likely quotes the completion. */
+    /**
+     * Patterns for the verdict's JSON key, in order of precedence. {@code answer} comes last: next to a verdict key, it
+     * more likely quotes the completion.
+     */
     private static final List<Pattern> KEYS = List.of(
             Pattern.compile("(?i)(?:(?:final|overall|total)[-_ ]?)?" + VerdictText.LABEL),
             Pattern.compile("(?i)(?:is_?)?correct"),

@@ -29,7 +29,10 @@ final class VerdictText {
             pattern("\\\\(?:boxed|text|textbf|mathbf|mathrm)\\b|\\\\[\\[\\]()]|</?(?:b|strong|answer|" + LABEL
                     + ")>|[*_`#$\"“”{}\\[\\]✅❌]|(?<!\\w)'|'(?!\\w)|^[-•] ");
 
-    /** Matches a verdict in MT-Bench's {@code [[…]]}, after Prometheus's {@code [RESULT]}, or in tags. These markers need not start a sentence. */
+    /**
+     * Matches a verdict in MT-Bench's {@code [[…]]}, after Prometheus's {@code [RESULT]}, or in tags. These markers
+     * need not start a sentence.
+     */
     private static final Pattern MARKED =
             pattern("(?:\\[\\[([^\\[\\]]+)]]|\\[RESULT]([^\\[\\]]+)|<" + LABEL + ">([^<>]+)</\\w+>)");
 
@@ -37,7 +40,10 @@ final class VerdictText {
             pattern(SENTENCE + QUALIFIER + LABEL + "(?: \\(yes.{1,4}no\\))?" + IS + "(.+)");
     private static final Pattern NUMBERED = pattern("(?:reply|response) ([0-9]+) ?: ?(.+)");
 
-    /** Patterns for a verdict on the last line. "The answer is …" counts only with yes or no, because "The answer is 7" is the judge's own solution. */
+    /**
+     * Patterns for a verdict on the last line. "The answer is …" counts only with yes or no, because "The answer is 7"
+     * is the judge's own solution.
+     */
     private static final List<Pattern> LAST_LINE = List.of(
             LABELLED,
             pattern(SENTENCE + "(?:final answer|conclusion): ?(.+)"),
@@ -180,7 +186,10 @@ final class VerdictText {
         return match.matches() ? Optional.of(match.group(1)) : Optional.empty();
     }
 
-    /** Strips markup and final punctuation from the searched part of a line. Markup becomes a space, so that {@code [1][0]} is not read as 10. */
+    /**
+     * Strips markup and final punctuation from the searched part of a line. Markup becomes a space, so that
+     * {@code [1][0]} is not read as 10.
+     */
     private static String plain(String line) {
         return MARKUP.matcher(tail(line))
                 .replaceAll(" ")

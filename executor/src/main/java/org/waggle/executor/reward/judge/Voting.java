@@ -39,7 +39,10 @@ record Voting(JudgeReward judge, TextGenerator generator) {
         return redacted(shown.perCompletion(tally.scores(rubric.finalText())));
     }
 
-    /** Generates a problem's rubric if the judge uses criteria. Only the problem's seed is used, so the rubric does not depend on which completions are judged. */
+    /**
+     * Generates a problem's rubric if the judge uses criteria. Only the problem's seed is used, so the rubric does not
+     * depend on which completions are judged.
+     */
     private GenerationResponse rubric(Problem problem, Seed seed) {
         return judge.criteria()
                 ? generator.response(

@@ -11,7 +11,10 @@ final class Exclusions {
     private static final String STRICT =
             "(?:less|fewer|more|greater|smaller|larger|bigger|higher|lower) than(?: or equal to)?";
 
-    /** Phrases that mark a number as a mere bound only after a verb such as "is". In {@code she needs at least 12 buses}, 12 is the answer. */
+    /**
+     * Phrases that mark a number as a mere bound only after a verb such as "is". In {@code she needs at least 12
+     * buses}, 12 is the answer.
+     */
     private static final String LOOSE =
             "(?:at (?:least|most)|up to|over|under|above|below|(?:not? )?" + STRICT + "|[<>]=?|[≤≥]|\\\\[lg]eq?)";
 
@@ -20,7 +23,10 @@ final class Exclusions {
             Pattern.compile("(?i)(?:%s|\\b%s|\\bexceeds|(?:^|(?:\\b(?:is|are|was|be)|['’]s|answer:)[ *]+)%s%s)%s"
                     .formatted(DENIAL, STRICT, ADVERB, LOOSE, OPENING));
 
-    /** Matches preceding text that rules out a boxed value. It matches fewer bounds than for plain numbers, because a boxed bound is often the answer: {@code x must be greater than \boxed{12}}. */
+    /**
+     * Matches preceding text that rules out a boxed value. It matches fewer bounds than for plain numbers, because a
+     * boxed bound is often the answer: {@code x must be greater than \boxed{12}}.
+     */
     private static final Pattern BEFORE_BOX =
             Pattern.compile("(?i)(?:%s|\\b(?:it|answer|result)(?: is|['’]s| must be|:) %s%s)%s"
                     .formatted(DENIAL, ADVERB, LOOSE, OPENING));

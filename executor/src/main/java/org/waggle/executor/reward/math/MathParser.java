@@ -38,7 +38,10 @@ final class MathParser {
             "*",
             "/",
             ":");
-    /** The ≈ token. It is skipped at the start, dropped with its right side after another relation, and otherwise treated as "=". */
+    /**
+     * The ≈ token. It is skipped at the start, dropped with its right side after another relation, and otherwise
+     * treated as "=".
+     */
     private static final String APPROXIMATELY = "\\approx";
 
     private static final Set<String> SEPARATORS =

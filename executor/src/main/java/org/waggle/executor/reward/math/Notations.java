@@ -62,7 +62,9 @@ final class Notations {
         return NumericComparison.isBelowOne(withoutPercent(expression));
     }
 
-    /** Returns whether the answer has the ground truth's digits but omits the subscript that gives their number base. */
+    /**
+     * Returns whether the answer has the ground truth's digits but omits the subscript that gives their number base.
+     */
     private static boolean isWithoutBase(MathExpression wanted, MathExpression given) {
         if (wanted instanceof Call one && given instanceof Call other && isNegative(one) && isNegative(other)) {
             return isWithoutBase(one.arguments().get(0), other.arguments().get(0));

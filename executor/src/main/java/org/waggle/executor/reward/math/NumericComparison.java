@@ -81,7 +81,10 @@ final class NumericComparison {
         return true;
     }
 
-    /** Evaluates two expressions at a sample point, scaled so that equal values agree to {@link #AGREEING} decimal places; empty on failure. */
+    /**
+     * Evaluates two expressions at a sample point, scaled so that equal values agree to {@link #AGREEING} decimal
+     * places; empty on failure.
+     */
     private static List<Apcomplex> at(int point, MathExpression left, MathExpression right) {
         try {
             long spread = Math.max(spread(point, left), spread(point, right));
@@ -128,7 +131,10 @@ final class NumericComparison {
                 : Optional.empty();
     }
 
-    /** Returns whether an expression's value, rounded or truncated to the decimal places of {@code number}, equals that number. */
+    /**
+     * Returns whether an expression's value, rounded or truncated to the decimal places of {@code number}, equals that
+     * number.
+     */
     private static boolean isNear(BigDecimal number, MathExpression expression) {
         if (number.scale() < APPROXIMATE
                 || number.precision() < APPROXIMATE

@@ -22,7 +22,10 @@ final class PlainFormulas {
             "(?:^|[\\s(:*])((?:%1$s)(?: ?(?:%2$s|[-+*/=]) ?(?:%1$s))*(?: ?\\(mod [0-9]+\\))?)(?:[\\s.,;:!?)*]|$)"
                     .formatted(TERM, RELATION));
 
-    /** Matches formulas that must be read as a whole: relations other than equations, function calls, and formulas whose last side combines a variable with an operator. */
+    /**
+     * Matches formulas that must be read as a whole: relations other than equations, function calls, and formulas whose
+     * last side combines a variable with an operator.
+     */
     private static final Pattern WHOLE = Pattern.compile(
             "%s|[a-z]\\(|(?:^|=)[^=]*(?:[a-zA-Z][^=]*[-+*/][^=]*|[-+*/][^=]*[a-zA-Z][^=]*)$".formatted(RELATION));
 

@@ -24,7 +24,9 @@ final class Remarks {
     /** An exact fraction before its decimal approximation. */
     private static final Pattern EXACT = Pattern.compile("(?:^|[^0-9.])[0-9]+ ?/ ?[0-9]+\\s*≈\\s*$");
 
-    /** Matches a result followed by its calculation in parentheses, as in {@code 18 (9 + 9)}, which is not a product. */
+    /**
+     * Matches a result followed by its calculation in parentheses, as in {@code 18 (9 + 9)}, which is not a product.
+     */
     private static final Pattern CHECKED = Pattern.compile("(-?[0-9][0-9.,]*)\\s+\\(([0-9.,\\s+*/×÷=-]{3,100})\\)");
 
     private static final int LONGEST = 40;

@@ -22,7 +22,10 @@ final class WrittenNumbers {
 
     private static final Pattern SPACE = Pattern.compile("[\\x{00A0}\\x{2009}\\x{202F}]");
 
-    /** Matches other styles of digit grouping: {@code 1.200,50}, {@code 1.250.000}, {@code 1_250}, {@code 1'250}, and India's {@code ₹1,00,000}. */
+    /**
+     * Matches other styles of digit grouping: {@code 1.200,50}, {@code 1.250.000}, {@code 1_250}, {@code 1'250}, and
+     * India's {@code ₹1,00,000}.
+     */
     private static final Pattern GROUPED = Pattern.compile(
             "(^|[^0-9A-Za-z.,_'])([0-9]{1,3}(?:\\.[0-9]{3})+,[0-9]{1,2}|[0-9]{1,3}(?:\\.[0-9]{3}){2,10}"
                     + "|[0-9]{1,3}(?:[_'][0-9]{3}){1,10}|(?:₹|Rs\\.?) ?[0-9]{1,2}(?:,[0-9]{2}){1,10},[0-9]{3})([^0-9]|$)");

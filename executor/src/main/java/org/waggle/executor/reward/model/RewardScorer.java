@@ -69,7 +69,10 @@ final class RewardScorer {
         return !reward.separator().isEmpty();
     }
 
-    /** Returns each completion's score and final hidden state. The model must be a decoder that scores whole completions. */
+    /**
+     * Returns each completion's score and final hidden state. The model must be a decoder that scores whole
+     * completions.
+     */
     List<Embedded> embed(Problem problem, List<String> completions) {
         List<TrainingSequence> sequences = sequences(problem, completions);
         float[][][] values =
@@ -101,7 +104,10 @@ final class RewardScorer {
                 : new int[] {end};
     }
 
-    /** Returns the logits at the scored positions, [steps][labels], from the logits at all positions, [labels][tokens + 1]. */
+    /**
+     * Returns the logits at the scored positions, [steps][labels], from the logits at all positions, [labels][tokens +
+     * 1].
+     */
     private static List<double[]> logits(float[][] values, int[] ends) {
         return IntStream.of(ends)
                 .mapToObj(end ->

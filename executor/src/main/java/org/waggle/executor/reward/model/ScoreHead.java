@@ -38,7 +38,10 @@ record ScoreHead(OptionalInt label, Heads heads, boolean isSoftmax) {
                 names.size() > 1 && config.hasExclusiveLabels());
     }
 
-    /** Returns the index of the reward's {@code label}, which is a name or an index. Names take precedence, because labels may be named by numbers. */
+    /**
+     * Returns the index of the reward's {@code label}, which is a name or an index. Names take precedence, because
+     * labels may be named by numbers.
+     */
     private static int index(ModelReward reward, List<String> names) {
         if (names.contains(reward.label())) {
             return names.indexOf(reward.label());
@@ -59,7 +62,10 @@ record ScoreHead(OptionalInt label, Heads heads, boolean isSoftmax) {
         });
     }
 
-    /** Returns the log-odds that the text is correct: the selected label's log-odds, or the heads' combined logits if no label is selected. */
+    /**
+     * Returns the log-odds that the text is correct: the selected label's log-odds, or the heads' combined logits if no
+     * label is selected.
+     */
     double logOdds(double[] logits) {
         return label.isPresent() ? logOddsOf(logits, label.getAsInt()) : heads.of(logits);
     }

@@ -13,11 +13,15 @@ import org.waggle.common.episode.Trajectory;
 import org.waggle.executor.prompt.EpisodeFormat;
 
 /**
- * Derives SFT data from a group of restarts, as entries of the rollouts table's {@code extra}. With z_i true if an episode from state i succeeded:
+ * Derives SFT data from a group of restarts, as entries of the rollouts table's {@code extra}. With z_i true if an
+ * episode from state i succeeded:
  *
  * <ul>
- * <li>If z_(i-1) is false and z_i true, the expert's turns between the two states are beneficial. They are trained on together with the policy's continuation, as a {@link #SOLUTION}. A success from the initial state is also a solution.
- * <li>If z_(i-1) is true and an episode from state i fails, state i needs {@link #RECOVERY}. Any success from that state, in this or another round, is trained on without the expert's turns, as a {@link #CONTINUATION}.
+ *   <li>If z_(i-1) is false and z_i true, the expert's turns between the two states are beneficial. They are trained on
+ *       together with the policy's continuation, as a {@link #SOLUTION}. A success from the initial state is also a
+ *       solution.
+ *   <li>If z_(i-1) is true and an episode from state i fails, state i needs {@link #RECOVERY}. Any success from that
+ *       state, in this or another round, is trained on without the expert's turns, as a {@link #CONTINUATION}.
  * </ul>
  *
  * All other expert turns stay in the context with weight 0. The two rules are one reading of the paper's selection.
@@ -56,7 +60,9 @@ record Lessons(List<Restart> restarts, List<Boolean> successes, int spacing) {
         return extra;
     }
 
-    /** Returns whether any restart began after {@code replayed} expert turns; false if all such episodes were dropped. */
+    /**
+     * Returns whether any restart began after {@code replayed} expert turns; false if all such episodes were dropped.
+     */
     private boolean isTried(int replayed) {
         return restarts.stream().anyMatch(restart -> restart.replayed() == replayed);
     }

@@ -15,13 +15,16 @@ import org.waggle.common.failure.RunException;
 import org.waggle.common.spi.Episode;
 
 /**
- * An episode that starts partway through an expert's trajectory. The replayed turns become part of its opening, and their rewards are added to its final rewards.
+ * An episode that starts partway through an expert's trajectory. The replayed turns become part of its opening, and
+ * their rewards are added to its final rewards.
  *
  * @param replayed number of the expert's turns that {@code episode} has taken
  */
 record Restart(Episode episode, Trajectory expert, boolean expertSucceeded, int replayed, Seed seed)
         implements Episode {
-    /** Replays the expert's actions, and validates that the environment returns the observations that the expert saw. */
+    /**
+     * Replays the expert's actions, and validates that the environment returns the observations that the expert saw.
+     */
     void replay() {
         requireSame(Chats.tree(episode.opening()).equals(expert.opening()), "the opening");
         for (int i = 0; i < replayed; i++) {

@@ -15,7 +15,10 @@ import org.waggle.common.storage.Json;
 
 /** Opens another environment's episodes at the states that {@link ExpertRestarts} chooses. */
 record RestartingEnvironment(Environment environment, ExpertRestarts settings) implements Environment {
-    /** Opens a restart. The wrapped environment always gets sample index 0, so that a group shares one expert trajectory. */
+    /**
+     * Opens a restart. The wrapped environment always gets sample index 0, so that a group shares one expert
+     * trajectory.
+     */
     @Override
     public Episode open(Problem problem, Seed group, int sample) {
         Trajectory expert;

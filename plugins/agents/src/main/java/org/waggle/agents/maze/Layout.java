@@ -24,7 +24,10 @@ record Layout(int size, Cell key, Cell exit, Cell start) {
         return layout;
     }
 
-    /** Samples the start cell, and also the key and exit unless {@code goals} fixes them. Returns empty if two cells coincide. */
+    /**
+     * Samples the start cell, and also the key and exit unless {@code goals} fixes them. Returns empty if two cells
+     * coincide.
+     */
     static Optional<Layout> sample(int size, String goals, Seed seed) {
         Function<String, Cell> cell = name -> new Cell(
                 (int) seed.at(name).at(0).below(size), (int) seed.at(name).at(1).below(size));

@@ -37,7 +37,10 @@ final class Walk implements Episode {
         visited.add(position);
     }
 
-    /** Returns the prompt followed by {@code -} (no key). The prompt ends with the start cell, so the result ends like an observation. */
+    /**
+     * Returns the prompt followed by {@code -} (no key). The prompt ends with the start cell, so the result ends like
+     * an observation.
+     */
     @Override
     public Chat opening() {
         return Chats.appended(prompt, "", "-");

@@ -18,7 +18,10 @@ final class TextMlp {
     private static final double EPSILON = 1e-8;
 
     private final int outputs;
-    /** The flattened weights: the hidden layer as [features][width], then the output layer as [outputs][width + 1] with the bias last. */
+    /**
+     * The flattened weights: the hidden layer as [features][width], then the output layer as [outputs][width + 1] with
+     * the bias last.
+     */
     private final float[] weights;
 
     private final float[] means;

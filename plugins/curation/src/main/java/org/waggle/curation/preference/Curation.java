@@ -86,7 +86,10 @@ public record Curation(RowTask data, Criteria criteria, boolean flips, Path out)
         }
     }
 
-    /** Reads, repartitions and scores the rows. The shuffle spreads a small file over all cores, and ensures that every row is validated before a reward is called. */
+    /**
+     * Reads, repartitions and scores the rows. The shuffle spreads a small file over all cores, and ensures that every
+     * row is validated before a reward is called.
+     */
     private Dataset<Row> scored(JavaSparkContext spark, CurationRewards rewards) {
         SparkSession session = SparkSession.builder().getOrCreate();
         Storage storage = new Storage(spark.hadoopConfiguration());
@@ -145,7 +148,10 @@ public record Curation(RowTask data, Criteria criteria, boolean flips, Path out)
                 : new ConsistencyRule();
     }
 
-    /** Returns an exact quantile of the rounded preference strengths; -∞ for share 0 and ∞ for share 1. Rounding bounds the distinct values held in memory. An approximate quantile would depend on the partitioning. */
+    /**
+     * Returns an exact quantile of the rounded preference strengths; -∞ for share 0 and ∞ for share 1. Rounding bounds
+     * the distinct values held in memory. An approximate quantile would depend on the partitioning.
+     */
     private static double quantile(Dataset<Row> evidence, double share) {
         if (share == 0 || share == 1) {
             return share == 0 ? Double.NEGATIVE_INFINITY : Double.POSITIVE_INFINITY;

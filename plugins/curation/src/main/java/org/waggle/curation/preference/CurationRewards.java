@@ -46,7 +46,10 @@ record CurationRewards(List<ScoreWorker> workers, List<Model> models) {
         return channels;
     }
 
-    /** Returns whether rows may be read as conversations; false if any model is a decoder that was trained on plain-text prompts. */
+    /**
+     * Returns whether rows may be read as conversations; false if any model is a decoder that was trained on plain-text
+     * prompts.
+     */
     boolean readConversations() {
         return models.stream()
                 .map(Model::spec)

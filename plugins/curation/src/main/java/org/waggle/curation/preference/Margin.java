@@ -40,7 +40,10 @@ record Margin(double value, double deviation, String failure) {
                 failure);
     }
 
-    /** Returns the ensemble members' scores of a completion. Empty with several channels, where they would not be on the scale of the composed reward. */
+    /**
+     * Returns the ensemble members' scores of a completion. Empty with several channels, where they would not be on the
+     * scale of the composed reward.
+     */
     private static double[] members(ScoredGroup scored, int index) {
         return scored.channels().size() == 1
                 ? MemberScores.of(

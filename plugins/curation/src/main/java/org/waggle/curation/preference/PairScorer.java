@@ -100,7 +100,10 @@ record PairScorer(PairReader reader, List<ScoreWorker> rewards) implements MapPa
         return RowFactory.create(row.getAs(Rows.COLUMNS), true, failure, failure == null ? evidence.row() : null);
     }
 
-    /** Returns each pair's margin under one reward; {@code Margin.NONE} for pairs that are not wanted, or if that reward is not configured. */
+    /**
+     * Returns each pair's margin under one reward; {@code Margin.NONE} for pairs that are not wanted, or if that reward
+     * is not configured.
+     */
     private List<Margin> margins(int reward, List<Problem> pairs, IntPredicate isWanted) {
         if (reward >= rewards.size()) {
             return Collections.nCopies(pairs.size(), Margin.NONE);
@@ -120,7 +123,10 @@ record PairScorer(PairReader reader, List<ScoreWorker> rewards) implements MapPa
         return margins;
     }
 
-    /** Returns a pair as one group, so that a judge can compare its completions. If either has reasoning or tool calls, which are stored in the problem, each completion gets its own group. */
+    /**
+     * Returns a pair as one group, so that a judge can compare its completions. If either has reasoning or tool calls,
+     * which are stored in the problem, each completion gets its own group.
+     */
     private List<Group> groups(TextScorer scorer, Problem pair) {
         Preference texts = preference(pair);
         // Seeds a reward by content, so that scores do not depend on partitions.

@@ -32,7 +32,9 @@ public final class FilterReliability implements RankingMetric {
 
     private record Scored(double[] scores, double[] correct) {}
 
-    /** Adds one problem's scores and correctness, each [completions]. Completions without a finite score are skipped. */
+    /**
+     * Adds one problem's scores and correctness, each [completions]. Completions without a finite score are skipped.
+     */
     @Override
     public void add(double[] scores, boolean[] right) {
         int[] scored = IntStream.range(0, scores.length)

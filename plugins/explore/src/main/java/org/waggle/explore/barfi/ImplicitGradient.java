@@ -14,7 +14,10 @@ record ImplicitGradient(UnaryOperator<double[]> innerGradient, double[] theta) {
     private static final double STEP = 1e-4;
     private static final int POWER_ITERATIONS = 3;
 
-    /** Returns {@code u = -H⁻¹ ∂F/∂θ}, approximated; zero if the outer gradient is zero, or the inner objective has no curvature along it. */
+    /**
+     * Returns {@code u = -H⁻¹ ∂F/∂θ}, approximated; zero if the outer gradient is zero, or the inner objective has no
+     * curvature along it.
+     */
     double[] direction(double[] outerGradient, int terms) {
         double curvature = hessianNorm(outerGradient);
         double[] sum = new double[theta.length];

@@ -18,7 +18,11 @@ import org.waggle.explore.network.LinearLayers;
 import org.waggle.explore.network.MiniBatches;
 import org.waggle.explore.network.Trainable;
 
-/** A running diversity search. Each step has exactly {@code evaluations} episodes. If there are emitters, they run in every second step, and novelty search gets the episodes that they leave unused. The autoencoder is trained after 1, 3, 6, 10, … steps of exploration. */
+/**
+ * A running diversity search. Each step has exactly {@code evaluations} episodes. If there are emitters, they run in
+ * every second step, and novelty search gets the episodes that they leave unused. The autoencoder is trained after 1,
+ * 3, 6, 10, … steps of exploration.
+ */
 final class DiversitySearch implements Job.Session {
     /** The settings that distinguish the four search algorithms. */
     record Variant(Survival survival, Optional<AutoencoderSettings> autoencoder, Optional<EmitterSettings> emitters) {}
@@ -123,7 +127,10 @@ final class DiversitySearch implements Job.Session {
                 .toList();
     }
 
-    /** Adds a candidate emitter for each child whose return exceeds {@code minReturn}. With dense rewards every child qualifies, so the candidates are subsampled to the population size. */
+    /**
+     * Adds a candidate emitter for each child whose return exceeds {@code minReturn}. With dense rewards every child
+     * qualifies, so the candidates are subsampled to the population size.
+     */
     private void nominate(List<Individual> offspring, double minReturn, Seed own) {
         offspring.stream()
                 .filter(child -> child.reward() > minReturn)
@@ -138,7 +145,10 @@ final class DiversitySearch implements Job.Session {
         return autoencoder().map(BehaviorSpace.class::cast).orElse(BehaviorSpace.HAND_MADE);
     }
 
-    /** Returns the autoencoder, if this variant has one. The population must not be empty, since its images set the input size. */
+    /**
+     * Returns the autoencoder, if this variant has one. The population must not be empty, since its images set the
+     * input size.
+     */
     private Optional<Autoencoder> autoencoder() {
         return variant.autoencoder().map(own -> {
             LinearLayers network =

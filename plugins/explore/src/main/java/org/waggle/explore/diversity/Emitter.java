@@ -31,7 +31,10 @@ record Emitter(
      */
     record Result(Emitter emitter, List<Individual> evaluated, List<Individual> records) implements Serializable {}
 
-    /** Creates an emitter at an ancestor. Its mutation length is a third of the distance to the nearest other genome, so that emitters rarely overlap. */
+    /**
+     * Creates an emitter at an ancestor. Its mutation length is a third of the distance to the nearest other genome, so
+     * that emitters rarely overlap.
+     */
     static Emitter at(Individual ancestor, List<Individual> others, double defaultMutation) {
         double nearest = others.stream()
                 .mapToDouble(other ->
@@ -42,7 +45,10 @@ record Emitter(
         return new Emitter(ancestor, nearest / 3, List.of(), List.of(), 0);
     }
 
-    /** Runs up to {@code generations} generations, stopping early on stagnation. An emitter's very first generation has {@code size} episodes, and later generations twice as many. */
+    /**
+     * Runs up to {@code generations} generations, stopping early on stagnation. An emitter's very first generation has
+     * {@code size} episodes, and later generations twice as many.
+     */
     Result run(int generations, int size, Job.Work<double[], Individual> arena, Seed seed) {
         Emitter current = this;
         List<Individual> evaluated = new ArrayList<>();

@@ -25,7 +25,9 @@ public record EmitterSettings(
         return population * (1 + (TRIAL_GENERATIONS - 1) * Emitter.OFFSPRING);
     }
 
-    /** Validates that a step has enough episodes to try one emitter; otherwise the search would be plain novelty search. */
+    /**
+     * Validates that a step has enough episodes to try one emitter; otherwise the search would be plain novelty search.
+     */
     void requireBudget(EvolutionSettings evolution) {
         Check.that(
                 evolution.evaluations() >= episodesPerTrial(),

@@ -49,7 +49,10 @@ record NeuralProcess(LinearLayers network, double[][] points, int budget, int bu
                 new TensorRows(histories.stream().map(this::progress).toArray(float[][]::new), 2));
     }
 
-    /** Encodes the network's input tokens: (x, y, 1) for an evaluation, (x, 0, -1) for a candidate, and zeros for the start token. */
+    /**
+     * Encodes the network's input tokens: (x, y, 1) for an evaluation, (x, 0, -1) for a candidate, and zeros for the
+     * start token.
+     */
     private float[] tokens(EvaluationHistory history) {
         int size = points[0].length + 2;
         float[] tokens = new float[(budget + points.length) * size];
@@ -93,7 +96,10 @@ record NeuralProcess(LinearLayers network, double[][] points, int budget, int bu
         };
     }
 
-    /** Returns the output column of a candidate's acquisition logit; its bucket logits come next. Column 0 is the value estimate. */
+    /**
+     * Returns the output column of a candidate's acquisition logit; its bucket logits come next. Column 0 is the value
+     * estimate.
+     */
     int column(int point) {
         return 1 + point * (1 + buckets);
     }
@@ -123,7 +129,10 @@ record NeuralProcess(LinearLayers network, double[][] points, int budget, int bu
         return probabilities;
     }
 
-    /** Returns the bucket of a scaled value. The buckets cover [-0.1, 1.1]; values outside go to the first or last bucket. */
+    /**
+     * Returns the bucket of a scaled value. The buckets cover [-0.1, 1.1]; values outside go to the first or last
+     * bucket.
+     */
     int bucket(double value) {
         return (int) Math.max(0, Math.min(buckets - 1, (value - LOWEST) / RANGE * buckets));
     }

@@ -8,6 +8,9 @@ public interface Denoiser {
     /** Returns the predictions, [queries][latent]. */
     float[][] predict(List<DenoiserInput> queries);
 
-    /** Backpropagates gradients from the predictions to the input latents. The argument and the result are [queries][latent]. */
+    /**
+     * Backpropagates gradients from the predictions to the input latents. The argument and the result are
+     * [queries][latent].
+     */
     float[][] latentGradients(List<DenoiserInput> queries, float[][] gradients);
 }

@@ -17,7 +17,10 @@ import org.waggle.common.spi.Sampler;
 import org.waggle.flow.schedule.Scheduler;
 import org.waggle.search.sampler.FkSteering;
 
-/** The interface through which samplers run a diffusion policy. As a {@link Generator} it samples as the model's own pipeline does, in {@code max-tokens} steps; at temperature 0 only the initial latent is random. */
+/**
+ * The interface through which samplers run a diffusion policy. As a {@link Generator} it samples as the model's own
+ * pipeline does, in {@code max-tokens} steps; at temperature 0 only the initial latent is random.
+ */
 public final class DenoisingSession implements Generator, FkSteering.Steerable {
     private final Denoiser denoiser;
     private final Scheduler scheduler;

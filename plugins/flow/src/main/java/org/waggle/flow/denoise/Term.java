@@ -4,7 +4,8 @@ import org.waggle.flow.schedule.Transition;
 import org.waggle.flow.schedule.Vectors;
 
 /**
- * The log-probability of one trained token, as a function of the mean μ. The transition computes μ from the denoiser's prediction.
+ * The log-probability of one trained token, as a function of the mean μ. The transition computes μ from the denoiser's
+ * prediction.
  *
  * @param token the token's index within its completion
  * @param target y, with the size of a latent

@@ -51,7 +51,10 @@ final class ComponentConfigs {
         }
     }
 
-    /** Sets any declared dtype to float32. Weights are written in float32, and transformers loads a model in its declared dtype. */
+    /**
+     * Sets any declared dtype to float32. Weights are written in float32, and transformers loads a model in its
+     * declared dtype.
+     */
     private static void declareFloat32(ObjectNode config) {
         Stream.of("dtype", "torch_dtype").filter(config::hasNonNull).forEach(key -> config.put(key, "float32"));
     }

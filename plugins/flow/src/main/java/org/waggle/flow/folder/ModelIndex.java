@@ -28,7 +28,9 @@ final class ModelIndex {
     private final String pipeline;
     private final SortedMap<String, String> classes = new TreeMap<>();
 
-    /** Reads {@code model_index.json}, and rejects unsupported pipelines and components with an error that names them. */
+    /**
+     * Reads {@code model_index.json}, and rejects unsupported pipelines and components with an error that names them.
+     */
     ModelIndex(PartReader reader) {
         this.reader = reader;
         this.index = reader.config(FILE);

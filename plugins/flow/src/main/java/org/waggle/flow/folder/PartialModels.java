@@ -13,7 +13,10 @@ import org.waggle.common.weights.WeightFiles;
 import org.waggle.executor.model.AdapterConfig;
 import org.waggle.executor.model.ModelFolder;
 
-/** Recognizes diffusion models that are not complete pipeline folders, such as single-file checkpoints and LoRAs, so that an error can explain how to convert them. */
+/**
+ * Recognizes diffusion models that are not complete pipeline folders, such as single-file checkpoints and LoRAs, so
+ * that an error can explain how to convert them.
+ */
 final class PartialModels {
     private static final String SINGLE_FILE = "%s a single-file checkpoint, not a diffusers folder (convert it with"
             + " diffusers: StableDiffusionPipeline.from_single_file(FILE).save_pretrained(FOLDER))";

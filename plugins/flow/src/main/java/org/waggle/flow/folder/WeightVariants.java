@@ -15,12 +15,19 @@ import org.apache.hadoop.fs.Path;
 import org.waggle.common.weights.WeightFiles;
 import org.waggle.executor.model.ModelFolder;
 
-/** Finds each network's weights among the variants that {@code save_pretrained(variant=...)} writes. If all networks have default weights, those are read. Otherwise a variant is chosen and, as in diffusers, read for every network that has it. */
+/**
+ * Finds each network's weights among the variants that {@code save_pretrained(variant=...)} writes. If all networks
+ * have default weights, those are read. Otherwise a variant is chosen and, as in diffusers, read for every network that
+ * has it.
+ */
 final class WeightVariants {
     private static final String SUFFIX = ".safetensors";
     private static final int MAX_FILES = 1000;
 
-    /** The variants that only change the precision. They are preferred to variants with different weights, such as {@code non_ema}. */
+    /**
+     * The variants that only change the precision. They are preferred to variants with different weights, such as
+     * {@code non_ema}.
+     */
     private static final List<String> PRECISIONS = List.of("fp32", "fp16", "bf16");
 
     private static final Comparator<String> PREFERENCE = Comparator.<String>comparingInt(
@@ -68,7 +75,10 @@ final class WeightVariants {
         return Objects.requireNonNull(variants.get(network));
     }
 
-    /** Lists the variants of a weights file, preferred first. Each maps to a single file or to a shard index, under diffusers' current or older naming scheme. */
+    /**
+     * Lists the variants of a weights file, preferred first. Each maps to a single file or to a shard index, under
+     * diffusers' current or older naming scheme.
+     */
     private NavigableMap<String, String> list(String plain) {
         Path file = new Path(folder.folder(), plain);
         String directory = plain.substring(0, plain.length() - file.getName().length());

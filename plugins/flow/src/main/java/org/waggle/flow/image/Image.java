@@ -63,7 +63,10 @@ public record Image(int channels, int height, int width, float[] values) {
         return new Image(count, height, width, converted);
     }
 
-    /** Center-crops this image to the aspect ratio of {@code rows} × {@code columns}, and resizes it to that size by antialiased bilinear interpolation. */
+    /**
+     * Center-crops this image to the aspect ratio of {@code rows} × {@code columns}, and resizes it to that size by
+     * antialiased bilinear interpolation.
+     */
     public Image fitted(int rows, int columns) {
         if (rows == height && columns == width) {
             return this;

@@ -50,7 +50,10 @@ public final class ImageFiles {
 
     private ImageFiles() {}
 
-    /** Returns only the JDK's own codecs, because other codecs on the class path would give different pixels and file sizes. */
+    /**
+     * Returns only the JDK's own codecs, because other codecs on the class path would give different pixels and file
+     * sizes.
+     */
     private static <T> Stream<T> ofJdk(Class<T> kind) {
         Iterable<T> all = () -> IIORegistry.getDefaultInstance().getServiceProviders(kind, false);
         return StreamSupport.stream(all.spliterator(), false)

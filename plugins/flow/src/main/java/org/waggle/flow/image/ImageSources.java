@@ -16,7 +16,10 @@ import org.waggle.executor.task.RowTask;
 public final class ImageSources {
     private static final int SHOWN = 200;
 
-    /** Storage for local files. It skips Hadoop's default configuration, which takes longer to load than a small image takes to decode. */
+    /**
+     * Storage for local files. It skips Hadoop's default configuration, which takes longer to load than a small image
+     * takes to decode.
+     */
     private static final Storage LOCAL = new Storage(new Configuration(false));
 
     private ImageSources() {}

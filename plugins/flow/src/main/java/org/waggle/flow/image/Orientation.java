@@ -40,7 +40,10 @@ record Orientation(int value) {
         return value >= 5;
     }
 
-    /** Maps pixel (x, y) of the stored image to its index in the upright image. The width and height are the stored image's. */
+    /**
+     * Maps pixel (x, y) of the stored image to its index in the upright image. The width and height are the stored
+     * image's.
+     */
     int index(int x, int y, int width, int height) {
         int column = value == 2 || value == 3 || value >= 7 ? width - 1 - x : x;
         int row = value == 3 || value == 4 || value == 6 || value == 7 ? height - 1 - y : y;
@@ -79,7 +82,10 @@ record Orientation(int value) {
         return found;
     }
 
-    /** Returns the chunks with the given names. A PNG chunk consists of length, name, data and checksum; a RIFF chunk of name, length and data padded to an even length. */
+    /**
+     * Returns the chunks with the given names. A PNG chunk consists of length, name, data and checksum; a RIFF chunk of
+     * name, length and data padded to an even length.
+     */
     private static List<ByteBuffer> chunks(ByteBuffer file, int first, int lengthOffset, List<String> names) {
         List<ByteBuffer> found = new ArrayList<>();
         int at = first;

@@ -7,7 +7,9 @@ import org.waggle.common.architecture.ConfigNode;
 final class ClipLayers {
     private ClipLayers() {}
 
-    /** Declares an encoder's layers. Missing sizes default to ViT-B/32's, since CLIP's configurations omit those values. */
+    /**
+     * Declares an encoder's layers. Missing sizes default to ViT-B/32's, since CLIP's configurations omit those values.
+     */
     static Declaration of(ConfigNode config, String model, int width, int defaultHeads) {
         int layers = config.size("num_hidden_layers", 12);
         int heads = config.size("num_attention_heads", defaultHeads);

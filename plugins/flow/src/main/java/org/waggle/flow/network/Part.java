@@ -28,7 +28,10 @@ public record Part(ModuleDefinition module, InitialWeights weights, String id) i
                 module, exact, new WeightPieces(weights, module.layout().size(), Precision.FLOAT32));
     }
 
-    /** Applies a function to this JVM's cached copy of the network, which is loaded on first use and closed with the run's policies. */
+    /**
+     * Applies a function to this JVM's cached copy of the network, which is loaded on first use and closed with the
+     * run's policies.
+     */
     public <R> R use(ComputeSettings settings, Function<TorchModule, R> work) {
         try (PolicyCache.Held<TorchModule> held =
                 PolicyCache.shared().holdFrozen(id + settings, TorchModule.class, () -> open(settings))) {

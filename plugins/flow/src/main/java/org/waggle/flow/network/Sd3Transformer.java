@@ -13,7 +13,10 @@ public final class Sd3Transformer {
     /** Name of the table of position embeddings. */
     static final String POSITIONS = "pos_embed.pos_embed";
 
-    /** Number of all-zero tokens that diffusers' pipeline passes in place of the T5 encoder's output: the default {@code max_sequence_length}. */
+    /**
+     * Number of all-zero tokens that diffusers' pipeline passes in place of the T5 encoder's output: the default
+     * {@code max_sequence_length}.
+     */
     private static final int PADDING_TOKENS = 256;
 
     private static final int TIME_FEATURES = 256;

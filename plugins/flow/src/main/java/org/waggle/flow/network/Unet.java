@@ -15,7 +15,10 @@ import org.waggle.common.storage.Json;
 public final class Unet {
     private static final String HEAD_DIM = "attention_head_dim";
 
-    /** Estimated activation bytes per feature map value. A convolution keeps about five float32 maps: its own input, the inputs of its norm and activation, and their gradients. */
+    /**
+     * Estimated activation bytes per feature map value. A convolution keeps about five float32 maps: its own input, the
+     * inputs of its norm and activation, and their gradients.
+     */
     private static final long BYTES_PER_VALUE = 20;
 
     private final ConfigNode config;
@@ -75,7 +78,10 @@ public final class Unet {
         return new Unet(config, textWidth).network();
     }
 
-    /** Replaces per-block lists of equal values by that single value. Values that differ between blocks are unsupported for these keys. */
+    /**
+     * Replaces per-block lists of equal values by that single value. Values that differ between blocks are unsupported
+     * for these keys.
+     */
     private static ConfigNode withoutUniformLists(ConfigNode config) {
         ObjectNode copy = config.node().deepCopy();
         for (String key : List.of(
@@ -199,7 +205,10 @@ public final class Unet {
                 .dense(module + ".to_out.0", width, width);
     }
 
-    /** Returns the number of attention heads at a level. In a conditional UNet, {@code attention_head_dim} is that number. In an unconditional UNet it is the head size, and null means one head. */
+    /**
+     * Returns the number of attention heads at a level. In a conditional UNet, {@code attention_head_dim} is that
+     * number. In an unconditional UNet it is the head size, and null means one head.
+     */
     private int heads(int level) {
         boolean isList = config.node().path(HEAD_DIM).isArray();
         if (isList && config.integers(HEAD_DIM).size() != widths.size()) {

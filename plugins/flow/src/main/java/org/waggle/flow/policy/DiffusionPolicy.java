@@ -124,7 +124,11 @@ final class DiffusionPolicy implements Policy, Denoiser {
             return DiffusionPolicy.this;
         }
 
-        /** Adds a micro-batch's gradient. The objective needs all denoising steps of an item at once. If their activations exceed one pass, the steps are first scored without gradients and then recomputed pass by pass, so memory does not grow with the number of steps. */
+        /**
+         * Adds a micro-batch's gradient. The objective needs all denoising steps of an item at once. If their
+         * activations exceed one pass, the steps are first scored without gradients and then recomputed pass by pass,
+         * so memory does not grow with the number of steps.
+         */
         @Override
         public TokenScores add(TokenBatch batch, double temperature, TokenLoss loss) {
             DenoisingSession session = session(batch);

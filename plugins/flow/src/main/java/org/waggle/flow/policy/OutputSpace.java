@@ -14,7 +14,9 @@ import org.waggle.flow.network.Part;
 import org.waggle.flow.schedule.Vectors;
 
 /**
- * Defines how a model's latents map to outputs. Without a VAE the latents are the outputs themselves: one pixel is a point, 1 or 3 channels are a gray or RGB image in [-1, 1], and any other number of channels are the gray frames of a video.
+ * Defines how a model's latents map to outputs. Without a VAE the latents are the outputs themselves: one pixel is a
+ * point, 1 or 3 channels are a gray or RGB image in [-1, 1], and any other number of channels are the gray frames of a
+ * video.
  *
  * @param output shape of the decoded {@link Image}
  * @param vae null if the model has no VAE

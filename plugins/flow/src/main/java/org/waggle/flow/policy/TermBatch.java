@@ -12,7 +12,11 @@ import org.waggle.flow.denoise.DistinctInputs;
 import org.waggle.flow.denoise.Term;
 import org.waggle.flow.schedule.Vectors;
 
-/** Converts between the denoiser's predictions and an objective's per-token arrays, for the trained tokens of a micro-batch. The scores have a single row of values: each token's KL divergence from the reference policy, or 0 if there is no reference. */
+/**
+ * Converts between the denoiser's predictions and an objective's per-token arrays, for the trained tokens of a
+ * micro-batch. The scores have a single row of values: each token's KL divergence from the reference policy, or 0 if
+ * there is no reference.
+ */
 final class TermBatch {
     private final List<Term> terms = new ArrayList<>();
     private final List<Integer> indices = new ArrayList<>();

@@ -81,7 +81,10 @@ public record TextConditioning(List<Encoder> encoders, int length) implements Se
         return encoded;
     }
 
-    /** Decodes a prompt's tokens to text. CLIP's tokenizer ignores case and spacing, so the result tokenizes as the original text does. */
+    /**
+     * Decodes a prompt's tokens to text. CLIP's tokenizer ignores case and spacing, so the result tokenizes as the
+     * original text does.
+     */
     private String words(int[] prompt) {
         return encoders.get(0)
                 .tokenizer()

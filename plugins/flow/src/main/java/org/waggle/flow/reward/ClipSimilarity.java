@@ -29,7 +29,9 @@ import org.waggle.flow.network.PartReader;
 import org.waggle.flow.schedule.Vectors;
 
 /**
- * The cosine similarity of CLIP's embeddings (arXiv:2103.00020) of an image and its prompt. With an image weight λ, the reward is RPO's weighted harmonic mean (arXiv:2407.12164) of the similarities to the prompt and to the problem's own image, with s = (cosine + 1) / 2:
+ * The cosine similarity of CLIP's embeddings (arXiv:2103.00020) of an image and its prompt. With an image weight λ, the
+ * reward is RPO's weighted harmonic mean (arXiv:2407.12164) of the similarities to the prompt and to the problem's own
+ * image, with s = (cosine + 1) / 2:
  *
  * <pre>r = 1 / (λ / s_image + (1 - λ) / s_text)</pre>
  */
@@ -66,7 +68,10 @@ public record ClipSimilarity(
         }
     }
 
-    /** The unit embeddings of the prompt and of the problem's image. If the image weight is 0, {@code image} repeats {@code text}. */
+    /**
+     * The unit embeddings of the prompt and of the problem's image. If the image weight is 0, {@code image} repeats
+     * {@code text}.
+     */
     private record Anchors(float[] text, float[] image) {}
 
     @Override

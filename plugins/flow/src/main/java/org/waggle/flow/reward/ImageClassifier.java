@@ -98,7 +98,10 @@ public record ImageClassifier(
         return labels.isEmpty() ? List.of(problem.answer().isEmpty() ? problem.prompt() : problem.answer()) : labels;
     }
 
-    /** Returns the class indices of the wanted labels. A label may match any of the comma-separated synonyms in an ImageNet class name. */
+    /**
+     * Returns the class indices of the wanted labels. A label may match any of the comma-separated synonyms in an
+     * ImageNet class name.
+     */
     private Set<Integer> indices(List<String> names, List<String> wanted) {
         Set<Integer> all = new TreeSet<>();
         for (String label : wanted) {
@@ -142,7 +145,10 @@ public record ImageClassifier(
                         resolution));
     }
 
-    /** Returns the class names from {@code id2label}, or transformers' two default names, which it omits from configurations. */
+    /**
+     * Returns the class names from {@code id2label}, or transformers' two default names, which it omits from
+     * configurations.
+     */
     private static List<String> names(PartReader reader) {
         ConfigNode names = reader.config(ModelFolder.CONFIG).child("id2label");
         return IntStream.range(0, Math.max(2, names.node().size()))

@@ -93,7 +93,10 @@ public record NoiseOptimization(
         return gradient;
     }
 
-    /** Adds the regularizer's gradient to the reward's, and clips the norm of the sum. Returns zeros if that norm is not finite. */
+    /**
+     * Adds the regularizer's gradient to the reward's, and clips the norm of the sum. Returns zeros if that norm is not
+     * finite.
+     */
     private float[] regularized(float[] gradient, float[] noise) {
         double pull = regularization * (1 - (noise.length - 1) / Math.max(1e-12, Vectors.dot(noise, noise)));
         float[] total = Vectors.sum(1, gradient, -pull, noise);

@@ -91,7 +91,10 @@ final class BetaProcess implements Serializable {
                 .toArray();
     }
 
-    /** Returns ᾱ of the Laplace schedule, whose log signal-to-noise ratio is a quantile of a Laplace distribution (arXiv:2407.03297). */
+    /**
+     * Returns ᾱ of the Laplace schedule, whose log signal-to-noise ratio is a quantile of a Laplace distribution
+     * (arXiv:2407.03297).
+     */
     private static double laplace(double share) {
         double ratio = Math.pow(1 - 2 * Math.abs(0.5 - share) + 1e-6, share <= 0.5 ? -0.5 : 0.5);
         return Math.sqrt(ratio / (1 + ratio));
@@ -116,7 +119,10 @@ final class BetaProcess implements Serializable {
         return new Level(timestep, Math.sqrt(alpha), Math.sqrt(1 - alpha));
     }
 
-    /** Rejects an ε-predicting model whose sampling starts at a timestep without signal, where ε gives no estimate of the clean sample. */
+    /**
+     * Rejects an ε-predicting model whose sampling starts at a timestep without signal, where ε gives no estimate of
+     * the clean sample.
+     */
     void requireEstimate(int timestep, ConfigNode config) {
         if (prediction.equals("epsilon") && at(timestep).signal() == 0) {
             throw config.invalid(

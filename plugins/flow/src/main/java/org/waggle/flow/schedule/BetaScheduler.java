@@ -102,7 +102,10 @@ public final class BetaScheduler implements Scheduler {
         return endsClean ? BetaProcess.CLEAN : process.at(0);
     }
 
-    /** Returns the training timestep of a sampling step. Operations follow NumPy's order, so that halves round the same way. */
+    /**
+     * Returns the training timestep of a sampling step. Operations follow NumPy's order, so that halves round the same
+     * way.
+     */
     private int timestep(int step, int steps) {
         int left = steps - 1 - step;
         double all = process.timesteps();
@@ -113,7 +116,10 @@ public final class BetaScheduler implements Scheduler {
         };
     }
 
-    /** Returns the level that a step ends at. diffusers' DDIM goes back by a fixed number of timesteps; the other schedulers go to their next timestep. */
+    /**
+     * Returns the level that a step ends at. diffusers' DDIM goes back by a fixed number of timesteps; the other
+     * schedulers go to their next timestep.
+     */
     @Override
     public Level reached(Level from, Level next, int steps) {
         if (!hasFixedStride) {
@@ -140,7 +146,10 @@ public final class BetaScheduler implements Scheduler {
         return BetaProcess.step(from, to, process.estimate(from), limit, std);
     }
 
-    /** Returns the deterministic DDIM step or, for DDPM, the posterior (equation 7), which uses the clipped estimate throughout. */
+    /**
+     * Returns the deterministic DDIM step or, for DDPM, the posterior (equation 7), which uses the clipped estimate
+     * throughout.
+     */
     @Override
     public Transition usual(Level from, Level to) {
         if (!isAncestral) {

@@ -9,7 +9,10 @@ public interface Scheduler extends Serializable {
     /** Returns the levels of a number of steps, from the noisiest to the final one; [steps + 1]. */
     List<Level> levels(int steps);
 
-    /** Returns the level at which a step ends, where {@code from} and {@code next} are consecutive entries of {@link #levels}. */
+    /**
+     * Returns the level at which a step ends, where {@code from} and {@code next} are consecutive entries of
+     * {@link #levels}.
+     */
     default Level reached(Level from, Level next, int steps) {
         return next;
     }

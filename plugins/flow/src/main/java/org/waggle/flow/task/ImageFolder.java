@@ -19,7 +19,10 @@ import org.waggle.executor.task.BadRowAction;
 import org.waggle.executor.task.Epochs;
 import org.waggle.executor.task.RowTask;
 
-/** An alias for a dataset of the format {@code images}. It acts as a task only for stored runs that have no data snapshot, so that they resume with their original images, prompts and order. */
+/**
+ * An alias for a dataset of the format {@code images}. It acts as a task only for stored runs that have no data
+ * snapshot, so that they resume with their original images, prompts and order.
+ */
 @Doc("A folder of images; short for a dataset with format: images. Prompts come from its metadata, else from caption"
         + " files, else from the names of its subfolders.")
 public record ImageFolder(

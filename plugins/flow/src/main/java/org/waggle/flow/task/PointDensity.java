@@ -12,7 +12,10 @@ import org.waggle.flow.image.Image;
 import org.waggle.flow.reward.DifferentiableReward;
 import org.waggle.flow.schedule.Vectors;
 
-/** The log-density of {@link Points}. With one center the reward r is quadratic, so a Gaussian mixture reweighted by exp(r) is again a Gaussian mixture. */
+/**
+ * The log-density of {@link Points}. With one center the reward r is quadratic, so a Gaussian mixture reweighted by
+ * exp(r) is again a Gaussian mixture.
+ */
 @Doc("Points: the exact log-density under a Gaussian mixture. Differentiable.")
 public record PointDensity(
         @Doc(Points.CENTERS) List<List<Double>> centers,

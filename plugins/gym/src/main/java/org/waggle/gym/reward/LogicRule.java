@@ -14,7 +14,10 @@ import org.jspecify.annotations.Nullable;
  * problem.
  */
 record LogicRule() implements GymScorer {
-    /** Maximum number of variables in a truth table. Problems have few variables, so an answer that exceeds this scores 0. */
+    /**
+     * Maximum number of variables in a truth table. Problems have few variables, so an answer that exceeds this scores
+     * 0.
+     */
     private static final int MAX_VARIABLES = 16;
 
     @Override

@@ -48,7 +48,10 @@ public record GymTask(
     private static final int TRIES = 2000;
     private static final Seed KEY = new Seed(0).at("reasoning-gym");
 
-    /** The golden ratio minus 1. Its multiples modulo 1 fill [0, 1) evenly: the Weyl sequence with the least discrepancy. */
+    /**
+     * The golden ratio minus 1. Its multiples modulo 1 fill [0, 1) evenly: the Weyl sequence with the least
+     * discrepancy.
+     */
     private static final double GOLDEN = 0.6180339887498949;
 
     /** The format of SFT completions. */

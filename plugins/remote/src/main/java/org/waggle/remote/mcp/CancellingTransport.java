@@ -14,13 +14,18 @@ import java.util.function.Consumer;
 import java.util.function.Function;
 import reactor.core.publisher.Mono;
 
-/** A transport that cancels timed-out tool calls on the server. The SDK neither cancels them nor exposes request ids. */
+/**
+ * A transport that cancels timed-out tool calls on the server. The SDK neither cancels them nor exposes request ids.
+ */
 final class CancellingTransport implements McpClientTransport {
     private static final Duration SENDING = Duration.ofSeconds(2);
 
     private final McpClientTransport transport;
 
-    /** The request id of each pending call. Keys are compared by identity, since several episodes may make equal calls at once. */
+    /**
+     * The request id of each pending call. Keys are compared by identity, since several episodes may make equal calls
+     * at once.
+     */
     private final Map<McpSchema.CallToolRequest, Object> ids = Collections.synchronizedMap(new IdentityHashMap<>());
 
     CancellingTransport(McpClientTransport transport) {

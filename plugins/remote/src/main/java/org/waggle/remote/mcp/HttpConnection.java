@@ -36,7 +36,10 @@ final class HttpConnection implements Connection {
                 .build();
     }
 
-    /** Returns a builder that always yields the shared HTTP client. The SDK would build a client per session, and Java 17 frees a client's thread and sockets only on garbage collection. */
+    /**
+     * Returns a builder that always yields the shared HTTP client. The SDK would build a client per session, and Java
+     * 17 frees a client's thread and sockets only on garbage collection.
+     */
     private static HttpClient.Builder sharedClient() {
         return (HttpClient.Builder) Proxy.newProxyInstance(
                 HttpConnection.class.getClassLoader(),

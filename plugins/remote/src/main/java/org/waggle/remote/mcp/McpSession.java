@@ -107,7 +107,10 @@ final class McpSession implements AutoCloseable {
         }
     }
 
-    /** Converts an invalid-parameters error to a tool result that the policy observes. Any other protocol error becomes a failure. */
+    /**
+     * Converts an invalid-parameters error to a tool result that the policy observes. Any other protocol error becomes
+     * a failure.
+     */
     private Mono<ToolResult> rejected(String action, McpError error) {
         int code = error.getJsonRpcError().code();
         return code == McpSchema.ErrorCodes.INVALID_PARAMS
@@ -115,7 +118,10 @@ final class McpSession implements AutoCloseable {
                 : Mono.error(failure(action, "error %d: %s".formatted(code, connection.describe(error))));
     }
 
-    /** Runs a request, failing it as soon as the connection is lost. Any failure marks the session as failed, except an error response, after which the server still works and keeps its state. */
+    /**
+     * Runs a request, failing it as soon as the connection is lost. Any failure marks the session as failed, except an
+     * error response, after which the server still works and keeps its state.
+     */
     private <T> CompletableFuture<T> bounded(String action, Mono<T> request) {
         Mono<T> loss = lost.asMono().flatMap(reason -> Mono.error(failure(action, reason)));
         return Mono.firstWithSignal(loss, request.single())

@@ -21,7 +21,10 @@ import org.waggle.executor.http.Service;
 
 /** A child process that reads and writes lines. It and its descendants end with {@link #close}, or with the JVM. */
 final class ServerProcess implements AutoCloseable {
-    /** A shell script that kills the server's process tree when the script's stdin closes, which happens even if the JVM is killed and runs no shutdown hooks. */
+    /**
+     * A shell script that kills the server's process tree when the script's stdin closes, which happens even if the JVM
+     * is killed and runs no shutdown hooks.
+     */
     private static final String WATCHDOG = """
         trap '' HUP INT TERM
         end() { for child in $(pgrep -P "$1"); do end "$child"; done; kill -9 "$1"; }
@@ -42,7 +45,10 @@ final class ServerProcess implements AutoCloseable {
     private final CompletableFuture<String> lost = new CompletableFuture<>();
     private final AtomicReference<String> errors = new AtomicReference<>("");
 
-    /** The thread that writes to the server's stdin. A write blocks while the server is busy, which must not hold a caller past its timeout. */
+    /**
+     * The thread that writes to the server's stdin. A write blocks while the server is busy, which must not hold a
+     * caller past its timeout.
+     */
     private final ExecutorService writer = Background.pool("waggle-mcp-stdin", 1);
 
     /** Starts the process, whose lines go to the consumer on another thread. */

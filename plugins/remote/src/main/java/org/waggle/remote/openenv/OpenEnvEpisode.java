@@ -45,7 +45,10 @@ final class OpenEnvEpisode implements Episode {
         this.tools = schemas.isEmpty() ? Optional.empty() : Optional.of(new ServerTools(opening, messages, session));
     }
 
-    /** Warns, once per URL, that the first observation's metadata is hidden from the policy. Metadata may hold the task, but also its solution, so only the user can decide to show it. */
+    /**
+     * Warns, once per URL, that the first observation's metadata is hidden from the policy. Metadata may hold the task,
+     * but also its solution, so only the user can decide to show it.
+     */
     private static void warnOfHiddenMetadata(OpenEnv settings, JsonNode metadata) {
         if (!metadata.isEmpty() && WARNED_URLS.add(settings.url())) {
             LOG.warn(
@@ -62,7 +65,10 @@ final class OpenEnvEpisode implements Episode {
         return opening;
     }
 
-    /** Sends a turn to the server. If the server has tools, they handle the turn, unless it has no tool calls and its text is a raw MCP action, which is sent unchanged. */
+    /**
+     * Sends a turn to the server. If the server has tools, they handle the turn, unless it has no tool calls and its
+     * text is a raw MCP action, which is sent unchanged.
+     */
     @Override
     public Outcome step(Action action) {
         Optional<ObjectNode> data = messages.action(action.answer());
@@ -88,7 +94,11 @@ final class OpenEnvEpisode implements Episode {
         return isOf(action, rejection) ? messages.outcome(rejection) : messages.outcome(response);
     }
 
-    /** Returns whether validation errors were caused by the action, and not by the environment's code. If the errors do not quote the action, a validator may have changed the value, so the server validates the action again without running it. */
+    /**
+     * Returns whether validation errors were caused by the action, and not by the environment's code. If the errors do
+     * not quote the action, a validator may have changed the value, so the server validates the action again without
+     * running it.
+     */
     private boolean isOf(ObjectNode action, ValidationErrors rejection) {
         return rejection.quotes(action)
                 || (!rejection.errors().isEmpty()
@@ -96,7 +106,10 @@ final class OpenEnvEpisode implements Episode {
                                 .goesBeyondMetadata());
     }
 
-    /** Returns whether the action itself makes a field validator throw. Closes this session, and validates the action in a new session without running it, which rules out the environment as the cause. */
+    /**
+     * Returns whether the action itself makes a field validator throw. Closes this session, and validates the action in
+     * a new session without running it, which rules out the environment as the cause.
+     */
     private boolean failsAFieldValidator(ObjectNode action) {
         session.close();
         try (OpenEnvSession probe = messages.settings().admitted()) {

@@ -35,7 +35,10 @@ record OpenEnvMessages(OpenEnv settings) {
         return text(result("reset", response));
     }
 
-    /** Returns an action's validation errors as an observation. Throws instead if they suggest that the recipe's {@code action-field} is wrong. */
+    /**
+     * Returns an action's validation errors as an observation. Throws instead if they suggest that the recipe's
+     * {@code action-field} is wrong.
+     */
     Outcome outcome(ValidationErrors rejection) {
         if (settings.actionField().isEmpty() || rejection.concernsOnly(settings.actionField())) {
             return rejected(settings.service().redact(rejection.describe()));

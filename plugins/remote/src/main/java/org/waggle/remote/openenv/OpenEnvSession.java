@@ -59,7 +59,10 @@ final class OpenEnvSession implements AutoCloseable {
         }
     }
 
-    /** Returns whether the server has capacity for this session. The server announces only refusals, so this probes with a state request, which is quicker than a reset. It is no failure if there is no state yet. */
+    /**
+     * Returns whether the server has capacity for this session. The server announces only refusals, so this probes with
+     * a state request, which is quicker than a reset. It is no failure if there is no state yet.
+     */
     private boolean isAdmitted() {
         JsonNode response = exchange(message("state"));
         if (FAILED_TO_START.contains(errorCode(response))) {
@@ -122,7 +125,10 @@ final class OpenEnvSession implements AutoCloseable {
         }
     }
 
-    /** Sends a request asynchronously. A failure appears in the inbox, after any error that the server sent before it closed. */
+    /**
+     * Sends a request asynchronously. A failure appears in the inbox, after any error that the server sent before it
+     * closed.
+     */
     private void send(ObjectNode request) {
         sent = sent.thenCompose(open -> open.sendText(request.toString(), true));
     }
@@ -142,7 +148,10 @@ final class OpenEnvSession implements AutoCloseable {
         return RunException.input("Cannot call %s: %s", service.name(), reason);
     }
 
-    /** Ends the session, and waits briefly for the server to close the socket, which shows that the session's capacity is free again. */
+    /**
+     * Ends the session, and waits briefly for the server to close the socket, which shows that the session's capacity
+     * is free again.
+     */
     @Override
     public void close() {
         if (closed.getAndSet(true)) {

@@ -48,7 +48,10 @@ final class ServerTools extends ToolEpisode {
                 tool.path("name").asText(), tool.path("description").asText(""), parameters.toString());
     }
 
-    /** Returns whether the server accepts tool calls as step actions; some servers list tools but accept only their own action type. Sends an incomplete call, and checks that the only error is the missing {@code tool_name}. */
+    /**
+     * Returns whether the server accepts tool calls as step actions; some servers list tools but accept only their own
+     * action type. Sends an incomplete call, and checks that the only error is the missing {@code tool_name}.
+     */
     private static boolean takesCalls(OpenEnvSession session) {
         ValidationErrors rejection = ValidationErrors.of(session.request("step", object().put("type", "call_tool")));
         return !rejection.errors().isEmpty() && rejection.concernsOnly("tool_name");

@@ -7,7 +7,8 @@ import java.util.stream.Collectors;
 import org.waggle.common.storage.Json;
 
 /**
- * Pydantic's validation errors in a response. The server uses the same format for an invalid action and for errors in the environment's own code.
+ * Pydantic's validation errors in a response. The server uses the same format for an invalid action and for errors in
+ * the environment's own code.
  *
  * @param errors each with {@code loc}, {@code type}, {@code msg} and {@code input}; empty for any other response
  */
@@ -45,7 +46,11 @@ record ValidationErrors(List<JsonNode> errors) {
         return !errors.isEmpty() && errors.stream().allMatch(error -> quotes(error, action));
     }
 
-    /** Returns whether an error's input, if any, equals the part of the action at the error's location. Keys that the action lacks are skipped: a missing field's input is the enclosing object, and a location may name a union's members. */
+    /**
+     * Returns whether an error's input, if any, equals the part of the action at the error's location. Keys that the
+     * action lacks are skipped: a missing field's input is the enclosing object, and a location may name a union's
+     * members.
+     */
     private static boolean quotes(JsonNode error, ObjectNode action) {
         JsonNode part = action;
         for (JsonNode key : error.path("loc")) {

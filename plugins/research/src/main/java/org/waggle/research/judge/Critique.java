@@ -48,7 +48,10 @@ record Critique(String prompt, String completion, boolean correct, boolean hinte
         return Map.of(COLUMN, json.toString());
     }
 
-    /** Gives all of a group's completions the same score. The first completion's remark stores the critiques and the number kept. */
+    /**
+     * Gives all of a group's completions the same score. The first completion's remark stores the critiques and the
+     * number kept.
+     */
     static Scores ofGroup(Group group, double score, String words, List<Critique> critiques, TextGenerator generator) {
         double[] values = new double[group.size()];
         Arrays.fill(values, score);

@@ -37,7 +37,8 @@ record LabelledQuestion(String prompt, String verdict, VerdictLine line) {
     }
 
     /**
-     * Returns two questions about the preference pair of a {@code score} phase: with the chosen completion shown first, and shown last.
+     * Returns two questions about the preference pair of a {@code score} phase: with the chosen completion shown first,
+     * and shown last.
      *
      * @throws RunException if the group is not a preference pair
      */
@@ -48,7 +49,9 @@ record LabelledQuestion(String prompt, String verdict, VerdictLine line) {
                 of(judge, pair.problem(), List.of(texts.rejected(), texts.chosen()), rubric, 0, 1));
     }
 
-    /** Returns the chosen and rejected texts, or throws a {@link RunException} if the group is not a preference pair. */
+    /**
+     * Returns the chosen and rejected texts, or throws a {@link RunException} if the group is not a preference pair.
+     */
     static Preference preference(Group pair) {
         List<String> labels = pair.completions().stream()
                 .map(completion -> completion.extra().getOrDefault(RowTask.LABEL, ""))

@@ -46,7 +46,10 @@ public record MetaVotes(
         Check.that(keep > 0 && keep <= 1, "keep", keep, "must be in (0, 1]");
     }
 
-    /** Returns the lower concurrency of the judge and the meta reward, since a local model may be called by only one thread of a lane. */
+    /**
+     * Returns the lower concurrency of the judge and the meta reward, since a local model may be called by only one
+     * thread of a lane.
+     */
     @Override
     public int concurrentGroups() {
         return Math.min(judge.concurrentGroups(), meta.concurrentGroups());

@@ -28,7 +28,10 @@ record Verification(String text, List<Boolean> labels) {
                 .formatted(steps, LAST_LINE.formatInstruction());
     }
 
-    /** Parses a judge's response; empty unless it has a verdict and labels the steps from 1 to {@code steps}, once and in order. */
+    /**
+     * Parses a judge's response; empty unless it has a verdict and labels the steps from 1 to {@code steps}, once and
+     * in order.
+     */
     static Optional<Verification> of(GenerationResponse response, int steps) {
         List<Boolean> labels = new ArrayList<>();
         for (MatchResult label : LABEL.matcher(response.finalText()).results().toList()) {

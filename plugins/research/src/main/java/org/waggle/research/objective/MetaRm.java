@@ -78,7 +78,10 @@ public record MetaRm(
         return BradleyTerry.end(pair.get(0), 0) - BradleyTerry.end(pair.get(1), 0);
     }
 
-    /** Returns the derivatives for a pair's two sequences, given the loss's derivative {@code slope} with respect to their score margin. */
+    /**
+     * Returns the derivatives for a pair's two sequences, given the loss's derivative {@code slope} with respect to
+     * their score margin.
+     */
     private static List<Derivatives> derivatives(List<TokenArrays> pair, double slope) {
         List<Derivatives> both = pair.stream().map(new BradleyTerry()::zeros).toList();
         both.get(0).values()[0][pair.get(0).length()] = (float) slope;

@@ -84,7 +84,10 @@ record HeadPosterior(double[] mean, double[][] root) {
         return 2 * Math.sqrt(dot(whitened, whitened) / Math.PI);
     }
 
-    /** Returns the posterior updated with the {@code added} comparisons, where {@code seen} are the earlier comparisons and {@code ridge} is the prior's precision. */
+    /**
+     * Returns the posterior updated with the {@code added} comparisons, where {@code seen} are the earlier comparisons
+     * and {@code ridge} is the prior's precision.
+     */
     HeadPosterior after(List<Comparison> seen, List<Comparison> added, double ridge) {
         double[][] next = root.clone();
         added.forEach(comparison -> shrink(next, comparison.difference()));
@@ -97,7 +100,9 @@ record HeadPosterior(double[] mean, double[][] root) {
         return new HeadPosterior(theta, next);
     }
 
-    /** Applies Potter's rank-one update to the covariance's square root, in O(d²), replacing the rows of {@code root}. */
+    /**
+     * Applies Potter's rank-one update to the covariance's square root, in O(d²), replacing the rows of {@code root}.
+     */
     private static void shrink(double[][] root, double[] difference) {
         double[] whitened = transposedTimes(root, difference);
         double gain = 1 / (1 / CURVATURE + dot(whitened, whitened));

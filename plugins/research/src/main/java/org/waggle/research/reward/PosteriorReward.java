@@ -57,7 +57,10 @@ public record PosteriorReward(
         @Default("0.1") @Doc("Precision of the prior of each weight, > 0. A higher one trusts the reward model more.")
         double ridge)
         implements LearnedReward, ModelJudge, ActivityReporter {
-    /** Maximum number of features d; wider hidden states are projected down. The covariance has d² values and is broadcast in every step. */
+    /**
+     * Maximum number of features d; wider hidden states are projected down. The covariance has d² values and is
+     * broadcast in every step.
+     */
     private static final int MAX_DIMENSIONS = 256;
 
     private static final Seed SKETCH = new Seed(0).at("sketch");
@@ -73,7 +76,10 @@ public record PosteriorReward(
         Check.that(ridge > 0 && Double.isFinite(ridge), "ridge", ridge, "must be > 0");
     }
 
-    /** Tracks whether the oracle is queried. Until the first query, and so in evaluations, the rewards are the reward model's uncorrected scores. */
+    /**
+     * Tracks whether the oracle is queried. Until the first query, and so in evaluations, the rewards are the reward
+     * model's uncorrected scores.
+     */
     @Override
     public Activity activity() {
         return new Activity("oracle/queries", 2, "pr-lsvi learns nothing; lower its threshold or ridge");
@@ -154,7 +160,10 @@ public record PosteriorReward(
                 .toList();
     }
 
-    /** Returns the features φ: the hidden state at unit length, folded with random signs into at most {@code MAX_DIMENSIONS} values. This preserves inner products in expectation. */
+    /**
+     * Returns the features φ: the hidden state at unit length, folded with random signs into at most
+     * {@code MAX_DIMENSIONS} values. This preserves inner products in expectation.
+     */
     private static double[] features(double[] hidden) {
         double norm = Math.max(1e-8, Math.sqrt(HeadPosterior.dot(hidden, hidden)));
         double[] features = new double[Math.min(hidden.length, MAX_DIMENSIONS)];

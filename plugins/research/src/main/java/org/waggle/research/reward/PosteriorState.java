@@ -9,7 +9,8 @@ import java.util.stream.Stream;
 import org.waggle.research.reward.HeadPosterior.Comparison;
 
 /**
- * The state of {@link PosteriorReward}, as big-endian doubles: the dimensions d, the number of queries, the posterior, then the labelled comparisons. Scoring reads only the fixed-size part before the comparisons.
+ * The state of {@link PosteriorReward}, as big-endian doubles: the dimensions d, the number of queries, the posterior,
+ * then the labelled comparisons. Scoring reads only the fixed-size part before the comparisons.
  *
  * @param bytes empty until the first query
  */

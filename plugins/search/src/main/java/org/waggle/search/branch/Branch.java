@@ -82,7 +82,10 @@ public final class Branch {
         return tokens.completion();
     }
 
-    /** Returns this branch's completion with one more token, whose log-probabilities and entropy are 0. The branch is unchanged. */
+    /**
+     * Returns this branch's completion with one more token, whose log-probabilities and entropy are 0. The branch is
+     * unchanged.
+     */
     public Completion followedBy(int token) {
         SampledTokens longer = tokens.copy();
         longer.append(new DecodingSession.Draw(new int[] {token}, new float[1], new float[1], new float[1]), 0);

@@ -83,7 +83,8 @@ public final class Branches {
     }
 
     /**
-     * Appends tokens to the context of branches that have just sampled, replacing a final EOS token. The branches can then {@link Branch#peek}, but their completions do not change and must not be continued.
+     * Appends tokens to the context of branches that have just sampled, replacing a final EOS token. The branches can
+     * then {@link Branch#peek}, but their completions do not change and must not be continued.
      *
      * @param tokens at least one
      */

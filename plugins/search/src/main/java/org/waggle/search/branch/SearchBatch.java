@@ -24,7 +24,11 @@ import org.waggle.executor.sampler.SampledTokens;
 import org.waggle.executor.sampler.SlotPool;
 import org.waggle.executor.sampler.StopRule;
 
-/** Continuous batching of searches: a finished search frees its slots for a waiting search, and all sampling branches share each decoding step. Slots are refilled by the rule of {@link ContinuousBatch}, so single-branch searches form the same batches as plain sampling. */
+/**
+ * Continuous batching of searches: a finished search frees its slots for a waiting search, and all sampling branches
+ * share each decoding step. Slots are refilled by the rule of {@link ContinuousBatch}, so single-branch searches form
+ * the same batches as plain sampling.
+ */
 public final class SearchBatch {
     private final Rollout rollout;
     private final DecodingSession session;
@@ -45,7 +49,10 @@ public final class SearchBatch {
         this.pool = new SlotPool(session);
     }
 
-    /** Runs one search with {@code width} branches for each requested sample. {@code start} creates the search from its branches and the sample's index. */
+    /**
+     * Runs one search with {@code width} branches for each requested sample. {@code start} creates the search from its
+     * branches and the sample's index.
+     */
     public void runForEachSample(int width, BiFunction<Branches, Integer, Search> start) {
         for (int index = 0; index < rollout.requests().size(); index++) {
             Request request = rollout.requests().get(index);
@@ -61,7 +68,8 @@ public final class SearchBatch {
     /**
      * Queues a search with {@code width} branches.
      *
-     * @param prompt the tokens that the branches start from; searches that start together with the same array share its prefill
+     * @param prompt the tokens that the branches start from; searches that start together with the same array share its
+     *     prefill
      * @throws RunException if {@code width} exceeds the session's slots
      */
     public void add(int request, int[] prompt, int width, Function<Branches, Search> start) {

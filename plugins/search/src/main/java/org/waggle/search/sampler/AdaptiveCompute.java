@@ -78,7 +78,10 @@ public record AdaptiveCompute(
         return Math.min(Math.max(1, sampled), n - sampled);
     }
 
-    /** Returns the number of slots that a batch needs. Pruning doubles that number: it evaluates a copy of each candidate, to keep the self-evaluation question out of the candidate's KV cache. */
+    /**
+     * Returns the number of slots that a batch needs. Pruning doubles that number: it evaluates a copy of each
+     * candidate, to keep the self-evaluation question out of the candidate's KV cache.
+     */
     private int width(int size) {
         return pruneAfter > 0 && size > 1 ? 2 * size : size;
     }

@@ -43,7 +43,10 @@ public record BestOfN(
         return true;
     }
 
-    /** Rejects temperature 0 for several text candidates. A diffusion model's candidates differ by their initial noise at any temperature. */
+    /**
+     * Rejects temperature 0 for several text candidates. A diffusion model's candidates differ by their initial noise
+     * at any temperature.
+     */
     @Override
     public String objection(String mediaType) {
         return mediaType.equals(Attachment.TEXT) && n > 1 && settings.temperature() == 0

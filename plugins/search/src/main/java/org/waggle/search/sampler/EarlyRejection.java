@@ -56,7 +56,10 @@ public record EarlyRejection(
         new SearchBatch(rollout, settings).runForEachSample(slotsNeeded(), Rounds::new);
     }
 
-    /** Alternates between sampling the start of every candidate's reasoning step and finishing the steps of the best candidates. */
+    /**
+     * Alternates between sampling the start of every candidate's reasoning step and finishing the steps of the best
+     * candidates.
+     */
     private final class Rounds implements Search {
         private final Branches branches;
         private final int sample;
@@ -116,7 +119,10 @@ public record EarlyRejection(
             isExpanded = true;
         }
 
-        /** Samples a branch until its reasoning step ends or has {@code tokens} tokens. Each round has its own seed: beams differ in length, so a token's index alone would repeat the random numbers of an earlier round. */
+        /**
+         * Samples a branch until its reasoning step ends or has {@code tokens} tokens. Each round has its own seed:
+         * beams differ in length, so a token's index alone would repeat the random numbers of an earlier round.
+         */
         private void sampleStep(int index, int tokens) {
             Seed seed = Candidates.seed(branches.request(), sample, index);
             branches.get(index)

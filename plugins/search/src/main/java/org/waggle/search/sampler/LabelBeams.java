@@ -123,7 +123,10 @@ public record LabelBeams(
             }
         }
 
-        /** Returns a beam's possible one-token extensions. Only the most likely EOS token is included, so that no label is listed twice. */
+        /**
+         * Returns a beam's possible one-token extensions. Only the most likely EOS token is included, so that no label
+         * is listed twice.
+         */
         private Stream<Extension> extensions(int beam) {
             if (branches.get(beam).isFinished()) {
                 return Stream.of(new Extension(beam, Extension.NO_TOKEN, logp[beam]));

@@ -89,7 +89,10 @@ final class LabelTrie {
         node.isLabel = true;
     }
 
-    /** Returns the tokens allowed after a prefix: the tokens that continue a label, then the EOS tokens if the prefix is a complete label. */
+    /**
+     * Returns the tokens allowed after a prefix: the tokens that continue a label, then the EOS tokens if the prefix is
+     * a complete label.
+     */
     int[] next(int[] prefix, int[] ends) {
         LabelTrie node = this;
         for (int token : prefix) {

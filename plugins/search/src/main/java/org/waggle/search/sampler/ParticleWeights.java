@@ -16,7 +16,10 @@ public final class ParticleWeights {
     private final Seed seed;
     private List<Lineage> lineages;
 
-    /** The state that a particle inherits from its ancestor: the aggregated reward (NaN until first scored), the sum of log-potentials, and the log-weight. */
+    /**
+     * The state that a particle inherits from its ancestor: the aggregated reward (NaN until first scored), the sum of
+     * log-potentials, and the log-weight.
+     */
     private record Lineage(double reward, double logPotentials, double logWeight) {}
 
     /** Equal weights; the seed is the sample's. */

@@ -66,7 +66,10 @@ public record Prefixes(
         rollout.generator().run();
     }
 
-    /** Returns the index of a sample's prefix. Unless a column selects it, samples cycle through the prefixes from a random offset, so that all prefixes are used even with small groups. */
+    /**
+     * Returns the index of a sample's prefix. Unless a column selects it, samples cycle through the prefixes from a
+     * random offset, so that all prefixes are used even with small groups.
+     */
     private int prefix(Request request, int sample) {
         if (column.isEmpty()) {
             return (int) ((sample + request.seed().at(INDEX).below(prefixes.size())) % prefixes.size());

@@ -9,7 +9,11 @@ import org.waggle.common.data.Scores;
 import org.waggle.common.spi.Reward;
 import org.waggle.common.spi.StepContext;
 
-/** The reward of ReRe (arXiv:2510.12211), for a group ordered by rank i = 0, 1, …. The completion that equals the answer gets 1. If the group has such a completion, every other gets −w(i) / Σ w with w(i) = 1 / log₂(i + 2), so higher-ranked wrong items are penalized more. */
+/**
+ * The reward of ReRe (arXiv:2510.12211), for a group ordered by rank i = 0, 1, …. The completion that equals the answer
+ * gets 1. If the group has such a completion, every other gets −w(i) / Σ w with w(i) = 1 / log₂(i + 2), so
+ * higher-ranked wrong items are penalized more.
+ */
 @Doc("For ranked completions, as of label-beams: 1 for the answer, and a penalty for each other that grows with its"
         + " rank (ReRe).")
 public record RankingReward() implements Reward {

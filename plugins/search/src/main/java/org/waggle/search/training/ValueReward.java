@@ -29,7 +29,11 @@ import org.waggle.executor.objective.Logistic;
 import org.waggle.executor.policy.ModelSpec;
 import org.waggle.executor.policy.OpenPolicy;
 
-/** Scores a completion with a value model's output at its last token. Unlike for a reward model, no EOS token is appended to an unfinished completion. The common prefix of a call's completions is computed once, so k candidates for the next token cost one prefix and about k tokens. */
+/**
+ * Scores a completion with a value model's output at its last token. Unlike for a reward model, no EOS token is
+ * appended to an unfinished completion. The common prefix of a call's completions is computed once, so k candidates for
+ * the next token cost one prefix and about k tokens.
+ */
 @Doc("The final reward that a value model expects of an unfinished completion, scaled to [0, 1]. The method vas"
         + " trains one.")
 public record ValueReward(
@@ -84,7 +88,10 @@ public record ValueReward(
                 .toArray());
     }
 
-    /** Returns the prompt and completion tokens, without any suffix shared with {@code ending}. At least two tokens are kept. */
+    /**
+     * Returns the prompt and completion tokens, without any suffix shared with {@code ending}. At least two tokens are
+     * kept.
+     */
     private static int[] tokens(TrainingSequence reply, int[] ending) {
         int[] all = IntStream.concat(IntStream.of(reply.promptTokens()), IntStream.of(reply.tokens()))
                 .toArray();

@@ -9,7 +9,10 @@ import java.util.stream.IntStream;
 
 /** Searches for the orders of a result's columns under which its rows are among the expected ones. */
 public final class ColumnOrders {
-    /** Number of comparisons after which the search gives up. It suffices for 60 distinct columns in any order, but similar columns can need exponentially many. */
+    /**
+     * Number of comparisons after which the search gives up. It suffices for 60 distinct columns in any order, but
+     * similar columns can need exponentially many.
+     */
     private static final int MAX_COMPARISONS = 2000;
 
     private final List<List<Object>> rows;

@@ -9,12 +9,16 @@ import org.waggle.common.failure.FailureKind;
 import org.waggle.common.failure.RunException;
 
 /**
- * Bounds the wait for a database that neither responds nor honours a cancellation. Missing the deadline counts as a database failure, not as a wrong query.
+ * Bounds the wait for a database that neither responds nor honours a cancellation. Missing the deadline counts as a
+ * database failure, not as a wrong query.
  *
  * @param database the database's name in messages
  */
 record Deadline(String database, SqlLimits limits) {
-    /** Stack size of a query thread. DuckDB recurses over nested expressions, and an overflow in native code would crash the JVM. */
+    /**
+     * Stack size of a query thread. DuckDB recurses over nested expressions, and an overflow in native code would crash
+     * the JVM.
+     */
     private static final long STACK_BYTES = 64 << 20;
 
     /** Work with a database. */

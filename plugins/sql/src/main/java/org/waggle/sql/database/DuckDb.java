@@ -15,7 +15,10 @@ import org.waggle.common.spi.TableReader.Snapshot;
 public record DuckDb(List<Snapshot> tables, SqlLimits limits) implements Database {
     static final String TOO_LARGE = "waggle_result_too_large";
 
-    /** A wrapper query that limits a result's rows and bytes. Limiting them while streaming would not work: DuckDB's streamed results lose their error messages, and its driver puts 2,048 rows on the heap at once. */
+    /**
+     * A wrapper query that limits a result's rows and bytes. Limiting them while streaming would not work: DuckDB's
+     * streamed results lose their error messages, and its driver puts 2,048 rows on the heap at once.
+     */
     private static final String BOUNDED = "FROM (FROM query(%s) LIMIT %s) waggle_row QUALIFY CASE WHEN"
             + " sum(strlen(waggle_row::VARCHAR)) OVER (ROWS UNBOUNDED PRECEDING) > %s THEN error('%s') ELSE true END";
 

@@ -45,7 +45,9 @@ public enum EngineLibrary implements NativeDependency {
         }
     };
 
-    /** Matches the JDBC driver's temporary copy of the DuckDB library. Unlike an installed library, its name has digits. */
+    /**
+     * Matches the JDBC driver's temporary copy of the DuckDB library. Unlike an installed library, its name has digits.
+     */
     private static final Pattern UNPACKED_DUCKDB = Pattern.compile("(?m)/(libduckdb_java\\d+\\.so)$");
 
     private static RunException unloadable(String name, Throwable cause) {
@@ -57,7 +59,10 @@ public enum EngineLibrary implements NativeDependency {
                         cause));
     }
 
-    /** Deletes the unpacked DuckDB library (69 MB) once it is loaded. The JDBC driver deletes it only on a normal exit, so every killed executor would leave a copy behind. */
+    /**
+     * Deletes the unpacked DuckDB library (69 MB) once it is loaded. The JDBC driver deletes it only on a normal exit,
+     * so every killed executor would leave a copy behind.
+     */
     private static void unlinkDuckDb() {
         try {
             Matcher mapped =

@@ -32,7 +32,10 @@ public record JdbcDatabase(String url, List<String> tables, SqlLimits limits) im
         });
     }
 
-    /** Makes the connection read-only and begins a transaction, where supported. Returns whether a transaction has begun. */
+    /**
+     * Makes the connection read-only and begins a transaction, where supported. Returns whether a transaction has
+     * begun.
+     */
     private static boolean restrict(Connection connection) throws SQLException {
         try {
             connection.setReadOnly(true);
@@ -46,7 +49,10 @@ public record JdbcDatabase(String url, List<String> tables, SqlLimits limits) im
         return hasTransactions;
     }
 
-    /** Checks only that the text is a single SELECT. Validating on the server would open a connection for each row of a dataset. */
+    /**
+     * Checks only that the text is a single SELECT. Validating on the server would open a connection for each row of a
+     * dataset.
+     */
     @Override
     public void validate(String sql) throws QueryException {
         parse(sql).singleSelect();

@@ -58,7 +58,10 @@ final class JdbcServer {
         return SERVERS.computeIfAbsent(new Key(url, limits), JdbcServer::new);
     }
 
-    /** Runs work on a fresh connection, retrying refusals with backoff. Retries end sooner if the server has never responded, since its URL may be mistyped. */
+    /**
+     * Runs work on a fresh connection, retrying refusals with backoff. Retries end sooner if the server has never
+     * responded, since its URL may be mistyped.
+     */
     <T> T withConnection(Work<T> work) throws QueryException {
         long waited = 0;
         for (long pause = FIRST_PAUSE_MILLIS; ; pause = Math.min(2 * pause, LONGEST_PAUSE_MILLIS)) {

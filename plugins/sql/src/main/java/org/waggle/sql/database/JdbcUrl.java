@@ -37,7 +37,10 @@ final class JdbcUrl {
         return value;
     }
 
-    /** Opens a connection. Unlike {@code DriverManager}, this finds the drivers of {@code --jars}. Thrown exceptions may quote secrets. */
+    /**
+     * Opens a connection. Unlike {@code DriverManager}, this finds the drivers of {@code --jars}. Thrown exceptions may
+     * quote secrets.
+     */
     Connection connect() throws SQLException {
         for (Driver driver : ServiceLoader.load(Driver.class)) {
             if (driver.acceptsURL(url)) {

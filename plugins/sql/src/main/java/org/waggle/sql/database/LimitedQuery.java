@@ -19,7 +19,10 @@ record LimitedQuery(Connection connection, SqlLimits limits) {
 
     private static final int FETCHED_ROWS = 1000;
 
-    /** Runs a query, and cancels it at the time limit. JDBC's own timeout takes only whole seconds, and does not cover fetching. */
+    /**
+     * Runs a query, and cancels it at the time limit. JDBC's own timeout takes only whole seconds, and does not cover
+     * fetching.
+     */
     QueryResult run(String sql, SqlText original) throws SQLException, QueryException {
         CompletableFuture<Boolean> done = new CompletableFuture<>();
         try (Statement statement = connection.createStatement();
@@ -58,7 +61,10 @@ record LimitedQuery(Connection connection, SqlLimits limits) {
             this.statement = statement;
         }
 
-        /** Requests cancellation, and returns false if the statement is already over. The request repeats every second, because it is lost if it arrives before execution starts. */
+        /**
+         * Requests cancellation, and returns false if the statement is already over. The request repeats every second,
+         * because it is lost if it arrives before execution starts.
+         */
         synchronized boolean request() {
             if (isOver) {
                 return false;

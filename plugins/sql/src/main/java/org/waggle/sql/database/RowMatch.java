@@ -15,7 +15,10 @@ import org.jspecify.annotations.Nullable;
 public record RowMatch(double tolerance) {
     private static final double FLOAT_ERROR = 2 * Math.ulp(1f);
 
-    /** Describes the first difference between the rows, whose values have JDK types, and the expected result; an empty string if they match. */
+    /**
+     * Describes the first difference between the rows, whose values have JDK types, and the expected result; an empty
+     * string if they match.
+     */
     public String difference(QueryResult expected, List<List<Object>> rows) {
         if (rows.size() != expected.rows().size()) {
             return "%s rows instead of %s"
@@ -35,7 +38,10 @@ public record RowMatch(double tolerance) {
         return rows.size() <= candidates.size() && asMultisets(rows, candidates).isEmpty();
     }
 
-    /** Describes the first expected row without a match, ignoring order; an empty string if all match. Sorting pairs up nearly all rows, but rounding can change their order, so the remaining rows are searched too. */
+    /**
+     * Describes the first expected row without a match, ignoring order; an empty string if all match. Sorting pairs up
+     * nearly all rows, but rounding can change their order, so the remaining rows are searched too.
+     */
     private String asMultisets(List<List<Object>> expected, List<List<Object>> actual) {
         List<List<Object>> unmatched = descending(actual);
         List<List<Object>> wanted = new ArrayList<>(expected);

@@ -18,10 +18,16 @@ final class SelectOnly {
     private static final Set<String> TABLE_FUNCTIONS =
             Set.of("generate_series", "json_each", "json_tree", "range", "unnest");
 
-    /** Functions that are forbidden in expressions, where they build a list of any length outside the memory limit, and cannot be cancelled. */
+    /**
+     * Functions that are forbidden in expressions, where they build a list of any length outside the memory limit, and
+     * cannot be cancelled.
+     */
     private static final Set<String> LIST_BUILDERS = Set.of("array_resize", "generate_series", "list_resize", "range");
 
-    /** Maximum bracket nesting; deeper queries are rejected. DuckDB's parser takes quadratic time for unclosed brackets, and cannot be cancelled. */
+    /**
+     * Maximum bracket nesting; deeper queries are rejected. DuckDB's parser takes quadratic time for unclosed brackets,
+     * and cannot be cancelled.
+     */
     private static final int MAX_NESTING = 100;
 
     private SelectOnly() {}

@@ -80,7 +80,9 @@ public final class SqlText {
         return deepest;
     }
 
-    /** Splits the query after its outermost ORDER BY; empty if it has none outside subqueries, windows and aggregates. */
+    /**
+     * Splits the query after its outermost ORDER BY; empty if it has none outside subqueries, windows and aggregates.
+     */
     Optional<Ordered> ordered() {
         int outermost = tokens.stream()
                 .filter(token -> !"();".contains(token.text()))
@@ -128,7 +130,10 @@ public final class SqlText {
         return body;
     }
 
-    /** Returns whether the text is a single statement that starts like a query. This is reliable only if the database tokenizes exactly as this class does. */
+    /**
+     * Returns whether the text is a single statement that starts like a query. This is reliable only if the database
+     * tokenizes exactly as this class does.
+     */
     boolean startsOneQuery() {
         return Set.of("select", "with", "values").contains(firstWord())
                 && sql.indexOf('\0') < 0

@@ -20,7 +20,10 @@ import org.waggle.common.spi.TableReader.Snapshot;
 public record SqliteFile(Snapshot snapshot, String name, String uri) implements Serializable {
     private static final Map<String, Path> DOWNLOADED = new ConcurrentHashMap<>();
 
-    /** Returns the URI with which SQLite opens this file as immutable, so that no locks or journal are needed. Each JVM downloads a remote file on first use. */
+    /**
+     * Returns the URI with which SQLite opens this file as immutable, so that no locks or journal are needed. Each JVM
+     * downloads a remote file on first use.
+     */
     String readOnlyUri() {
         org.apache.hadoop.fs.Path path = new org.apache.hadoop.fs.Path(uri);
         Path local = "file".equals(path.toUri().getScheme())

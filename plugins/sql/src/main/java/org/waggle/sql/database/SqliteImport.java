@@ -21,7 +21,10 @@ import org.waggle.common.failure.FailureKind;
 import org.waggle.common.failure.RunException;
 import org.waggle.common.spi.TableReader.Snapshot;
 
-/** Snapshots of Spark tables in a temporary SQLite file, which each JVM builds on first use. DuckDB reads the Parquet files. Each table is named by the last part of its qualified Spark name. */
+/**
+ * Snapshots of Spark tables in a temporary SQLite file, which each JVM builds on first use. DuckDB reads the Parquet
+ * files. Each table is named by the last part of its qualified Spark name.
+ */
 public record SqliteImport(List<Snapshot> tables, SqlLimits limits) implements Database {
     private static final int READER_MEMORY_MIB = 1024;
     private static final Map<List<String>, Path> IMPORTED = new ConcurrentHashMap<>();
@@ -38,7 +41,10 @@ public record SqliteImport(List<Snapshot> tables, SqlLimits limits) implements D
             return name + (isBlob() ? " BLOB" : " TEXT");
         }
 
-        /** Returns the DuckDB expression that reads this column. Numbers are read as text, which SQLite converts as it does a query's literals. */
+        /**
+         * Returns the DuckDB expression that reads this column. Numbers are read as text, which SQLite converts as it
+         * does a query's literals.
+         */
         String value() {
             return isBlob() ? name : name + (type.equals("BOOLEAN") ? "::INTEGER" : "") + "::VARCHAR";
         }

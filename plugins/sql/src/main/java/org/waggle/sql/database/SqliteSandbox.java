@@ -19,7 +19,10 @@ record SqliteSandbox(SQLiteConnection connection, SqlLimits limits) {
     /** Functions that are rejected because they reach outside the database or are not reproducible. */
     private static final Set<String> FORBIDDEN = Set.of("load_extension", "fts3_tokenizer", "randomblob");
 
-    /** Functions that the JDBC driver adds to SQLite. They are rejected because no other client has them, and some allocate without a limit. */
+    /**
+     * Functions that the JDBC driver adds to SQLite. They are rejected because no other client has them, and some
+     * allocate without a limit.
+     */
     private static final Set<String> OF_DRIVER = Set.of("""
         atn2 charindex cot coth difference leftstr lower_quartile mode padc padl padr proper replicate reverse \
         rightstr square stdev strfilter upper_quartile variance\
@@ -35,7 +38,10 @@ record SqliteSandbox(SQLiteConnection connection, SqlLimits limits) {
     private static final Set<String> ALLOCATING =
             Set.of("Cast", "Column", "Concat", "Copy", "MakeRecord", "RowData", "SorterData", "VColumn");
 
-    /** Rejects anything but a single query, and sets the connection's limits. SQLite's own memory limit is process-wide, so each value that the program can hold is instead limited to an equal share of the configured memory. */
+    /**
+     * Rejects anything but a single query, and sets the connection's limits. SQLite's own memory limit is process-wide,
+     * so each value that the program can hold is instead limited to an equal share of the configured memory.
+     */
     void admit(String sql, SqlText text) throws SQLException, QueryException {
         // This also keeps out "backup" and "restore", which the driver would run itself.
         if (!text.startsOneQuery()) {

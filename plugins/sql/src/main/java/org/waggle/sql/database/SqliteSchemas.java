@@ -15,14 +15,20 @@ record SqliteSchemas(Connection connection) {
     private static final String TABLES = "SELECT schema, name FROM pragma_table_list WHERE type <> 'shadow'"
             + " AND name NOT LIKE 'sqlite\\_%' ESCAPE '\\' ORDER BY schema, name";
 
-    /** The query for a table's columns. It omits the hidden columns of virtual tables ({@code hidden = 1}), but keeps generated columns. */
+    /**
+     * The query for a table's columns. It omits the hidden columns of virtual tables ({@code hidden = 1}), but keeps
+     * generated columns.
+     */
     private static final String COLUMNS = "SELECT name, type FROM pragma_table_xinfo(?2, ?1) WHERE hidden <> 1";
 
     private static final String PRIMARY_KEY = "SELECT name FROM pragma_table_info(?2, ?1) WHERE pk > 0 ORDER BY pk";
     private static final String FOREIGN_KEYS =
             "SELECT \"from\", \"table\", \"to\" FROM pragma_foreign_key_list(?2, ?1)";
 
-    /** Returns a line such as {@code orders(id INTEGER, buyer INT REFERENCES people(id), PRIMARY KEY(id))} for each table or view. */
+    /**
+     * Returns a line such as {@code orders(id INTEGER, buyer INT REFERENCES people(id), PRIMARY KEY(id))} for each
+     * table or view.
+     */
     String text() throws SQLException {
         List<String> lines = new ArrayList<>();
         for (List<String> table : rows(TABLES, List.of())) {

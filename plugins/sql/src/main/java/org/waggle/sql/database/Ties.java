@@ -82,7 +82,10 @@ public final class Ties {
                 .collect(Collectors.joining());
     }
 
-    /** Finds the groups of tied rows from the ascending and the descending run. If the runs were truncated inside a group, that group gets the rows that either run returned. */
+    /**
+     * Finds the groups of tied rows from the ascending and the descending run. If the runs were truncated inside a
+     * group, that group gets the rows that either run returned.
+     */
     private static List<Span> groups(List<List<Object>> ascending, List<List<Object>> descending, boolean areCut) {
         List<Span> groups = new ArrayList<>();
         Map<List<Object>, Integer> surplus = new TreeMap<>(CellValues::compare);

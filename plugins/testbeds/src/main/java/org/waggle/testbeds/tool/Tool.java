@@ -46,7 +46,10 @@ record Tool(String name, String wording, List<Parameter> parameters) {
 
     /** A natural-language request and its expected tool call. */
     record Wanted(String words, SyntheticCall call) {
-        /** Returns only the call's JSON. This string decides the split, so no call appears in both the training and the held-out set. */
+        /**
+         * Returns only the call's JSON. This string decides the split, so no call appears in both the training and the
+         * held-out set.
+         */
         @Override
         public String toString() {
             return call.json();

@@ -74,7 +74,10 @@ sealed interface Artifacts {
             });
         }
 
-        /** Runs work on the artifact root. Failures are reported as permanent, since retrying them would hold back the metrics. */
+        /**
+         * Runs work on the artifact root. Failures are reported as permanent, since retrying them would hold back the
+         * metrics.
+         */
         private String use(Function<TrackerFiles, String> work) {
             try {
                 return work.apply(files.at(root));

@@ -10,7 +10,10 @@ import org.waggle.common.spi.TrackedStep;
 import org.waggle.common.spi.TrackerFiles;
 import org.waggle.common.spi.TrackingSession;
 
-/** Logs each step to Weights and Biases only once, since a logged step cannot be replaced. A file in the run folder records the wandb run and how far logging has got. */
+/**
+ * Logs each step to Weights and Biases only once, since a logged step cannot be replaced. A file in the run folder
+ * records the wandb run and how far logging has got.
+ */
 final class WandbSession implements TrackingSession {
     private static final String FILE = "wandb/run.json";
     private static final String STEP = "step";
