@@ -15,7 +15,6 @@ import org.waggle.executor.engine.loaded.TorchModule;
 import org.waggle.executor.model.ModelHost;
 import org.waggle.executor.model.ModelSource;
 import org.waggle.executor.policy.PolicyCache;
-import org.waggle.flow.image.DifferentiableReward;
 import org.waggle.flow.image.Image;
 import org.waggle.flow.network.Batching;
 import org.waggle.flow.network.PartReader;
