@@ -21,6 +21,6 @@ evaluators:
   early-rejection:
     <<: *evaluator
     sampler: {type: early-rejection, beams: 2, expansions: 5, after: 8, separator: "", channel: positive, settings: *settings}
-  vas: {<<: *evaluator, sampler: {type: vas, beta: 30, candidates: 10, channel: value, settings: *settings}}
+  vas: {<<: *evaluator, sampler: {type: vas, candidates: 10, channel: value, settings: *settings}}
 engine: {precision: float32}
 phases: [sample]

@@ -13,6 +13,7 @@ import org.waggle.common.data.Seed;
 import org.waggle.common.data.StopReason;
 import org.waggle.common.data.TokenTrace;
 import org.waggle.common.failure.Check;
+import org.waggle.common.recipe.Later;
 import org.waggle.common.spi.DecodingSession.Bias;
 import org.waggle.common.spi.Sampler.Rollout;
 import org.waggle.search.branch.Branches;
@@ -22,14 +23,21 @@ import org.waggle.search.branch.SearchBatch;
 
 /**
  * Makes the training examples of {@link AdaptiveCompute}. A candidate, whole or cut at a random token, is followed by
- * the question, and by "keep" if its reward is at least that of a second sample. That answer is trained on, and so is a
- * candidate that is kept, so that the policy goes on writing. The text of the result is the whole candidate's.
+ * the question, and by "keep" if its reward is at least that of a second sample. That answer is trained on. Its loss
+ * alone degrades the completions, so a candidate is also imitated if it wins, or ties with a high enough reward: two
+ * wrong samples tie as well. The text of the result is the whole candidate's.
  */
 @Doc("For training adaptive-compute: a completion or its beginning, the question whether to start over, and the"
         + " answer that the reward of a second sample gives.")
 public record SelfEvaluationExamples(
         @Default("0.5") @Doc("Share of the completions that are cut at a random token, in [0, 1].")
         double truncated,
+
+        @Later("-1e300")
+        @Default("1")
+        @Doc("A completion is imitated if it beats the second sample, or ties with at least this reward. Set it to"
+                + " the reward of a correct answer.")
+        double minTieReward,
 
         @Default("{}") @Doc("How the policy evaluates a candidate.")
         SelfQuestion question,
@@ -40,6 +48,7 @@ public record SelfEvaluationExamples(
     /** Validates the ranges. */
     public SelfEvaluationExamples {
         Check.that(truncated >= 0 && truncated <= 1, "truncated", truncated, "must be in [0, 1]");
+        Check.that(Double.isFinite(minTieReward), "min-tie-reward", minTieReward, "must be finite");
         GuidedSampler.requireVariety(settings, 2);
     }
 
@@ -63,6 +72,7 @@ public record SelfEvaluationExamples(
     private void label(Rollout rollout, SearchBatch batch, Branches pair, int sample) {
         double[] rewards = pair.score(pair.all());
         boolean isKept = rewards[0] >= rewards[1];
+        boolean isImitated = rewards[0] > rewards[1] || (isKept && rewards[0] >= minTieReward);
         Completion candidate = pair.get(0).completion();
         SelfQuestion.Encoded encoded =
                 question.encoded(rollout.text(), pair.request().problem());
@@ -79,7 +89,7 @@ public record SelfEvaluationExamples(
                 ? whole + 1
                 : length;
         TokenTrace shown = TokenTrace.concat(
-                List.of(first(candidate.trace(), sampled, isKept), TokenTrace.untrained(before.length - sampled)));
+                List.of(first(candidate.trace(), sampled, isImitated), TokenTrace.untrained(before.length - sampled)));
         Bias answer = Bias.allowing(isKept ? encoded.keep() : encoded.restart());
         batch.add(
                 pair.requestIndex(),

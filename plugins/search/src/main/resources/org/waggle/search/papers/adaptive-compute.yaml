@@ -4,7 +4,9 @@ purpose: search
 names: [adaptive-compute, self-evaluation-examples]
 experimental: [self-evaluation-examples]
 summary: The policy predicts by one token whether starting over would help, and so stops or prunes its own sampling.
-deviations: The examples are sampled online, and each label compares two samples by the recipe's reward.
+deviations: >-
+  The examples are sampled online, and each label compares two samples by the recipe's reward. The paper trains only the
+  verdict token; here the policy also imitates its winning or correct samples.
 command: ./waggle train recipes/testbeds/self-evaluation.yaml
-outcome: A tiny model does not learn to evaluate its sums, and loses accuracy in that training.
+outcome: A tiny model gains accuracy in that training, but does not learn to evaluate its sums.
 results: results/search.md#adaptive-compute

@@ -98,22 +98,38 @@ class BudgetsTest {
     }
 
     @Test
-    void anExampleTrainsItsAnswerAndACandidateThatIsKept() {
+    void anExampleTrainsItsAnswerAndOnlyACorrectCandidate() {
         ToyRollout rollout =
                 new ToyRollout(SAMPLES, each -> each.text().startsWith("b") ? 1 : 0).with(BudgetsTest::selfAware);
 
-        List<String> examples = rollout.run(new SelfEvaluationExamples(0.5, QUESTION, "", SETTINGS));
+        List<String> examples = rollout.run(new SelfEvaluationExamples(0.5, 1, QUESTION, "", SETTINGS));
 
         assertThat(examples).allMatch(letters -> letters.matches("b[ab]{0,4}dcca|a[ab]{0,4}dcc[ab]"));
         assertThat(mean(examples, letters -> letters.endsWith("b") ? 1 : 0)).isCloseTo(0.7 * 0.3, within(0.07));
         assertThat(mean(examples, letters -> letters.length() < 9 ? 1 : 0)).isCloseTo(0.5 * 0.8, within(0.08));
         assertThat(rollout.completions).allSatisfy(each -> {
-            boolean isKept = each.tokens()[each.length() - 1] == 0;
+            boolean isCorrect = each.text().startsWith("b");
             assertThat(each.trace().trainedTokens())
-                    .isEqualTo(isKept ? each.length() - (each.length() == 9 ? 2 : 3) : 1);
+                    .isEqualTo(isCorrect ? each.length() - (each.length() == 9 ? 2 : 3) : 1);
             assertThat(each.trace().trained()[each.length() - 1]).isTrue();
             assertThat(each.text()).hasSize(5);
         });
+    }
+
+    @Test
+    void theMinimumRewardAppliesOnlyToTies() {
+        assertThat(imitatedShare(2)).isCloseTo(0.3 * 0.7, within(0.07));
+        assertThat(imitatedShare(0)).isCloseTo(1 - 0.7 * 0.3, within(0.07));
+    }
+
+    private static double imitatedShare(double minTieReward) {
+        ToyRollout rollout =
+                new ToyRollout(SAMPLES, each -> each.text().startsWith("b") ? 1 : 0).with(BudgetsTest::selfAware);
+        rollout.run(new SelfEvaluationExamples(0, minTieReward, QUESTION, "", SETTINGS));
+        return rollout.completions.stream()
+                        .filter(each -> each.trace().trainedTokens() > 1)
+                        .count()
+                / (double) SAMPLES;
     }
 
     @Test
