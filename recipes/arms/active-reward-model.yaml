@@ -2,7 +2,7 @@
 # member trains for 24 more steps. The metric is that member's accuracy against the gold reward.
 #
 #   random      a random half
-#   disputed    the half on whose margin the members differ most
+#   disputed    the half with the highest expected information gain (bald)
 #
 #   ./waggle compare recipes/arms/active-reward-model.yaml
 name: active-reward-model-arms

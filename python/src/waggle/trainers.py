@@ -91,8 +91,8 @@ __all__ = [
 
 
 class ActiveRewardModel(PairsPhase):
-    """Experimental. Active learning for a reward model ensemble. Trains only on the half of the labelled pairs on which
-    its members disagree most. Requires an earlier score phase that scores the pairs with the ensemble.
+    """Experimental. Active learning for a reward model ensemble. Trains only on the half of the labelled pairs with the
+    highest expected information gain (bald). Requires an earlier score phase that scores the pairs with the ensemble.
 
     Paper: Making RL with Preference-based Feedback Efficient via Randomization, arXiv:2310.14554
 

@@ -212,11 +212,11 @@ class RolloutPairsIT {
 
     @Test
     void labelsAreAskedForWhereHeadsDisagree() {
-        // Two heads that differ by ln 3 = 1.1 on the margin disagree.
+        // The margins of the agreed pair are further apart, but both heads are sure of its order.
         List<Row> asked = asked(
                 sql("active-reward-model"),
-                labelled(pair("agreed", 2, 2)),
-                labelled(pair("disputed", 2, 1)),
+                labelled(pair("agreed", 4, 9)),
+                labelled(pair("disputed", 1, -1)),
                 pair("unlabelled", 2, 1));
         assertThat(asked).extracting(pair -> pair.<String>getAs("prompt")).containsExactly("disputed?");
     }

@@ -127,10 +127,10 @@ class MethodDefaultsTest {
                 "phases.spct.task={task: addition, judge: {type: judge, model: policy, question: Good, compares: true, verdict: {type: grade, to: 5}}}");
         assertThat(recipe.phases())
                 .extracting(phase -> phase.rewards().get("right"))
-                .containsOnly(new VerdictReward(new VerdictForm.Grade(1, 5)));
+                .containsOnly(new VerdictReward(new VerdictForm.Grade(1, 5), false));
         assertThat(last("sample, unified-reward-think", "rewards={right: {type: verdict, form: grade}}")
                         .rewards())
-                .containsEntry("right", new VerdictReward(new VerdictForm.Grade(1, 10)));
+                .containsEntry("right", new VerdictReward(new VerdictForm.Grade(1, 10), false));
     }
 
     @Test
@@ -170,5 +170,11 @@ class MethodDefaultsTest {
         Recipe recipe = read("{type: grpo, sampler: {settings: {min-tokens: %d, max-tokens: 8}}}".formatted(minTokens));
         MetricsLine line = new MetricsLine(1, "grpo", "policy", 0, Map.of("completions/clipped_ratio", 1.0), List.of());
         assertThat(new Hints(recipe.phases(), List.of()).next(line)).hasSize(hints);
+    }
+
+    @Test
+    void theDefaultWeightOfVasSuitsScaledValues() {
+        assertThat(last("{type: sample, sampler: vas}"))
+                .isEqualTo(last("{type: sample, sampler: {type: vas, beta: 30}}"));
     }
 }

@@ -1,6 +1,6 @@
 about: >-
-  Active learning for a reward model ensemble. Trains only on the half of the labelled pairs on which its members
-  disagree most. Requires an earlier score phase that scores the pairs with the ensemble.
+  Active learning for a reward model ensemble. Trains only on the half of the labelled pairs with the highest
+  expected information gain (bald). Requires an earlier score phase that scores the pairs with the ensemble.
 paper: Making RL with Preference-based Feedback Efficient via Randomization, arXiv:2310.14554
 status: experimental
 keys:
@@ -12,8 +12,8 @@ keys:
     columns: {prompt: prompt, chosen: chosen, rejected: rejected}
     sql: |-
       SELECT * FROM (
-        SELECT *, percentile(disagreement, 0.5) OVER (PARTITION BY run, phase) AS threshold
+        SELECT *, percentile(bald, 0.5) OVER (PARTITION BY run, phase) AS threshold
         FROM rollout_pairs
         WHERE labelled)
-      WHERE disagreement > threshold
+      WHERE bald > threshold
       ORDER BY prompt, chat, chosen, rejected

@@ -6,8 +6,9 @@ names: [directional, attribute-reward-model]
 summary: Trains one policy for all trade-offs between two rewards, which the prompt weights.
 deviations: >-
   The weights go into the last user message instead of the system message, and angles are whole degrees. It samples 8
-  completions per prompt and updates after every batch.
+  completions per prompt and updates after every batch. Blank completions rank last, since they would win on brevity.
 command: ./waggle train recipes/testbeds/directional.yaml
 outcome: >-
-  The weight in the prompt steers the length of completions, with rule-based rewards.
+  The weight's sign switches a tiny policy between very short and very long completions, with no gradual trade-off. The
+  other reward, instruction following, falls on held-out prompts.
 results: results/rl-methods.md#directional-preference-alignment

@@ -7,7 +7,7 @@ summary: Explores with a reward sampled from the posterior, and requests labels 
 deviations: >-
   The features are a frozen reward model's last hidden state, and the phase's policy gradient replaces value iteration
   in a linear MDP. The compared completions are the best of a group under two posterior samples. active-reward-model
-  selects pairs by an ensemble instead.
+  selects pairs by an ensemble's expected information gain (BALD) instead.
 command: >-
   ./waggle compare recipes/arms/pr-lsvi.yaml
 outcome: >-

@@ -8,8 +8,10 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.SortedMap;
 import java.util.TreeMap;
 import org.junit.jupiter.api.Test;
+import org.waggle.common.data.Group;
 import org.waggle.common.data.Problem;
 import org.waggle.common.data.Scores;
 import org.waggle.common.data.Seed;
@@ -33,7 +35,7 @@ class DirectedTaskTest {
         Problem problem = task(30, 30).problem(SEED, Split.TRAIN, 0);
         assertThat(problem.prompt())
                 .isEqualTo(SUMS.problem(SEED, Split.TRAIN, 0).prompt() + " correct*87 + brief*50");
-        double[] rewards = new DirectionalSum()
+        double[] rewards = new DirectionalSum(false)
                 .compose(
                         Examples.group(problem, "a", "b"),
                         new TreeMap<>(Map.of(
@@ -60,7 +62,7 @@ class DirectedTaskTest {
 
     @Test
     void problemsWithoutADirectionAreRefused() {
-        assertThatThrownBy(() -> new DirectionalSum()
+        assertThatThrownBy(() -> new DirectionalSum(false)
                         .compose(
                                 Examples.group(Examples.PROBLEM, "a"),
                                 new TreeMap<>(Map.of("correct", Scores.of(1))),
@@ -76,5 +78,16 @@ class DirectedTaskTest {
                 .hasMessage("Invalid rewards: [correct] (must have exactly two entries)");
         assertThatThrownBy(() -> new DirectedTask(task(0, 1), List.of("a", "b"), 0, 1, "{prompt} {direction}"))
                 .hasMessage("Invalid task: DirectedTask (must not already have a direction)");
+    }
+
+    @Test
+    void blankCompletionsRankLast() {
+        Group group = Examples.group(task(90, 90).problem(SEED, Split.TRAIN, 0), "", " ", "ab", "abc");
+        SortedMap<String, Scores> channels = new TreeMap<>(Map.of("brief", Scores.of(0, -1, -2, -3)));
+
+        assertThat(new DirectionalSum(false).compose(group, channels, Examples.CONTEXT))
+                .containsExactly(-4, -4, -2, -3);
+        assertThat(new DirectionalSum(true).compose(group, channels, Examples.CONTEXT))
+                .containsExactly(0, -1, -2, -3);
     }
 }

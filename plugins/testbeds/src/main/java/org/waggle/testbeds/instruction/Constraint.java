@@ -38,7 +38,7 @@ record Constraint(Kind kind, String value) {
         LENGTH("is %s long") {
             @Override
             boolean holds(String text, String value) {
-                return value.equals(Integer.toString(text.codePointCount(0, text.length())));
+                return text.codePointCount(0, text.length()) == Integer.parseInt(value.strip());
             }
         },
         WITHOUT("has no %s") {
@@ -88,6 +88,13 @@ record Constraint(Kind kind, String value) {
                 .toList();
         if (constraints.isEmpty()) {
             throw invalid(problem, "");
+        }
+        for (Constraint constraint : constraints) {
+            if (constraint.kind == Kind.LENGTH && !constraint.value.strip().matches("[0-9]{1,9}")) {
+                throw RunException.input(
+                        "Invalid constraints: '%s' of problem %s (must be a count, such as length 5)",
+                        constraint, problem.id());
+            }
         }
         return constraints;
     }

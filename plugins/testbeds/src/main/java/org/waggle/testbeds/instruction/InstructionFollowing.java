@@ -6,6 +6,7 @@ import org.waggle.common.data.Completion;
 import org.waggle.common.data.Default;
 import org.waggle.common.data.Doc;
 import org.waggle.common.data.Problem;
+import org.waggle.common.recipe.Later;
 import org.waggle.common.spi.CompletionReward;
 
 /**
@@ -18,7 +19,13 @@ import org.waggle.common.spi.CompletionReward;
 @Doc("Returns the fraction of satisfied constraints from the constraints column, such as starts-with a.")
 public record InstructionFollowing(
         @Default("true") @Doc("Whether to give partial credit; false requires all constraints.")
-        boolean partialCredit) implements CompletionReward {
+        boolean partialCredit,
+
+        @Later("true")
+        @Default("false")
+        @Doc("Whether a blank answer can satisfy constraints such as without a; if false, it scores 0.")
+        boolean allowEmpty)
+        implements CompletionReward {
     private static final String THOUGHT = "</think>";
 
     @Override
@@ -32,6 +39,9 @@ public record InstructionFollowing(
         int thought = text.lastIndexOf(THOUGHT);
         String reply = (thought < 0 ? text : text.substring(thought + THOUGHT.length())).strip();
         List<Constraint> constraints = Constraint.of(problem);
+        if (reply.isEmpty() && !allowEmpty) {
+            return 0;
+        }
         long met = constraints.stream()
                 .filter(constraint -> constraint.holds(reply))
                 .count();

@@ -3,6 +3,7 @@ package org.waggle.testbeds.instruction;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
 import org.waggle.common.data.Problem;
@@ -12,7 +13,7 @@ import org.waggle.executor.reward.Judged;
 class InstructionFollowingTest {
     private static double score(boolean partialCredit, String constraints, String reply) {
         Problem problem = new Problem("p1", "", "", Map.of("constraints", constraints));
-        return Judged.by(new InstructionFollowing(partialCredit), problem, reply);
+        return Judged.by(new InstructionFollowing(partialCredit, false), problem, reply);
     }
 
     @Test
@@ -50,5 +51,25 @@ class InstructionFollowingTest {
                 .hasMessage("Invalid constraints: 'rhymes' of problem p1 (must be lines such as starts-with a;"
                         + " known: starts-with, contains, ends-with, length, without)");
         assertThatThrownBy(() -> score(true, "", "")).hasMessageStartingWith("Invalid constraints: '' of problem p1");
+    }
+
+    @Test
+    void aBlankAnswerMeetsNoConstraint() {
+        assertThat(score(true, "without b", "")).isZero();
+        assertThat(score(true, "without b", "<think>a</think> ")).isZero();
+        Problem problem = new Problem("p1", "", "", Map.of("constraints", "without b"));
+        assertThat(Judged.by(new InstructionFollowing(true, true), problem, "")).isEqualTo(1);
+    }
+
+    @Test
+    void aLengthIsANumber() {
+        assertThat(score(true, "length 03\nlength  3 ", "abc")).isEqualTo(1);
+        for (String length : List.of("three", "-3", "2.5", "99999999999")) {
+            assertThatThrownBy(() -> score(true, "length " + length, "abc"))
+                    .isInstanceOf(RunException.class)
+                    .hasMessage(
+                            "Invalid constraints: 'length %s' of problem p1 (must be a count, such as length 5)",
+                            length);
+        }
     }
 }
