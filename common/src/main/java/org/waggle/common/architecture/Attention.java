@@ -31,7 +31,7 @@ public record Attention(int heads, int keyValueHeads, int headSize, double scale
         this(heads, keyValueHeads, headSize, 1 / Math.sqrt(headSize), 0, 0);
     }
 
-    /** Returns a copy with another scale. */
+    /** Returns a copy that multiplies the attention scores by {@code factor} instead of the current scale. */
     public Attention withScale(double factor) {
         return new Attention(heads, keyValueHeads, headSize, factor, window, softCap);
     }
@@ -41,7 +41,7 @@ public record Attention(int heads, int keyValueHeads, int headSize, double scale
         return new Attention(heads, keyValueHeads, headSize, scale, tokens, softCap);
     }
 
-    /** Returns a copy with a soft cap. */
+    /** Returns a copy that soft-caps each attention score to cap × tanh(score / cap). */
     public Attention withSoftCap(double cap) {
         return new Attention(heads, keyValueHeads, headSize, scale, window, cap);
     }

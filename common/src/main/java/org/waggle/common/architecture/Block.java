@@ -103,7 +103,7 @@ public record Block(
             return tensor(module + ".weight", width).activations(2L * width);
         }
 
-        /** Declares the weight and bias for {@code layer_norm}. */
+        /** Declares a LayerNorm weight and bias for the script function {@code layer_norm}. */
         public Builder layerNorm(String module, int width) {
             return tensor(module + ".weight", width).bias().activations(width);
         }
@@ -155,13 +155,13 @@ public record Block(
             return this;
         }
 
-        /** Adds float32 values per token to the memory estimate, which already counts matrices, norms and attention. */
+        /** Adds activations, in float32 values per token, to the memory estimate. Those of linear layers, norms and attention are already counted. */
         public Builder activations(long values) {
             activations += share * values;
             return this;
         }
 
-        /** Sets the share of tokens, in (0, 1], that reach each module declared from here on, as with experts. */
+        /** Sets the fraction of tokens, in (0, 1], that are routed to each module declared after this call, as in a mixture of experts. It scales the estimate of activation memory. */
         public Builder routed(double shareOfTokens) {
             share = shareOfTokens;
             return this;

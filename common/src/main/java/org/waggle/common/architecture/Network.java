@@ -63,7 +63,7 @@ public record Network(
                 .toList();
     }
 
-    /** Returns the name by which the script reads a weight. */
+    /** Converts a weight's name in the checkpoint to its name in the forward pass's script, by applying the aliases. */
     public String nameInScript(String stored) {
         String name = stored;
         for (Alias alias : aliases) {
@@ -89,7 +89,7 @@ public record Network(
             this.maxPositions = maxPositions;
         }
 
-        /** Returns the block of everything outside the layers. */
+        /** Returns the builder for the weights and settings outside the layers, such as the token embeddings. */
         public Block.Builder outer() {
             return outer;
         }

@@ -38,7 +38,7 @@ public record RotaryEmbedding(double theta, RopeScaling scaling, double fraction
         return inverse;
     }
 
-    /** Returns the factor on cosine and sine. */
+    /** Returns the factor that multiplies the rotary embedding's cosines and sines. */
     public double attentionFactor() {
         return scaling.attentionFactor();
     }

@@ -14,9 +14,9 @@ import org.waggle.common.failure.Check;
 public record Weight(String name, List<Integer> shape, Role role) implements Serializable {
     /** How a weight is used, which decides what LoRA and decoding may do with it. */
     public enum Role {
-        /** A table [entries, width] for {@code lookup}. */
+        /** An embedding table [entries, width], read by the script function {@code lookup}. */
         EMBEDDING,
-        /** A matrix [outputs, inputs] for {@code dense}. */
+        /** A linear layer's matrix [outputs, inputs], used by the script function {@code dense}. */
         LINEAR,
         /** A matrix [inputs, outputs] for {@code dense_transposed}, like GPT-2's Conv1D. */
         TRANSPOSED_LINEAR,
@@ -24,7 +24,7 @@ public record Weight(String name, List<Integer> shape, Role role) implements Ser
         LM_HEAD,
         /** Part of a value or classification head, which LoRA trains in full. */
         CLASSIFIER,
-        /** A bias, or a tensor for {@code param}. */
+        /** A bias, or any other tensor that the forward pass reads with the script function {@code param}. */
         OTHER,
         /** A constant that is stored with the weights, and gets neither a gradient nor weight decay. */
         BUFFER

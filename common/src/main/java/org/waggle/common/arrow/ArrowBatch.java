@@ -26,7 +26,7 @@ public final class ArrowBatch implements Serializable {
         this.rows = rows;
     }
 
-    /** The stream, schema included, and its checksum; not a copy. */
+    /** Returns the Arrow IPC stream, including its schema and checksum, without copying it. */
     public byte[] ipc() {
         return ipc;
     }

@@ -12,7 +12,7 @@ import org.waggle.common.data.SharedGroup;
 import org.waggle.common.data.SharedGroup.SharedCompletion;
 import org.waggle.common.data.StopReason;
 
-/** Shared groups as Arrow, one row for each group. A sum of log-probabilities that isn't published is NaN. */
+/** Encodes the groups that swarm nodes share as Arrow, one row per group. A completion's summed log-probability is stored as NaN if the sender does not publish it. */
 public final class SharedGroupCodec {
     private static final BatchSchema SCHEMA = new BatchSchema("shared groups", 1);
     private static final byte[] SCHEMA_BYTES =

@@ -116,12 +116,12 @@ public record RunFolder(Path root) {
         return new Path(root, DATA);
     }
 
-    /** Like {@link #data()}, for a node with its own task. */
+    /** Returns the folder of the dataset snapshot for a swarm node that has its own task. */
     public Path data(String node) {
         return new Path(root, DATA + "-" + node);
     }
 
-    /** Like {@link #data()}, for a phase with its own task. */
+    /** Returns the folder of the dataset snapshot for a phase that has its own task. */
     public Path dataOfPhase(String phase) {
         return new Path(root, DATA + "-phases/" + phase);
     }
@@ -176,7 +176,7 @@ public record RunFolder(Path root) {
         return new Path(root, "exchange");
     }
 
-    /** A one-line description of stage placement at the run's latest start. */
+    /** Returns the one-line file that describes which executors run which stages, as of the run's latest start. */
     public Path placement() {
         return new Path(root, "placement.txt");
     }

@@ -11,7 +11,7 @@ import java.util.Map;
  * @param bytes owned, and never changed
  */
 public record Attachment(String mediaType, byte[] bytes) {
-    /** The media type of a language model's completions, which have no {@link #OUTPUT}. */
+    /** The media type of a language model's completions. They have no {@link #OUTPUT} attachment. */
     public static final String TEXT = "text/plain";
 
     /** Name of the attachment that is the model's output: rewards score it, and the run stores it. */

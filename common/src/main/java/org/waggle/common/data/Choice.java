@@ -9,9 +9,9 @@ public enum Choice {
     MODEL("the only model"),
     /** The only entry in {@code rewards}. */
     REWARD("the only reward"),
-    /** A weight for each of {@code rewards}. */
+    /** The weight of each reward channel in the composed reward. */
     WEIGHTS("1 for each reward"),
-    /** The weights that training gives to {@code rewards}. */
+    /** The weights of the reward channels, copied from those used in training. */
     TRAINED_WEIGHTS("the weights of the last phase's composer, else 1 for each reward"),
     /** File format of a dataset. */
     FORMAT("inferred from the file extensions"),

@@ -93,7 +93,7 @@ public record Completion(
         return Optional.ofNullable(attachments.get(Attachment.OUTPUT));
     }
 
-    /** Returns this completion at another index and origin in its group. */
+    /** Returns a copy with the given sample index and origin (branch point and rollout round). */
     public Completion as(int index, Origin other) {
         return new Completion(index, tokens, text, trace, stop, other, extra, attachments);
     }
@@ -117,7 +117,7 @@ public record Completion(
         return new Completion(sample, tokens, text, other, stop, origin, extra, attachments);
     }
 
-    /** Returns this completion with untrained tokens in front of it. */
+    /** Returns a copy with {@code prefix} prepended to its tokens. The prefix is masked out of the loss. */
     public Completion after(int[] prefix) {
         int[] all = IntStream.concat(IntStream.of(prefix), IntStream.of(tokens)).toArray();
         TokenTrace longer = TokenTrace.concat(List.of(TokenTrace.untrained(prefix.length), trace));

@@ -49,10 +49,7 @@ public record Group(
                 "Invalid sample: %d (must be one of the %d samples of group %s)", sample, completions.size(), id);
     }
 
-    /**
-     * Joins the completions of parts of one group. Where their prompts differ, as the openings of episodes may, the
-     * common prefix becomes the prompt, and the rest of each becomes untrained tokens of its completions.
-     */
+    /** Merges parts of one group. Their prompts may differ, as the first messages of episodes can. The prompts' common prefix then becomes the group's prompt, and the rest of each prompt is prepended to its completions as masked tokens. */
     public static Group concat(List<Group> parts) {
         int[] first = parts.get(0).promptTokens;
         int common = parts.stream()

@@ -18,7 +18,7 @@ public record LoggedMetrics(Map<String, List<Double>> values) implements Seriali
     /** Prefix of a metric's key in {@link Completion#extra}. */
     public static final String PREFIX = "metric/";
 
-    /** Prefix of a name whose values are hashes. They can be compared between completions, but have no mean. */
+    /** Name prefix of metrics whose values are hashes. Such values are compared between completions, not averaged. */
     public static final String HASHES = "(hashes)/";
 
     /** No metrics. */

@@ -11,7 +11,7 @@ import java.io.Serializable;
  * @param label soft label if the objective uses one, else 1
  */
 public record Pick(GroupId group, int[] samples, double weight, double label) implements Serializable {
-    /** One completion with weight 1. */
+    /** Returns a training item that consists of one completion, with loss weight 1. */
     public static Pick of(GroupId group, int sample) {
         return new Pick(group, new int[] {sample}, 1, 1);
     }

@@ -13,7 +13,7 @@ import java.util.regex.Pattern;
  * @param content the rest, without the whitespace that follows a block
  */
 public record Reasoning(String reasoning, String content) {
-    /** Matches the tag that opens a block. */
+    /** Matches the tag that opens a reasoning block, such as {@code <think>}. */
     public static final Pattern OPENING = Pattern.compile("<think>|\\[THINK]");
 
     private static final int LONGEST_TAG = 7;
@@ -45,7 +45,7 @@ public record Reasoning(String reasoning, String content) {
                 content.append(turn, done, turn.length()).toString());
     }
 
-    /** Returns the opening tag that a prompt ends with; empty if it leaves no block open. */
+    /** Returns the opening reasoning tag at the end of a prompt, such as {@code <think>}; empty if there is none. */
     public static String openedBy(String prompt) {
         String stripped = prompt.stripTrailing();
         String end = stripped.substring(Math.max(0, stripped.length() - LONGEST_TAG));

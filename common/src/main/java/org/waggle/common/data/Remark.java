@@ -26,7 +26,7 @@ public record Remark(
         metrics = Map.copyOf(metrics);
     }
 
-    /** A remark of a reward that applies and logs nothing. */
+    /** Creates a remark without extra columns or metrics, for a completion that the reward applies to. */
     public Remark(String words, String failure) {
         this(words, failure, true, Map.of(), Map.of());
     }

@@ -21,7 +21,7 @@ public record TrainingSequence(
         boolean[] trained,
         ValueTargets critic,
         Map<String, Attachment> attachments) {
-    /** A sequence of text. */
+    /** Creates a text-only sequence, without attachments. */
     public TrainingSequence(
             int[] promptTokens,
             int[] tokens,

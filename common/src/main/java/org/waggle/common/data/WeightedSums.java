@@ -16,7 +16,7 @@ public record WeightedSums(SortedMap<String, double[]> sums, SortedMap<String, D
         this(new TreeMap<>(), new TreeMap<>());
     }
 
-    /** Adds to one mean: {@code sum} is a sum of {@code weight} values. */
+    /** Adds {@code sum} to the numerator of the named mean, and {@code weight} to its denominator. */
     public WeightedSums add(String name, double sum, double weight) {
         double[] entry = sums.computeIfAbsent(name, key -> new double[2]);
         entry[0] += sum;
@@ -37,7 +37,7 @@ public record WeightedSums(SortedMap<String, double[]> sums, SortedMap<String, D
         return this;
     }
 
-    /** The means; names without weight are left out. */
+    /** Returns the weighted means by name, omitting those whose total weight is 0. */
     public SortedMap<String, Double> means() {
         SortedMap<String, Double> means = new TreeMap<>();
         sums.forEach((name, entry) -> {

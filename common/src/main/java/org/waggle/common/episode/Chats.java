@@ -72,7 +72,7 @@ public final class Chats {
                 .toList();
     }
 
-    /** Returns the function of a tool's schema or call, with or without OpenAI's wrapper. */
+    /** Returns the {@code function} object of a tool schema or call in OpenAI's format, or the node itself if it has no such wrapper. */
     public static JsonNode function(JsonNode tool) {
         return tool.hasNonNull(FUNCTION) ? tool.get(FUNCTION) : tool;
     }

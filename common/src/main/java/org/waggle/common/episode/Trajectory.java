@@ -24,9 +24,9 @@ import org.waggle.common.storage.Json;
  */
 public record Trajectory(ObjectNode opening, List<Turn> turns, Map<String, Double> rewards, End end, String failure) {
     /**
-     * An action and its result.
+     * One action of the policy, with the environment's response.
      *
-     * @param observations cut to their limit; the policy never sees those of the last turn
+     * @param observations truncated to their token limit; the policy never sees the last turn's observations
      */
     public record Turn(Action action, List<Observation> observations, Map<String, Double> rewards) {}
 
@@ -40,7 +40,7 @@ public record Trajectory(ObjectNode opening, List<Turn> turns, Map<String, Doubl
         MAX_TURNS,
         /** No further turn fitted into the limit on tokens. */
         MAX_TOKENS,
-        /** A script or an expert had no further action. */
+        /** The scripted actions ran out, or the environment's expert had no further action. */
         NO_ACTION,
         /** The environment threw, timed out or died. */
         FAILED;
@@ -70,14 +70,14 @@ public record Trajectory(ObjectNode opening, List<Turn> turns, Map<String, Doubl
         }
     }
 
-    /** Returns the names of the tools that the opening defines. */
+    /** Returns the names of the tools that were offered to the policy at the start of the episode. */
     public List<String> tools() {
         return Json.elements(opening.path(Chats.TOOLS))
                 .map(tool -> Chats.function(tool).path("name").asText())
                 .toList();
     }
 
-    /** Returns the messages from the first action to the last. */
+    /** Returns the actions and observations as chat messages, without the initial prompt or the last turn's observations. */
     public ArrayNode messages() {
         ArrayNode messages = opening.arrayNode();
         for (int i = 0; i < turns.size(); i++) {

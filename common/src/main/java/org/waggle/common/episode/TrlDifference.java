@@ -10,7 +10,7 @@ public enum TrlDifference {
     /** A reward function read reasoning as part of a message's content. */
     REASONING("a reward function receives the model's reasoning as part of content, where TRL moves it to"
             + " reasoning_content, so it may reward what is only considered; set rewards.NAME.messages: trl"),
-    /** A reward function read a tool's list as text. */
+    /** A tool returned a list, which a reward function received as text. TRL passes the list itself. */
     LIST_RESULTS("a tool returns a list, which a reward function receives as text, where TRL passes the list itself;"
             + " for lists of up to a million values and characters, set rewards.NAME.messages: trl"),
     /** A turn called an async tool before a synchronous one. */
@@ -36,7 +36,7 @@ public enum TrlDifference {
         this.hint = hint;
     }
 
-    /** Returns the name of its metric. */
+    /** Returns the name of the metric that records this event. */
     public String metric() {
         return "differs_from_trl/" + name().toLowerCase(Locale.ROOT);
     }

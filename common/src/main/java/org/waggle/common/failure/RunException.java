@@ -35,9 +35,7 @@ public final class RunException extends RuntimeException {
         return kind;
     }
 
-    /**
-     * Returns this failure with a text, such as its location, appended to the first line; a traceback may follow that.
-     */
+    /** Returns a copy with a suffix, such as a location, appended to the message's first line. Later lines, such as a traceback, stay after it. */
     public RunException withSuffix(String suffix) {
         return new RunException(
                 kind, String.valueOf(getMessage()).replaceFirst("(?md)$", Matcher.quoteReplacement(suffix)), this);

@@ -41,7 +41,7 @@ public sealed interface AdapterRecipe extends Component {
             @Doc("Initialization of A: uniform (Kaiming), or gaussian with standard deviation 1 / rank. B starts at 0.")
             Init init)
             implements AdapterRecipe {
-        /** The distribution of A's initial values. */
+        /** The distribution of the initial values of LoRA's down-projection matrix A. */
         public enum Init {
             /** Uniform within ±1 / √columns, PEFT's default. */
             UNIFORM,

@@ -22,7 +22,7 @@ public record AuxiliaryGeneration(Recipe recipe) {
         return !offloadsBase() && !evaluatesOnServers();
     }
 
-    /** Returns whether a phase, or its evaluation, samples from the recipe's source of rollouts. */
+    /** Returns whether a phase or its evaluators generate with the backend that the recipe's {@code rollouts} key selects. */
     boolean usesRollouts(PhaseRecipe phase) {
         return phase.sampling().isPresent()
                 || (!evaluatesOnExecutors()

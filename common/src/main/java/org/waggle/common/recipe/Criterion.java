@@ -28,7 +28,7 @@ public record Criterion(String metric, Better better) {
         return isOfTraining(recipe) ? metric.substring(TRAIN.length()) : "eval/" + metric;
     }
 
-    /** Returns a value with the sign that makes higher better. */
+    /** Returns the metric's value, negated if lower is better, so that a higher result is always better. */
     public double score(double value) {
         boolean isLoss = metric.matches("(train/.*)?loss");
         return better == Better.LOWER || (better == Better.AUTO && isLoss) ? -value : value;

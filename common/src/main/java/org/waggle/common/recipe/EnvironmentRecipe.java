@@ -6,7 +6,7 @@ import org.waggle.common.data.Doc;
 import org.waggle.common.failure.Check;
 import org.waggle.common.spi.Environment;
 
-/** The keys of a recipe that define its episodes: what {@code --environment} takes. */
+/** The recipe keys that configure the environment and its episodes, as accepted by the {@code --environment} option. */
 @Doc("An environment and the limits of its episodes.")
 public record EnvironmentRecipe(
         @Default("none") @Doc("Tools or a game that the policy interacts with over several turns.")

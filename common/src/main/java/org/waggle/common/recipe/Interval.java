@@ -32,12 +32,12 @@ public final class Interval implements Serializable {
         return new Interval(BigDecimal.valueOf(steps).stripTrailingZeros().toPlainString());
     }
 
-    /** Returns whether a number is a count, or a fraction below 1. */
+    /** Returns whether a number is a valid interval: a non-negative integer number of steps, or a fraction in (0, 1). */
     public static boolean isValid(double steps) {
         return steps >= 0 && (steps < 1 || steps == (int) steps);
     }
 
-    /** Returns whether it is relative to the length of the phase. */
+    /** Returns whether this interval is a fraction of the phase's length. */
     public boolean isFraction() {
         return number() > 0 && number() < 1;
     }

@@ -6,10 +6,10 @@ import org.waggle.common.data.Action;
 public enum MalformedCalls {
     /** The policy observes an error and may try again. The turn's other calls run. */
     OBSERVE,
-    /** The whole turn is text, which ends a tool episode, as in TRL. */
+    /** The whole turn is treated as plain text without tool calls, which ends a tool-use episode, as in TRL. */
     END;
 
-    /** Returns the action that the environment receives for a parsed turn and its whole text. */
+    /** Returns the action to send to the environment. This is {@code parsed}, except that {@code END} replaces a turn that has a malformed call by its raw {@code text}. */
     public Action applied(Action parsed, String text) {
         return this == END
                         && parsed.calls().stream()

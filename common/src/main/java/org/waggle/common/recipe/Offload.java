@@ -7,7 +7,7 @@ public enum Offload {
      * resumes.
      */
     AUTO,
-    /** Nothing. */
+    /** Nothing is offloaded to host memory. */
     NONE,
     /** The layer inputs that gradient checkpointing saves. */
     ACTIVATIONS,

@@ -42,7 +42,7 @@ public record OptimizerRecipe(
         implements Serializable {
     /** The optimizer moments at the start of a phase. */
     public enum Moments {
-        /** Zeros. */
+        /** The moments are reset to zero. */
         FRESH,
         /** Carried over from the previous phase. */
         KEPT

@@ -9,7 +9,7 @@ public record Passes(long rows, int batchSize, LastBatch lastBatch) {
     /** The size of a task that generates problems without end. */
     public static final long ENDLESS = Long.MAX_VALUE;
 
-    /** Returns the passes of a phase over a number of rows. */
+    /** Returns how a phase batches a dataset with the given number of rows. */
     public static Passes of(PhaseRecipe phase, long rows) {
         return new Passes(
                 rows,
@@ -17,7 +17,7 @@ public record Passes(long rows, int batchSize, LastBatch lastBatch) {
                 rows == ENDLESS ? new LastBatch.Filled() : phase.lastBatch().in(phase));
     }
 
-    /** Returns the rows that one pass trains on. */
+    /** Returns the number of rows that one pass over the data trains on. */
     public long usedRows() {
         return lastBatch.usedRows(rows, batchSize);
     }
@@ -42,7 +42,7 @@ public record Passes(long rows, int batchSize, LastBatch lastBatch) {
         return isFilled() ? steps * batchSize : steps / stepsPerPass() * rows + steps % stepsPerPass() * batchSize;
     }
 
-    /** Returns the size of the batch that follows a number of steps. */
+    /** Returns the size of the next batch after the given number of completed steps. */
     public int batchAfter(long steps) {
         return isFilled() ? batchSize : (int) Math.min(batchSize, usedRows() - steps % stepsPerPass() * batchSize);
     }

@@ -39,7 +39,7 @@ public interface PhaseRecipe extends Component {
         return Map.of();
     }
 
-    /** Returns whether it replays completions from its task's query instead of sampling them. */
+    /** Returns whether the phase trains on stored completions, selected by its task's query, instead of sampling new ones. */
     default boolean replays() {
         return false;
     }
@@ -88,7 +88,7 @@ public interface PhaseRecipe extends Component {
     /** Returns the batch size in problems. */
     int problemsPerStep();
 
-    /** Returns the training signals that it needs. */
+    /** Returns the kinds of supervision that the phase needs, such as demonstrations or rewards. */
     Set<TrainingSignal> signals();
 
     /** Returns its sampling parameters; empty if it trains only on the task's data. */

@@ -1,6 +1,6 @@
 package org.waggle.common.recipe;
 
-/** What a method is for. Listings show the groups in this order. */
+/** The category of a training method. Method listings show the categories in this order. */
 public enum Purpose {
     SUPERVISED_FINE_TUNING("Supervised fine-tuning"),
     POLICY_OPTIMIZATION("Policy optimization"),

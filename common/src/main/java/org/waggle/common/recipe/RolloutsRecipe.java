@@ -37,7 +37,7 @@ public sealed interface RolloutsRecipe extends Component {
         return this;
     }
 
-    /** Waggle's own engine. */
+    /** Samples on the executors with Waggle's own engine. */
     @Doc("Samples on the executors, with Waggle's own engine.")
     record Local() implements RolloutsRecipe {}
 

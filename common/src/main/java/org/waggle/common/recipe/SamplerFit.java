@@ -14,7 +14,7 @@ import org.waggle.common.spi.Sampler;
  * @param channels names of the rewards
  */
 public record SamplerFit(int slots, int samples, Collection<String> channels) {
-    /** Returns one error message for each unmet requirement of the sampler at {@code key}. */
+    /** Returns an error message for each requirement of the sampler that these settings do not meet. {@code key} is the sampler's path in the recipe. */
     public List<String> contradictions(String key, Sampler sampler) {
         List<String> found = new ArrayList<>();
         if (sampler.slotsNeeded() > slots) {

@@ -10,7 +10,7 @@ import org.waggle.common.failure.Check;
  * it, because no result depends on it.
  */
 public final class StateReplicas {
-    /** The value that lets the driver choose while it trains. */
+    /** The value that lets the driver choose the number of replicas during training. */
     public static final String AUTO = "auto";
 
     /** The key under {@code engine}. */

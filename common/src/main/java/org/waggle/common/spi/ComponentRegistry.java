@@ -95,7 +95,7 @@ public final class ComponentRegistry {
         return Collections.unmodifiableSortedMap(methods);
     }
 
-    /** Reads the files of all papers, by name. */
+    /** Returns the contents of all plugins' {@code papers/NAME.yaml} files, by name. */
     public synchronized SortedMap<String, String> papers() {
         SortedMap<String, String> papers = new TreeMap<>();
         files.forEach(plugin -> papers.putAll(plugin.papers()));

@@ -59,7 +59,7 @@ public interface DecodingSession extends AutoCloseable {
         void close();
     }
 
-    /** Number of slots. */
+    /** Returns the number of slots, which is how many sequences can be decoded at once. */
     int slots();
 
     /** True if a token ends a completion. */
@@ -77,7 +77,7 @@ public interface DecodingSession extends AutoCloseable {
     /** Prefills each prompt once, however many completions will be forked from it. */
     Prefix prefill(List<int[]> prompts);
 
-    /** Forks row {@code rows[i]} of a computed prefix into slot {@code slots[i]}. */
+    /** Starts a sequence in each slot {@code slots[i]} from the KV cache of prompt {@code rows[i]} of a prefilled batch. */
     void seat(Prefix prefix, int[] rows, int[] slots);
 
     /**

@@ -36,7 +36,7 @@ public interface Draw extends Component {
      */
     List<GroupSummary> taken(List<GroupSummary> examined, int external);
 
-    /** True if the rule must see all offers, so that its cost grows with the number of peers. */
+    /** Returns whether this rule must examine every group that peers offer. Its cost then grows with the number of peers. */
     default boolean looksAtAll() {
         return false;
     }

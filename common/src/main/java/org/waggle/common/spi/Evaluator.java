@@ -69,7 +69,7 @@ public interface Evaluator extends Component {
         return false;
     }
 
-    /** Supports only text, unless overridden. */
+    /** Returns whether this evaluator supports a model's output media type; by default, only text. */
     @Override
     default boolean supports(String mediaType) {
         return mediaType.equals(Attachment.TEXT);

@@ -11,7 +11,7 @@ import org.waggle.common.data.Scores;
  * the state that the previous step left. No method may modify the arrays that it receives.
  */
 public interface LearnedReward extends Reward {
-    /** Scores a group with a state, as {@link Reward#score} specifies. */
+    /** Scores a group using the given learned state. The contract of {@link Reward#score} applies. */
     Scores score(Group group, byte[] state, StepContext context);
 
     /**

@@ -23,12 +23,12 @@ record MethodFiles(Class<?> beside) {
     private static final String PAPERS = "papers";
     private static final String ENDING = ".yaml";
 
-    /** Returns the texts of the methods by name. */
+    /** Returns the contents of the {@code methods/NAME.yaml} files, by name. */
     SortedMap<String, String> methods() {
         return texts(METHODS);
     }
 
-    /** Returns the texts of the papers by name. */
+    /** Returns the contents of the {@code papers/NAME.yaml} files, by name. */
     SortedMap<String, String> papers() {
         return texts(PAPERS);
     }

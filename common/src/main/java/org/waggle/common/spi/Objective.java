@@ -24,10 +24,7 @@ public interface Objective extends Component {
         return 0;
     }
 
-    /**
-     * Returns the names of its {@link #values} if they regress on ratings; otherwise empty. A labelled phase then reads
-     * the problem's columns of these names instead of its label.
-     */
+    /** Returns the names of the rated attributes that the model's {@link #values} are trained to predict; empty if the objective does no such regression. A labelled phase reads its targets from the columns with these names, instead of from the correctness label. */
     default List<String> attributes() {
         return List.of();
     }
@@ -81,15 +78,12 @@ public interface Objective extends Component {
         return false;
     }
 
-    /**
-     * Returns whether the objective needs a typical sample of the policy in addition to a preference pair. The group's
-     * first completion then follows the pair as a third sequence. Only phases that train on groups provide this sample.
-     */
+    /** Returns whether the objective needs an ordinary sample from the policy in addition to a preference pair. If so, the group's first completion follows the pair as a third sequence. Only phases that train on sampled groups provide it. */
     default boolean comparesTypical() {
         return false;
     }
 
-    /** Returns the step that moves the weights before this objective's gradient is computed; usually none. */
+    /** Returns the temporary gradient step to take before this objective's gradient is computed, as in meta-learning; empty by default. */
     default Optional<InnerStep> innerStep() {
         return Optional.empty();
     }

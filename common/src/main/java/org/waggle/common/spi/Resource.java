@@ -49,7 +49,7 @@ public @interface Resource {
         PYTHON,
         /** A file, folder or glob of rows, which Waggle's dataset reader copies into a snapshot. */
         DATA,
-        /** A source that the driver copies for a {@link TableReader}. */
+        /** A table that a {@link TableReader} reads. The driver copies it into a snapshot. */
         TABLE,
         /** A local path or Hadoop URI that executors use in place. If it exists on the driver, they must see it too. */
         SHARED,

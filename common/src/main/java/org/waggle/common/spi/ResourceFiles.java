@@ -20,7 +20,7 @@ public final class ResourceFiles {
         return ReceivedFiles.ofProcess().locate(value).orElseGet(() -> Path.of(value));
     }
 
-    /** Returns a command with each of its files {@linkplain #locate located}; other words stay as they are. */
+    /** Returns a command line in which each declared file's path is {@linkplain #locate resolved} for this process. Other arguments are unchanged. */
     public static List<String> command(List<String> words) {
         return words.stream()
                 .map(word -> ReceivedFiles.ofProcess()

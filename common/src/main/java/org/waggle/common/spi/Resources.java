@@ -29,16 +29,12 @@ public final class Resources {
             return owners.get(owners.size() - 1).getValue();
         }
 
-        /** Returns whether it is the first word of a command. */
+        /** Returns whether this resource is a command's executable, rather than one of its arguments. */
         public boolean isProgram() {
             return kind == Resource.Kind.COMMAND && (key.endsWith("[0]") || !key.endsWith("]"));
         }
 
-        /**
-         * Returns whether the value names a file or folder on this machine. A word of a command must also look like a
-         * path: {@code run} may be a subcommand. Absolute folders in a command, such as {@code /tmp}, do not count,
-         * since each machine has its own.
-         */
+        /** Returns whether the value names a file or folder on this machine. A command's argument must also look like a path, since a bare word such as {@code run} may be a subcommand. Absolute folders in a command, such as {@code /tmp}, do not count, since each machine has its own. */
         public boolean isLocalFile() {
             File file = new File(value);
             if (kind != Resource.Kind.COMMAND) {

@@ -20,9 +20,9 @@ public interface Reward extends Component {
         RULE,
         /** A model that passes (1) or fails (0) a completion. */
         LEARNED_VERDICT,
-        /** A model that scores on a scale with no value for "correct". */
+        /** A model that gives graded scores, such as a reward model. No particular score means "correct". */
         LEARNED_SCORE,
-        /** A rule that scores on a scale with no value for "correct". */
+        /** A rule or program that gives graded scores. No particular score means "correct". */
         RULE_SCORE;
 
         /** Returns whether a model gives the scores. */
@@ -30,7 +30,7 @@ public interface Reward extends Component {
             return this == LEARNED_VERDICT || this == LEARNED_SCORE;
         }
 
-        /** Returns whether the scale has no value for "correct". */
+        /** Returns whether scores are graded, with no particular score that means "correct". */
         public boolean isScore() {
             return this == LEARNED_SCORE || this == RULE_SCORE;
         }
@@ -105,7 +105,7 @@ public interface Reward extends Component {
         return false;
     }
 
-    /** Supports only text, unless overridden. */
+    /** Returns whether this reward supports a model's output media type; by default, only text. */
     @Override
     default boolean supports(String mediaType) {
         return mediaType.equals(Attachment.TEXT);

@@ -26,9 +26,9 @@ public interface Sampler extends Component {
     /** A reward channel with its weight in the composed reward. */
     record WeightedReward(String name, Reward reward, double weight) {}
 
-    /** Encodes the text that a sampler forces on a language model. */
+    /** Tokenizes text that a sampler inserts into a language model's sequence instead of sampling it. */
     interface TextFormat {
-        /** Returns the tokens of a text at the start of a problem's completion. */
+        /** Tokenizes a text as the forced beginning of a completion for the given problem. */
         int[] opening(Problem problem, String text);
 
         /** Returns the tokens that end a completion. */
@@ -111,7 +111,7 @@ public interface Sampler extends Component {
         return true;
     }
 
-    /** Supports only text, unless overridden. */
+    /** Returns whether this sampler supports a model's output media type; by default, only text. */
     @Override
     default boolean supports(String mediaType) {
         return mediaType.equals(Attachment.TEXT);
@@ -122,12 +122,12 @@ public interface Sampler extends Component {
         return false;
     }
 
-    /** Returns the name of the one reward that it calls; empty for the composed reward. */
+    /** Returns the name of the reward channel that the sampler scores candidates with; empty to use the composed reward. */
     default String rewardChannel() {
         return "";
     }
 
-    /** Returns how many decoding slots one of its searches holds at once. */
+    /** Returns the number of decoding slots that a single search of this sampler occupies at once. */
     default int slotsNeeded() {
         return 1;
     }

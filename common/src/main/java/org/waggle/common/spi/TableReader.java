@@ -59,9 +59,9 @@ public interface TableReader extends Component {
         }
     }
 
-    /** An environment returned by {@code bind} whose first messages show each problem's own table schemas. */
+    /** A mix-in for an environment, returned by {@code bind}, whose prompt shows the table schemas of each problem's database. */
     interface OwnSchemas {
-        /** Returns the problem whose schemas are longest, if they can differ. */
+        /** Returns the problem whose database has the longest schema text; empty if all problems share one database. */
         Optional<Problem> withLongestSchemas(Stream<Problem> problems);
     }
 

@@ -35,7 +35,7 @@ public interface TrackerFiles {
     }
 
     /**
-     * Returns the files below another folder, such as a tracking server's artifact root.
+     * Returns file access rooted at the given URI instead of the run folder, such as at a tracking server's artifact root.
      *
      * @throws RunException if no file system serves the URI
      */

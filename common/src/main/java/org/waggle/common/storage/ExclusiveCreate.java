@@ -7,7 +7,7 @@ import org.apache.hadoop.util.VersionInfo;
 
 /** Detects object stores on which two concurrent calls of {@link Storage#putOnce} can both succeed. */
 public final class ExclusiveCreate {
-    /** What to do about a {@link #weakness}. */
+    /** The advice shown to the user when a store cannot create files exclusively; see {@link #weakness}. */
     public static final String REMEDY =
             "start only one driver per run, or use HDFS, or s3a: with Hadoop 3.4.2 or later (Spark 4.1)";
 

@@ -7,7 +7,7 @@ import java.nio.file.Path;
 
 /** Describes failures to read local files. */
 public final class LocalFiles {
-    /** The reason for a file whose bytes are not text. */
+    /** The explanation in error messages for a file that cannot be decoded as text. */
     public static final String NO_TEXT = "it is not text (must be YAML in UTF-8, or in UTF-16 with a byte-order mark)";
 
     private LocalFiles() {}

@@ -32,7 +32,7 @@ public final class SqliteFiles {
         return EXTENSION.matcher(file.getName()).replaceFirst("");
     }
 
-    /** Returns the database of a name; nothing for a name that would lead out of the folder. */
+    /** Returns the path of the database with the given id in a folder; empty if there is none, or if the id is not a safe file name. */
     public static Optional<Path> find(Storage storage, Path folder, String id) {
         if (!id.matches("[^./\\\\:\\p{Cntrl}][^/\\\\:\\p{Cntrl}]{0,240}")) {
             return Optional.empty();

@@ -45,7 +45,7 @@ record BatchValidator(SwarmRules rules, Trust trust, Map<String, List<Task>> tas
      * @param name its parsed file name
      * @param nowMillis the receiver's time in epoch milliseconds
      * @return its groups in order, each with its validation result
-     * @throws RejectedException if the whole file is rejected; its signer is to blame
+     * @throws RejectedException if the whole file is rejected, which counts against its signer's reputation
      */
     List<CheckedGroup> validate(BatchFile file, OfferName name, long nowMillis) throws RejectedException {
         BatchHeader header = file.parsedHeader();
@@ -113,7 +113,7 @@ record BatchValidator(SwarmRules rules, Trust trust, Map<String, List<Task>> tas
         }
     }
 
-    /** Returns a local task's version of a peer's problem. Rejects it if any task of that name holds it out. */
+    /** Returns the receiver's own version of a peer's problem. Rejects the problem if it is in the held-out set of any local task with the given name. */
     private Problem own(String task, Problem problem) throws RejectedException {
         Map<Rejection, Verdict.Refused> refused = new EnumMap<>(Rejection.class);
         Optional<Problem> sound = Optional.empty();

@@ -71,7 +71,7 @@ final class DrawRecord implements AutoCloseable {
         return new Path(folder, node + ".jsonl");
     }
 
-    /** Loads a round's draw, if recorded. */
+    /** Loads the peer groups that the node drew in a round; empty if that round's draw is not recorded. */
     Optional<DrawResult> drawn(int round) {
         return Optional.ofNullable(drawn.get(round)).map(Line::drawn).map(receipt -> {
             int count = receipt.taken().size();
@@ -84,7 +84,7 @@ final class DrawRecord implements AutoCloseable {
         });
     }
 
-    /** Whether a draw is recorded. */
+    /** Returns whether the log records which peer groups were drawn in a round. */
     boolean isDrawn(int round) {
         return drawn.containsKey(round);
     }
@@ -94,7 +94,7 @@ final class DrawRecord implements AutoCloseable {
         add(new Line(round, "", receipt));
     }
 
-    /** Returns the receipts by round, up to and including {@code last}. */
+    /** Returns the summary of each round's draw from peers, up to and including round {@code last}. */
     SortedMap<Integer, DrawResult.Receipt> receipts(int last) {
         SortedMap<Integer, DrawResult.Receipt> receipts = new TreeMap<>();
         drawn.headMap(last, true).forEach((round, line) -> receipts.put(round, line.drawn()));
@@ -116,7 +116,7 @@ final class DrawRecord implements AutoCloseable {
         add(new Line(round, file.toString(), DrawResult.NONE.receipt(DrawResult.Use.all(0, 0))));
     }
 
-    /** Returns whether this node published a file. The key is no proof: jobs may share one, and a run's may change. */
+    /** Returns whether the log shows that this node published a file. The signing key cannot decide this, because jobs may share a key and a run's key may change. */
     boolean hasPublished(OfferName file) {
         return file.equals(published.get(file.round()));
     }

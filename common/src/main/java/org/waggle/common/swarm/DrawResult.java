@@ -82,7 +82,7 @@ public record DrawResult(List<Taken> groups, List<Refused> refused, Cost cost) {
             trained = List.copyOf(trained);
         }
 
-        /** Returns a use that trains on every examined group. */
+        /** Returns the usage record of a node that trains on all {@code looked} groups that it examined. */
         static Use all(int looked, double reward) {
             return new Use(
                     looked, new TreeMap<>(), IntStream.range(0, looked).boxed().toList(), reward);
@@ -111,7 +111,7 @@ public record DrawResult(List<Taken> groups, List<Refused> refused, Cost cost) {
         }
     }
 
-    /** Returns a receipt that lists only the examined groups. */
+    /** Returns the summary of this draw for the log. Of the valid groups, it lists only those that the node examined. */
     Receipt receipt(Use use) {
         return new Receipt(
                 groups.subList(0, use.looked()).stream().map(Taken::source).toList(), refused, use, cost);

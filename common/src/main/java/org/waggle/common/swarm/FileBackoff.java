@@ -6,7 +6,7 @@ import java.util.Map;
 
 /** A bounded backoff list of unreadable files, which evicts the oldest entry. */
 final class FileBackoff {
-    /** Rounds before the next attempt. */
+    /** Number of rounds to wait before retrying an unreadable file. */
     static final int ROUNDS = 16;
 
     private final Map<Long, Integer> until = new LinkedHashMap<>();

@@ -58,7 +58,7 @@ final class FolderWalk {
         return shuffled(offers, seed.at("offers"));
     }
 
-    /** Listings made so far. */
+    /** Returns the number of folder listings that this scan has made. */
     int listings() {
         return listings;
     }

@@ -72,9 +72,7 @@ record OfferReader(SwarmFiles folder, BatchValidator validator, PeerHistory hist
             }
         }
 
-        /**
-         * Returns whether a peer's content is new in this pass. Equal ids imply equal content, so this covers ids too.
-         */
+        /** Records a group's peer and content hash, and returns whether this scan had not seen that pair before. This also catches duplicate group ids, since equal ids imply equal content. */
         private boolean isFirst(DrawResult.Source source) {
             return peerContents.add(GroupHash.peerContentBits(source.peer(), source.content()));
         }

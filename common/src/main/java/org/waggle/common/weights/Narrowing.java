@@ -16,7 +16,7 @@ public final class Narrowing {
 
     private Narrowing() {}
 
-    /** Returns the nearest value of a type; an infinity beyond its range. */
+    /** Rounds a value to the nearest one that {@code dtype} can represent. Values beyond its range become infinite. */
     public static float rounded(Dtype dtype, float value) {
         if (dtype == Dtype.F32) {
             return value;

@@ -9,13 +9,13 @@ package org.waggle.driver.bench;
 public record BenchRow(String what, double value, String unit, String remark) {
     private static final double PERCENT = 100;
 
-    /** Returns a row for a hardware limit. */
+    /** Returns a row for a measured hardware peak, which has no figure to compare with. */
     public static BenchRow limit(String what, double value, String unit) {
         return new BenchRow(what, value, unit, "");
     }
 
     /**
-     * Returns a row that compares a throughput with a bound.
+     * Returns a row that also shows a throughput as a percentage of the upper bound {@code bound}.
      *
      * @param target fraction of the bound that should be reached
      */

@@ -42,7 +42,7 @@ public record ReduceBench(RunContext context, OptimizerRecipe optimizer) {
     /** The lanes' gradients in this JVM, off the heap like libtorch's. */
     private static final Map<Integer, FloatBuffer> GRADIENTS = new ConcurrentHashMap<>();
 
-    /** Times reduce and update. */
+    /** Times the summing of the lanes' gradients together with the optimizer update. */
     public Timing reduceAndUpdate() {
         UpdateStage updates = new UpdateStage(context);
         Policies policies = initial(updates);

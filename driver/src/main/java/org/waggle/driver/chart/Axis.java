@@ -11,7 +11,7 @@ import java.util.stream.IntStream;
  * @param step distance between ticks
  */
 record Axis(double low, double high, double step) {
-    /** Returns an axis with about {@code ticks} ticks, rounded outward to quarter ticks; [0, 1] without values. */
+    /** Returns an axis that covers the values with about {@code ticks} ticks, or [0, 1] if there are no values. Its ends are rounded outward to a quarter of the tick spacing. */
     static Axis rounded(DoubleStream values, int ticks) {
         double[] finite = values.filter(Double::isFinite).toArray();
         double low = DoubleStream.of(finite).min().orElse(0);
@@ -37,7 +37,7 @@ record Axis(double low, double high, double step) {
         return new Axis(low, end, Math.max(1, Math.floor(step((end - low) / ticks))));
     }
 
-    /** The multiples of the step within the axis. */
+    /** Returns the tick positions: the multiples of {@code step} within the axis's range. */
     double[] ticks() {
         long first = (long) Math.ceil(low / step - 1e-9);
         long last = (long) Math.floor(high / step + 1e-9);

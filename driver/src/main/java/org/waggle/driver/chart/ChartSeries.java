@@ -16,9 +16,9 @@ import java.util.stream.Stream;
 public record ChartSeries(String label, Style style, double[] x, double[] y, double[] low, double[] high) {
     /** How a series is drawn. */
     public enum Style {
-        /** A line; its spread is a band. */
+        /** A line, with its error range drawn as a band. */
         LINE,
-        /** A line with a marker at each value; its spread is error bars. */
+        /** A line with a marker at each value, and its error range drawn as error bars. */
         MARKED
     }
 
@@ -32,12 +32,12 @@ public record ChartSeries(String label, Style style, double[] x, double[] y, dou
         }
     }
 
-    /** A line without a spread. */
+    /** Returns a line series without a band or error bars. */
     public static ChartSeries line(String label, double[] x, double[] y) {
         return new ChartSeries(label, Style.LINE, x, y, NONE, NONE);
     }
 
-    /** The series with its spread: {@code y} ± {@code error}. */
+    /** Returns a series with a band or error bars that span {@code y} ± {@code error}. */
     public static ChartSeries spread(String label, Style style, double[] x, double[] y, double[] error) {
         return new ChartSeries(label, style, x, y, sum(y, error, -1), sum(y, error, 1));
     }

@@ -4,7 +4,7 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 
-/** Draws one series into a frame. */
+/** Draws one data series within a chart's axes. */
 record Curve(Frame frame, ChartSeries series, String colour) {
     /** Maximum number of markers. More would overlap, so a band replaces their error bars. */
     private static final int MARKERS = 60;
@@ -35,7 +35,7 @@ record Curve(Frame frame, ChartSeries series, String colour) {
         return path.toString();
     }
 
-    /** Returns an SVG path with one closed outline per gap-free segment. */
+    /** Returns the SVG path of the series' error band, with one closed outline per gap-free segment. */
     private String band() {
         StringBuilder path = new StringBuilder();
         List<Integer> stretch = new ArrayList<>();

@@ -60,7 +60,7 @@ public record Paper(
                 .toList();
     }
 
-    /** Returns the first of its names. */
+    /** Returns the paper's primary name, which is the first entry of {@code names}. */
     public String mainName() {
         return names.get(0);
     }

@@ -10,7 +10,7 @@ import org.waggle.common.recipe.yaml.YamlNode;
 final class RecipeParts {
     private RecipeParts() {}
 
-    /** Returns whether a node is a recipe or some of its keys, and not a single component. */
+    /** Returns whether a YAML node is a whole or partial recipe, rather than a single component. */
     static boolean isRecipe(YamlNode node) {
         return node instanceof YamlNode.Mapping mapping
                 && !mapping.values().containsKey("type")

@@ -47,12 +47,12 @@ public interface ResolutionContext {
     /** Returns the metadata of the model in a folder. */
     Checkpoint checkpoint(String folder);
 
-    /** Returns the guidance that the diffusion model in a folder was trained with, unless it was the default. */
+    /** Returns the classifier-free guidance settings saved with the diffusion model in a folder; empty if it was trained with the default guidance. */
     default Optional<PromptRecipe> guidance(String folder) {
         return Optional.empty();
     }
 
-    /** Returns a model's name as a run stores it: a hub id with its commit. */
+    /** Returns a model's name in the form that a run stores, in which a Hub id is pinned to a commit. */
     default String pinned(String model) {
         return model;
     }

@@ -69,10 +69,7 @@ record SetOption(String said, YamlPath path, YamlNode value) {
         }
     }
 
-    /**
-     * Creates the map for a path segment, keeping any shorthand value there. Does not add a name to a non-empty
-     * user-named map, since it may be a typo.
-     */
+    /** Creates a missing map along the override's path, keeping any shorthand value at that position. It adds no new name to a non-empty map of user-chosen names, since the name may be a typo. */
     private void grow(YamlNode.Mapping parent, int depth) {
         String step = path.steps().get(depth);
         YamlNode before = parent.values().get(step);

@@ -15,9 +15,9 @@ import org.waggle.common.spi.Objective;
 import org.waggle.common.spi.Reward;
 
 /**
- * Decides a hyperparameter of a phase from its model, its rewards and the phases before it.
+ * Resolves an {@code auto} hyperparameter of a phase from the phase's model, its rewards and the earlier phases.
  *
- * @param recipe reads the recipe as far as it is decided
+ * @param recipe gives access to the partly resolved recipe
  * @param key the hyperparameter
  */
 record TrainingChoices(AutoValues recipe, Undecided key) {
@@ -124,10 +124,7 @@ record TrainingChoices(AutoValues recipe, Undecided key) {
         return rewardKinds().anyMatch(Reward.Kind::isScore) ? "-1e300" : "1";
     }
 
-    /**
-     * Returns whether the threshold is relative to the group's mean: true if it is 0 and a reward's scale has no value
-     * for "correct". A nonzero threshold is assumed to be on the reward's own scale.
-     */
+    /** Returns whether a reward threshold is measured from the group's mean. It is if the threshold is 0 and some reward gives graded scores rather than pass or fail. A nonzero threshold is assumed to be on the reward's own scale. */
     String relativeThreshold() {
         boolean isZero = key.record().values().get("threshold") instanceof YamlNode.Scalar value
                 && value.text().equals("0");

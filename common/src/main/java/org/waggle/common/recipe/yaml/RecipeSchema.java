@@ -118,7 +118,7 @@ public final class RecipeSchema {
         return Collections.unmodifiableSortedMap(components);
     }
 
-    /** Returns the class that an extension point has under a name; empty if there is none. */
+    /** Returns the component class registered under a name for an extension point; empty if there is none. */
     public Optional<Class<?>> component(Class<?> axis, String name) {
         return Optional.ofNullable(components(axis).get(name));
     }
@@ -156,7 +156,7 @@ public final class RecipeSchema {
         }
     }
 
-    /** Returns the shorthand that matches a value that is not a component name. */
+    /** Returns the component and shorthand key that accept a bare scalar, such as a dataset's path. It applies to scalars that are not component names. */
     public Optional<Abbreviation> abbreviation(Class<?> axis, YamlNode.Scalar value) {
         SortedSet<String> names = names(axis);
         return abbreviations(axis).stream()
@@ -184,7 +184,7 @@ public final class RecipeSchema {
                 && keys(component).stream().noneMatch(key -> key.name().equals(name));
     }
 
-    /** Returns a hint on writing an unknown name as a path; empty if no component has a path shorthand. */
+    /** Returns an error message suffix that suggests {@code ./name}, in case an unknown component name was meant as a path. It is empty if no component accepts a bare path. */
     String orPath(Class<?> axis, String name) {
         return abbreviations(axis).stream()
                 .filter(each -> each.key().name().equals("path"))
@@ -280,10 +280,7 @@ public final class RecipeSchema {
                     : Optional.of(new YamlParser(location, line -> location).parse(later.value()));
         }
 
-        /**
-         * Returns the value that the writer omits, because the key's absence implies it in both user-written and
-         * resolved recipes.
-         */
+        /** Returns the value at which this key is left out when a recipe is written; empty if the key is always written. Both user-written and resolved recipes read the missing key as that value. */
         public Optional<YamlNode> unwritten() {
             return valueIfMissing()
                     .filter(node -> component.getAnnotation(Later.class).value().isEmpty());

@@ -37,10 +37,7 @@ public final class RecipeWriter {
         return YamlText.of(value(Recipe.class, recipe));
     }
 
-    /**
-     * SHA-256 of the recipe as YAML, in hexadecimal digits: equal for equal recipes, however their files look. It
-     * ignores the state replicas.
-     */
+    /** Returns the hexadecimal SHA-256 of the recipe's canonical YAML, ignoring {@code engine.state-replicas}. The formatting of the source file does not affect it. */
     public String hash(Recipe recipe) {
         try {
             byte[] text = StateReplicas.without(write(recipe)).getBytes(StandardCharsets.UTF_8);
@@ -68,7 +65,7 @@ public final class RecipeWriter {
         return declared.isRecord() ? keys(value) : scalar(value);
     }
 
-    /** Always returns a new list, because a shared instance would be written as a YAML alias. */
+    /** Converts a collection's elements for YAML output. The list is always new, because a shared instance would be written as a YAML alias. */
     private List<Object> list(Type of, Collection<?> values) {
         List<Object> list = new ArrayList<>();
         values.forEach(value -> list.add(value(of, value)));

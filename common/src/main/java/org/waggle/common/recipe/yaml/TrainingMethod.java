@@ -55,7 +55,7 @@ public record TrainingMethod(
         return new YamlParser("method " + name, line -> "method %s line %d".formatted(name, line)).parse(yaml);
     }
 
-    /** Returns this method's phase, without overrides. */
+    /** Returns the phase settings that this method presets, as a YAML map without the user's overrides. */
     public YamlNode.Mapping phase() {
         return parsed(name, keys) instanceof YamlNode.Mapping phase
                 ? phase

@@ -10,7 +10,7 @@ public sealed interface YamlNode {
     /** Returns the file and line of this node's key or list item, or the override that set it. */
     String place();
 
-    /** Returns its description for error messages. */
+    /** Returns a short description of this node for error messages. */
     String shown();
 
     /** True for a key without a value, and for {@code null} and {@code ~}. */

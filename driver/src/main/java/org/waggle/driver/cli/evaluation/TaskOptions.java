@@ -137,7 +137,7 @@ final class TaskOptions {
         return task != null;
     }
 
-    /** Applies the prompt format of the options. */
+    /** Returns the model with chat prompts if {@code --chat} or an environment is given, and otherwise with plain-text prompts. */
     InferenceModel formatted(InferenceModel model) {
         if (environment.isGiven()) {
             EpisodeRunner.requireChatTemplate(model.spec());

@@ -254,7 +254,7 @@ public final class GenerateCommand implements Callable<Integer> {
         }
     }
 
-    /** Puts {@code --chat} and {@code --system} into the problems, where rewards can read them. */
+    /** Returns the problems as conversations built from {@code --chat} and {@code --system}, so that rewards can read the messages. Without {@code --chat}, they are unchanged. */
     private List<Problem> asConversations(List<Problem> problems) {
         return chats.isEmpty()
                 ? problems

@@ -32,7 +32,7 @@ final class Player implements Agent {
     private @Nullable Episode episode;
     private @Nullable TypedActions syntax;
 
-    /** Where actions come from after the scripted ones. */
+    /** The source of further actions once the scripted actions run out. */
     enum Source {
         NONE,
         EXPERT,

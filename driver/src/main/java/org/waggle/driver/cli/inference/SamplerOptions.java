@@ -9,7 +9,7 @@ import org.waggle.executor.policy.ModelSpec;
 import org.waggle.executor.score.SamplerRunner;
 import picocli.CommandLine.Option;
 
-/** The sampler of {@code generate}. */
+/** The command-line options of {@code waggle generate} that select its sampler. */
 final class SamplerOptions {
     @Option(
             names = "--sampler",
