@@ -38,7 +38,7 @@ public sealed interface RowTask extends Task permits Dataset, Query, Table {
     /** Column with the conversation around {@link #PROMPT}, as the rollouts table stores it; empty for plain text. */
     String CHAT = "chat";
 
-    /** Column with a document that SFT trains on whole, if this is the only role. */
+    /** Column with a plain document. If no other column role is set, SFT trains on the whole document. */
     String TEXT = "text";
 
     /** Column with the reference answer. */
@@ -77,7 +77,7 @@ public sealed interface RowTask extends Task permits Dataset, Query, Table {
     /** Column with all choices of a multiple-choice question. */
     String CHOICES = "prompt_choices";
 
-    /** Prefix of the roles of columns with one choice each, such as {@code prompt_choice_a}. */
+    /** Prefix of the column roles that each hold one multiple-choice option, such as {@code prompt_choice_a}. */
     String CHOICE = "prompt_choice_";
 
     /** Column with an object of variables for the chat template. */
@@ -128,7 +128,7 @@ public sealed interface RowTask extends Task permits Dataset, Query, Table {
     /** Returns the source of the rows, as named in messages. */
     String path();
 
-    /** Returns the column name for each role. */
+    /** Returns the dataset's column name for each column role, such as prompt or answer. */
     Map<String, String> columns();
 
     /** Returns the regular expressions that extract part of a column's value, by role. */
@@ -205,9 +205,7 @@ public sealed interface RowTask extends Task permits Dataset, Query, Table {
         Check.that(maxTokens >= 0, "max-tokens", maxTokens, "must be >= 1, or 0 for no limit");
     }
 
-    /**
-     * Returns the columns sorted by role. A plain document also gets the prompt role, which phases other than SFT read.
-     */
+    /** Returns the mapping from role to column, sorted by role. A column of plain documents is also mapped to the prompt role, which phases other than SFT read. */
     static Map<String, String> completed(Map<String, String> columns) {
         Map<String, String> all = new TreeMap<>(columns);
         String text = all.getOrDefault(INPUT_IDS, all.get(TEXT));
@@ -220,19 +218,19 @@ public sealed interface RowTask extends Task permits Dataset, Query, Table {
         return Collections.unmodifiableMap(all);
     }
 
-    /** Whether a role is an optional part of the prompt. */
+    /** Returns whether a column with this role holds an optional part of the prompt. */
     static boolean isPromptPart(String role) {
         return extendsText(role)
                 || Set.of(SYSTEM, TOOLS, HISTORY, CHAT, TEMPLATE_VARIABLES).contains(role);
     }
 
-    /** Whether rewards receive the value of a role under the role's name. */
+    /** Returns whether a column with this role is passed to rewards under the role's name. */
     static boolean reachesRewards(String role) {
         return !extendsText(role)
                 && !Set.of(PROMPT, MESSAGES, TOOLS, HISTORY, TEMPLATE_VARIABLES).contains(role);
     }
 
-    /** Whether a role is added to the text of the prompt. */
+    /** Returns whether a column with this role is added to the prompt text. */
     static boolean extendsText(String role) {
         return Set.of(CONTEXT, INPUT, CHOICES).contains(role) || role.startsWith(CHOICE);
     }

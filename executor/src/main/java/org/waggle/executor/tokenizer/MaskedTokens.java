@@ -18,7 +18,7 @@ import org.waggle.common.data.Problem;
  */
 public record MaskedTokens(int[] ids, boolean[] mask) {
 
-    /** Returns a sequence that is trained at the positions that a test accepts. */
+    /** Returns a sequence whose loss mask selects the positions that satisfy {@code isTrained}. */
     public static MaskedTokens of(int[] ids, IntPredicate isTrained) {
         boolean[] mask = new boolean[ids.length];
         IntStream.range(0, ids.length).forEach(i -> mask[i] = isTrained.test(i));
@@ -32,7 +32,7 @@ public record MaskedTokens(int[] ids, boolean[] mask) {
                 .toList());
     }
 
-    /** Returns tokens that are trained from an index to the end. */
+    /** Returns a sequence whose loss mask selects the tokens from index {@code first} to the end. */
     public static MaskedTokens trainedFrom(int[] ids, int first) {
         return of(ids, i -> i >= first);
     }
@@ -60,7 +60,7 @@ public record MaskedTokens(int[] ids, boolean[] mask) {
         return ReservedExtra.with(problem, ReservedExtra.TOKENS, json.toString());
     }
 
-    /** The ids, with {@code -1 - id} for a token outside the loss. */
+    /** Returns the token ids, with each token that is masked out of the loss encoded as {@code -1 - id}. */
     private IntStream signed() {
         return IntStream.range(0, ids.length).map(i -> mask[i] ? ids[i] : ~ids[i]);
     }

@@ -34,7 +34,7 @@ final class VocabularyFiles {
         this.special = DeclaredTokens.of(files).named();
     }
 
-    /** Returns the files that a class's vocabulary can be read from. */
+    /** Returns the names of the files that a tokenizer class can read its vocabulary from. */
     static List<String> sources(TokenizerClass type) {
         return switch (type) {
             case BERT, DISTILBERT -> List.of(WORD_PIECES);
@@ -60,10 +60,7 @@ final class VocabularyFiles {
         return rules.map(JsonNode::toString);
     }
 
-    /**
-     * Returns {@code tokenizer.json} with the settings applied to one stage; empty if nothing changes. As in
-     * transformers, the settings of {@code tokenizer_config.json}, such as casing, take precedence.
-     */
+    /** Returns {@code tokenizer.json} with the settings applied to one stage of the tokenization pipeline; empty if nothing changes. As in transformers, the settings of {@code tokenizer_config.json}, such as casing, take precedence. */
     private Optional<ObjectNode> reconfigured(String stage, ObjectNode settings) {
         ObjectNode rules = UntrustedJson.object(files, Tokenizer.RULES_FILE);
         if (rules.path(stage) instanceof ObjectNode stored

@@ -45,7 +45,7 @@ public record ArgumentTypes(JsonNode tools) {
         return converted(call, true);
     }
 
-    /** Converts a call whose values were all raw text. Any other type that a parameter allows wins over a string. */
+    /** Converts the arguments of a tool call that were all written as raw text. If a parameter allows several types, the non-string types are preferred. */
     ToolCall ofUnquoted(ToolCall call) {
         return converted(call, false);
     }

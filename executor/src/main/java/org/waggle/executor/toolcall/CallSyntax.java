@@ -31,7 +31,7 @@ public sealed interface CallSyntax
         return true;
     }
 
-    /** Returns the block that begins last before an index. */
+    /** Parses the last block of tool calls that starts before {@code index}; empty if there is none. */
     default Optional<CallBlock> blockBefore(String text, int index) {
         return opening()
                 .matcher(text)

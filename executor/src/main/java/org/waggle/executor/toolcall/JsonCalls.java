@@ -65,14 +65,14 @@ final class JsonCalls {
         return text.toString();
     }
 
-    /** Returns the block of a single call. */
+    /** Parses JSON as a single tool call, and returns it as a block that ends at index {@code end}. */
     static CallBlock one(String json, int end) {
         return parse(json)
                 .map(value -> new CallBlock(List.of(call(value)), end))
                 .orElseGet(() -> CallBlock.malformed(INVALID, end));
     }
 
-    /** Returns the block of a single call or a list of calls. One malformed call rejects the list. */
+    /** Parses JSON as a tool call or a list of tool calls. One malformed call makes the whole list malformed. */
     static CallBlock oneOrMore(String json, int end) {
         Optional<JsonNode> list = parse(json).filter(JsonNode::isArray);
         if (list.isEmpty()) {

@@ -25,7 +25,7 @@ public final class TurnParser {
      */
     public record Parsed(Action action, List<String> ids) {}
 
-    /** A parser for calls of these tools, a list of schemas. */
+    /** Creates a parser; {@code tools} is a JSON list of tool schemas. */
     public TurnParser(CallSyntax syntax, JsonNode tools) {
         this.syntax = syntax;
         this.types = new ArgumentTypes(tools);

@@ -20,7 +20,7 @@ import org.waggle.common.recipe.RolloutsRecipe;
 import org.waggle.executor.guard.Background;
 import org.waggle.executor.policy.ModelSpec;
 
-/** A run's vLLM servers, as the driver manages them. They hold one version at a time. Used by one thread at a time. */
+/** The driver's manager of a run's vLLM servers, which hold one policy version at a time. Used by one thread at a time. */
 public final class Fleet implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(Fleet.class);
 
@@ -64,12 +64,12 @@ public final class Fleet implements AutoCloseable {
         }
     }
 
-    /** Returns the versions that are written for the servers. */
+    /** Returns the policy versions that have been written to storage for the vLLM servers to load. */
     public Publications publications() {
         return publications;
     }
 
-    /** Makes every later load also verify that the server's base is quantized. */
+    /** Makes every later load of a policy version also verify that the server's base model is quantized. */
     public void require(QuantizationProbe probe) {
         quantization = Optional.of(probe);
     }

@@ -6,7 +6,7 @@ import org.waggle.common.failure.RunException;
 import org.waggle.common.recipe.AdapterRecipe.Lora;
 import org.waggle.executor.policy.ModelSpec;
 
-/** The driver's state of one server: its earlier probes, and when to try it again after a failure. */
+/** The driver's record of one vLLM server: the results of earlier weight checks, and when to retry the server after a failure. */
 final class FleetMember {
     private static final int LONGEST_PAUSE = 32;
 
@@ -17,17 +17,14 @@ final class FleetMember {
     private int nextPause;
     private int pause;
 
-    /** The names of this run's adapters begin with {@code prefix}. */
+    /** Creates the record of a server, on which the names of this run's LoRA adapters begin with {@code prefix}. */
     FleetMember(VllmServer server, String prefix, ProbeCheck check) {
         this.server = server;
         this.prefix = prefix;
         this.check = check;
     }
 
-    /**
-     * Advances the backoff by one publication, and returns whether this server is due for a load. The backoff keeps a
-     * hanging server from delaying every step.
-     */
+    /** Returns whether to try loading the next policy version on this server, and counts down the backoff after a failure. The backoff keeps a hanging server from delaying every step. */
     boolean takeTurn() {
         pause--;
         return pause < 0;

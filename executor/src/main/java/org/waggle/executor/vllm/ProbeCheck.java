@@ -53,7 +53,7 @@ record ProbeCheck(double tolerance, boolean adapts, List<Result> earlier) implem
                         tolerance));
     }
 
-    /** Returns the check for later probes, once this result is accepted. */
+    /** Returns this check updated with the server's accepted log-probabilities, for use in later probes. */
     ProbeCheck after(VersionProbe probe, float[] served) {
         if (repeated(served).findAny().isPresent()) {
             return this;

@@ -77,7 +77,7 @@ public final class Publications {
         deleteUnused();
     }
 
-    /** Deletes the versions that no step samples from. */
+    /** Deletes the files of this run's policy versions that no training step samples from. */
     void deleteUnused() {
         delete(name -> name.startsWith(prefix)
                 && byStep.values().stream().map(Publication::name).noneMatch(name::equals));
@@ -93,7 +93,7 @@ public final class Publications {
         return prefix;
     }
 
-    /** Returns the names that this driver has used. */
+    /** Returns the names under which this driver has published policy versions. */
     Set<String> names() {
         return Set.copyOf(names);
     }

@@ -42,7 +42,7 @@ public final class PolicyModel extends SamplingParams implements DefaultParamsWr
     private final Param<String> environment;
     private transient @Nullable Loaded loaded;
 
-    /** A backup of the weights, valid only while the param still names the same source. */
+    /** A backup of a loaded model's weights. It is valid only while the model's {@code source} param is unchanged. */
     private record Loaded(String source, ModelBackup backup) {}
 
     /** Creates a model with a random uid and no source. */
@@ -305,7 +305,7 @@ public final class PolicyModel extends SamplingParams implements DefaultParamsWr
         return transformWith(TableModel.open(table.sparkSession(), getOrDefault(source)), table);
     }
 
-    /** Transforms with the source already opened, so that executors keep its weights from one call to the next. */
+    /** Transforms a table with a model that is already open, so that executors keep the model's weights loaded between calls. */
     public Dataset<Row> transformWith(TableModel opened, Dataset<?> table) {
         TableModel model = opened.in(getOrDefault(precision())).quantized(getOrDefault(quantization()));
         String input = input(table.schema());

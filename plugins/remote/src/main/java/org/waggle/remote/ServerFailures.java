@@ -10,9 +10,9 @@ import java.util.regex.Pattern;
 public enum ServerFailures {
     /** No tool error fails the episode. */
     NONE,
-    /** A service or resource that the tool needs is unavailable. */
+    /** A tool error fails the episode if a service or resource that the tool needs is unavailable. */
     OUTAGES,
-    /** Also any other unhandled exception, which the policy's arguments may have caused. */
+    /** Outages fail the episode, and so does any other unhandled exception in a tool, even if the policy's arguments caused it. */
     CRASHES;
 
     /** The documentation of the recipe key. */

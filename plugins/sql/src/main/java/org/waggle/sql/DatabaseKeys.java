@@ -17,7 +17,7 @@ import org.waggle.sql.database.Sqlite;
 import org.waggle.sql.database.SqliteFile;
 import org.waggle.sql.database.SqliteImport;
 
-/** The keys with which the environment and the reward choose a database. */
+/** The recipe settings with which the SQL environment and the SQL reward choose a database. */
 record DatabaseKeys(List<String> tables, List<String> databases, String url, Engine engine, SqlLimits limits) {
     static final String TABLES = "Spark tables or views (shop.orders), or paths of files or folders, whose tables are"
             + " named after them. They are copied to the run folder and queried by the engine. Or SQLite files, which"

@@ -6,9 +6,9 @@ import org.waggle.sql.database.Database;
 import org.waggle.sql.database.DuckDb;
 import org.waggle.sql.database.QueryException;
 
-/** Explains a failed reference query to the author of the recipe, who unlike the policy can change its keys. */
+/** Explains a failed ground-truth query to the user who, unlike the policy, can change the recipe's settings. */
 final class ReferenceFailure {
-    /** DuckDB's errors for bare columns and SQLite's functions. */
+    /** Matches DuckDB errors that suggest SQLite's dialect: a selected column missing from GROUP BY, or a call of a SQLite function. */
     private static final Pattern OF_SQLITE =
             Pattern.compile("(?i)must appear in the GROUP BY clause|with name (?:iif|julianday|datetime|total)\\b");
 
@@ -16,7 +16,7 @@ final class ReferenceFailure {
 
     private ReferenceFailure() {}
 
-    /** Returns the database's message, followed by the key that would help, if there is one. */
+    /** Returns the database's error message, followed by the recipe setting that could fix the error, if there is one. */
     static String reason(Database database, String sql, QueryException failure) {
         String message = "%.300s".formatted(failure.getMessage());
         if (!failure.limit().isEmpty()) {

@@ -78,7 +78,7 @@ public record ExpertRestarts(
         return new RestartingEnvironment(recipes, this);
     }
 
-    /** Returns the number of turns between restart states. */
+    /** Returns the number of turns between two restart points, for an expert trajectory of {@code turns} turns. */
     int spacing(int turns) {
         return Math.max(1, turns / (states + 1));
     }

@@ -30,7 +30,7 @@ import org.waggle.executor.prompt.EpisodeFormat;
  * @param spacing number of turns between two states
  */
 record Lessons(List<Restart> restarts, List<Boolean> successes, int spacing) {
-    /** Identifies the start state across rounds. */
+    /** Key of a hash of the episode's start state, which identifies that state across training rounds. */
     static final String STATE = "eef_state";
     /** The expert's conversation, if it succeeded. */
     static final String EXPERT = "eef_expert";
@@ -39,7 +39,7 @@ record Lessons(List<Restart> restarts, List<Boolean> successes, int spacing) {
     static final String RECOVERY = "eef_recovery";
     static final String CONTINUATION = "eef_continuation";
 
-    /** Returns the entries of one restart, given its transcript. */
+    /** Returns the entries for the rollouts table's {@code extra} column of one restarted episode, given its transcript. */
     Map<String, String> of(int index, Trajectory played) {
         Restart restart = restarts.get(index);
         int previous = restart.replayed() - spacing;
@@ -72,7 +72,7 @@ record Lessons(List<Restart> restarts, List<Boolean> successes, int spacing) {
                 .anyMatch(i -> restarts.get(i).replayed() == replayed && successes.get(i));
     }
 
-    /** Returns a dataset row of a whole episode, in which the turns of the prefix {@code masked} have no loss. */
+    /** Returns a whole episode as a JSON dataset row. {@code masked} is a prefix of the conversation, whose assistant turns get loss weight 0. */
     private static String conversation(Trajectory episode, ObjectNode masked) {
         ObjectNode variables =
                 Chats.tree(EpisodeFormat.asOpening(new Chat(episode.opening().toString())));

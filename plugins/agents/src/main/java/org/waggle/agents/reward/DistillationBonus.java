@@ -54,10 +54,8 @@ public record DistillationBonus(
                 "Discount per observation of the intrinsic returns, whose standard deviation divides the bonus, in [0, 1].")
         double gamma)
         implements LearnedReward {
-    /**
-     * The learned state of the bonus.
-     *
-     * @param bonuses their discounted sums at all visits so far, before normalization
+    /** The learned state of the exploration bonus.
+     * @param bonuses moments of the discounted sums of unnormalized bonuses, over all visits so far
      */
     record State(byte[] target, byte[] predictor, Moments bonuses) {}
 
@@ -152,7 +150,7 @@ public record DistillationBonus(
                 Moments.NONE);
     }
 
-    /** The squared errors against n samples have the gradient of n errors against their mean. */
+    /** Returns the average of {@code visits} Gaussian samples around {@code mean}. Regressing on the average with weight {@code visits} gives the same gradient as regressing on each sample. */
     private double[] meanOfSamples(double[] mean, int visits, Seed seed) {
         double[] sampled = mean.clone();
         for (int visit = 0; visit < visits; visit++) {

@@ -4,11 +4,11 @@ import java.util.stream.DoubleStream;
 import java.util.stream.Stream;
 import org.waggle.common.data.Scores;
 
-/** Builds the scores of episodes from those of their turns. */
+/** Builds episode scores from per-turn scores. */
 final class TurnScores {
     private TurnScores() {}
 
-    /** Returns scores whose values are the sums of their steps, given as [episodes][turns]. */
+    /** Returns each episode's score as the sum of its per-turn scores, which are given as [episodes][turns]. */
     static Scores of(Stream<double[]> episodes) {
         double[][] turns = episodes.toArray(double[][]::new);
         return new Scores(

@@ -26,7 +26,7 @@ final class TurnTexts {
                 .toList();
     }
 
-    /** Returns the texts of a group that are not empty, in order. */
+    /** Returns the non-empty observation texts of all turns of a group's episodes, in order. */
     static Stream<String> of(Group group) {
         return group.completions().stream().flatMap(each -> of(each).stream()).filter(text -> !text.isEmpty());
     }

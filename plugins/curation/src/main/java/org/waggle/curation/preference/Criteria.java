@@ -23,7 +23,7 @@ public sealed interface Criteria {
         }
     }
 
-    /** By agreement with a gold reward model; see {@link ConsistencyRule}. */
+    /** Curates preference pairs by their agreement with a gold reward model; see {@link ConsistencyRule}. */
     record Consistency(RewardRecipe reward, RewardRecipe gold, Optional<RewardRecipe> judge) implements Criteria {
         @Override
         public List<RewardRecipe> rewards() {

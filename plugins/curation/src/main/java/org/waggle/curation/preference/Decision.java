@@ -26,7 +26,7 @@ record Decision(Action action, String reason, Map<String, Double> targets) {
         this(action, reason, Map.of());
     }
 
-    /** Returns this decision with a drop in place of a flip. */
+    /** Returns this decision, except that a pair whose label would be flipped is dropped instead. */
     Decision withoutFlip() {
         return action == Action.FLIPPED ? new Decision(Action.DROPPED, reason) : this;
     }

@@ -24,9 +24,7 @@ import org.waggle.driver.dataset.validation.ReservedValues;
 import org.waggle.executor.task.BadRowAction;
 import org.waggle.executor.task.RowTask;
 
-/**
- * Reads and validates preference pairs by the rules of training, into {@link Rows#READ}.
- *
+/** Reads preference pairs into the schema {@link Rows#READ}, and validates them as training does.
  * @param hasTemplate whether the rewards read conversations
  */
 record PairReader(

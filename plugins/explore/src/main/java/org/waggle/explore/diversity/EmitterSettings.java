@@ -5,7 +5,7 @@ import org.waggle.common.data.Default;
 import org.waggle.common.data.Doc;
 import org.waggle.common.failure.Check;
 
-/** The local searches of SERENE and STAX. */
+/** The settings of emitters, the local searches that maximize reward in SERENE and STAX. */
 @Doc("Emitters: small elitist populations that maximize the return near a rewarded controller.")
 public record EmitterSettings(
         @Default("6") @Doc("Population size of an emitter.") int population,

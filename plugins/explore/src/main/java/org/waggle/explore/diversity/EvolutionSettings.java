@@ -5,7 +5,7 @@ import org.waggle.common.data.Default;
 import org.waggle.common.data.Doc;
 import org.waggle.common.failure.Check;
 
-/** The evolutionary algorithm that all four searches share. */
+/** The settings of the evolutionary algorithm in novelty search, TAXONS, SERENE and STAX. */
 @Doc("Novelty search over the weights of a controller with one hidden tanh layer.")
 public record EvolutionSettings(
         @Default("1000") @Doc("Episodes per step.") int evaluations,

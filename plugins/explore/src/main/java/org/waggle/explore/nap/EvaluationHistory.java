@@ -24,7 +24,7 @@ record EvaluationHistory(List<Integer> points, List<Double> values) implements S
         return values.stream().mapToDouble(Double::doubleValue).max().orElse(0);
     }
 
-    /** Returns scores in which the evaluated points have -∞. */
+    /** Returns a copy of the candidates' scores, with -∞ for the points that have already been evaluated. */
     double[] masked(double[] scores) {
         double[] masked = scores.clone();
         points.forEach(point -> masked[point] = Double.NEGATIVE_INFINITY);

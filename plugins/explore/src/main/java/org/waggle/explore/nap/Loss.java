@@ -7,10 +7,7 @@ import org.waggle.common.data.Moments;
 import org.waggle.common.data.Softmax;
 import org.waggle.explore.nap.Optimizer.Decision;
 
-/**
- * The loss of a decision: {@code -min(ρA, clip(ρ)A) + (V - G)² / 2 + supervisedWeight × CE}, where ρ is the probability
- * ratio and CE the mean cross-entropy of the buckets of the candidates that are not yet evaluated.
- *
+/** The loss for one choice of a point to evaluate: {@code -min(ρA, clip(ρ)A) + (V - G)² / 2 + supervisedWeight × CE}, where ρ is PPO's probability ratio. CE is the mean cross-entropy of predicting the binned function values of the candidates that are not yet evaluated.
  * @param reinforces false leaves only CE
  */
 record Loss(NeuralProcess process, TrainingSettings settings, boolean reinforces) {
@@ -22,7 +19,7 @@ record Loss(NeuralProcess process, TrainingSettings settings, boolean reinforces
      */
     record Example(Decision decision, double[] table, double advantage, double target) {}
 
-    /** Returns log₁₀ of the simple regret as a fraction of the task's range, or of the floor if that is larger. */
+    /** Returns log₁₀ of the normalized simple regret, (max - best) / (max - min) over the function values in {@code table}. The regret is first raised to at least {@code floor}. */
     static double logRegret(double[] table, double best, double floor) {
         DoubleSummaryStatistics range = Arrays.stream(table).summaryStatistics();
         double regret = best >= range.getMax() ? 0 : (range.getMax() - best) / (range.getMax() - range.getMin());

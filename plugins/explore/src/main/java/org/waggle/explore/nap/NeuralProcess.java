@@ -96,10 +96,7 @@ record NeuralProcess(LinearLayers network, double[][] points, int budget, int bu
         };
     }
 
-    /**
-     * Returns the output column of a candidate's acquisition logit; its bucket logits come next. Column 0 is the value
-     * estimate.
-     */
+    /** Returns the output column of a candidate's acquisition logit. The logits of the candidate's function value bins follow it. Column 0 is the value head's estimate. */
     int column(int point) {
         return 1 + point * (1 + buckets);
     }
@@ -110,7 +107,7 @@ record NeuralProcess(LinearLayers network, double[][] points, int budget, int bu
         return logits;
     }
 
-    /** Returns the predicted probabilities of a candidate's buckets. */
+    /** Returns the predicted distribution of a candidate's function value, as a probability for each histogram bin. */
     double[] distribution(float[] output, int point) {
         int from = column(point) + 1;
         double max = Double.NEGATIVE_INFINITY;
@@ -129,15 +126,12 @@ record NeuralProcess(LinearLayers network, double[][] points, int budget, int bu
         return probabilities;
     }
 
-    /**
-     * Returns the bucket of a scaled value. The buckets cover [-0.1, 1.1]; values outside go to the first or last
-     * bucket.
-     */
+    /** Returns the histogram bin of a scaled function value. The bins cover [-0.1, 1.1]; values outside go to the first or last bin. */
     int bucket(double value) {
         return (int) Math.max(0, Math.min(buckets - 1, (value - LOWEST) / RANGE * buckets));
     }
 
-    /** Returns each candidate's E[max(y - best, 0)], with y at the centers of the buckets. */
+    /** Returns each candidate's expected improvement E[max(y - best, 0)], with y at the bin centers of its predicted histogram. */
     double[] expectedImprovements(float[] output, double best) {
         double[] improvements = new double[points.length];
         for (int point = 0; point < points.length; point++) {

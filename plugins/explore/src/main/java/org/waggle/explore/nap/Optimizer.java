@@ -10,9 +10,7 @@ import org.waggle.common.data.Softmax;
 import org.waggle.executor.engine.loaded.TorchModule;
 import org.waggle.explore.nap.Nap.Acquisition;
 
-/**
- * Runs optimizations with fixed weights. The rounding depends on the batch, so batches must not depend on partitions.
- */
+/** Optimizes black-box functions with fixed network weights. Floating-point rounding depends on the batch, so batches must not depend on Spark's partitioning. */
 record Optimizer(NeuralProcess process, float[] weights, Acquisition acquisition) implements Serializable {
     /**
      * A function to optimize.
@@ -37,7 +35,7 @@ record Optimizer(NeuralProcess process, float[] weights, Acquisition acquisition
         GREEDY
     }
 
-    /** Returns the {@code budget} decisions of each problem. */
+    /** Optimizes the functions in one batch, and returns the {@code budget} choices of points made for each. */
     List<List<Decision>> run(List<Problem> problems, Mode mode) {
         List<EvaluationHistory> histories =
                 new ArrayList<>(Collections.nCopies(problems.size(), EvaluationHistory.EMPTY));

@@ -21,27 +21,25 @@ import org.waggle.flow.schedule.Scheduler;
 import org.waggle.flow.schedule.Transition;
 import org.waggle.flow.schedule.Vectors;
 
-/** Moves paths through the levels of a fixed number of steps, and turns them into completions. */
+/** Denoises latents in a fixed number of steps, and turns the finished denoising paths into completions. */
 public final class Chain {
-    /** The id of a trained token that is no denoising step. The ids of steps count from 0. */
+    /** The token id of an auxiliary loss term, which is not a denoising step. The token ids of denoising steps count from 0. */
     public static final int AUXILIARY_TOKEN = -1;
 
     private final DenoisingSession session;
     private final List<Level> levels;
     private final IntConsumer evaluated;
 
-    /**
-     * How a path takes a step.
-     *
-     * @param seed of the noise; paths that share it, and their latent, stay together
+    /** How a latent takes one denoising step.
+     * @param seed seed of the noise; paths with the same seed and latent remain identical
      * @param weight multiplies a stochastic step's log-probability; 0 leaves the step untrained
      */
     public record Move(Transition transition, Seed seed, double weight) {}
 
-    /** Chooses each path's move at each step. */
+    /** Chooses the transition, noise seed and training weight for each step of a denoising path. */
     @FunctionalInterface
     public interface Rule {
-        /** Returns the move. */
+        /** Returns how a path takes the given denoising step. */
         Move at(Particle path, int step);
     }
 
@@ -61,7 +59,7 @@ public final class Chain {
         return levels.size() - 1;
     }
 
-    /** Returns the level before a step. */
+    /** Returns the noise level at the start of a denoising step. */
     public Level level(int step) {
         return levels.get(step);
     }
@@ -75,27 +73,27 @@ public final class Chain {
         return Vectors.noise(session.codec().size(), seed.at("initial"));
     }
 
-    /** Returns a step with so much noise; see {@link Scheduler#step}. */
+    /** Returns the transition of a denoising step. {@code noise} is DDIM's η or a flow model's SDE noise level, and 0 is deterministic; see {@link Scheduler#step}. */
     public Transition noisy(int step, double noise) {
         return session.scheduler().step(level(step), after(step), noise);
     }
 
-    /** Returns a deterministic jump to a later level. */
+    /** Returns one deterministic transition that spans the denoising steps [from, to). */
     public Transition jump(int from, int to) {
         return session.scheduler().step(level(from), after(to - 1), 0);
     }
 
-    /** Returns the estimate of the clean sample before a step. */
+    /** Returns the transition from the latent at the start of a denoising step to the estimated clean sample. */
     public Transition clean(int step) {
         return session.scheduler().clean(level(step));
     }
 
-    /** Returns the rule of untrained steps with so much noise. */
+    /** Returns a rule whose denoising steps are not trained on. {@code noise} is DDIM's η or a flow model's SDE noise level, and 0 is deterministic. */
     public Rule untrained(double noise) {
         return (path, step) -> new Move(noisy(step, noise), path.seed(), 0);
     }
 
-    /** Returns the rule of the model's own pipeline. */
+    /** Returns a rule that denoises as the model's diffusers pipeline does. Its steps are not trained on. */
     public Rule usual() {
         return (path, step) -> new Move(session.scheduler().usual(level(step), after(step)), path.seed(), 0);
     }
@@ -127,7 +125,7 @@ public final class Chain {
                 .toArray(float[][]::new);
     }
 
-    /** Returns a path after a step, given its prediction. */
+    /** Advances a path by one denoising step, given the denoiser's prediction for it. */
     public Particle move(Particle path, float[] prediction, int step, Rule rule) {
         Move move = rule.at(path, step);
         float[] next =
@@ -146,14 +144,14 @@ public final class Chain {
                 : path.at(next);
     }
 
-    /** Returns paths after a step, given their predictions. */
+    /** Advances paths by one denoising step, given the denoiser's predictions for them. */
     public List<Particle> move(List<Particle> paths, float[][] predictions, int step, Rule rule) {
         return IntStream.range(0, paths.size())
                 .mapToObj(i -> move(paths.get(i), predictions[i], step, rule))
                 .toList();
     }
 
-    /** Returns paths after the steps [from, to). */
+    /** Runs the denoising steps [from, to), and returns the advanced paths. */
     public List<Particle> run(List<Particle> paths, int from, int to, Rule rule) {
         List<Particle> current = paths;
         for (int step = from; step < to; step++) {

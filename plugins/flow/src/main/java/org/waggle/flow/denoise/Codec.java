@@ -8,7 +8,7 @@ public interface Codec {
     /** Returns the number of values of a latent. */
     int size();
 
-    /** Returns the output of a latent. */
+    /** Decodes a clean latent to an image or a point. */
     Image decode(float[] latent);
 
     /** Backpropagates a gradient from the decoded output's values to the latent. */

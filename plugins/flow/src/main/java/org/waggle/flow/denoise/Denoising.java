@@ -19,7 +19,7 @@ import org.waggle.flow.image.Image;
 import org.waggle.flow.reward.DifferentiableReward;
 import org.waggle.flow.schedule.Vectors;
 
-/** A rollout of a diffusion policy, with what its samplers share: paths, rewards and costs. */
+/** A rollout of a diffusion policy. It provides the operations that all diffusion samplers need: creating denoising paths, scoring them and counting their cost. */
 public final class Denoising {
     private final Rollout rollout;
     private final DenoisingSession session;
@@ -39,12 +39,12 @@ public final class Denoising {
         rollout.spent(request, "denoiser_calls", 1);
     }
 
-    /** Returns its steps. */
+    /** Returns the chain of denoising steps. */
     public Chain chain() {
         return chain;
     }
 
-    /** Returns what decodes its latents. */
+    /** Returns the codec that decodes latents to outputs. */
     public Codec codec() {
         return session.codec();
     }
@@ -72,7 +72,7 @@ public final class Denoising {
         return paths;
     }
 
-    /** Returns the seed of what a group's paths have in common. */
+    /** Returns the seed of the noise that all denoising paths in this path's group share. */
     public Seed shared(Particle path) {
         return request(path).seed().at("shared");
     }
@@ -84,13 +84,13 @@ public final class Denoising {
                 .toList();
     }
 
-    /** Returns the completion of a path that left its group's common prefix at a step. */
+    /** Returns the completion of a finished denoising path, and records that the path branched off from the rest of its group at step {@code branch}. */
     public Completion completion(Particle path, int branch) {
         return chain.completion(path)
                 .as(path.sample(), new Origin(-1, branch, request(path).round()));
     }
 
-    /** Returns the paths at their estimates of the clean sample, given their predictions before a step. */
+    /** Returns the paths with each latent replaced by its estimated clean sample, given the denoiser's predictions at {@code step}. */
     public List<Particle> estimates(List<Particle> paths, float[][] predictions, int step) {
         return chain.move(paths, predictions, step, (path, any) -> new Chain.Move(chain.clean(step), path.seed(), 0));
     }
@@ -129,13 +129,13 @@ public final class Denoising {
         return codec().latentGradient(path.latent(), sum);
     }
 
-    /** Returns the gradient with respect to a path's latent before a step, given that of its prediction. */
+    /** Backpropagates a gradient from the denoiser's prediction at {@code step} to the path's input latent. */
     public float[] latentGradient(Particle path, int step, float[] gradient) {
         rollout.spent(path.request(), "denoiser_gradients", 1);
         return session.denoiser().latentGradients(List.of(chain.query(path, step)), new float[][] {gradient})[0];
     }
 
-    /** Returns the indices of paths by a key, in order. */
+    /** Groups the indices of the paths by key. Keys are in order of first occurrence. */
     public static <K> Map<K, List<Integer>> groups(List<Particle> paths, Function<Particle, K> key) {
         return IntStream.range(0, paths.size())
                 .boxed()

@@ -58,7 +58,7 @@ public final class DenoisingSession implements Generator, FkSteering.Steerable {
         return slots;
     }
 
-    /** Returns the terms of a training sequence's trained tokens. */
+    /** Returns the log-probability term of each trained token, decoded from the sequence's attachments. */
     public List<Term> terms(TrainingSequence sequence) {
         Attachment trajectory = sequence.attachments().get(TermCodec.NAME);
         List<Term> all = trajectory != null

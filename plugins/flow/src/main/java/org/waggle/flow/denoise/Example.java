@@ -22,7 +22,7 @@ public record Example(Image values, boolean isLatent, Seed seed) {
     static final String NAME = "example";
     private static final int HEADER_BYTES = Long.BYTES + 4 * Integer.BYTES;
 
-    /** Returns the attachments of a training sequence. */
+    /** Serializes this example as the attachments of a training sequence. */
     public Map<String, Attachment> attachments() {
         ByteBuffer out = ByteBuffer.allocate(HEADER_BYTES + values.values().length * Float.BYTES)
                 .putLong(seed.value());

@@ -29,7 +29,7 @@ public record Term(int token, DenoiserInput query, Transition transition, Kind k
         return new Term(token, query, Transition.PREDICTION, Kind.SQUARED, target, weight);
     }
 
-    /** Returns μ. */
+    /** Returns μ, the mean that the transition computes from the denoiser's prediction. */
     public float[] mean(float[] prediction) {
         return transition.mean(query.latent(), prediction);
     }

@@ -121,12 +121,12 @@ final class ComponentConfigs {
         return Objects.requireNonNull(configs.get(component), component);
     }
 
-    /** Returns the JSON of each configuration that differs from the stored file, by its path in the standard layout. */
+    /** Returns the JSON of each configuration that differs from the stored file, by its path in diffusers' standard folder layout. */
     Map<String, String> changed() {
         return changed;
     }
 
-    /** Returns a hint for each replaced value that affects sampling. */
+    /** Returns a hint to the user for each overridden configuration value that affects sampling. */
     List<String> hints() {
         return hints;
     }

@@ -108,12 +108,12 @@ final class ModelIndex {
         return Objects.requireNonNull(classes.get(component), component);
     }
 
-    /** Returns the path of a component's configuration in the standard layout. */
+    /** Returns the path of a component's configuration in diffusers' standard folder layout. */
     static String config(String component) {
         return component + (component.equals(SCHEDULER) ? "/scheduler_config.json" : "/config.json");
     }
 
-    /** Returns the path of a component's weights in the standard layout. */
+    /** Returns the path of a component's weights in diffusers' standard folder layout. */
     static String weights(String component) {
         return component
                 + (component.startsWith("text_encoder")
@@ -121,7 +121,7 @@ final class ModelIndex {
                         : "/diffusion_pytorch_model.safetensors");
     }
 
-    /** Maps a path in the standard layout to the actual path in this folder. Early DDPM folders have no subfolders. */
+    /** Maps a path in diffusers' standard folder layout to the actual path in this folder. Early DDPM folders have no subfolders. */
     String stored(String file) {
         boolean isFlat = classes.size() == 2
                 && !reader.folder().has(config("unet"))
@@ -129,7 +129,7 @@ final class ModelIndex {
         return isFlat ? file.substring(file.indexOf('/') + 1) : file;
     }
 
-    /** Returns the paths of the components' configurations and tokenizer files, in the standard layout. */
+    /** Returns the paths of the components' configurations and tokenizer files, in diffusers' standard folder layout. */
     List<String> smallFiles() {
         return classes.keySet().stream()
                 .flatMap(name -> name.startsWith("tokenizer")

@@ -21,7 +21,7 @@ public record Image(int channels, int height, int width, float[] values) {
     /** The media type of points: a list of coordinates. */
     public static final String POINT = "application/json";
 
-    /** Returns a point. */
+    /** Returns a point in n dimensions, represented as one pixel with n channels. */
     public static Image point(float[] coordinates) {
         return new Image(coordinates.length, 1, 1, coordinates);
     }

@@ -5,7 +5,7 @@ import java.util.function.IntToDoubleFunction;
 import org.waggle.common.data.Group;
 import org.waggle.common.data.Moments;
 
-/** Standardized rewards, as the diffusion papers clamp them. */
+/** Standardizes rewards, and clamps the resulting advantages as the diffusion RL papers do. */
 final class ZScores {
     private static final double LIMIT = 5;
 

@@ -52,7 +52,7 @@ final class Declaration {
         return weight(module + ".weight", Role.OTHER, size).weight(module + ".bias", Role.OTHER, size);
     }
 
-    /** Two linear layers, as {@code embedded} in image_blocks.py reads them. */
+    /** Declares the two linear layers of an embedding MLP, which {@code embedded} in image_blocks.py reads. */
     Declaration embedder(String module, int inputs, int outputs) {
         return dense(module + ".linear_1", inputs, outputs).dense(module + ".linear_2", outputs, outputs);
     }

@@ -10,10 +10,8 @@ import org.waggle.executor.policy.InitialWeights;
 import org.waggle.executor.policy.PolicyCache;
 import org.waggle.executor.policy.WeightPieces;
 
-/**
- * A network with the source of its weights.
- *
- * @param id differs between different weights
+/** One network of a model, with the source of its weights.
+ * @param id identifies the weights
  */
 public record Part(ModuleDefinition module, InitialWeights weights, String id) implements Serializable {
     /** Returns the size of its weights once loaded. */

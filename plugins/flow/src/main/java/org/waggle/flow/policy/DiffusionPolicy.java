@@ -57,7 +57,7 @@ final class DiffusionPolicy implements Policy, Denoiser {
                 this, shape.pipeline().scheduler(), shape.pipeline().space().codec(settings), slots);
     }
 
-    /** Returns a session whose batches fit a backward pass. */
+    /** Returns a denoising session whose batch size fits the token budget of one backward pass. */
     private DenoisingSession session(TokenBatch batch) {
         return session(Math.max(1, batch.source().passTokens() / shape.tokensPerStep()));
     }

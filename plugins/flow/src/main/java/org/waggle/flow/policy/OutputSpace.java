@@ -34,9 +34,7 @@ public record OutputSpace(
         return output.size() == output.channels();
     }
 
-    /**
-     * Returns an example in the shape of the outputs.
-     *
+    /** Returns a training image converted to the size and channels of the model's outputs.
      * @throws RunException if it is a point for a model of images, or the reverse
      */
     Image fitted(Image image) {
@@ -51,7 +49,7 @@ public record OutputSpace(
         return image.fitted(output.height(), output.width()).withChannels(output.channels());
     }
 
-    /** Returns its codec on a device. */
+    /** Returns the codec between latents and outputs, running on the given device. */
     public Codec codec(ComputeSettings settings) {
         return new OnDevice(this, settings);
     }

@@ -53,7 +53,7 @@ public record TextConditioning(List<Encoder> encoders, int length) implements Se
         }
     }
 
-    /** Returns the files of the tokenizer that prompts are stored in: the first encoder's. */
+    /** Returns the files of the first text encoder's tokenizer, whose token ids are used to store prompts. */
     Map<String, String> tokenizerFiles() {
         return encoders.isEmpty() ? NO_TOKENIZER : encoders.get(0).tokenizerFiles();
     }

@@ -50,7 +50,7 @@ public record Branching(
         return run.completion(path, branch(run.step()));
     }
 
-    /** Returns the first step after the shared ones. At least two remain, since the last is not trained. */
+    /** Returns the denoising step at which a group's paths diverge. At least two steps remain from there, since the final step is not trained on. */
     int branch(StepContext context) {
         int first = (int) Math.max(2, Math.round(firstShare * steps));
         return steps - first - (int) ((steps - first + 1) * context.progress());

@@ -73,7 +73,7 @@ public record Granular(
                 (path, step) -> new Chain.Move(chain.noisy(step, step == branch(path) ? noise : 0), path.seed(), 1));
     }
 
-    /** Returns the paths finished again from just after their stochastic step, skipping levels. */
+    /** Denoises each path again from just after its stochastic step, in deterministic jumps of {@code stride} steps. */
     private List<Particle> coarse(Denoising run, List<Particle> paths, int stride) {
         Chain chain = run.chain();
         Particle[] finished = new Particle[paths.size()];

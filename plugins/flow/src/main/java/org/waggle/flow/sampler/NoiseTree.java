@@ -97,7 +97,7 @@ public record NoiseTree(
         return path;
     }
 
-    /** Returns the index, within its group, of a leaf's ancestor after so many branchings. */
+    /** Returns the index, within the group, of a leaf's ancestor at tree depth {@code branchings}. */
     private int node(Particle leaf, int branchings) {
         return leaf.sample() >> (depth - branchings);
     }

@@ -83,7 +83,7 @@ final class BetaProcess implements Serializable {
                 .toArray();
     }
 
-    /** Returns the betas under which ᾱ follows a function on [0, 1]. */
+    /** Returns the beta schedule whose cumulative product ᾱ follows {@code alpha}, a function of time in [0, 1]. */
     private static double[] decaying(int steps, DoubleUnaryOperator alpha) {
         return IntStream.range(0, steps)
                 .mapToDouble(t -> Math.min(
@@ -132,7 +132,7 @@ final class BetaProcess implements Serializable {
         }
     }
 
-    /** Returns the estimate of the clean sample. */
+    /** Returns the coefficients that estimate the clean sample from a latent and the denoiser's prediction. */
     Affine estimate(Level at) {
         return switch (prediction) {
             case "epsilon" -> new Affine(1 / at.signal(), -at.noise() / at.signal());
@@ -141,7 +141,7 @@ final class BetaProcess implements Serializable {
         };
     }
 
-    /** See {@link Scheduler#target}. */
+    /** Returns the denoiser's training target: the noise, the clean sample or the velocity; see {@link Scheduler#target}. */
     float[] target(Level at, float[] clean, float[] epsilon) {
         return switch (prediction) {
             case "epsilon" -> epsilon;

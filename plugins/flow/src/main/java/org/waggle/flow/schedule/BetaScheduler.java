@@ -26,7 +26,7 @@ public final class BetaScheduler implements Scheduler {
     private final boolean hasLargeVariance;
     private final boolean endsClean;
 
-    /** Empty unless DDIM replaces the folder's scheduler. */
+    /** The hint to the user that DDIM replaces the model's own scheduler; empty if it does not. */
     private final String replacement;
 
     private BetaScheduler(ConfigNode config, SchedulerClass type) {
@@ -102,10 +102,7 @@ public final class BetaScheduler implements Scheduler {
         return endsClean ? BetaProcess.CLEAN : process.at(0);
     }
 
-    /**
-     * Returns the training timestep of a sampling step. Operations follow NumPy's order, so that halves round the same
-     * way.
-     */
+    /** Returns the training timestep of a sampling step. Operations follow NumPy's order, so that values ending in .5 round as in diffusers. */
     private int timestep(int step, int steps) {
         int left = steps - 1 - step;
         double all = process.timesteps();

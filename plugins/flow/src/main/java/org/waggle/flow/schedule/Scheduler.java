@@ -6,7 +6,7 @@ import java.util.Optional;
 
 /** A model's noise process, and what its denoiser predicts. */
 public interface Scheduler extends Serializable {
-    /** Returns the levels of a number of steps, from the noisiest to the final one; [steps + 1]. */
+    /** Returns the noise levels for sampling in {@code steps} steps, noisiest first; [steps + 1]. */
     List<Level> levels(int steps);
 
     /**
@@ -25,7 +25,7 @@ public interface Scheduler extends Serializable {
     /** Returns the maximum number of steps. */
     int maxSteps();
 
-    /** Returns the level for a denoising loss, given a uniform draw from [0, 1). */
+    /** Returns the noise level at which to compute a denoising loss, given a uniform random number in [0, 1). */
     Level level(double uniform);
 
     /**
@@ -35,7 +35,7 @@ public interface Scheduler extends Serializable {
      */
     Transition step(Level from, Level to, double noise);
 
-    /** Returns the step of the model's own pipeline. */
+    /** Returns the transition between two noise levels that the model's diffusers pipeline uses. */
     default Transition usual(Level from, Level to) {
         return step(from, to, 0);
     }

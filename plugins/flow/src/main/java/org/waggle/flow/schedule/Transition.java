@@ -29,12 +29,12 @@ public record Transition(Affine direct, double cleanWeight, Affine clean, double
         return std == 0 ? mean(x, p) : Vectors.sum(1, mean(x, p), std, Vectors.noise(x.length, seed));
     }
 
-    /** Returns the gradient with respect to p, given that with respect to the mean. */
+    /** Backpropagates a gradient from the transition's mean to the denoiser's prediction p. */
     public float[] predictionGradient(float[] x, float[] p, float[] gradient) {
         return pulledBack(x, p, gradient, direct.ofPrediction(), clean.ofPrediction());
     }
 
-    /** Returns the gradient with respect to x at fixed p, given that with respect to the mean. */
+    /** Backpropagates a gradient from the transition's mean to the latent x, holding the prediction p fixed. */
     public float[] latentGradient(float[] x, float[] p, float[] gradient) {
         return pulledBack(x, p, gradient, direct.ofLatent(), clean.ofLatent());
     }

@@ -7,7 +7,7 @@ import org.waggle.common.data.Seed;
 public final class Vectors {
     private Vectors() {}
 
-    /** Returns a vector by its components. */
+    /** Builds a vector by computing each component from its index. */
     public static float[] of(int size, IntToDoubleFunction component) {
         float[] values = new float[size];
         for (int i = 0; i < size; i++) {

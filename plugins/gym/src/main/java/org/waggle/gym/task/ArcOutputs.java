@@ -196,7 +196,7 @@ final class ArcOutputs {
         return output;
     }
 
-    /** Blocks take the colours at the left end, in order. */
+    /** Recolours the blocks from a palette, which is the row's first block: the n-th block after it gets the colour of the n-th cell. */
     static int[] coloredFromPalette(int[] row) {
         int[] output = row.clone();
         List<ArcBlock> blocks = ArcBlock.of(row);
@@ -250,7 +250,7 @@ final class ArcOutputs {
         return output;
     }
 
-    /** A block is repeated from each seed to the end of the row. */
+    /** Repeats the block outwards from each single-cell marker to the end of the row, in the marker's colour and with gaps of one cell. */
     static int[] repeatedFromSeeds(int[] row) {
         int[] output = row.clone();
         List<ArcBlock> blocks = ArcBlock.of(row);

@@ -56,9 +56,9 @@ public record GymTask(
 
     /** The format of SFT completions. */
     public enum Reply {
-        /** {@code 92}. */
+        /** The bare answer, such as {@code 92}. */
         PLAIN,
-        /** {@code <answer>92</answer>}. */
+        /** The answer in tags, such as {@code <answer>92</answer>}. */
         TAGGED
     }
 

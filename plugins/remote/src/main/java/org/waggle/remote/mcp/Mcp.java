@@ -61,7 +61,7 @@ public record Mcp(
         Check.that(tools.stream().distinct().count() == tools.size(), "tools", tools, "must not repeat a name");
     }
 
-    /** A server whose outages fail the episode. */
+    /** Creates an MCP environment in which a tool error fails the episode only if it indicates an outage. */
     public Mcp(
             List<String> command,
             String url,

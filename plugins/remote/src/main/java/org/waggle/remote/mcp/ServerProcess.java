@@ -51,7 +51,7 @@ final class ServerProcess implements AutoCloseable {
      */
     private final ExecutorService writer = Background.pool("waggle-mcp-stdin", 1);
 
-    /** Starts the process, whose lines go to the consumer on another thread. */
+    /** Starts the process, and passes each line of its output to {@code lines} on another thread. */
     ServerProcess(List<String> command, Consumer<String> lines) {
         process = start(command);
         input = process.outputWriter(UTF_8);

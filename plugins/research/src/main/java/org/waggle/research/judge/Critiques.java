@@ -107,7 +107,7 @@ public record Critiques(
         return Critique.ofGroup(group, accuracy, "", critiques, generator);
     }
 
-    /** Returns the question of each sample. */
+    /** Returns the judge's prompt and the correct verdict for each critique to be sampled. */
     private List<LabelledQuestion> questions(JudgeReward writer, Group group, Seed seed) {
         if (writer.compares()) {
             List<LabelledQuestion> orders = LabelledQuestion.bothOrders(writer, group, "");

@@ -88,7 +88,7 @@ public record Contrastive(
         return new ItemLoss(loss, derivatives, ranking.sums());
     }
 
-    /** Returns derivatives with a row for each of the sequence's values. */
+    /** Returns the derivatives, padded with rows of zeros to match the number of rows in {@code sequence.values()}. */
     private static Derivatives widened(Derivatives known, TokenArrays sequence) {
         float[][] rows = Arrays.copyOf(known.values(), sequence.values().length);
         for (int row = known.values().length; row < rows.length; row++) {

@@ -24,7 +24,7 @@ record PosteriorState(byte[] bytes) {
         return buffer.array();
     }
 
-    /** Returns the one comparison that some bytes encode. */
+    /** Deserializes a single pairwise comparison. */
     static Comparison comparison(byte[] encoded) {
         return Comparison.read(ByteBuffer.wrap(encoded).asDoubleBuffer(), encoded.length / Double.BYTES - 2);
     }

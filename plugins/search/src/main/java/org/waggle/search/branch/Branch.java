@@ -13,10 +13,7 @@ import org.waggle.common.spi.DecodingSession.Bias;
 import org.waggle.common.spi.DecodingSession.Candidates;
 import org.waggle.executor.sampler.SampledTokens;
 
-/**
- * One sequence of a {@link Search}, in a slot of its own. {@link #sample} and {@link #peek} only request work, which is
- * done together with that of other branches before the search resumes.
- */
+/** One sequence of a {@link Search}, in its own slot of the decoding batch. {@link #sample} and {@link #peek} only queue work, which is batched with the work of other branches before the search resumes. */
 public final class Branch {
     private final int slot;
     private SampledTokens tokens;
@@ -52,7 +49,7 @@ public final class Branch {
         sampling = isFinished() ? null : new Sampling(settings, seed, bias, until);
     }
 
-    /** Requests the {@link #candidates} for the next token: the {@code top} most likely ones, then the named ones. */
+    /** Requests the {@link #candidates} for the next token: the {@code top} most likely tokens, followed by the token ids in {@code named}. */
     public void peek(int top, int[] named, double temperature) {
         peek = new Peek(top, named, temperature);
     }
@@ -77,7 +74,7 @@ public final class Branch {
         return tokens.isFinished();
     }
 
-    /** Returns the tokens so far, at least one. */
+    /** Returns the tokens sampled so far as a completion. At least one token must have been sampled. */
     public Completion completion() {
         return tokens.completion();
     }

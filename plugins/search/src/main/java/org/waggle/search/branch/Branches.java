@@ -34,12 +34,12 @@ public final class Branches {
         return rollout.requests().get(request);
     }
 
-    /** Returns the index of its request in the rollout. */
+    /** Returns the index of this search's sampling request among the rollout's requests. */
     public int requestIndex() {
         return request;
     }
 
-    /** Returns whether any branch waits for requested work. */
+    /** Returns whether any branch has a pending request to sample or to peek at next-token candidates. */
     public boolean areBusy() {
         return all.stream().anyMatch(Branch::isBusy);
     }

@@ -41,7 +41,7 @@ public final class SearchBatch {
 
     private record Live(Branches branches, Search search) {}
 
-    /** A batch whose completions end by the length limit and stop strings of the settings. */
+    /** Creates an empty batch of searches. {@code settings} supplies the length limit and stop strings of all completions. */
     public SearchBatch(Rollout rollout, SamplingSettings settings) {
         this.rollout = rollout;
         this.session = rollout.policy();
@@ -121,7 +121,7 @@ public final class SearchBatch {
         }
     }
 
-    /** Runs all requested peeks, and returns whether there were any. */
+    /** Computes the next-token candidates for all branches that requested them, and returns whether there were any such branches. */
     private boolean peek() {
         Map<List<Number>, List<Branch>> alike =
                 grouped(branch -> branch.peeking().map(peek -> List.of(peek.top(), peek.temperature())));

@@ -73,7 +73,7 @@ public record LabelBeams(
         batch.run();
     }
 
-    /** Alternates between a peek at the allowed tokens and a step that forces the best ones. */
+    /** A beam search that alternates between reading the probabilities of the allowed next tokens and extending the beams by the best tokens. */
     private final class Beams implements Search {
         private final Branches branches;
         private final LabelTrie trie;

@@ -22,7 +22,7 @@ public final class ParticleWeights {
      */
     private record Lineage(double reward, double logPotentials, double logWeight) {}
 
-    /** Equal weights; the seed is the sample's. */
+    /** Creates equal weights for all particles; {@code seed} is the seed of the sample being generated. */
     public ParticleWeights(FkSteering steering, Seed seed) {
         this.steering = steering;
         this.seed = seed;

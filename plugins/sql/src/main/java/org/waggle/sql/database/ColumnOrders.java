@@ -7,7 +7,7 @@ import java.util.Set;
 import java.util.function.Predicate;
 import java.util.stream.IntStream;
 
-/** Searches for the orders of a result's columns under which its rows are among the expected ones. */
+/** Searches for a permutation of a query result's columns under which every row matches an expected row. */
 public final class ColumnOrders {
     /**
      * Number of comparisons after which the search gives up. It suffices for 60 distinct columns in any order, but

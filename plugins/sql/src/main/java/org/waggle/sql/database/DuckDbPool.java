@@ -64,7 +64,7 @@ final class DuckDbPool {
         return pool;
     }
 
-    /** Waits for an instance, and works on a fresh connection to it. */
+    /** Waits for a free DuckDB instance, and runs {@code work} on a new connection to it. */
     <T> T withConnection(Work<T> work) throws QueryException {
         DuckDBConnection instance = take();
         return deadline.await(() -> on(instance, work));

@@ -13,7 +13,7 @@ final class Slots {
         free = new Semaphore(count, true);
     }
 
-    /** Waits for a slot, and then for the work until its deadline. */
+    /** Waits until the concurrency limit allows another query, then runs {@code work} within the deadline. */
     <T> T run(Deadline deadline, Deadline.Work<T> work) throws QueryException {
         try {
             free.acquire();

@@ -68,7 +68,7 @@ public final class SqlText {
         return tokens.stream().map(Token::text).collect(Collectors.joining(" "));
     }
 
-    /** Returns the greatest number of open brackets. */
+    /** Returns the statement's maximum bracket nesting depth. */
     int nesting() {
         int depth = 0;
         int deepest = 0;

@@ -28,13 +28,13 @@ record SqliteSandbox(SQLiteConnection connection, SqlLimits limits) {
         rightstr square stdev strfilter upper_quartile variance\
         """.split(" "));
 
-    /** The table-valued form of a PRAGMA, unless it describes tables. */
+    /** Matches SQLite's table-valued {@code pragma_*} functions, except those that describe tables, indexes and foreign keys. */
     private static final Pattern PRAGMA = Pattern.compile(
             "(?i)\\bpragma_(?!(?:table_x?info|table_list|foreign_key_list|index_list|index_x?info)\\b)\\w+");
 
     private static final Set<String> CALLS = Set.of("Function", "PureFunc", "AggStep", "AggFinal", "AggValue");
 
-    /** Besides calls, the instructions that can allocate a long string or blob. */
+    /** The SQLite opcodes, other than function calls, that can allocate a long string or blob. */
     private static final Set<String> ALLOCATING =
             Set.of("Cast", "Column", "Concat", "Copy", "MakeRecord", "RowData", "SorterData", "VColumn");
 

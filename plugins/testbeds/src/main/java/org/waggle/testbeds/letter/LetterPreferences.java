@@ -61,7 +61,7 @@ public record LetterPreferences(
         return "letter-preferences";
     }
 
-    /** Returns 0, since the SFT completions are already mediocre. */
+    /** Returns 0: the SFT completions are mediocre by design, so no noise is added to them. */
     @Override
     public double demonstrationNoise() {
         return 0;

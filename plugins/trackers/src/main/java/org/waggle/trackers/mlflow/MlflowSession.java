@@ -113,7 +113,7 @@ final class MlflowSession implements TrackingSession {
         return run.tags().getOrDefault(TABLES, "").contains('"' + TABLE + '"');
     }
 
-    /** Returns the list of logged tables with ours added. A run from MLFLOW_RUN_ID may already have others. */
+    /** Returns the MLflow run's JSON list of logged tables, with the table of samples added. A run given by MLFLOW_RUN_ID may already list other tables. */
     private String tables() {
         String listed = run.tags().getOrDefault(TABLES, "[]");
         String entry = "{\"path\": \"%s\", \"type\": \"table\"}".formatted(TABLE);

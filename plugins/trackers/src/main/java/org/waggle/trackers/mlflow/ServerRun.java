@@ -29,7 +29,7 @@ record ServerRun(String id, String artifacts, Map<String, Long> newest, Map<Stri
     private static final String RUN_ID = "run_id";
     private static final String EXPERIMENT_ID = "experiment_id";
 
-    /** Tag of a server run that a run folder logs to. */
+    /** Name of the tag that marks an MLflow run as the logging target of a Waggle run folder. */
     private static final String OWNER = "waggle.run";
 
     /**

@@ -12,10 +12,7 @@ import org.waggle.common.spi.TrackedSample;
 import org.waggle.common.spi.TrackedStep;
 import org.waggle.common.spi.TrackingSession;
 
-/**
- * Writes one event file, {@code tensorboard/events.out.tfevents.TIME.waggle}. It continues the files of earlier starts,
- * and invalidates their events from its own first step on.
- */
+/** Writes one TensorBoard event file, {@code tensorboard/events.out.tfevents.TIME.waggle}. When a run resumes, the new file continues the older files, and invalidates their events at or after its own first step. */
 final class EventFile implements TrackingSession {
     private final int given;
     private final OutputStream out;
