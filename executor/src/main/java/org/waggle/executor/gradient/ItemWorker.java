@@ -81,7 +81,7 @@ public record ItemWorker(List<Guarded<AdvantageEstimator>> estimators, Behaviour
         return advantages;
     }
 
-    /** Whether an estimator leaves tokens out of the loss, so that their number is known only from the items. */
+    /** Returns whether any advantage estimator masks tokens out of the loss. The number of trained tokens is then known only after the training items are built. */
     public boolean choosesTokens() {
         return estimators.stream().anyMatch(estimator -> estimator.component().choosesTokens());
     }

@@ -45,7 +45,7 @@ public record LabelWorker(Guarded<Task> task, Seed runSeed, int maxPositions, Re
     }
 
     private record Labelled(Problem problem, LabelledReply reply) {
-        /** The steps as the dataset lists them; empty if the separator defines them. */
+        /** Returns the reasoning steps that the dataset row lists; empty if the completion is split at the step separator instead. */
         List<String> steps() {
             List<String> steps = new ArrayList<>();
             ReservedExtra.json(problem, ReservedExtra.STEPS).forEach(step -> steps.add(step.asText()));

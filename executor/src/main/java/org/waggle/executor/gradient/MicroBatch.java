@@ -42,15 +42,12 @@ final class MicroBatch {
         this.positions = sequences.stream().mapToInt(this::positions).sum();
     }
 
-    /**
-     * Returns a micro-batch whose values at each position are all of a decoder's value head outputs, followed by its
-     * final hidden state.
-     */
+    /** Returns a micro-batch that reads, at each position, all of a decoder's value head outputs followed by its final hidden state. */
     static MicroBatch withHiddenStates(List<TrainingItem> items, TextShape model) {
         return new MicroBatch(items, model.values() + model.hidden(), true);
     }
 
-    /** Returns the number of positions that a sequence takes in the flat row. */
+    /** Returns the number of positions that a sequence takes in the micro-batch's concatenated per-token arrays. */
     private int positions(TrainingSequence sequence) {
         return sequence.tokens().length + (values > 0 ? 1 : 0);
     }
@@ -130,7 +127,7 @@ final class MicroBatch {
         return cut;
     }
 
-    /** Adds the token accuracy and the entropy of trained tokens. As in TRL, a pair's accuracy is its chosen side's. */
+    /** Adds the next-token accuracy and the entropy of the trained tokens to the metrics. As in TRL, the accuracy of a preference pair counts only the chosen completion. */
     void reportPredictions(TokenScores scores, boolean arePairs, WeightedSums sums) {
         int at = 0;
         for (TrainingItem item : items) {

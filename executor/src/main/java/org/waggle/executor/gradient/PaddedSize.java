@@ -4,10 +4,7 @@ import java.util.Arrays;
 import org.waggle.executor.engine.RowPadding;
 import org.waggle.executor.engine.SequenceCost;
 
-/**
- * Measures the padded rows of a growing micro-batch, as {@code TokenBatch} lays them out. Adjacent sequences with the
- * same prompt are one root and a branch each; any other sequence is a root.
- */
+/** Tracks the size of a growing micro-batch after {@code TokenBatch} pads its rows. Adjacent sequences with the same prompt take one shared prompt row (a root) and one completion row each (a branch). Any other sequence takes a single root row. */
 final class PaddedSize {
     private Rows earlierRoots = new Rows(0, 0);
     private Rows roots = earlierRoots;

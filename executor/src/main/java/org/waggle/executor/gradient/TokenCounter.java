@@ -15,10 +15,9 @@ import org.waggle.common.spi.Batch.TokenValues;
 
 /** Builds a histogram of a per-token quantity over the unmasked tokens, for a {@link Quantile}. */
 public sealed interface TokenCounter extends Serializable {
-    /**
-     * Adds the tokens of a group to the histogram.
+    /** Adds the per-token values of a group to the histogram {@code counts}. A value's histogram bucket is given by its upper 16 bits.
      *
-     * @param halves the buckets (upper 16 bits) whose values are counted exactly; empty to count all values by bucket
+     * @param halves the buckets whose values are counted individually; empty to count all values by bucket
      */
     void count(ScoredGroup group, Set<Integer> halves, Map<Integer, Long> counts);
 

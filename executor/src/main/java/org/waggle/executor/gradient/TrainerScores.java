@@ -50,7 +50,7 @@ public record TrainerScores(int microBatchTokens) implements Serializable {
         });
     }
 
-    /** Zeroes the scores of observations in place. */
+    /** Sets the scores of untrained tokens, such as an environment's observations, to 0 in place. */
     private static float[] masked(float[] scores, TokenTrace trace) {
         for (int token = 0; token < scores.length; token++) {
             scores[token] = trace.trained()[token] ? scores[token] : 0;

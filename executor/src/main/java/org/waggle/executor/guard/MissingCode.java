@@ -6,7 +6,7 @@ import java.util.Optional;
 public final class MissingCode {
     private MissingCode() {}
 
-    /** Returns what the user can do about a failure; empty if it has another cause. */
+    /** Returns advice for a failure caused by a missing or incompatible class; empty for any other failure. */
     public static Optional<String> advice(Throwable failure) {
         boolean isMissing = failure instanceof ClassNotFoundException
                 || failure.getCause() instanceof ClassNotFoundException

@@ -17,13 +17,13 @@ import org.waggle.common.storage.LocalFiles;
  * @param root absolute path of the cache
  */
 public record HubCache(Path root) {
-    /** Returns the id at its cached commit, whose snapshot may be incomplete; empty if there is none. */
+    /** Returns the model id with its revision resolved to a cached commit hash; empty if the cache has no snapshot of that revision. The snapshot may lack files. */
     public Optional<HubId> pinned(HubId id) {
         return Optional.of(id.isPinned() ? id : id.at(commit(id)))
                 .filter(pinned -> pinned.isPinned() && Files.isDirectory(snapshot(pinned)));
     }
 
-    /** Returns the folder of a pinned id, whether or not it exists. */
+    /** Returns the cache folder of a model id whose revision is a commit hash. The folder need not exist. */
     public Path snapshot(HubId pinned) {
         return root.resolve(pinned.folderName()).resolve("snapshots").resolve(pinned.revision());
     }

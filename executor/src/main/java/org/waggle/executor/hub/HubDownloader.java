@@ -37,8 +37,7 @@ public record HubDownloader(HubEnvironment environment) {
                 sys.exit(f"Error: {type(error).__name__}: {error}")
             """.formatted(NOT_INSTALLED);
 
-    /**
-     * Downloads those of the files that the repository has.
+    /** Downloads the given files from a Hub repository, skipping any that the repository lacks.
      *
      * @param files names or glob patterns
      * @throws RunException if no client is installed, or the download fails

@@ -45,7 +45,7 @@ public record EpisodeRunner(Guarded<Environment> environment, EpisodeRecipe limi
                 new Guarded<>(name, bound, recipe.engine().componentTimeoutSeconds()), recipe.episodes());
     }
 
-    /** Returns the default limit on all turns and observations of an episode together. */
+    /** Returns the default token limit of an episode, counting all its turns and observations. */
     public static int defaultMaxTokens(ModelSpec model) {
         return Math.min(MAX_TOKENS, model.text().maxPositions() / 2);
     }

@@ -122,7 +122,7 @@ public record JudgeModel(
         }
     }
 
-    /** Returns the same settings for a model in another folder. */
+    /** Returns a copy that loads the model from the given folder. */
     public JudgeModel at(String folder) {
         return new JudgeModel(folder, answer, prompting, variables, precision, quantization, threads);
     }

@@ -34,7 +34,7 @@ final class Scope {
         names.put(name, value);
     }
 
-    /** Assigns a value to one target, or unpacks it into several. */
+    /** Assigns a value to one variable, or unpacks its items into several variables. */
     void set(List<String> targets, Object value) {
         if (targets.size() == 1) {
             set(targets.get(0), value);

@@ -55,7 +55,7 @@ public record AdapterConfig(JsonNode root, String path) {
             "kasa_config",
             "monteclora_config");
 
-    /** Keys accepted with any value: they describe training, provenance, scaling or what the tensors already show. */
+    /** Configuration keys that are accepted with any value. They describe training, provenance, scaling, or facts that can be read from the adapter's tensors. */
     private static final Set<String> HARMLESS = Set.of(
             "target_modules",
             "exclude_modules",
@@ -129,7 +129,7 @@ public record AdapterConfig(JsonNode root, String path) {
         return root.path("revision").asText("");
     }
 
-    /** Returns how stacked experts are stored. */
+    /** Returns which stacked mixture-of-experts weights the adapter targets, and their LoRA ranks. */
     FusedExperts experts() {
         Set<String> stacks = new TreeSet<>();
         names(PARAMETERS).forEach(name -> stacks.add(name.substring(name.lastIndexOf('.') + 1)));
@@ -199,7 +199,7 @@ public record AdapterConfig(JsonNode root, String path) {
                 || PLAIN_INITS.contains(beginning.textValue().toLowerCase(Locale.ROOT));
     }
 
-    /** Accepts known keys, numbers and strings; newer PEFT versions enable new variants with a boolean or an object. */
+    /** Returns whether a configuration entry is safe to accept: its key is known, or its value is a number or a string. Newer PEFT versions enable new LoRA variants with a boolean or an object. */
     private static boolean isHarmless(String key, JsonNode value) {
         return HARMLESS.contains(key) || value.isNumber() || value.isTextual();
     }

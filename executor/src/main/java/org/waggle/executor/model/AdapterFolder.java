@@ -112,7 +112,7 @@ record AdapterFolder(Storage storage, Path folder, String baseRevision) {
                 : experts.weights(own, trained);
     }
 
-    /** Returns the rows of the classification head; 0 for a language model's adapter. */
+    /** Returns the number of outputs of the adapter's classification head; 0 for a language model's adapter. */
     private int labels() {
         try (WeightFiles files = WeightFiles.open(storage, weights())) {
             return Stream.of("score", "classifier", "classifier.out_proj")
@@ -150,7 +150,7 @@ record AdapterFolder(Storage storage, Path folder, String baseRevision) {
         return AdapterConfig.read(new ModelFolder(storage, folder).text(AdapterConfig.FILE), path);
     }
 
-    /** Returns the hub id of the base, unless a folder has that name. */
+    /** Returns the Hub id of the adapter's base model; empty if the base model's name refers to a local folder. */
     Optional<HubId> hubBase() {
         return hubBase(config());
     }

@@ -28,11 +28,9 @@ final class ClassifierHead {
                 : ParameterLayout.VALUES;
     }
 
-    /**
-     * Moves the pooler into the head if it is new. LoRA then trains and saves it, instead of freezing random weights
-     * that nobody else could reproduce.
+    /** Returns a shape that counts an encoder's pooler layer as part of the classification head if the pooler is newly initialized. LoRA then trains and saves the pooler, instead of freezing random weights that other libraries could not reproduce.
      *
-     * @param isNew tests a weight by name
+     * @param isNew tests by name whether a weight is newly initialized
      */
     static TextShape withPooler(TextShape shape, Predicate<String> isNew) {
         if (!(shape instanceof NetworkShape encoder && encoder.network().head() instanceof Head.Classifier head)) {
@@ -51,10 +49,7 @@ final class ClassifierHead {
                 encoder.valueBias());
     }
 
-    /**
-     * Returns an adapter's base model with a new pooler moved into the head, because the adapter may hold the pooler's
-     * weights. The stored weights are remapped to the changed parameter layout.
-     */
+    /** Returns an adapter's base model in which a newly initialized pooler layer counts as part of the classification head, because the adapter may hold the pooler's weights. The stored weights are remapped to the changed parameter layout. */
     static Model withPooler(Model base, Predicate<String> isNew) {
         ModelSpec spec = base.spec();
         TextShape shape = withPooler(spec.text(), isNew);
@@ -73,7 +68,7 @@ final class ClassifierHead {
                 base.hints());
     }
 
-    /** Returns the parameters that a classifier with a new output layer takes from a checkpoint. */
+    /** Returns the parameters to load from a pretrained checkpoint into a new classifier. This omits the output layer, and any other head weights that the checkpoint lacks. */
     static List<Parameter> pretrained(TextShape shape, StoredTensors tensors) {
         String layer = output(shape).replaceFirst("weight$", "");
         return shape.layout().parameters().stream()

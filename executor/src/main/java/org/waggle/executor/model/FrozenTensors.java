@@ -22,7 +22,7 @@ import org.waggle.executor.policy.InitialWeights;
  * float32.
  */
 public final class FrozenTensors {
-    /** No tensors. */
+    /** The empty set of frozen tensors, as for a text-only model. */
     public static final FrozenTensors NONE = new FrozenTensors(List.of(), writer -> {});
 
     private final List<TensorSpec> tensors;

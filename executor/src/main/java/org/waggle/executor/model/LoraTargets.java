@@ -21,7 +21,7 @@ public record LoraTargets(List<String> modules) {
     private static final Pattern QUERY_OR_VALUE = Pattern.compile("c_attn|(^|_)(q|v|qkv|query|value)(_|$)");
     private static final Pattern INDEX = Pattern.compile("\\d+");
 
-    /** Returns a model's targets. */
+    /** Returns the modules of a model that LoRA can adapt. */
     public static LoraTargets of(ModelShape shape) {
         return new LoraTargets(AdapterLayout.modules(shape));
     }

@@ -110,7 +110,7 @@ public record Model(ModelSpec spec, InitialWeights weights, InitialWeights base,
         return new Model(spec.with(spec.adapter(), config.into(spec.files())), weights, base, hints);
     }
 
-    /** Returns this model, renamed after the node that trains it. */
+    /** Returns this model, renamed after the node (one policy of a run or swarm) that trains it. */
     public Model named(String node) {
         return new Model(spec.named(node), weights, base, hints);
     }

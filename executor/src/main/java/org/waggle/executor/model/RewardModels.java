@@ -67,10 +67,9 @@ public final class RewardModels {
         return model;
     }
 
-    /**
-     * Names a model's labels by the attributes that its objectives regress on, if any.
+    /** Names a reward model's outputs after the rated attributes, such as helpfulness, that its objectives regress on, if any.
      *
-     * @throws RunException if the objectives disagree on them
+     * @throws RunException if the objectives list different attributes
      */
     static Model withAttributes(Model model, List<Objective> objectives) {
         List<List<String>> attributes =

@@ -44,12 +44,12 @@ public record RunFolders(Storage storage) {
         return resolveRun(source).data();
     }
 
-    /** Returns whether the source is a run, or a series with a promoted run. */
+    /** Returns whether the source is a run folder, or a series of scheduled runs in which one run has been promoted to be the current result. */
     public boolean isRun(String source) {
         return storage.exists(resolveRun(source).recipe());
     }
 
-    /** Returns a run's folder; for a series, that of its promoted run. */
+    /** Returns a run's folder. For a series of scheduled runs, returns the folder of the run that was promoted to be the current result. */
     public RunFolder open(String run) {
         RunFolder folder = resolveRun(run);
         if (!storage.exists(folder.recipe())) {
@@ -102,7 +102,7 @@ public record RunFolders(Storage storage) {
                 storage, modelFolder(new CheckpointStore(storage, open(source).checkpoints()), choice));
     }
 
-    /** Returns the model path for a recipe: a run resolves to its result's folder, and anything else is unchanged. */
+    /** Returns the model path to write into a recipe. A run resolves to the folder of the model that it produced; any other source is returned unchanged. */
     public String forRecipe(String source) {
         return isModel(storage.qualified(source)) || !isRun(source)
                 ? source
@@ -142,7 +142,7 @@ public record RunFolders(Storage storage) {
         return new Path(checkpoint, model);
     }
 
-    /** Names of the nodes in a checkpoint: each has a folder. */
+    /** Returns the names of the models in a checkpoint, each of which has its own folder. */
     private static List<String> models(Manifest manifest) {
         return manifest.files().stream()
                 .map(ChecksummedFile::path)

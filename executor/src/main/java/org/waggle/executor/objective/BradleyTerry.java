@@ -54,7 +54,7 @@ public record BradleyTerry(
         this(heads, 0);
     }
 
-    /** A single head, which learns from every pair once. */
+    /** Creates the loss for a single reward head, which trains on every pair once, without bootstrap resampling. */
     public BradleyTerry() {
         this(1);
     }

@@ -46,7 +46,7 @@ public record ClippedRatio(
         new KlPenalty(klCoefficient, klBiasCorrection);
     }
 
-    /** The paper's loss, without the KL bias correction. */
+    /** Creates the loss without KL bias correction: the KL penalty is not multiplied by the importance ratio. */
     public ClippedRatio(Aggregation aggregation, double clipLow, double clipHigh, double klCoefficient) {
         this(aggregation, clipLow, clipHigh, klCoefficient, false);
     }

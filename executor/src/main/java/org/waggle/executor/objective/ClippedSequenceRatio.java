@@ -48,7 +48,7 @@ public record ClippedSequenceRatio(
         new KlPenalty(klCoefficient, klBiasCorrection);
     }
 
-    /** The paper's loss, without the KL bias correction. */
+    /** Creates the GSPO loss without KL bias correction: the KL penalty is not multiplied by the importance ratio. */
     public ClippedSequenceRatio(Aggregation aggregation, double clipLow, double clipHigh, double klCoefficient) {
         this(aggregation, clipLow, clipHigh, klCoefficient, false, true);
     }

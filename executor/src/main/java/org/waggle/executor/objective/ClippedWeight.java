@@ -37,7 +37,7 @@ public record ClippedWeight(
         new KlPenalty(klCoefficient, klBiasCorrection);
     }
 
-    /** The paper's loss, without the KL bias correction. */
+    /** Creates the CISPO loss without KL bias correction: the KL penalty is not multiplied by the importance ratio. */
     public ClippedWeight(Aggregation aggregation, double ratioCap, double klCoefficient) {
         this(aggregation, ratioCap, klCoefficient, false);
     }

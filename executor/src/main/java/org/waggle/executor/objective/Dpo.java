@@ -48,7 +48,7 @@ public record Dpo(
         this(beta, lengthNormalized, 0);
     }
 
-    /** The paper's loss, without length normalization. */
+    /** Creates the standard DPO loss, without length normalization. */
     public Dpo(double beta) {
         this(beta, false);
     }

@@ -42,7 +42,7 @@ public record SoftClippedRatio(
         new KlPenalty(klCoefficient, klBiasCorrection);
     }
 
-    /** The paper's loss, without the KL bias correction. */
+    /** Creates the loss without KL bias correction: the KL penalty is not multiplied by the importance ratio. */
     public SoftClippedRatio(
             Aggregation aggregation, double positiveTemperature, double negativeTemperature, double klCoefficient) {
         this(aggregation, positiveTemperature, negativeTemperature, klCoefficient, false);

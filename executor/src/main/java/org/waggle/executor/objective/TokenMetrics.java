@@ -21,7 +21,7 @@ final class TokenMetrics {
         boolean holds(TokenArrays sequence, int token);
     }
 
-    /** Starts with the entropy, which is always reported. */
+    /** Creates a set of metrics that holds only the entropy, which is always reported. */
     TokenMetrics() {
         with("entropy", (sequence, token) -> sequence.entropy()[token]);
     }

@@ -47,7 +47,7 @@ public record TwoSidedClip(
         new KlPenalty(klCoefficient, klBiasCorrection);
     }
 
-    /** The paper's loss, without the KL bias correction. */
+    /** Creates the loss without KL bias correction: the KL penalty is not multiplied by the importance ratio. */
     public TwoSidedClip(
             Aggregation aggregation, double clipLow, double clipHigh, double ratioCap, double klCoefficient) {
         this(aggregation, clipLow, clipHigh, ratioCap, klCoefficient, false);

@@ -40,7 +40,7 @@ public record AdamW(OptimizerRecipe settings, List<FlatRange> decaying) implemen
      */
     public record Update(int number, double learningRate, double gradientScale, long headFrom, double headRate)
             implements Serializable {
-        /** An update with one learning rate. */
+        /** Creates an update in which the value head has the same learning rate as all other weights. */
         public Update(int number, double learningRate, double gradientScale) {
             this(number, learningRate, gradientScale, Long.MAX_VALUE, learningRate);
         }

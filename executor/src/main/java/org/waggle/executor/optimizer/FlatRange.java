@@ -9,7 +9,7 @@ import java.io.Serializable;
  * @param to end index, exclusive
  */
 public record FlatRange(long from, long to) implements Serializable {
-    /** Checks the order. */
+    /** Validates the start and end indices. */
     public FlatRange {
         if (from < 0 || to < from) {
             throw new IllegalArgumentException("Invalid range: [%d, %d) (must be 0 <= from <= to)".formatted(from, to));

@@ -19,7 +19,7 @@ public record OptimizerShard(long start, float[] weights, float[] firstMoment, f
         }
     }
 
-    /** A shard before its first update: moments 0. */
+    /** Returns a shard with the given weights and zero AdamW moments, as before the first update. */
     public static OptimizerShard fresh(long start, float[] weights) {
         return new OptimizerShard(start, weights, new float[weights.length], new float[weights.length]);
     }

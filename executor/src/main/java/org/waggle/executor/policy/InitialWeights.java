@@ -23,7 +23,7 @@ public interface InitialWeights extends Serializable {
         return Optional.empty();
     }
 
-    /** Returns a value that is equal only for the same weights. */
+    /** Returns a key that identifies these weights. Two sources have equal keys only if they hold the same weights. */
     default Object identity() {
         return this;
     }

@@ -19,12 +19,11 @@ import org.waggle.executor.prompt.Prompts;
 
 /** A model's shape, with the behavior in which text and media models differ: heads, files, prompts and sampling. */
 public sealed interface Modality extends Serializable permits TextModality, MediaModality {
-    /**
-     * Default amounts of sampling. A media model's tokens are its steps.
+    /** Default completion lengths and preview counts. For a media model, a token is one generation step.
      *
      * @param maxTokens cap on the default of {@code max-tokens}
-     * @param previews number of prompts that the report shows
-     * @param previewTokens length of their completions
+     * @param previews number of prompts whose completions the run's report shows
+     * @param previewTokens length of those completions, in tokens
      */
     record SamplingDefaults(int maxTokens, int previews, int previewTokens) {}
 
@@ -73,7 +72,7 @@ public sealed interface Modality extends Serializable permits TextModality, Medi
     @Nullable
     String peftTask();
 
-    /** Returns whether one of the base model's small files is saved with an adapter. */
+    /** Returns whether a configuration or tokenizer file of the base model is also saved in an adapter's folder. */
     boolean savesWithAdapter(String file);
 
     /**
@@ -121,12 +120,9 @@ public sealed interface Modality extends Serializable permits TextModality, Medi
     /** Returns a user-facing description of how far sampling is batch-invariant. */
     String reproducibility();
 
-    /** Returns the reasons why a repeated step on a GPU can give other weights. */
+    /** Returns warnings about why training this model on a GPU may not be bitwise reproducible. */
     List<String> gpuWarnings();
 
-    /**
-     * Applies {@code text} or {@code media} to the shape, according to the modality. This lets packages that this
-     * package cannot depend on choose an implementation; each does so in one place.
-     */
+    /** Calls {@code text} with a text model's shape, or {@code media} with a media model's shape. Higher-level packages use this, each in one place, to choose their own implementation for the modality. */
     <T> T select(Function<TextShape, T> text, Function<MediaShape, T> media);
 }

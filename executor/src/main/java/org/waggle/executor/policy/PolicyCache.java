@@ -53,9 +53,7 @@ public final class PolicyCache {
         return new Held<>(acquire(new PolicyKey(currentRun, name, 0, 0, false), open), type);
     }
 
-    /**
-     * Makes a run current, and closes the unused models of all other runs. Holding a policy also makes its run current.
-     */
+    /** Records the run that now uses this cache, and closes the unused models of all other runs. Acquiring a policy from the cache also records its run. */
     public synchronized void enter(String run) {
         currentRun = run;
         closeIf(entries.entrySet().iterator(), entry -> !entry.getKey().run().equals(run));

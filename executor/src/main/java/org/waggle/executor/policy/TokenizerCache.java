@@ -50,7 +50,7 @@ public final class TokenizerCache {
         return new Prompts(opened.tokenizer(), opened.template(), recipe);
     }
 
-    /** Returns whether two models have as many tokens, and decode each id to the same text. */
+    /** Returns whether two models have the same vocabulary size, and decode each token id to the same text. */
     public static boolean haveSameVocabulary(ModelSpec one, ModelSpec other) {
         return one.modality().vocabularyText(one).equals(other.modality().vocabularyText(other));
     }

@@ -13,7 +13,7 @@ import org.waggle.executor.engine.TextShape;
  * @param hasBias whether a bias is added to them
  */
 public record ValueHead(int values, boolean hasBias) {
-    /** Returns the head of a recipe's model. */
+    /** Returns the value head that the objectives of the named model's phases require. */
     public static ValueHead of(String model, Recipe recipe) {
         List<Objective> objectives = recipe.phases().stream()
                 .filter(phase -> phase.model().equals(model))

@@ -95,7 +95,7 @@ public final class ChatTemplate {
                 .collect(Collectors.toCollection(LinkedHashSet::new));
     }
 
-    /** Returns the template's tool dialect under a format; it is probed once. */
+    /** Returns how tool definitions and calls are written for this template under the recipe's tool format. The result is cached. */
     ToolDialect dialect(ToolFormat format) {
         return dialects.computeIfAbsent(format, any -> ToolDialect.of(format, this::text));
     }

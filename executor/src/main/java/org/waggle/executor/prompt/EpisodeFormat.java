@@ -64,7 +64,7 @@ public final class EpisodeFormat {
 
     private boolean hasEscapedControlTokens;
 
-    /** The format of one episode. */
+    /** Creates the formatter for one episode, given the messages and tools that the environment starts it with. */
     public EpisodeFormat(Prompts prompts, Chat opening) {
         this.prompts = prompts;
         this.tokenizer = prompts.tokenizer();
@@ -76,7 +76,7 @@ public final class EpisodeFormat {
         }
     }
 
-    /** Returns a chat that {@link Prompts} renders as the opening of an episode. */
+    /** Marks a chat that has tools, so that {@link Prompts} renders it like an episode's first prompt, in a tool syntax that Waggle can parse. A chat without tools is returned unchanged. */
     public static Chat asOpening(Chat chat) {
         ObjectNode tree = Chats.tree(chat);
         return tree.path(Chats.TOOLS).isEmpty()
@@ -94,7 +94,7 @@ public final class EpisodeFormat {
         return new Problem(problem.id(), problem.prompt(), chat, problem.answer(), problem.extra());
     }
 
-    /** Returns whether the schemas go into the system prompt because the chat template has no usable tool format. */
+    /** Returns whether the tool schemas are written into the system prompt because the chat template has no usable tool format. */
     public boolean bypassesTemplateTools() {
         return opening.has(PARSES_CALLS) && prompts.dialect().source() == ToolDialect.Source.FALLBACK;
     }

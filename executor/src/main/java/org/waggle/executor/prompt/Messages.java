@@ -27,7 +27,7 @@ final class Messages {
         return weight(message) == 0;
     }
 
-    /** Validates the weights and tool calls of messages. */
+    /** Validates each message's tool calls and its loss {@code weight}, which must be 0 or 1. */
     static void validate(JsonNode messages) {
         for (int i = 0; i < messages.size(); i++) {
             JsonNode message = messages.get(i);

@@ -14,7 +14,7 @@ public final class Prefill {
 
     private Prefill() {}
 
-    /** Whether a conversation ends in a prefill. */
+    /** Returns whether a conversation ends in a partial assistant message that the model must continue. */
     public static boolean isIn(Chat chat) {
         return chat.json().contains(KEY) && isIn(UntrustedJson.tree(chat.json(), "chat"));
     }

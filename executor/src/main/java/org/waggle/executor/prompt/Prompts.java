@@ -99,7 +99,7 @@ public final class Prompts {
         return new Prompts(tokenizer, template, recipe, clock, Optional.empty(), Optional.of(format));
     }
 
-    /** Whether the model is an encoder, which has one score for a whole input and none for its steps. */
+    /** Whether the model is an encoder, which scores a whole input but not its individual reasoning steps. */
     public boolean isEncoder() {
         return encoder.isPresent();
     }
@@ -150,7 +150,7 @@ public final class Prompts {
                 : tokenizer.specialTokens().withOneBos(ids);
     }
 
-    /** Splits a sequence as a reward model reads it; empty for a language model. */
+    /** Splits a token sequence into the input passages of a reward model; empty for a language model. */
     public Optional<List<Passage>> scored(MaskedTokens sequence) {
         int[] ids = sequence.ids();
         return encoder.map(format -> format.passages(new EncodedTexts(ids, new int[ids.length], new int[ids.length])))
@@ -162,7 +162,7 @@ public final class Prompts {
         return isChat(problem) ? Prefill.rendered(chat(problem), this::render) : problem.prompt();
     }
 
-    /** Returns a problem and its completion as passages, of which only the completion is trained. */
+    /** Tokenizes a prompt and its completion into passages (token spans). Only the completion is trained. */
     public List<Passage> reply(Problem problem, String text) {
         if (encoder.isPresent()) {
             return encoder.get().passages(encoderInput(encoder.get().input(), problem, text));

@@ -51,10 +51,7 @@ final class TemplateProbe {
         }
     }
 
-    /**
-     * Describes what the template omits of system messages, the tool definitions, the text beside calls, and the last
-     * message's reasoning.
-     */
+    /** Describes each part of a conversation that the chat template omits. Checks system messages, tool definitions, the text that accompanies tool calls, and the last message's reasoning. */
     static List<String> omittedContext(ObjectNode chat, Function<ObjectNode, String> render) {
         TemplateProbe probe = new TemplateProbe(chat);
         if (Chats.function(probe.chat.path(OpenAiToolCalls.TOOLS).path(0)) instanceof ObjectNode tool) {

@@ -19,8 +19,7 @@ public final class TokenizerEdits {
 
     private TokenizerEdits() {}
 
-    /**
-     * Returns the files with another EOS token. Generation still stops at the earlier ones too.
+    /** Returns the model's files with {@code token} as the EOS token. Generation also still stops at the previous EOS tokens.
      *
      * @throws RunException if the vocabulary lacks the token
      */

@@ -14,7 +14,7 @@ import org.waggle.executor.toolcall.TaggedJson;
  * @param rewrite returns a chat as the template must receive it, without modifying its argument
  */
 record ToolDialect(CallSyntax syntax, Source source, UnaryOperator<ObjectNode> rewrite) {
-    /** Who writes the tools into the conversation. */
+    /** Whether the chat template or Waggle writes tool definitions, calls and results into the prompt. */
     enum Source {
         /** The template writes definitions, calls and results. */
         TEMPLATE,

@@ -11,7 +11,7 @@ import java.util.regex.Pattern;
 import org.waggle.common.episode.Chats;
 import org.waggle.common.storage.Json;
 
-/** Adapts a chat to templates that take tools in a way of their own. Each method returns a copy. */
+/** Adapts a chat to chat templates that expect tools in a nonstandard form. Each method returns a copy. */
 final class ToolInputs {
     static final String CALL_ID = "tool_call_id";
 
@@ -44,10 +44,7 @@ final class ToolInputs {
         return copy;
     }
 
-    /**
-     * Moves the system message to the start of the last user message. Mistral's earlier templates write it there, but
-     * drop it once another message follows. An episode keeps its prompt, so SFT must keep the system message too.
-     */
+    /** Moves the system message to the start of the last user message. Mistral's earlier templates write it there, but drop it once another message follows. During an RL episode the system message stays in the context, so SFT examples must keep it too. */
     static ObjectNode systemInLastQuestion(ObjectNode chat) {
         ObjectNode copy = chat.deepCopy();
         ArrayNode messages = copy.withArray(Chats.MESSAGES);

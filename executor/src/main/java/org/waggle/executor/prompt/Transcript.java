@@ -49,7 +49,7 @@ public final class Transcript {
         return String.join("\n\n", parts);
     }
 
-    /** Returns a completion of a dataset, followed by the tool calls that its message has. */
+    /** Returns the text of a dataset row's completion, followed by any tool calls in the completion's message. */
     public static String completion(Problem problem, String text) {
         JsonNode message = parse(problem, problem.extra().getOrDefault(Prompts.REPLY, "{}"));
         return text(message.path("content")).equals(text) ? body(message) : text;

@@ -35,10 +35,9 @@ public record TrlTokens(Prompts prompts, ObjectNode variables) {
         return MaskedTokens.trainedFrom(tokenizer.encodeSequence(text.endsWith(eos) ? text : text + eos), 0);
     }
 
-    /**
-     * Returns a conversation that trains the template's {@code generation} blocks, or else the assistant's turns.
+    /** Tokenizes a conversation for an assistant-only loss. The trained tokens are those in the chat template's {@code generation} blocks or, if it has none, in the assistant's turns.
      *
-     * @throws RunException if the row is no conversation, or has no assistant turn
+     * @throws RunException if the row is not a conversation, or has no assistant turn
      */
     public MaskedTokens assistantTurns(JsonNode prompt, JsonNode completion) {
         if (!prompt.isArray()) {
@@ -63,7 +62,7 @@ public record TrlTokens(Prompts prompts, ObjectNode variables) {
         return prompts.tokenizer().encodeMasked(String.join("", spans), trained);
     }
 
-    /** Masks the tokens that all sequences share with their prompt. */
+    /** Excludes from the loss the leading tokens that all sequences share with the tokenized prompt. */
     public List<MaskedTokens> withoutPrompt(JsonNode prompt, List<MaskedTokens> sequences) {
         int[] ids = prompt.isArray()
                 ? prompts.tokenizer().encode(prompts.render(chat(true, prompt)))
@@ -71,7 +70,7 @@ public record TrlTokens(Prompts prompts, ObjectNode variables) {
         return withoutPrefix(ids, sequences);
     }
 
-    /** Masks the tokens that all sequences share with a prefix. */
+    /** Excludes from the loss the leading tokens that all sequences share with {@code prefix}. */
     public static List<MaskedTokens> withoutPrefix(int[] prefix, List<MaskedTokens> sequences) {
         int shared = sequences.stream()
                 .mapToInt(sequence -> Arrays.mismatch(prefix, sequence.ids()))

@@ -165,7 +165,7 @@ record Turns(Tokenizer tokenizer, Function<ObjectNode, String> template, ObjectN
         return new Turn(begin, end + ending(through.substring(last.length()), whole.substring(end), message));
     }
 
-    /** A space between the generation prompt and the content, as in Mistral's templates, is part of the first token. */
+    /** Returns the start index of a turn's content, moved back over any space that the template writes after the generation prompt, as Mistral's do. That space belongs to the turn's first token. */
     private static int withLeadingSpace(String whole, int content, String prompt) {
         return whole.startsWith(" ", content - 1) && !prompt.endsWith(" ") ? content - 1 : content;
     }
@@ -194,10 +194,7 @@ record Turns(Tokenizer tokenizer, Function<ObjectNode, String> template, ObjectN
         throw untold(message);
     }
 
-    /**
-     * Returns the start of the last turn, moved back if its content overlaps the template's own text, so that none is
-     * lost.
-     */
+    /** Returns the start index of the last assistant turn in the rendered conversation. This is {@code begin}, or an earlier index if the message's content starts inside the generation prompt. */
     private int beginningOfLast(String whole, int begin) {
         JsonNode messages = chat.path(MESSAGES);
         // Whitespace is ignored: Qwen3.5's template changes it around reasoning.
@@ -257,9 +254,7 @@ record Turns(Tokenizer tokenizer, Function<ObjectNode, String> template, ObjectN
                 message + 1);
     }
 
-    /**
-     * Like {@link #upTo}, for a conversation with a replaced message, which may make the template reject later ones.
-     */
+    /** Renders the leading messages, as {@link #upTo} does, after one message has been replaced to locate its turn. If the template now rejects the conversation, reports that the turn cannot be located. */
     private String altered(int messages, int message) {
         try {
             return upTo(messages, false);

@@ -26,17 +26,17 @@ public final class InstanceRelay implements AutoCloseable {
         /** Returns the episode's id, which is unique in this JVM. */
         long id();
 
-        /** Returns where reward functions find the instance. */
+        /** Returns the reference by which reward functions reach the episode's environment instance. */
         Instance instance();
 
         /** Forwards a message from a reward function's proxy to the environment instance, and returns the response. */
         String lend(String message);
 
-        /** Returns the instance to its pool. */
+        /** Releases the episode's environment instance for reuse by other episodes. */
         void release();
     }
 
-    /** Makes the instances of finished episodes available until this is closed. */
+    /** Makes the environment instances of finished episodes available to reward functions until this relay is closed. */
     public InstanceRelay(List<? extends Owner> episodes) {
         this.episodes = episodes;
         episodes.forEach(episode -> LENT.put(episode.id(), episode));
@@ -63,12 +63,12 @@ public final class InstanceRelay implements AutoCloseable {
         }
     }
 
-    /** Returns where a reward function finds the instances, [episodes]. */
+    /** Returns a reference to each episode's environment instance, for a reward function, [episodes]. */
     public List<Instance> instances() {
         return episodes.stream().map(Owner::instance).toList();
     }
 
-    /** Releases the instances for other episodes. */
+    /** Releases the environment instances for reuse by other episodes. */
     @Override
     public void close() {
         episodes.forEach(Owner::release);

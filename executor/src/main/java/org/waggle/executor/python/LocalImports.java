@@ -36,8 +36,7 @@ public final class LocalImports {
         this.roots = roots;
     }
 
-    /**
-     * Returns those of the files that exist, and what they import, by their paths below a root.
+    /** Returns the contents of the given Python files and of the user's modules that they import, keyed by path relative to an import root. Missing files are skipped.
      *
      * @param roots folders of the user's modules, in the order of {@code sys.path}
      */

@@ -46,14 +46,14 @@ public final class PythonCalls {
         /** Returns whether an episode is open, so that idle workers are still needed. */
         boolean hasEpisodes();
 
-        /** Stops the further workers. */
+        /** Stops the pool's worker processes. */
         void stop();
     }
 
     /** Creates an unshared worker, which the caller must {@link #stop}. */
     public PythonCalls() {}
 
-    /** Returns this JVM's worker for some code; one with an empty {@code run} lives as long as the JVM. */
+    /** Returns this JVM's Python worker for the given run and code. If {@code run} is empty, the worker lives as long as the JVM. */
     public static PythonCalls of(String run, Object code) {
         Key key = new Key(run, code, PythonProcess.sparkFiles());
         if (!ALL.containsKey(key)) {
@@ -86,13 +86,13 @@ public final class PythonCalls {
         return current == null ? 0 : current.residentBytes();
     }
 
-    /** Stops the worker, and those of its pools. */
+    /** Stops this Python worker and the additional workers in its pools. */
     public void stop() {
         pools.values().forEach(Pool::stop);
         Optional.ofNullable(process).ifPresent(PythonProcess::stop);
     }
 
-    /** Returns the pool of a key, and creates it on first use. */
+    /** Returns the pool of additional workers registered under {@code key}, creating it on first use. */
     public <P extends Pool> P pool(String key, Class<P> type, Supplier<P> create) {
         return type.cast(pools.computeIfAbsent(key, any -> create.get()));
     }
@@ -155,12 +155,12 @@ public final class PythonCalls {
         }
     }
 
-    /** Runs requests alongside others that are not exclusive. */
+    /** Runs {@code requests} on the worker process, concurrently with other shared calls but never during an exclusive call. */
     public <R> R shared(Supplier<PythonProcess> start, Function<PythonProcess, R> requests) {
         return holding(episodes.readLock(), start, requests);
     }
 
-    /** Runs requests while the worker has no others. */
+    /** Runs {@code requests} with exclusive use of the worker process. */
     public <R> R exclusive(Supplier<PythonProcess> start, Function<PythonProcess, R> requests) {
         return holding(episodes.writeLock(), start, requests);
     }

@@ -83,7 +83,7 @@ public record PythonCode(byte[] archive) implements Serializable {
         }
     }
 
-    /** Returns the suffix that names a file in messages; a pickle's temporary name would mean nothing to the user. */
+    /** Returns " of FILE" for error messages. Returns the empty string for a pickle, whose temporary file name would mean nothing to the user. */
     public static String origin(String file) {
         return file.endsWith(".pkl") ? "" : " of " + file;
     }
@@ -208,7 +208,7 @@ public record PythonCode(byte[] archive) implements Serializable {
         return roots;
     }
 
-    /** Returns the Python of the driver that packed the code, if this machine has it. */
+    /** Returns the Python interpreter that the driver used when it packed the code, if that interpreter exists on this machine. */
     Optional<String> driverPython() {
         try {
             // PYSPARK_DRIVER_PYTHON may also name jupyter or ipython.

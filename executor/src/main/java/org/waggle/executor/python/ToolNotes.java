@@ -12,7 +12,7 @@ import org.waggle.common.data.LoggedMetrics;
 import org.waggle.common.episode.TrlDifference;
 import org.waggle.common.storage.Json;
 
-/** What a worker reports about an episode's tool calls besides their observations. */
+/** Collects a Python worker's metadata about an episode's tool calls: list-valued tool results, and differences from TRL's behavior. */
 public final class ToolNotes {
     /**
      * Key in a completion's {@code extra}, if a tool returned a list: JSON of [turns][observations]. An entry is null,
@@ -45,7 +45,7 @@ public final class ToolNotes {
         }
     }
 
-    /** Returns the entries of the completion's {@code extra}. */
+    /** Returns the recorded list-valued tool results and differences from TRL, as entries for the completion's {@code extra} map. */
     public Map<String, String> extra() {
         Map<String, String> extra = new TreeMap<>();
         if (hasList) {

@@ -14,7 +14,7 @@ import org.waggle.common.failure.RunException;
 
 /** Builds the requests to a Python worker, and parses its responses. */
 public final class WorkerMessages {
-    /** Also reads NaN and Infinity, which Python writes. */
+    /** A JSON mapper that also accepts NaN and Infinity, which Python writes. */
     private static final ObjectMapper MAPPER = JsonMapper.builder()
             .enable(JsonReadFeature.ALLOW_NON_NUMERIC_NUMBERS)
             .build();

@@ -74,7 +74,7 @@ public record WorkerProgram(String run, String file, String executable, CodeSour
         return PythonProcess.start(function, interpreter(code.fetch()), Map.of("libraries", libraries));
     }
 
-    /** Returns a forked process as a worker of this code. */
+    /** Wraps a forked Python process as a worker that runs this program's code. */
     public PythonProcess adopt(ForkedProcess process) {
         return PythonProcess.of(process, description(code.fetch()));
     }

@@ -72,7 +72,7 @@ public record Ensemble(
         return scores.stream().mapToDouble(member -> member.values()[index]).toArray();
     }
 
-    /** Returns the remark of the first member that has no score for a completion. */
+    /** Returns the explanatory remark from the first reward model that did not score the completion at {@code index}. */
     private static Optional<Remark> missing(List<Scores> scores, int index) {
         return scores.stream()
                 .map(member -> member.remarks().get(index))
@@ -92,10 +92,7 @@ public record Ensemble(
         members.forEach(member -> member.validate(problem));
     }
 
-    /**
-     * Returns the highest-ranking kind among the members: learned kinds rank first, and ties go to a kind that is a
-     * score.
-     */
+    /** Returns the reward kind of one ensemble member. Learned rewards take precedence over rules; after that, scores on an open scale take precedence over those with a value for "correct". */
     @Override
     public Kind kind() {
         return members.stream()

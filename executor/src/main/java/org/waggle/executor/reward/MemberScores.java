@@ -5,15 +5,13 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.waggle.common.data.Remark;
 
-/**
- * The scores of an ensemble's members for one completion. Its remark holds them as a JSON array, which SQL can read.
- */
+/** Encodes the scores that an ensemble's members gave one completion. They are stored as a JSON array in the remark (the note logged with a score), where SQL can read them. */
 public final class MemberScores {
     private static final Pattern NUMBER = Pattern.compile("-?\\d+\\.\\d+(E-?\\d+)?");
 
     private MemberScores() {}
 
-    /** Returns the remark for finite scores, [members]. */
+    /** Encodes the ensemble members' finite scores, [members], as a remark that holds a JSON array. */
     public static Remark remark(double[] scores) {
         return new Remark(Arrays.toString(scores), "");
     }

@@ -9,10 +9,10 @@ import org.waggle.common.spi.StepContext;
 
 /** The rewards of a phase, for a sampler that {@link Sampler#usesRewards}. */
 public interface CandidateScorer extends Serializable {
-    /** Returns a group with its composed rewards. */
+    /** Scores a group with the reward channels, and combines their scores into one reward per completion. */
     ScoredGroup score(Group group);
 
-    /** See {@link Sampler.Rollout#rewards}. */
+    /** Returns the reward channels that have nonzero weights; see {@link Sampler.Rollout#rewards}. */
     List<Sampler.WeightedReward> weightedRewards();
 
     /** Returns the training step. */

@@ -94,7 +94,7 @@ public final class CollectedRollout implements Sampler.Rollout {
         return generator;
     }
 
-    /** Lets the sampler score candidates as members of these groups, one for each request. */
+    /** Sets the scorer for the sampler's candidate completions. {@code empty} holds one group without completions per request; that request's candidates are scored as members of this group. */
     void scoreWith(CandidateScorer worker, List<Group> empty) {
         scorer = worker;
         groups = empty;

@@ -42,13 +42,13 @@ public abstract class GeneratorLoop implements Generator {
         }
     }
 
-    /** Accepts a turn, without blocking. */
+    /** Accepts a request to generate one turn of a sequence, without blocking. */
     protected abstract void begin(Turn turn);
 
     /** Frees whatever a closed sequence holds. */
     protected abstract void release(int sequence);
 
-    /** Does some work; returns false if there is none until the next event. */
+    /** Makes progress on the pending generation requests. Returns false if there is nothing to do until the loop's next event. */
     protected abstract boolean advance();
 
     /** Runs an action on the loop's thread. Thread-safe. */

@@ -3,7 +3,7 @@ package org.waggle.executor.sampler;
 import org.waggle.common.data.SamplingSettings;
 import org.waggle.common.spi.DecodingSession;
 
-/** A turn that a slot is sampling. */
+/** The state of one assistant turn while it is being sampled in a slot of the decoding batch. */
 final class LiveTurn {
     private final GeneratorLoop.Turn turn;
     private final SampledTokens tokens;

@@ -47,7 +47,7 @@ public final class SlotPool {
         free.add(slot);
     }
 
-    /** Fills the slots taken since the last call. Slots that were given the same array share its forward pass. */
+    /** Runs the prompts of the slots taken since the last call through the model. Slots that were given the same prompt array share one forward pass. */
     public void prefill() {
         if (taken.isEmpty()) {
             return;

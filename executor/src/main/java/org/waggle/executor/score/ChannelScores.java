@@ -29,10 +29,7 @@ record ChannelScores(Group group, SortedMap<String, Scores> channels, SortedMap<
             Completion.TURN_REWARDS,
             ScoredGroup.FAILURE);
 
-    /**
-     * Merges the results of single channels; a completion keeps the first of its failures, and is dropped if no channel
-     * applies to it.
-     */
+    /** Merges a group's results from the individual reward channels. A completion that several channels failed on keeps the first failure message. A completion to which no channel applies is dropped. */
     static ChannelScores merge(Group group, List<ChannelScores> parts) {
         ChannelScores all = new ChannelScores(group, new TreeMap<>(), new TreeMap<>());
         for (ChannelScores part : parts) {
@@ -72,7 +69,7 @@ record ChannelScores(Group group, SortedMap<String, Scores> channels, SortedMap<
         return ScoredGroup.uncomposed(group.with(completions), channels);
     }
 
-    /** Returns a group for composers and evaluators: as in TRL's nansum, a score that does not apply is 0. */
+    /** Returns the group with its NaN channel scores replaced by 0, for composers and evaluators. As in TRL's nansum, a reward that does not apply then contributes nothing. */
     static ScoredGroup zeroFilled(ScoredGroup scored) {
         SortedMap<String, Scores> filled = new TreeMap<>(scored.channels());
         filled.replaceAll((name, scores) -> new Scores(

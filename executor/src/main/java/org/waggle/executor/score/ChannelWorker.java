@@ -45,7 +45,7 @@ public record ChannelWorker(
         this(rewards, timeoutSeconds, FailedReward.STOP, context);
     }
 
-    /** Returns a copy with another set of columns that problems may lack. */
+    /** Returns a copy with the given optional columns: the dataset columns that only some problems have. */
     public ChannelWorker with(Set<String> optionalColumns) {
         return new ChannelWorker(rewards, timeoutSeconds, whenFailed, context.with(optionalColumns));
     }

@@ -17,10 +17,7 @@ import org.waggle.executor.reward.external.TrlReward;
  * @param reward needs the answer and no other column
  */
 public record GroundTruthOnly(Reward reward) implements Reward {
-    /**
-     * Wraps the rewards that need an answer if a TRL function is among the others; otherwise a missing answer stays an
-     * error.
-     */
+    /** Wraps each reward that needs only the {@code answer} column, so that it skips problems without a ground truth. This applies only if the rewards include a TRL function; otherwise a missing ground truth remains an error. */
     public static SortedMap<String, Reward> wrap(Map<String, Reward> rewards) {
         SortedMap<String, Reward> wrapped = new TreeMap<>(rewards);
         if (TrlReward.isIn(rewards)) {

@@ -10,8 +10,7 @@ import org.waggle.executor.engine.TokenBatch;
 import org.waggle.executor.engine.TokenDerivatives;
 import org.waggle.executor.engine.TokenScores;
 
-/**
- * A forward and backward pass over a fixed batch: completions of uneven length with a shared prompt, and one alone.
+/** The results of the self-test's forward and backward pass. Its fixed batch has completions of uneven length that share a prompt, and one completion with its own prompt.
  *
  * @param scores result of the forward pass
  * @param gradient [trained parameters]

@@ -98,7 +98,7 @@ record TinyModel(String name, ModelSpec spec, Activations activations, Offload o
                 : openPlain(settings);
     }
 
-    /** As {@link #open}, from values that Java has dequantized. */
+    /** Opens the model like {@link #open}, but without quantization: any NF4 weights are dequantized in Java first. */
     OpenPolicy openPlain(ComputeSettings settings) {
         return adapted(OpenPolicy.of(specOf(spec.text()), settings, base().source(settings.precision())));
     }

@@ -45,7 +45,7 @@ public record Addition(
     private static final Pattern ID = Pattern.compile("(\\d{1,9})\\+(\\d{1,9})");
     private static final Seed HELD_OUT_KEY = new Seed(0).at("addition").at("held-out");
 
-    /** Checks that the range and the hold-out leave something to train on. */
+    /** Validates that the operand range leaves problems to train on after the held-out problems are removed. */
     public Addition {
         Check.that(minOperand >= 0, "min-operand", minOperand, "must be >= 0");
         Check.that(

@@ -38,7 +38,7 @@ record OperandPairs(long min, long max, long maxSum) {
         return before(sum) + right(pair) - min - smallestLeft(sum);
     }
 
-    /** Returns the largest sum. Here and below, {@code min} is subtracted from each operand before summing. */
+    /** Returns the largest sum of any pair, after {@code min} is subtracted from each operand. */
     private long largestSum() {
         return Math.min(maxSum - 2 * min, 2 * span());
     }
@@ -51,7 +51,7 @@ record OperandPairs(long min, long max, long maxSum) {
         return Math.max(0, sum - span());
     }
 
-    /** Finds the sum of a pair by binary search. */
+    /** Finds by binary search the sum of the pair with this index, after {@code min} is subtracted from each operand. */
     private long sum(long pair) {
         long low = 0;
         long high = largestSum();
@@ -66,10 +66,7 @@ record OperandPairs(long min, long max, long maxSum) {
         return low;
     }
 
-    /**
-     * Counts the pairs with a smaller sum. They form a triangle in the operand grid or, beyond the span, the grid minus
-     * a triangle.
-     */
+    /** Counts the pairs whose sum is below {@code sum}, after {@code min} is subtracted from each operand. In the square grid of all pairs, they form a triangle or, past the diagonal, the whole grid minus a triangle. */
     private long before(long sum) {
         long side = span() + 1;
         return sum <= side ? triangle(sum) : side * side - triangle(2 * side - 1 - sum);

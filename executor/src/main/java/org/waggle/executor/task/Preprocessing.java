@@ -19,12 +19,12 @@ public sealed interface Preprocessing extends Component {
         return Packing.NONE;
     }
 
-    /** Waggle's own rules. */
+    /** Tokenizes rows and builds their loss masks by Waggle's own rules, rather than TRL's. */
     @Doc(
             "Drops duplicates, gives text prompts the chat template, and trains on the tokens that the model would generate.")
     record Standard() implements Preprocessing {}
 
-    /** The rules of TRL's trainers. */
+    /** Tokenizes rows and builds their loss masks as TRL's trainers do. */
     @Doc(
             "Reads rows as TRL's trainers do: keeps duplicates and rows that are also held out, gives strings no chat template, and tokenizes prompt and completion together.")
     record Trl(
@@ -50,7 +50,7 @@ public sealed interface Preprocessing extends Component {
             int maxPromptTokens)
             implements Preprocessing {
 
-        /** Checks the range. */
+        /** Validates that {@code max-prompt-tokens} is not negative. */
         public Trl {
             Check.that(maxPromptTokens >= 0, "max-prompt-tokens", maxPromptTokens, "must be >= 0");
         }

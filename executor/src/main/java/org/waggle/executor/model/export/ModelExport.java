@@ -38,7 +38,7 @@ public record ModelExport(Storage storage, Path folder, ExportDtype dtype, Conte
     /** The fraction of an adapter's update that should survive rounding. Below it, the user gets a hint. */
     private static final double ENOUGH_KEPT = 0.9;
 
-    /** What an export holds. */
+    /** Selects whether an export holds the complete model or only its LoRA adapter. */
     public enum Contents {
         /** A complete model, with any adapter merged into its dequantized base. */
         MERGED,

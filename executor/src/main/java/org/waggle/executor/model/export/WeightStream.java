@@ -13,7 +13,7 @@ import org.waggle.executor.policy.InitialWeights;
  * Reads a flat vector from start to end. It reads ahead, because each read opens the files and parses their headers.
  */
 final class WeightStream {
-    /** Values that are converted at once; few enough to stay in the processor's cache. */
+    /** Number of weights converted to the export dtype at once; small enough to stay in the CPU cache. */
     static final int BLOCK = 1 << 16;
 
     private static final int READ_AHEAD = 1 << 22;
@@ -28,7 +28,7 @@ final class WeightStream {
         this.size = parameters.stream().mapToLong(Parameter::size).sum();
     }
 
-    /** Returns the next values. */
+    /** Returns the next {@code count} values of the flat weight vector. */
     float[] next(long count) {
         Objects.checkFromIndexSize(read - buffer.remaining(), count, size);
         float[] values = new float[Math.toIntExact(count)];

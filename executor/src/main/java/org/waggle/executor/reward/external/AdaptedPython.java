@@ -19,7 +19,7 @@ public interface AdaptedPython extends PythonComponent {
     /** Returns a component of the same extension point that runs {@code program}, the code that a run has stored. */
     Component bind(PythonProgram program);
 
-    /** Returns the code as the file has it now, for use outside a run. */
+    /** Returns the Python code from the user's file rather than from a run's stored copy, for use outside a run. */
     default PythonProgram program() {
         return new PythonProgram(WorkerProgram.of(this, PythonCode.read(file())));
     }

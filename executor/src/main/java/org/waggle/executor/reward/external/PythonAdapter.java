@@ -25,7 +25,7 @@ public final class PythonAdapter implements AutoCloseable {
     private final WorkerProgram program;
     private final int slot;
 
-    /** Reserves a worker, which starts on the first call unless an earlier adapter has left one. */
+    /** Reserves a Python worker. Its process starts on the first call, unless a closed adapter's process can be reused. */
     public PythonAdapter(Script script, AdaptedPython component, PythonProgram program) {
         this.script = script;
         this.component = component;

@@ -45,13 +45,13 @@ public record TrlReward(
         implements Reward, PythonComponent, PythonFunction {
     /** The form of the messages in {@code completions}. */
     public enum Messages {
-        /** Each content is the text that the policy wrote or read. */
+        /** Each message's content is the unparsed text that the policy generated or received. */
         TEXT,
         /** Messages are parsed as {@code GRPOTrainer} parses them when it has tools. */
         TRL
     }
 
-    /** A function that receives messages as text. */
+    /** Creates a reward whose function receives each message's content as unparsed text. */
     public TrlReward(String file, String function, String executable, int timeoutSeconds) {
         this(file, function, executable, timeoutSeconds, Messages.TEXT);
     }
@@ -73,7 +73,7 @@ public record TrlReward(
         return new TrlCall(this, program, state);
     }
 
-    /** Returns the reward with its code read now, so that executors need not read the file outside a run. */
+    /** Reads the Python file now and returns a reward that carries the code. Outside a run, this spares executors from reading the file. */
     public Reward withCode() {
         return bind(WorkerProgram.of(this, PythonCode.read(file)), TrainerState.NONE);
     }

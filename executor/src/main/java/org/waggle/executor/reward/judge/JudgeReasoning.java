@@ -4,9 +4,9 @@ import java.util.Locale;
 
 /** What an LLM judge is instructed to write before its verdict. */
 public enum JudgeReasoning {
-    /** A few sentences. */
+    /** The judge explains its verdict in a few sentences. */
     BRIEF,
-    /** Weighted principles for this problem, then a critique by them (DeepSeek-GRM, arXiv:2504.02495). */
+    /** The judge writes weighted evaluation principles for the problem, then a critique based on them (DeepSeek-GRM, arXiv:2504.02495). */
     PRINCIPLES,
     /** Scores by dimension in think tags; the verdict in answer tags (UnifiedReward-Think, arXiv:2505.03318). */
     THINK;

@@ -138,7 +138,7 @@ public record JudgeReward(
         implements ModelJudge, GeneratingReward {
     private static final ObjectMapper JSON = new ObjectMapper();
 
-    /** Checks the keys. */
+    /** Validates the settings. */
     public JudgeReward {
         Check.that(!model.isBlank(), "model", "''", "must name a model");
         if (!server.isEmpty()) {
@@ -231,7 +231,7 @@ public record JudgeReward(
         return new Voting(this, generator()).scores(group, context.seed(), filter);
     }
 
-    /** Returns the model, local or served. */
+    /** Returns the generator for the judge's language model, which runs in this process or on a server. */
     public TextGenerator generator() {
         return localModel()
                 .<TextGenerator>map(LocalGenerator::new)

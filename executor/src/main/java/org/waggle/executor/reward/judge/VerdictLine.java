@@ -23,7 +23,7 @@ public record VerdictLine(VerdictForm form, int completions) {
         return "End with a line that has only " + content();
     }
 
-    /** Describes the line's content, as the end of a sentence. */
+    /** Returns the end of the sentence in the judge's prompt that describes the required verdicts and their format. */
     String content() {
         return completions == 1
                 ? form.formatInstruction() + "."
@@ -31,7 +31,7 @@ public record VerdictLine(VerdictForm form, int completions) {
                         .formatted(completions, form.formatInstruction());
     }
 
-    /** Returns the line for scores in [0, 1], [completions]. */
+    /** Formats scores in [0, 1], one per completion, as the verdict line that a judge would write. */
     public String text(double... scores) {
         return DoubleStream.of(scores).mapToObj(form::verdict).collect(Collectors.joining(", "));
     }

@@ -16,7 +16,7 @@ final class Announcement {
 
     private static final Pattern FINAL = Pattern.compile("(?is)^answer[^.]{0,100}? is\\b");
 
-    /** Filler allowed between the announcement and the answer. */
+    /** Matches the filler allowed between a phrase such as "the answer is" and the answer itself. */
     private static final Pattern DIRECT = Pattern.compile("(?i)[\\s:*_#\"'(]*"
             + "(?:(?:is|are|about|approximately|exactly|simply|just|equal to|therefore|thus|[a-z]\\s*=)[\\s:*_(]*)*");
 
@@ -33,7 +33,7 @@ final class Announcement {
 
     private Announcement() {}
 
-    /** Returns the first answer after the last announcement. */
+    /** Returns the first answer after the last phrase such as "the answer is". */
     static Optional<MathExpression> in(String text, List<Candidate> candidates) {
         int end = last(text);
         return end < 0
@@ -41,7 +41,7 @@ final class Announcement {
                 : AnswerFinder.bare(line(text, end)).or(() -> following(text, end, candidates));
     }
 
-    /** Returns the announced answer of a text without numbers, or the whole text if none is announced. */
+    /** Extracts a non-numeric answer: the line of text after the last phrase such as "the answer is", or else the whole text. */
     static String words(String text) {
         int end = last(text);
         String announced = end < 0 ? "" : line(text, end);
@@ -54,7 +54,7 @@ final class Announcement {
         return line.find() ? line.group(1) : "";
     }
 
-    /** Returns the end index of the last announcement, or -1. */
+    /** Returns the end index of the last phrase such as "the answer is", or -1 if there is none. */
     private static int last(String text) {
         int from = text.length();
         for (int i = 0; i < LIMIT; i++) {
@@ -90,10 +90,7 @@ final class Announcement {
         return isFinal && finalAnswer.find() ? at + finalAnswer.end() : -1;
     }
 
-    /**
-     * Returns the next candidate if it directly follows the announcement, or if no later line has one. {@code Answer:
-     * First, we …} introduces a worked solution, whose answer comes at the end.
-     */
+    /** Parses the first number or formula after a phrase such as "the answer is", which ends at {@code end}. It counts only if it follows the phrase directly, or if no later line has a candidate. This skips {@code Answer: First, we …}, which introduces a worked solution whose answer comes at the end. */
     private static Optional<MathExpression> following(String text, int end, List<Candidate> candidates) {
         List<Candidate> near = candidates.stream()
                 .filter(candidate -> candidate.start() >= end && !isContinued(text, candidate))

@@ -48,7 +48,7 @@ final class AnswerFinder {
                 .orElseGet(() -> new Words(Announcement.words(answer)));
     }
 
-    /** Truncates a long text to a window around its last box, or else to its end. */
+    /** Truncates a long text to a window around its last LaTeX box or, without a box, to its final characters. */
     private static String end(String text) {
         if (text.length() <= LONGEST) {
             return text;

@@ -21,7 +21,7 @@ final class Hedges {
 
     private Hedges() {}
 
-    /** Whether two candidates, in either order, are alternatives. */
+    /** Returns whether the text offers two candidate answers, given in either order, as alternatives to each other. */
     static boolean join(String text, Candidate one, Candidate other) {
         int from = Math.min(one.end(), other.end());
         int to = Math.max(one.start(), other.start());

@@ -24,7 +24,7 @@ final class PlainNumbers {
             + "|(?:[0-9]+[.,][0-9]+|\\.[0-9]+|√?[0-9]+)(?:[eE][+-]?[0-9]{1,3}\\b)?)"
             + "(?:(_\\{?[0-9]{1,2}}?|[xyzni]\\b|π|\\\\pi\\b|√[0-9]+|\\\\sqrt\\{[0-9]+})|([kK]|[mMbB]n?)\\b)?");
 
-    /** A point or an interval. */
+    /** Matches comma-separated values in brackets: the coordinates of a point, or an interval. */
     private static final Pattern TUPLE = Pattern.compile("[(\\[][^()\\[\\]\\n$]{1,60},[^()\\[\\]\\n$]{1,60}[)\\]]");
 
     /** A LaTeX fraction outside math delimiters. */

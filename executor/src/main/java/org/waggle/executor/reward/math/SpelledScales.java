@@ -36,7 +36,7 @@ final class SpelledScales {
     private static final String OPENING = "(\\\\(?:text|textbf|textrm|mathrm|mbox)\\{)?\\s*";
     private static final String WORD =
             Arrays.stream(Scale.values()).map(Scale::name).collect(Collectors.joining("|", "(?:", ")s?"));
-    /** One to four scale words. */
+    /** Matches one to four consecutive scale words, as in "hundred thousand". */
     static final String WORDS = WORD + "(?:\\s+" + WORD + "){0,3}";
 
     /** A word boundary that excludes "hundredths" and "hundred-dollar bills". */
@@ -74,7 +74,7 @@ final class SpelledScales {
                 .toPlainString();
     }
 
-    /** Returns the decimal exponent of the scale words. */
+    /** Returns the power of ten that scale words stand for, such as 6 for "million". */
     static int zeros(String words) {
         return Arrays.stream(words.strip().split("\\s+"))
                 .map(word -> word.toUpperCase(Locale.ROOT).replaceFirst("S$", ""))

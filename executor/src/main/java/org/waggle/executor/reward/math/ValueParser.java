@@ -146,7 +146,7 @@ final class ValueParser {
         };
     }
 
-    /** Parses any other command, such as a Greek letter, as a symbol. */
+    /** Parses a LaTeX command that has no special handling, such as a Greek letter, as a symbol. */
     private MathExpression named(String token) {
         if (token.length() < 3) {
             throw MathTokenStream.unreadable();
