@@ -49,10 +49,7 @@ record SharedPhases(Collection<Recipe> arms, RecipeWriter writer) {
         return writer.write(firstPhases(recipe, count));
     }
 
-    /**
-     * Returns the recipe cut to its first phases. Rollouts record the recipe's name, so only a prefix without rollouts
-     * gets a common name, which lets differently named recipes share it.
-     */
+    /** Returns the recipe cut to its first {@code count} phases. If those phases sample no rollouts, the result gets a fixed name, so that differently named recipes can share it. Otherwise it keeps its name, which is recorded with the rollouts. */
     private static Recipe firstPhases(Recipe recipe, int count) {
         List<PhaseRecipe> phases = recipe.phases().subList(0, count);
         boolean hasSamples =

@@ -6,7 +6,7 @@ import org.waggle.driver.plan.Step;
 
 /** Observes and steers a run. It is called on the training thread, so the run waits for it. */
 public interface StepListener {
-    /** Leaves every decision to the recipe. */
+    /** A listener that does nothing, so the recipe alone decides when to evaluate, save and stop. */
     StepListener NONE = paused -> {};
 
     /**

@@ -24,7 +24,7 @@ public record StoredCode(Storage storage, RunFolder folder) {
         return files(recipe).collect(Collectors.toMap(file -> file, PythonCode::read));
     }
 
-    /** Copies the files that the run has not stored yet. */
+    /** Copies the recipe's Python code into the run folder, skipping files that are already stored there. */
     public void store(Record recipe) {
         files(recipe).filter(file -> !storage.exists(path(file))).forEach(file -> {
             byte[] archive = PythonCode.read(original(file)).archive();

@@ -33,7 +33,7 @@ public record SeriesResult(
         return new SeriesResult(SeriesStatus.NOTHING_TO_DO, lastRun, 0, metric, 0, 0, "nothing to do: " + why);
     }
 
-    /** Returns the record that names this run's model as promoted. */
+    /** Returns the record that marks this run's checkpoint of the named model as the series' promoted model. */
     Promoted promoted(String model) {
         return new Promoted(
                 run, step, "%s/checkpoints/step-%06d/%s".formatted(SeriesFolder.name(run), step, model), metric, score);

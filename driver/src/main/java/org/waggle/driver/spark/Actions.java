@@ -8,14 +8,11 @@ import org.apache.spark.api.java.JavaRDD;
 import scala.collection.Iterator;
 import scala.runtime.AbstractFunction2;
 
-/**
- * RDD actions for the training loop. For each {@code count} or {@code collect}, Spark's closure cleaner parses the
- * bytecode of {@code RDD} and {@code SparkContext} again. It skips a function that is a named class.
- */
+/** Low-overhead RDD actions for the training loop. For each {@code count} or {@code collect}, Spark's closure cleaner parses the bytecode of {@code RDD} and {@code SparkContext} again. These actions avoid that cost by passing functions that are named classes, which the cleaner skips. */
 public final class Actions {
     private Actions() {}
 
-    /** Computes all partitions, which caches and checkpoints those that are marked for it. */
+    /** Computes all partitions of an RDD, so that Spark carries out any pending caching and checkpointing. */
     public static <T> void compute(JavaRDD<T> values) {
         run(values, new Count<>());
     }

@@ -14,7 +14,7 @@ public final class ConfiguredCluster {
     private static final Pattern LOCAL_CLUSTER =
             Pattern.compile("local-cluster\\[\\s*([0-9]+)\\s*,\\s*([0-9]+)\\s*,.*]");
 
-    /** Spark's default on YARN and Kubernetes. */
+    /** Spark's default number of executors on YARN and Kubernetes. */
     private static final int USUAL_EXECUTORS = 2;
 
     private ConfiguredCluster() {}

@@ -49,7 +49,7 @@ public final class EveryExecutor {
         }
     }
 
-    /** Returns this JVM's display name. */
+    /** Returns the name by which messages refer to the executor that runs this code. */
     public static String displayName() {
         BlockManagerId here = SparkEnv.get().blockManager().blockManagerId();
         return displayNameOf(here.executorId(), here.host());

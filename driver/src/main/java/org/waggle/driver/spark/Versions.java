@@ -5,13 +5,10 @@ import java.util.Optional;
 import org.waggle.common.failure.FailureKind;
 import org.waggle.common.failure.RunException;
 
-/**
- * The versions that a JVM runs, and whether Waggle supports them. The launcher and Python's {@code waggle.versions}
- * apply the same rules before a JVM starts.
- *
- * @param spark such as {@code 3.5.5-amzn-0}
- * @param scalaVersion such as {@code 2.12.18}
- * @param java such as 17
+/** The Spark, Scala and Java versions of a JVM, and whether Waggle supports them. The launcher and Python's {@code waggle.versions} apply the same rules before a JVM starts.
+ * @param spark the Spark version, such as {@code 3.5.5-amzn-0}
+ * @param scalaVersion the Scala version, such as {@code 2.12.18}
+ * @param java the major Java version, such as 17
  */
 public record Versions(String spark, String scalaVersion, int java) implements Serializable {
     /** Returns the versions of this JVM. */
@@ -39,7 +36,7 @@ public record Versions(String spark, String scalaVersion, int java) implements S
         return java == 17 || (java == 21 && !isSpark3());
     }
 
-    /** Returns the Java versions for this Spark, for messages. */
+    /** Returns the Java versions that this Spark version supports, as text for messages. */
     public String requiredJava() {
         return isSpark3() ? "17" : "17 or 21";
     }

@@ -7,7 +7,7 @@ import org.waggle.driver.spark.TaskGpus;
 public final class DeterminismStage {
     private DeterminismStage() {}
 
-    /** Returns the model's warnings if it trains on a GPU; else an empty string. */
+    /** Returns the model's warnings about nondeterminism on GPUs if Spark tasks have a GPU, or else an empty string. */
     public static String onExecutor(RunContext context) {
         String warnings = String.join("; ", context.specs().get(0).modality().gpuWarnings());
         if (warnings.isEmpty()) {

@@ -7,7 +7,7 @@ import org.waggle.driver.spark.TaskGpus;
 import org.waggle.executor.engine.runtime.Libtorch;
 import org.waggle.executor.natives.CudaDriver;
 
-/** Finds out which GPU tasks compute on. */
+/** Detects the GPU, if any, that Spark tasks use. */
 public final class GpuStage {
 
     private GpuStage() {}

@@ -18,7 +18,7 @@ interface LaneReference extends Serializable {
      */
     <R> R use(int node, List<Iterable<WeightShard>> weights, Function<@Nullable Policy, R> work);
 
-    /** Returns the reference that is part of the training state, or the adapter's base. */
+    /** Returns access to the reference policy, which is either stored in the training state or is the frozen base model of a LoRA adapter. */
     static LaneReference of(RunContext context, Policies policies, ReferenceRecipe recipe) {
         return new Gathered(PolicyGather.ofReference(context, policies), recipe instanceof ReferenceRecipe.Base);
     }

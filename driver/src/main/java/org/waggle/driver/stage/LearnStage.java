@@ -65,7 +65,7 @@ public final class LearnStage {
         return rewards.get(node);
     }
 
-    /** Returns the states after the step, given the Arrow batches of the scored groups that the nodes sampled. */
+    /** Returns the learned rewards' updated states, computed from the Arrow batches of the step's sampled and scored groups. */
     public SortedMap<String, byte[]> run(JavaRDD<ArrowBatch> scored) {
         String run = context.run();
         SortedMap<String, byte[]> next = new TreeMap<>();
@@ -91,7 +91,7 @@ public final class LearnStage {
         return next;
     }
 
-    /** Frees the executors' copies of the states. */
+    /** Frees the executors' copies of the learned rewards' broadcast states. */
     public void release() {
         learners.forEach(learner -> learner.state().unpersist(false));
     }

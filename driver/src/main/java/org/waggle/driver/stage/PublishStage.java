@@ -46,7 +46,7 @@ public final class PublishStage {
         this.context = context;
     }
 
-    /** Makes the servers hold the current weights. No sampling may be in flight. */
+    /** Loads the current weights into the inference servers. No sampling may be in flight. */
     Fleet serve(Policies policies) {
         Fleet fleet = context.servers().orElseThrow();
         fleet.loadCurrent(policies.weights().id(), () -> write(policies));
@@ -84,7 +84,7 @@ public final class PublishStage {
                 .anyMatch(settings -> settings.temperature() != 1 || settings.excludesTokens());
     }
 
-    /** Returns the task's first prompt, or fixed tokens if it has none, as in plain text for SFT. */
+    /** Returns the prompt tokens used to verify the inference servers: the task's first prompt, or fixed tokens if the task has no prompts, as in SFT on plain text. */
     int[] probePrompt() {
         ModelSpec spec = context.specs().get(0);
         Optional<Problem> first = context.task(0)

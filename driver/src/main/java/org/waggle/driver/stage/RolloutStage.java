@@ -27,7 +27,7 @@ import scala.Tuple2;
  * the scoring tasks.
  */
 public final class RolloutStage {
-    /** Leaves groups unchanged. */
+    /** An annotator that leaves the sampled groups unchanged. */
     public static final Notes NO_NOTES = (policy, groups) -> groups;
 
     private final RunContext context;

@@ -107,7 +107,7 @@ public record RunContext(
         return new GatherRdd.Lanes(specs().size(), engine().rolloutLanes(), engine().shards());
     }
 
-    /** Number of shards of all nodes. */
+    /** Returns the total number of weight shards, summed over all swarm nodes. */
     public int shards() {
         return specs().size() * engine().shards();
     }
@@ -117,7 +117,7 @@ public record RunContext(
         return ShardLayout.of(specs(), engine().shards());
     }
 
-    /** The models of the nodes, in their order. */
+    /** Returns each swarm node's model description, in node order. */
     public List<ModelSpec> specs() {
         return nodes.value().specs();
     }
@@ -134,7 +134,7 @@ public record RunContext(
         return new Seed(recipe.seed());
     }
 
-    /** The nodes, in their order. */
+    /** Returns each swarm node's settings, in node order. */
     public List<NodeRecipe> nodeRecipes() {
         return List.copyOf(recipe.allNodes().values());
     }

@@ -24,7 +24,7 @@ public final class SampleStore {
         this.hadoop = new SerializableStorage(storage.configuration());
     }
 
-    /** Deletes the samples of later steps: a resumed run writes them again. */
+    /** Deletes the samples of all steps after {@code step}, because a resumed run writes them again. */
     public void deleteAfter(int step) {
         table.deleteAfter(step);
         new OutputTable(table).files().deleteAfter(step);

@@ -47,7 +47,7 @@ public final class GradientShard implements Serializable {
         return ShardCodec.GRADIENT.proxy(this);
     }
 
-    /** Deserialized values, which only the task that read them can reach. */
+    /** Gradient values that were deserialized from a shuffle. The task that read them owns the array exclusively. */
     record Received(float[] array) implements GradientValues {
 
         @Override
@@ -61,19 +61,19 @@ public final class GradientShard implements Serializable {
         return ticket != null || values instanceof Received;
     }
 
-    /** Recycles received values; the part must not be read afterwards. */
+    /** Returns the array of deserialized values, if any, to the array pool. This shard must not be read afterwards. */
     void release() {
         if (values instanceof Received received) {
             ArrayPool.release(received.array());
         }
     }
 
-    /** Returns this part, marked to be serialized as only a ticket. */
+    /** Returns this shard, marked so that serialization writes only the given in-process handle instead of the values. */
     GradientShard travellingAs(Ticket ticket) {
         return new GradientShard(lane, values, transport, sums, ticket);
     }
 
-    /** Returns the ticket that is serialized in place of this part, or null if the values are serialized. */
+    /** Returns the in-process handle that is serialized in place of this shard, or null if the values are serialized. */
     public @Nullable Ticket ticket() {
         return ticket;
     }

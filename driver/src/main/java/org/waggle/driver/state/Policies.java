@@ -5,10 +5,7 @@ import java.util.List;
 import java.util.Optional;
 import org.apache.spark.api.java.JavaRDD;
 
-/**
- * The policies of all nodes at one version: immutable RDDs whose partition {@code node · shards + shard} is one shard
- * of one node. Ordinary training is a swarm of one node.
- *
+/** The training state of all policies at one version, as immutable RDDs. Partition {@code node · shards + shard} is one shard of one node. A node is one policy of a swarm, and ordinary training has a single node.
  * @param version number of updates since the run began
  * @param momentUpdates number of updates to the optimizer moments since the phase began
  * @param weights the weights in compute precision, which the rollout and gradient stages gather

@@ -10,7 +10,7 @@ import org.waggle.executor.engine.DeviceValues;
 import org.waggle.executor.optimizer.GradientNorm;
 import org.waggle.executor.optimizer.GradientValues;
 
-/** One shard of the whole gradient: all lanes added in the order of the lanes, whatever order they arrived in. */
+/** One shard of the gradient, summed over all lanes (data-parallel workers). The lanes' contributions are added in lane order, regardless of their arrival order. */
 public final class ReducedShard implements Serializable {
     private static final int PIECE = 1 << 13;
 

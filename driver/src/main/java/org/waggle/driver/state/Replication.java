@@ -43,7 +43,7 @@ public final class Replication {
         this.replicas = StateReplicas.max(setting);
     }
 
-    /** Returns the replication of the nodes' state. */
+    /** Creates the replication policy for the optimizer state of the given models. */
     public static Replication of(EngineRecipe engine, NodeModels nodes) {
         long parameters =
                 nodes.specs().stream().mapToLong(ModelSpec::parameters).sum();
@@ -60,11 +60,9 @@ public final class Replication {
         return reason;
     }
 
-    /**
-     * With {@code auto}, keeps a second replica only if it is cheap.
-     *
+    /** Chooses the number of replicas if {@code engine.state-replicas} is {@code auto}. A second replica is kept only if copying the state is cheap relative to an update.
      * @param updateSeconds step time per update, including sampling; infinite if steps make no updates
-     * @param cores of all executors
+     * @param cores total number of cores of all executors
      */
     public void choose(double updateSeconds, int cores) {
         if (isAuto) {
@@ -76,7 +74,7 @@ public final class Replication {
         }
     }
 
-    /** With {@code auto}, keeps a second replica at any cost until the next {@link #choose}. */
+    /** Forces two replicas regardless of cost until the next {@link #choose}, if {@code engine.state-replicas} is {@code auto}. */
     public void requireTwo(String why) {
         if (isAuto) {
             replicas = 2;

@@ -19,7 +19,7 @@ public record ShardLayout(long[] parameters, int shards) implements Serializable
         return new ShardLayout(specs.stream().mapToLong(ModelSpec::parameters).toArray(), shards);
     }
 
-    /** Node of a shard. */
+    /** Returns the index of the swarm node whose model a shard belongs to. */
     public int node(int shard) {
         return shard / shards;
     }
@@ -29,7 +29,7 @@ public record ShardLayout(long[] parameters, int shards) implements Serializable
         return shard % shards;
     }
 
-    /** The shards of a node. */
+    /** Returns the global indices of a swarm node's shards. */
     public Stream<Integer> shardsOf(int node) {
         return IntStream.range(node * shards, (node + 1) * shards).boxed();
     }
@@ -39,7 +39,7 @@ public record ShardLayout(long[] parameters, int shards) implements Serializable
         return shard % shards == 0;
     }
 
-    /** Index of the shard's first value in its node's vector. */
+    /** Returns the offset of a shard's first value in its node's flat weight vector. */
     public long from(int shard) {
         return Math.min(shard % shards * run(shard), parameters[node(shard)]);
     }

@@ -52,7 +52,7 @@ public final class StateShard implements Serializable {
         return WeightShard.view(precision, index, values.start(), values.weights());
     }
 
-    /** Partition of the state, counted over all nodes. */
+    /** Returns this shard's partition index in the training state's RDD, counted over all swarm nodes. */
     public int index() {
         return index;
     }
@@ -72,7 +72,7 @@ public final class StateShard implements Serializable {
         return values();
     }
 
-    /** As {@link #take}, for a caller that obtains the values separately. */
+    /** Transfers ownership of the weights and moments to the caller like {@link #take}, but does not return them. */
     synchronized void giveAway() {
         if (taken) {
             throw new RunException(

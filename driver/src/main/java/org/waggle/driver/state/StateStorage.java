@@ -30,7 +30,7 @@ public sealed interface StateStorage extends Serializable {
         return shard;
     }
 
-    /** Weights and moments for the next version of a shard, to be changed in place. */
+    /** Returns the weights and optimizer moments that the caller may modify in place to produce the shard's next version. */
     TrainedShard next(StateShard shard);
 
     /** Returns a shard's weights and moments after one update. */

@@ -12,14 +12,11 @@ import org.waggle.common.weights.TensorSpec;
 import org.waggle.executor.model.FloatBytes;
 import org.waggle.executor.optimizer.OptimizerShard;
 
-/**
- * The AdamW moments in a checkpoint: one file per shard, with PyTorch's tensor names. {@code step} is the number of
- * updates accumulated in them.
- *
+/** The AdamW moments in a checkpoint: one file per shard, with PyTorch's tensor names. A file's {@code step} entry is the number of updates accumulated in the moments.
  * @param hadoop Hadoop's settings
  * @param folder folder of the checkpoint
  * @param nodes names of the nodes' models, [nodes]
- * @param layout which node a shard belongs to
+ * @param layout maps each shard to its node
  */
 public record StoredMoments(SerializableStorage hadoop, String folder, List<String> nodes, ShardLayout layout)
         implements Serializable {

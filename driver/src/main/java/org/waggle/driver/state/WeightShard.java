@@ -26,7 +26,7 @@ public sealed interface WeightShard extends Serializable {
     /** The weights as float32, [length]; not to be changed. */
     float[] values();
 
-    /** Type of the weights. */
+    /** Returns the numeric precision of the weights. */
     Precision precision();
 
     /** Returns a shard with this shard's values that shares no array with the master weights. */
@@ -80,9 +80,7 @@ public sealed interface WeightShard extends Serializable {
         };
     }
 
-    /**
-     * A shard whose master weights are on a device. A policy copies them there directly; other readers get a host copy.
-     *
+    /** A shard whose master weights are in device memory. A policy loads them with an on-device copy, while other readers get a copy in host memory.
      * @param master float32 weights, [length]
      */
     record OnDevice(Precision precision, int index, long offset, DeviceValues master) implements WeightShard {

@@ -74,7 +74,7 @@ public final class RolloutReader {
         return chats.isEmpty() ? Chat.NONE : chats.get(0);
     }
 
-    /** Returns the transcripts of a sample's group by sample index; none for single turns. */
+    /** Returns the episode transcripts of a sample's group, by sample index. The map is empty for single-turn completions. */
     public SortedMap<Integer, Trajectory> episodes(StoredSample sample) {
         SortedMap<Integer, Trajectory> episodes = new TreeMap<>();
         table.parts(sample.step())
@@ -89,7 +89,7 @@ public final class RolloutReader {
         return episodes;
     }
 
-    /** Returns the outputs of a sample's group by sample index; none for text. */
+    /** Returns the non-text outputs, such as images, of a sample's group by sample index. The map is empty for text completions. */
     public SortedMap<Integer, Attachment> outputs(StoredSample sample) {
         SortedMap<Integer, Attachment> outputs = new TreeMap<>();
         new OutputTable(table)

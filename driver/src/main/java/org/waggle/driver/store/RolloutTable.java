@@ -133,7 +133,7 @@ public record RolloutTable(Storage storage, Path root) {
                 .toList();
     }
 
-    /** The finished files of a step, by name; none if it has no rows. */
+    /** Returns a step's completely written Parquet files, sorted by name; empty if the step has no rows. */
     List<Path> parts(int step) {
         return storage.list(folder(step)).stream()
                 .map(FileStatus::getPath)

@@ -6,14 +6,12 @@ import org.waggle.common.recipe.PhaseRecipe;
 import org.waggle.common.spi.Draw;
 import org.waggle.driver.metrics.MetricsLine;
 
-/**
- * The results of past rounds, including those before a resume.
- *
+/** The results of a swarm's past rounds of rollout sharing, including rounds before a resume.
  * @param nodes number of nodes of the run
  * @param lines metrics of all steps so far
  */
 record ExchangeHistory(int nodes, Supplier<List<MetricsLine>> lines) {
-    /** Returns a node's rounds in a phase, oldest first. */
+    /** Returns the results of a swarm node's past rollout-sharing rounds in a phase, oldest first. */
     List<Draw.Round> rounds(PhaseRecipe phase, String node) {
         String own = "node/" + node + "/";
         String reward = nodes == 1 ? "reward/mean" : own + "reward/mean";

@@ -78,10 +78,7 @@ final class RemotePeers implements Peers {
                 String.join(", ", recipe.rewards().keySet()));
     }
 
-    /**
-     * Returns the tasks that verify a node's incoming problems: its own, and the evaluation task if that is of the same
-     * kind, so that held-out problems are rejected.
-     */
+    /** Returns the tasks that verify the problems a node receives from peers, keyed by task type. They are the node's training task and, if it has the same type, the evaluation task, so that held-out problems are rejected. */
     private static Map<String, List<Task>> tasks(RunContext context, int node) {
         Task own = context.nodeRecipes().get(node).task();
         Task evaluated = context.recipe().task();

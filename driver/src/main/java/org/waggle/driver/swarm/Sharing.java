@@ -16,13 +16,13 @@ interface Sharing extends Exchange.Opener {
     /** Returns the strategy that selects which offered groups to train on. */
     Draw draw();
 
-    /** Returns the target number of external groups per node and round, the paper's J. */
+    /** Returns how many groups from peers each node aims to train on per round. This is J in the SAPO paper. */
     int external();
 
     /** Returns the maximum number of groups that a node examines per round. */
     int limit();
 
-    /** Longest external completion, as a multiple of the receiver's {@code max-tokens}. */
+    /** Returns the maximum length of a completion from a peer, as a multiple of the receiving node's {@code max-tokens}. */
     double lengthFactor();
 
     /** Returns the off-policy correction for external completions. */

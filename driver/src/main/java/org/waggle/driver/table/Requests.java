@@ -37,9 +37,7 @@ record Requests(
     /** Computes the maximum completion length for a request. */
     @FunctionalInterface
     interface Limit {
-        /**
-         * Returns the length in tokens.
-         *
+        /** Returns the maximum completion length for the request, in tokens.
          * @throws BadRow if the request cannot be served
          */
         int maxTokens(Request request) throws BadRow;

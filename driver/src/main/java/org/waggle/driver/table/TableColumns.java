@@ -42,7 +42,7 @@ record TableColumns(StructType schema, SQLConf conf) {
         }
     }
 
-    /** Returns the column of exactly this name, whatever characters it has. */
+    /** Returns a reference to the column with exactly this name, even if the name contains special characters such as dots. */
     static Column column(String name) {
         return functions.col("`" + name.replace("`", "``") + "`");
     }
@@ -109,10 +109,8 @@ record TableColumns(StructType schema, SQLConf conf) {
                 : input(name);
     }
 
-    /**
-     * Returns the column that holds a role's values, found as in training.
-     *
-     * @throws RunException if it is ambiguous
+    /** Returns the top-level column that holds the values at a column path, resolving the path as training does.
+     * @throws RunException if the path is ambiguous
      */
     Optional<StructField> holder(String path) {
         try {
@@ -146,7 +144,7 @@ record TableColumns(StructType schema, SQLConf conf) {
                                 && List.of(schema.fieldNames()).containsAll(List.of(one, other))));
     }
 
-    /** Whether a new column can have this name. */
+    /** Returns whether the name is unused, so that a new column can take it. */
     boolean isFree(String name) {
         return fields(name).isEmpty();
     }

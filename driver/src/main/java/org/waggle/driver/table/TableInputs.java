@@ -25,10 +25,8 @@ import org.waggle.executor.inference.InferenceModel;
 import org.waggle.executor.prompt.ChatTemplate;
 import org.waggle.executor.task.RowTask;
 
-/**
- * The input columns of a table.
- *
- * @param roles the column of each role
+/** The columns of a table that batch inference reads.
+ * @param roles the column name for each role, such as the prompt or the ground truth
  * @param others additional columns to read
  */
 record TableInputs(TableColumns table, InferenceModel model, Map<String, String> roles, List<String> others) {
@@ -76,14 +74,14 @@ record TableInputs(TableColumns table, InferenceModel model, Map<String, String>
                         Stream.concat(others.stream(), Stream.of(column)).toList());
     }
 
-    /** Returns the inputs without the roles that only rewards and environments read. */
+    /** Returns only the inputs needed to build prompts, dropping the column roles that only rewards and environments read. */
     TableInputs ofPrompts() {
         Map<String, String> kept = InferenceRows.promptInputs(roles);
         roles.keySet().stream().filter(TableRoles::isPrompt).forEach(role -> kept.put(role, roles.get(role)));
         return new TableInputs(table, model, kept, others);
     }
 
-    /** Returns the prompt column; empty for pairs with an implicit prompt. */
+    /** Returns the name of the prompt column. It is empty for preference pairs whose prompt is the shared prefix of the two texts. */
     String prompt() {
         return roles.getOrDefault(RowTask.PROMPT, roles.getOrDefault(RowTask.MESSAGES, ""));
     }
@@ -102,7 +100,7 @@ record TableInputs(TableColumns table, InferenceModel model, Map<String, String>
         }
     }
 
-    /** Returns the reader of rows. As in training, no episode starts with a prefill. */
+    /** Returns the reader that builds prompts from rows. If the rows start episodes, the model's prefilled start of the completion is left out, as in training. */
     InferenceRows rows(RequiredColumns required) {
         Map<String, String> parts = new TreeMap<>(roles);
         parts.keySet().removeIf(TableRoles::isPrompt);

@@ -17,9 +17,7 @@ import org.waggle.driver.dataset.source.TableSchemaInference;
 import org.waggle.driver.table.TableColumns.Resolved;
 import org.waggle.executor.task.RowTask;
 
-/**
- * Assigns roles to the columns of a table through {@link TableSchemaInference}, for training and for inference alike.
- */
+/** Assigns roles, such as prompt or ground truth, to the columns of a table through {@link TableSchemaInference}. Used for both training and inference. */
 record TableRoles(TableColumns table) {
     /** The text that error messages use for the table in place of a file path. */
     static final String PATH = "of the table";
@@ -144,7 +142,7 @@ record TableRoles(TableColumns table) {
         return roles;
     }
 
-    /** Renames the columns that a path starts with, so that they get no role. Returns whether any column matched. */
+    /** Hides from role inference the columns that a column path refers to, by replacing their entries in {@code names} with placeholders. Returns whether any column matched. */
     private static boolean hide(String[] names, String path) {
         int[] found = IntStream.range(0, names.length)
                 .filter(i -> names[i].strip().equalsIgnoreCase(path.strip())

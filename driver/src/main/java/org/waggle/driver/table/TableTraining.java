@@ -53,7 +53,7 @@ public record TableTraining(String recipe, List<String> overrides, String run) {
         overrides = List.copyOf(overrides);
     }
 
-    /** Returns the folder, with a number appended if it already holds a run. */
+    /** Returns a folder for a new run: {@code run} itself, or {@code run} with a number appended if that folder already holds a run. */
     public static String free(SparkSession spark, String run) {
         Storage storage = new Storage(spark.sparkContext().hadoopConfiguration());
         return Storage.shown(new RunFolder(storage.qualified(run)).free(storage).root());
@@ -191,7 +191,7 @@ public record TableTraining(String recipe, List<String> overrides, String run) {
         }
     }
 
-    /** Describes the methods on the class path, those of plugins included. */
+    /** Returns the keyword arguments of all training methods on the class path, including methods from plugins. */
     public static MethodKeywords keywords() {
         return new MethodKeywords(components());
     }

@@ -2,7 +2,7 @@ package org.waggle.executor.advantage;
 
 import org.waggle.common.data.ScoredGroup;
 
-/** GAE in standard deviations of one batch's returns, so that no loss depends on the scale of the rewards. */
+/** Generalized advantage estimation, with advantages divided by the standard deviation of the batch's returns, so that no loss depends on the scale of the rewards. */
 record NormalizedGae(GeneralizedAdvantage gae, ValueScale scale) implements CriticEstimator {
     @Override
     public float[][] estimate(ScoredGroup group) {
@@ -34,7 +34,7 @@ record NormalizedGae(GeneralizedAdvantage gae, ValueScale scale) implements Crit
         return true;
     }
 
-    /** Returns the critic's own outputs plus their normalized errors. */
+    /** Returns the critic's regression targets: its recorded outputs plus the normalized advantages. */
     @Override
     public float[][] returns(ScoredGroup group) {
         return GeneralizedAdvantage.plusValues(estimate(group), group);

@@ -7,9 +7,7 @@ import org.waggle.common.architecture.Network;
 import org.waggle.common.architecture.RotaryEmbedding;
 import org.waggle.common.architecture.Script;
 
-/**
- * Declares the modules that most decoders name as Llama does.
- *
+/** Declares the weights of standard decoder modules under Llama's names, which most decoders share.
  * @param config the model's configuration
  * @param hidden width of the residual stream
  */
@@ -42,7 +40,7 @@ record DecoderModules(ConfigNode config, int hidden) {
         return layer;
     }
 
-    /** Declares the matrices of {@code gated_mlp}. */
+    /** Declares the gate, up and down projections of a gated MLP, which the script function {@code gated_mlp} reads. */
     void gatedMlp(Block.Builder layer, String module, int intermediate) {
         layer.linear(module + ".gate_proj", hidden, intermediate)
                 .linear(module + ".up_proj", hidden, intermediate)
@@ -50,7 +48,7 @@ record DecoderModules(ConfigNode config, int hidden) {
                 .activations(intermediate);
     }
 
-    /** Returns the module of the LM head. */
+    /** Returns the name of the module that holds the LM head's weights: the embeddings if they are tied, else {@code lm_head}. */
     String head(boolean isTiedByDefault) {
         return config.flag("tie_word_embeddings", isTiedByDefault) ? EMBEDDINGS : "lm_head";
     }

@@ -29,7 +29,7 @@ record GatedDeltaNet(int keyHeads, int keySize, int valueHeads, int valueSize, i
         return sizes;
     }
 
-    /** Declares the weights and memory of {@code linear_attn} in a layer. */
+    /** Declares a layer's {@code linear_attn} weights, and the sizes of its recurrent state and activations. */
     void declare(Block.Builder layer, int hidden) {
         layer.linear("linear_attn.in_proj_qkv", hidden, channels())
                 .linear("linear_attn.in_proj_z", hidden, valueWidth())
@@ -45,7 +45,7 @@ record GatedDeltaNet(int keyHeads, int keySize, int valueHeads, int valueSize, i
                 .activations(activations());
     }
 
-    /** Returns the values per token that autograd keeps, besides the projections' inputs and outputs. */
+    /** Returns the number of activation values per token that autograd saves, not counting the projections' inputs and outputs. */
     private long activations() {
         long convolution = 2L * channels();
         long deltaRule = valueHeads * (3L * keySize + 5L * valueSize + 9L * CHUNK_TOKENS) + matrices() / CHUNK_TOKENS;

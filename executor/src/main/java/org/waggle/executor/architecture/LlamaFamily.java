@@ -16,10 +16,7 @@ import org.waggle.executor.engine.tuned.DecoderVariant;
 import org.waggle.executor.engine.tuned.DecoderVariant.Multipliers;
 import org.waggle.executor.engine.tuned.OptionalParameter;
 
-/**
- * A decoder on the tuned path: Llama's layer, with other names, masks, RoPE tables or constants. Subclasses override
- * what their family changes.
- */
+/** A decoder family that runs on the engine's tuned path, which has a hand-written backward pass. Its layers are Llama's, apart from weight names, attention masks, RoPE tables or constants. Subclasses override the parts that differ. */
 abstract class LlamaFamily implements Architecture {
     static final String POSITIONS = "max_position_embeddings";
     static final String KEY_VALUE_HEADS = "num_key_value_heads";
@@ -89,7 +86,7 @@ abstract class LlamaFamily implements Architecture {
                 false);
     }
 
-    /** Returns the biases and head norms that each layer has. */
+    /** Returns the optional parameters of each layer: biases, and per-head query and key norms. */
     Set<OptionalParameter> optional(ConfigNode config) {
         Set<OptionalParameter> optional = attentionBiases(config);
         if (config.flag("mlp_bias", false)) {

@@ -82,12 +82,12 @@ public final class AdapterLayout {
         return size;
     }
 
-    /** For each target (offset, rows, columns) of W, A and B, [targets * 9]. */
+    /** Returns the offset, rows and columns of each adapted base matrix W and of its LoRA factors A and B, [targets * 9]. */
     public long[] cuts() {
         return cuts(targets.stream().flatMap(target -> Stream.of(target.base(), target.a(), target.b())));
     }
 
-    /** Returns 1 for each target whose W is transposed, else 0; [targets]. */
+    /** Returns 1 for each adapted base matrix that is stored transposed, and 0 for the others, [targets]. */
     public int[] transposed() {
         return targets.stream()
                 .mapToInt(target -> target.base().isTransposed() ? 1 : 0)
@@ -113,10 +113,7 @@ public final class AdapterLayout {
                 .toArray();
     }
 
-    /**
-     * Returns the location of each target's W in the script's matrices, [targets * 2]; see
-     * {@link ParameterLayout#place}.
-     */
+    /** Returns, for each adapted base matrix, the index of the fused matrix that contains it and its first row there, [targets * 2]. See {@link ParameterLayout#place}. */
     public long[] places(ParameterLayout ofBase) {
         return targets.stream()
                 .flatMapToLong(target -> LongStream.of(ofBase.place(target.base())))

@@ -142,7 +142,7 @@ public final class FlatVector {
         }
     }
 
-    /** Returns a view of each parameter, by name. The layout must have no fused parameters. */
+    /** Returns a tensor view of each parameter, by name. The parameter layout must have no fused parameters. */
     public Map<String, PtNDArray> named(ParameterLayout layout, PtNDManager owner) {
         List<PtNDArray> views = views(layout, owner);
         Map<String, PtNDArray> named = new LinkedHashMap<>();
@@ -181,7 +181,7 @@ public final class FlatVector {
         return (PtNDManager) manager.newSubManager();
     }
 
-    /** Calls a method of the script. */
+    /** Calls a method of the engine's TorchScript module. */
     void run(String method, TorchArguments arguments) {
         runtime.script().run(threads, method, arguments);
     }

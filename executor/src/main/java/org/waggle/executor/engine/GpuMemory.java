@@ -68,7 +68,7 @@ public final class GpuMemory {
         this.cache = shape.decodingMemory(precision);
     }
 
-    /** Returns the sizes of the KV cache, which the bounds leave out. */
+    /** Returns the memory sizes of the KV cache. This class's other memory estimates do not include the cache. */
     public DecodingMemory cache() {
         return cache;
     }
@@ -96,7 +96,7 @@ public final class GpuMemory {
                         + (sequences + 1L) * shape.gpuPadding().stateTokens());
     }
 
-    /** Bounds a forward and backward pass, and any scoring pass, of {@link #microBatchTokens}. */
+    /** Returns an upper bound on the GPU bytes that a forward and backward pass, or any scoring pass, needs for a micro-batch. {@code tokens} comes from {@link #microBatchTokens}. */
     public long training(Activations activations, long tokens, int headChunkTokens) {
         long saved = switch (activations) {
             case KEPT -> layers.saved();
@@ -109,16 +109,14 @@ public final class GpuMemory {
         return tokens * (saved + outer) + Math.max(layer, head + tokens * layers.inference());
     }
 
-    /** Returns how much of {@link #training} with gradient checkpointing moves to host memory. */
+    /** Returns how many bytes of the {@link #training} estimate are offloaded to host memory, assuming gradient checkpointing. */
     public long offloaded(Offload offload, long tokens) {
         return offload.movesActivations() ? tokens * layers.count() * stream() : 0;
     }
 
-    /**
-     * Bounds the prefill, the appends and the steps of a decoding session.
-     *
-     * @param promptTokens longest prompt
-     * @param tokens longest prompt plus completion
+    /** Returns an upper bound on the GPU bytes of a decoding session's temporary tensors, during prefill, appending tokens and decoding steps.
+     * @param promptTokens length of the longest prompt
+     * @param tokens length of the longest prompt plus completion
      */
     public long decoding(int slots, int promptTokens, int tokens) {
         long rows = Padding.rows(slots);

@@ -13,7 +13,7 @@ public interface ModelShape extends Serializable {
     /** Returns the layout of the flat weight vector, which is the same in every process. */
     ParameterLayout layout();
 
-    /** Returns PEFT's names of the output layers, which the layout omits if their weights are tied. */
+    /** Returns the module names that PEFT uses for the output layers. The parameter layout omits these layers if their weights are tied. */
     default List<String> headModules() {
         return List.of();
     }
@@ -24,7 +24,7 @@ public interface ModelShape extends Serializable {
     /** Bounds the memory of training and sampling on a GPU. */
     GpuMemory gpuMemory(Precision precision);
 
-    /** Returns how padding counts in a micro-batch on a GPU, so that {@link #gpuMemory} holds. */
+    /** Returns how padding tokens count against a micro-batch's token limit on a GPU, so that memory use stays within the {@link #gpuMemory} estimate. */
     default RowPadding gpuPadding() {
         return RowPadding.INDEX_ONLY;
     }

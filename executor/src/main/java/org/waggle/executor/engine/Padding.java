@@ -29,10 +29,7 @@ public final class Padding {
         return roundUp(length, PROMPT);
     }
 
-    /**
-     * Returns the padded number of prompts in a prefill. Pads up to {@link #rows}, but stops once the total tokens
-     * reach {@code MANY_ROWS}, which is beyond the limit of {@link #fewRows}.
-     */
+    /** Returns the padded number of prompts in a prefill. The count is rounded up as by {@link #rows}, but only until the batch holds {@code MANY_ROWS} tokens. That size already exceeds the small-batch limit of {@link #fewRows}. */
     public static int prompts(int count, int paddedLength) {
         return Math.max(count, Math.min(rows(count), roundUp(MANY_ROWS, paddedLength) / paddedLength));
     }

@@ -35,10 +35,7 @@ public final class ParameterLayout {
             return shape.stream().mapToLong(Integer::longValue).reduce(1, (a, b) -> a * b);
         }
 
-        /**
-         * Whether it belongs to the value or classification head, which ends the flat vector of a model and of an
-         * adapter.
-         */
+        /** Returns whether this parameter belongs to the value or classification head. That head comes last in the flat vector of both a model and an adapter. */
         public boolean isValueHead() {
             return role == Role.CLASSIFIER;
         }
@@ -63,12 +60,12 @@ public final class ParameterLayout {
             return shape.size() >= 2;
         }
 
-        /** Returns the first extent. */
+        /** Returns the size of the first dimension. */
         public int rows() {
             return shape.get(0);
         }
 
-        /** Returns the product of the other extents; 0 for a vector. */
+        /** Returns the product of all dimensions but the first; 0 for a vector. */
         public long columns() {
             return isMatrix() ? size() / rows() : 0;
         }
@@ -91,12 +88,12 @@ public final class ParameterLayout {
         return parameters;
     }
 
-    /** Returns the parameters, grouped by the tensor that the scripts use them as. */
+    /** Returns the parameters in groups, one group per tensor that the TorchScript code receives. Fused parameters share a group. */
     public List<List<Parameter>> groups() {
         return groups;
     }
 
-    /** Returns the index of the value head's first group; the number of groups if there is none. */
+    /** Returns the index in {@link #groups} at which the value head starts, or the number of groups if there is no value head. */
     public int valueHeadGroup() {
         return (int)
                 groups.stream().takeWhile(group -> !group.get(0).isValueHead()).count();
@@ -120,9 +117,7 @@ public final class ParameterLayout {
         return cuts.stream().flatMapToLong(Arrays::stream).toArray();
     }
 
-    /**
-     * Returns the index of the fused matrix (four per layer) that contains a layer's matrix, and its first row there.
-     */
+    /** Locates a layer's matrix among the fused matrices, of which each layer has four. Returns the index of the fused matrix that contains it, and the row at which it starts. */
     long[] place(Parameter matrix) {
         // Start at -2 to skip the embedding matrix.
         long number = -2;

@@ -68,7 +68,7 @@ public final class TokenBatch {
         this.returnsHiddenStates = returnsHiddenStates;
     }
 
-    /** Returns this batch with the sequences that it was made from. */
+    /** Returns a copy of this batch that carries the training sequences it was built from, for policies that need more than token ids. */
     public TokenBatch with(Source other) {
         return new TokenBatch(this, other, returnsHiddenStates);
     }
@@ -86,7 +86,7 @@ public final class TokenBatch {
         return returnsHiddenStates;
     }
 
-    /** Returns the batch's source, which has no sequences outside training. */
+    /** Returns the extra inputs for policies that need more than token ids. Outside training, they contain no sequences. */
     public Source source() {
         return source;
     }
@@ -191,10 +191,7 @@ public final class TokenBatch {
             return new TokenBatch(families, packed.plan(), packed.sizes(), predictors, targets);
         }
 
-        /**
-         * Returns whether a family has only one completion, and so is packed with its prompt as a root without
-         * branches.
-         */
+        /** Returns whether a prompt has only one completion, in which case both are packed as a single sequence. */
         private static boolean isWhole(Family family) {
             return family.completions().size() == 1;
         }

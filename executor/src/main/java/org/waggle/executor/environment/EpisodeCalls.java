@@ -41,7 +41,7 @@ record EpisodeCalls(PythonEnvironment spec, PythonCalls worker, Supplier<PythonP
         }
     }
 
-    /** Returns a request that names the environment; a worker has one pool of instances for equal settings. */
+    /** Creates a worker request that identifies the environment. Within a worker, environments with equal settings share one pool of instances. */
     ObjectNode withEnvironment(String convention) {
         return WorkerMessages.request(convention).put("environment", spec.definition());
     }

@@ -11,10 +11,7 @@ import org.waggle.common.spi.Reward;
 import org.waggle.executor.python.PythonComponent;
 import org.waggle.executor.python.WorkerProgram;
 
-/**
- * An environment in the user's Python code. A run {@link #bind binds} it to the code that it has stored; outside a run
- * the file is read.
- */
+/** An environment defined in the user's Python code. A run {@link #bind binds} it to the run's stored copy of that code. Outside a run, the original Python file is read. */
 public sealed interface PythonEnvironment extends Environment, PythonComponent permits TrlEnvironment, GymEnvironment {
     /** Returns the name of the class or function that creates instances; empty if there are only tools. */
     String factory();
@@ -37,7 +34,7 @@ public sealed interface PythonEnvironment extends Environment, PythonComponent p
         return settings().<ObjectNode>without("file").toString();
     }
 
-    /** Returns the environment with its code. */
+    /** Returns this environment bound to the Python program that its workers run. */
     default Environment bind(WorkerProgram program) {
         return new BoundEnvironment(this, program, Map.of(), Set.of());
     }

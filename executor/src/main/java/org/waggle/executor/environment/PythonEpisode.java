@@ -62,9 +62,7 @@ final class PythonEpisode implements Episode, InstanceRelay.Owner {
         this.isKeptForRewards = isKeptForRewards;
     }
 
-    /**
-     * Resets an instance with the group's seed.
-     *
+    /** Starts an episode by resetting an environment instance with the seed of the episode's group.
      * @param isKeptForRewards whether a finished episode keeps its instance until {@link #release}
      */
     static PythonEpisode open(

@@ -18,14 +18,14 @@ record WorkerCost(long bytes, double cpuSeconds) {
     /** The part of the machine's or container's memory that workers may take. */
     private static final double MEMORY_SHARE = 0.125;
 
-    /** How long loading the code in all workers may keep each core busy. */
+    /** The CPU budget for loading the environment's code in all workers, in seconds per core. */
     private static final double LOAD_SECONDS_PER_CORE = 10;
 
     private static final long WATCH_MILLIS = 150;
     private static final int MAX_WATCHES = 200;
     private static final long STEADY_BYTES = 256 << 10;
 
-    /** Returns the number of workers that this machine affords, at least 2. */
+    /** Returns how many workers fit this machine's memory and load-time budgets, but at least 2. */
     int affordable() {
         long memory =
                 ManagementFactory.getPlatformMXBean(OperatingSystemMXBean.class).getTotalMemorySize();

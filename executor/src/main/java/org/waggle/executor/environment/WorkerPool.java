@@ -48,7 +48,7 @@ final class WorkerPool implements PythonCalls.Pool {
 
     private WorkerCost cost = new WorkerCost(0, 0);
 
-    /** The first call of a tool, and the measurement of its memory. */
+    /** The first call of a tool: the worker that runs it, and a future that completes once its memory use has been measured. */
     private record Trial(Worker worker, CompletableFuture<Void> measured) {}
 
     /** A worker and the number of its open episodes. */
@@ -81,12 +81,12 @@ final class WorkerPool implements PythonCalls.Pool {
         return defined;
     }
 
-    /** Returns the names of the tools that are not async, or {@code step}; known after {@link #assign}. */
+    /** Returns the names of the environment's synchronous calls: the tools that are not async, or the {@code step} method. Available only after {@link #assign}. */
     Set<String> blocking() {
         return Objects.requireNonNull(blocking);
     }
 
-    /** Returns the worker of a new episode, which must {@link #leave} it. */
+    /** Assigns a worker to a new episode. The episode must call {@link #leave} when it is done with the worker. */
     Worker assign() {
         if (blocking == null) {
             prepare();

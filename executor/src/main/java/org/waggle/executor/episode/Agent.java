@@ -10,7 +10,7 @@ import org.waggle.common.spi.Episode;
 
 /** Chooses the actions of one episode: the policy, the environment's expert, or a script. */
 public interface Agent {
-    /** Receives the episode and its opening, before the first turn. */
+    /** Called before the first turn, with the episode and the environment's opening messages. */
     void start(Episode episode, Chat opening);
 
     /**

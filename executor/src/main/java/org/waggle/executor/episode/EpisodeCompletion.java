@@ -19,11 +19,9 @@ import org.waggle.executor.episode.PolicyAgent.SampledTurn;
 final class EpisodeCompletion {
     private EpisodeCompletion() {}
 
-    /**
-     * Returns the completion.
-     *
-     * @param truncated how many observations were cut
-     * @param filler the only token, untrained, if the episode failed before its first turn
+    /** Joins an episode's turns into one completion.
+     * @param truncated number of observations that were truncated
+     * @param filler the completion's only token, which is not trained on, if the episode failed before its first turn
      */
     static Completion of(
             int sample, int round, List<SampledTurn> turns, Trajectory trajectory, int truncated, int filler) {

@@ -7,13 +7,11 @@ import org.waggle.common.spi.Environment;
 import org.waggle.common.spi.Episode;
 import org.waggle.executor.guard.Guarded;
 
-/** Reads the opening of an episode without playing it. */
+/** Reads the messages with which an environment opens an episode, without playing any turn. */
 public final class Openings {
     private Openings() {}
 
-    /**
-     * Opens and closes an episode; the parameters are those of {@link Environment#open}.
-     *
+    /** Returns an episode's opening messages, by opening the episode and closing it again. The parameters are those of {@link Environment#open}.
      * @throws org.waggle.common.failure.RunException if the environment fails
      */
     public static Chat of(Guarded<Environment> environment, Problem problem, Seed group, int sample) {

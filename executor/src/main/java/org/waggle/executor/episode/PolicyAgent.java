@@ -31,10 +31,8 @@ final class PolicyAgent implements Agent, AutoCloseable {
     private @Nullable EpisodeFormat format;
     private Generator.@Nullable Sequence sequence;
 
-    /**
-     * A turn in tokens.
-     *
-     * @param bridge the tokens between it and the previous turn
+    /** The tokens of one sampled turn.
+     * @param bridge the tokens inserted between the previous turn and this one, such as observations
      */
     record SampledTurn(int[] bridge, Completion sampled) {}
 

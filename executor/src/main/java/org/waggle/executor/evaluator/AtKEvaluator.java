@@ -42,7 +42,7 @@ public interface AtKEvaluator extends Evaluator {
         return k().stream().map(this::name).collect(Collectors.toCollection(TreeSet::new));
     }
 
-    /** Returns the metric for each k up to the number of completions, which is lower if a reward failed on some. */
+    /** Returns the metric for each k that does not exceed the group's number of completions. Completions on which a reward failed do not count. */
     @Override
     default SortedMap<String, Double> measure(ScoredGroup group) {
         boolean[] right = right(group);

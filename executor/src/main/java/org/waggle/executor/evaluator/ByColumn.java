@@ -14,7 +14,7 @@ import org.waggle.common.data.ScoredGroup;
 import org.waggle.common.failure.Check;
 import org.waggle.common.spi.Evaluator;
 
-/** Reports another evaluator's metrics overall and per value of a column, such as {@code bf/pass@1}. */
+/** Reports another evaluator's metrics both overall and per value of a dataset column. For example, {@code bf/pass@1} is pass@1 over the problems whose column value is {@code bf}. */
 @Doc("Reports another evaluator's metrics overall and per value of a column, such as bf/pass@1.")
 public record ByColumn(
         @Doc("Column to group by, such as kind in the reasoning-gym task.")
@@ -25,7 +25,7 @@ public record ByColumn(
 
         @Default("pass-at-k") @Doc("Evaluator to apply.") Evaluator evaluator)
         implements Evaluator {
-    /** Checks that there are values. */
+    /** Checks that a column and at least one value are given, and that no value is blank or contains a slash. */
     public ByColumn {
         Check.that(!column.isBlank(), "column", "''", "must name a dataset column");
         Check.that(!values.isEmpty(), "values", "[]", "must have at least one value");

@@ -2,16 +2,14 @@ package org.waggle.executor.evaluator;
 
 import java.util.List;
 
-/**
- * A vote among k of n completions, over all ways to choose them:
+/** Computes the accuracy of a majority vote among k of n completions, averaged over all subsets of size k:
  *
  * <pre>maj@k = Σ_a right(a) Σ_j C(c_a, j) Σ_t W(k - j, t) / (t + 1) / C(n, k)</pre>
  *
- * with c_a votes for answer a among all n, and W(m, t) the number of ways to choose m of the other completions so that
- * no other answer has more than j votes and exactly t have j.
+ * Here c_a is the number of votes for answer a among all n. W(m, t) is the number of ways to choose m of the other completions so that no other answer has more than j votes and exactly t have j.
  *
- * @param completions n, those without an answer included
- * @param answers the answers that were given
+ * @param completions n, including completions without an answer
+ * @param answers the distinct answers, with their votes
  */
 record MajorityVoteEstimator(int completions, List<Answer> answers) {
     /**
@@ -39,9 +37,7 @@ record MajorityVoteEstimator(int completions, List<Answer> answers) {
         return favourable / binomial(completions, k);
     }
 
-    /**
-     * Counts the ways to choose the other completions so that an answer wins with these votes; ties count fractionally.
-     */
+    /** Counts the ways to choose {@code rest} other completions so that the answer at index {@code winner} wins with {@code votes} votes. Ties count fractionally. */
     private double won(int winner, int votes, int rest) {
         double[][] ways = new double[rest + 1][answers.size() + 1];
         ways[0][0] = 1;
@@ -60,7 +56,7 @@ record MajorityVoteEstimator(int completions, List<Answer> answers) {
         return won;
     }
 
-    /** Extends the counts, [chosen][ties], by another answer that gets at most {@code max} of its votes. */
+    /** Adds one rival answer to the table of subset counts, [completions chosen][answers tied with the winner]. At most {@code max} of the rival's {@code votes} completions may be chosen. */
     private static double[][] with(double[][] before, int votes, int max) {
         double[][] after = new double[before.length][before[0].length];
         for (int chosen = 0; chosen < before.length; chosen++) {

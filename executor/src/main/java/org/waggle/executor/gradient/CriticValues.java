@@ -23,14 +23,14 @@ public record CriticValues(int microBatchTokens) implements Serializable {
                 (index, completion) -> completion.with(completion.trace().with(values[index][0])));
     }
 
-    /** Returns the value before each token, [completions][tokens]. */
+    /** Returns the critic's recorded value estimate before each token, [completions][tokens]. */
     public static float[][] of(ScoredGroup group) {
         return group.group().completions().stream()
                 .map(completion -> Arrays.copyOf(completion.trace().values(), completion.length()))
                 .toArray(float[][]::new);
     }
 
-    /** Returns the value head's own output, without any initial values, [completions][tokens]. */
+    /** Returns the value head's own output, excluding the contribution of any frozen initial critic, [completions][tokens]. */
     public static float[][] ofHead(ScoredGroup group) {
         return group.group().completions().stream()
                 .map(completion ->
@@ -38,7 +38,7 @@ public record CriticValues(int microBatchTokens) implements Serializable {
                 .toArray(float[][]::new);
     }
 
-    /** Returns the group with a number added to all values. */
+    /** Returns the group with {@code bias} added to all of the critic's value estimates. */
     public static ScoredGroup shifted(ScoredGroup group, float bias) {
         List<Completion> completions = new ArrayList<>();
         for (Completion completion : group.group().completions()) {

@@ -52,7 +52,7 @@ public final class ClassifierConfig {
         throw RunException.input("Cannot read %s: not a JSON object", FILE);
     }
 
-    /** Returns a model's files with this configuration. */
+    /** Returns a copy of a model's files, keyed by name, in which {@code config.json} holds this configuration. */
     public Map<String, String> into(Map<String, String> files) {
         Map<String, String> all = new TreeMap<>(files);
         all.put(FILE, root.toPrettyString() + "\n");
@@ -133,22 +133,19 @@ public final class ClassifierConfig {
         return Multimodal.textKeys(root).path(PADDING).asInt(-1);
     }
 
-    /** Returns whether the configuration specifies the labels or their number. */
+    /** Returns whether the configuration specifies the classification head's class labels or their number. */
     public boolean hasLabels() {
         return root.hasNonNull(LABELS) || root.hasNonNull("num_labels");
     }
 
-    /** Returns the names of the labels by index, [count]. */
+    /** Returns the names of the class labels in the order of the head's outputs, [count]. */
     public List<String> labels(int count) {
         return IntStream.range(0, count)
                 .mapToObj(label -> root.path(LABELS).path(String.valueOf(label)).asText("LABEL_" + label))
                 .toList();
     }
 
-    /**
-     * Returns whether the labels, if there are several, are mutually exclusive, so that their probabilities are a
-     * softmax.
-     */
+    /** Returns whether the class labels, if there are several, are mutually exclusive, so that their probabilities come from a softmax. */
     public boolean hasExclusiveLabels() {
         return !isTrainedHere()
                 && !Set.of("multi_label_classification", REGRESSION)
@@ -173,7 +170,7 @@ public final class ClassifierConfig {
         return new ClassifierConfig(changed).imported().withLabels(labels);
     }
 
-    /** Returns a copy with {@code count} labels, under transformers' default names. */
+    /** Returns a copy with {@code count} class labels, which have transformers' default names. */
     public ClassifierConfig withLabels(int count) {
         ObjectNode changed = root.deepCopy();
         ObjectNode names = changed.putObject(LABELS);
@@ -185,7 +182,7 @@ public final class ClassifierConfig {
         return new ClassifierConfig(changed);
     }
 
-    /** Returns a copy for a head that regresses on ratings, with the attributes as its labels. */
+    /** Returns a copy for a regression head that predicts one rating per attribute. The attribute names become the labels of the head's outputs. */
     public ClassifierConfig withAttributes(List<String> attributes) {
         ObjectNode changed = root.deepCopy().put(PROBLEM, REGRESSION);
         ObjectNode names = changed.putObject(LABELS);

@@ -35,10 +35,8 @@ final class AppendPass {
 
     private AppendPass() {}
 
-    /**
-     * Returns the passes that feed spans of any length. They must run in order.
-     *
-     * @param limit most tokens of a pass; a span that exceeds it has a pass of its own
+    /** Splits token spans of any length into forward passes, which must run in order.
+     * @param limit maximum tokens per pass; a piece of a span that exceeds it gets a pass of its own
      */
     static List<AppendPass> of(List<Span> spans, int limit) {
         List<AppendPass> passes = new ArrayList<>();

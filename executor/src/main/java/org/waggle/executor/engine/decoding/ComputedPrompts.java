@@ -14,11 +14,7 @@ import org.waggle.executor.engine.Padding;
 import org.waggle.executor.engine.PrefillLimits;
 import org.waggle.executor.engine.runtime.Tensors;
 
-/**
- * The KV cache entries of prefilled prompts, which can be copied into any number of slots. Together they could be as
- * large as the KV cache, so the first {@code seat} call computes and releases one part at a time. Later calls keep the
- * parts that they compute.
- */
+/** The KV cache entries of prefilled prompts, which can be copied into any number of decoding slots. Together the entries could be as large as the KV cache. So the first call of {@code seat}, which does the copying, prefills and frees one batch of prompts at a time. Later calls keep the batches that they compute. */
 final class ComputedPrompts implements DecodingSession.Prefix {
 
     private final GeneratingPolicy policy;
@@ -60,7 +56,7 @@ final class ComputedPrompts implements DecodingSession.Prefix {
         return prompts.get(row).length;
     }
 
-    /** Copies row {@code rows[i]} into row {@code to[i]} of a session's cache. */
+    /** Copies the prefilled entries of prompt {@code rows[i]} into row {@code to[i]} of a decoding session's KV cache. */
     void seat(SlotCache cache, int[] rows, int[] to) {
         for (Part part : parts) {
             int[] here = IntStream.range(0, rows.length)
@@ -77,7 +73,7 @@ final class ComputedPrompts implements DecodingSession.Prefix {
         keepsParts = true;
     }
 
-    /** Computes and keeps all parts, so that a benchmark times none of them. */
+    /** Prefills all prompts now and keeps the results, so that a benchmark's timing excludes the prefill. */
     ComputedPrompts precomputed() {
         keepsParts = true;
         parts.forEach(this::entries);

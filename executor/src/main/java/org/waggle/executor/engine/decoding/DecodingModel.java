@@ -12,10 +12,7 @@ import org.waggle.executor.engine.loaded.PolicyTensors;
 import org.waggle.executor.engine.runtime.TorchArguments;
 import org.waggle.executor.engine.runtime.TorchRuntime;
 
-/**
- * The script's model for the decoding sessions of a policy. On a CPU it includes a second copy of the base's matrices,
- * in the layout that multiplies few rows fastest.
- */
+/** The TorchScript model value that a policy's decoding sessions use. On a CPU it includes a second copy of the base model's matrices, in the memory layout that is fastest for small batches. */
 final class DecodingModel {
 
     private final GeneratingPolicy policy;

@@ -6,15 +6,15 @@ import ai.djl.pytorch.jni.IValue;
 import java.util.List;
 import org.waggle.executor.engine.runtime.TorchArguments;
 
-/** The calls into a policy's script that differ between the tuned and the general path. */
+/** The TorchScript decoding calls that differ between the engine's tuned path (Llama-like decoders) and its general path (any architecture). */
 public interface DecodingPath {
     /** The value that {@link #step} returns if it captured no CUDA graph. */
     long NO_GRAPH = -1;
 
-    /** Returns the fastest form on the policy's device. */
+    /** Returns the KV cache layout and CUDA graph mode that decode fastest on the policy's device. */
     DecodingForm form();
 
-    /** Returns the model for the methods below, given the result of {@code decoding_copies}. The caller closes it. */
+    /** Returns the TorchScript model value that this interface's other methods take, given the weight copies from the script function {@code decoding_copies}. The caller closes the result. */
     IValue model(IValue copies);
 
     /** Returns the list of matrices that a token is multiplied by, with the LM head last. The caller closes it. */
@@ -37,11 +37,9 @@ public interface DecodingPath {
      */
     void append(IValue model, SlotCache cache, PtNDArray tokens, PtNDArray spans);
 
-    /**
-     * Returns a step's arguments up to the sampling settings.
-     *
-     * @param used padded number of cached tokens that attention reads; 0 if there is nothing to feed
-     * @param runs [2, n]; see {@link KeyRuns}
+    /** Returns the leading script arguments of a decoding step, which precede the sampling settings.
+     * @param used padded number of cached tokens that attention reads; 0 if there is no token to feed
+     * @param runs the ranges of rows that share an attention call, [2, n]; see {@link KeyRuns}
      */
     TorchArguments stepArguments(IValue model, List<PtNDArray> cache, DecodingForm form, int used, PtNDArray runs);
 

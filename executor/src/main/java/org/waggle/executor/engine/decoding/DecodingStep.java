@@ -62,7 +62,7 @@ final class DecodingStep implements AutoCloseable {
         this.none = policy.onDevice(Tensors.longs(manager, new int[0], 0));
     }
 
-    /** Allocates an uninitialized {@link Order#feed}. */
+    /** Allocates a decoding step's input tensor, {@link Order#feed}, without initializing it. */
     static PtNDArray feed(PtNDManager scope, int rows) {
         return Tensors.empty(scope, DataType.FLOAT32, FED, rows);
     }

@@ -13,7 +13,7 @@ import org.waggle.executor.engine.loaded.TorchPolicy;
 import org.waggle.executor.engine.runtime.TorchArguments;
 import org.waggle.executor.engine.runtime.TorchRuntime;
 
-/** Adds decoding sessions to a policy. The tuned and the general path extend it. */
+/** A policy that can open decoding sessions. It is the base class of both the Llama-like (tuned) and the general policy implementation. */
 public abstract class GeneratingPolicy extends TorchPolicy {
     private final DecodingModel decodingModel = new DecodingModel(this);
 

@@ -53,7 +53,7 @@ public final class SlotCache implements AutoCloseable {
         return form;
     }
 
-    /** Returns the tokens that each row has room for. */
+    /** Returns the number of tokens that each cache row can currently hold. */
     int capacity() {
         return capacity;
     }
@@ -66,11 +66,9 @@ public final class SlotCache implements AutoCloseable {
         }
     }
 
-    /**
-     * Copies computed prompts.
-     *
+    /** Copies the cache entries of prefilled prompts into rows of this cache.
      * @param prompts the entries that a prefill returned
-     * @param seats [2, n]: row of the prompt, row of this cache
+     * @param seats [2, n]: source row in {@code prompts}, destination row in this cache
      * @param length length of the longest of the prompts
      */
     void seat(List<PtNDArray> prompts, int[] seats, int length) {

@@ -94,7 +94,7 @@ final class StepRows {
         return values;
     }
 
-    /** Copies the candidates of these rows to their slots' indices, and records that the slots were fed. */
+    /** Copies each row's next-token candidates to its slot's entry in {@code bySlot}, and records that the slot's pending token has been fed to the model. */
     void read(List<Candidates> byRow, Candidates[] bySlot) {
         for (int i : own) {
             bySlot[i] = byRow.get(row(i));

@@ -58,7 +58,7 @@ final class FrozenLoader {
         this.empty = new FlatVector(owner, 1, computed, 0).tensor();
     }
 
-    /** Loads one of {@link ParameterLayout#groups}. */
+    /** Loads one group of parameters that the script uses as a single tensor; see {@link ParameterLayout#groups}. */
     LoadedWeight load(List<Parameter> group) {
         Map<String, PtNDArray> parts = new HashMap<>();
         if (group.get(0).isLinear()) {

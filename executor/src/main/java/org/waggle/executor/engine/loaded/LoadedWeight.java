@@ -4,11 +4,9 @@ import ai.djl.pytorch.engine.PtNDArray;
 import java.util.Map;
 import org.waggle.executor.engine.ParameterLayout;
 
-/**
- * The tensors of one of {@link ParameterLayout#groups}.
- *
- * @param weight its values in the compute type on the device; empty if it has parts
- * @param parts the tensors of its parts, by the suffixes in operands.py
+/** The loaded tensors of one parameter group from {@link ParameterLayout#groups}.
+ * @param weight the group's values in the compute dtype on the device; empty if they are held in {@code parts}
+ * @param parts tensors that are converted on each use, such as NF4 codes and scales, keyed by the suffixes in operands.py
  */
 record LoadedWeight(PtNDArray weight, Map<String, PtNDArray> parts) {
 

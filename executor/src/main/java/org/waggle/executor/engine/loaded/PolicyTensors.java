@@ -27,7 +27,7 @@ import org.waggle.executor.engine.WeightSource;
 import org.waggle.executor.engine.runtime.Tensors;
 import org.waggle.executor.engine.runtime.TorchRuntime;
 
-/** A policy's base, value head and adapter, as the scripts take them: its weights, and the extras of operands.py. */
+/** The tensors of a policy's base model, value head and adapter, in the form that the TorchScript code takes: a list of weights, and the {@code extras} dictionary of operands.py, with entries such as NF4 scales and LoRA factors. */
 public final class PolicyTensors implements AutoCloseable {
 
     private final TextShape shape;
@@ -49,7 +49,7 @@ public final class PolicyTensors implements AutoCloseable {
         this.manager = TorchRuntime.instance().manager(settings.device());
     }
 
-    /** See {@link ModelShape#open}. */
+    /** Loads all weights into one flat vector; see {@link ModelShape#open}. */
     public static PolicyTensors flat(
             TextShape shape, WeightConvention convention, ComputeSettings settings, WeightSource source) {
         BaseWeights base = BaseWeights.flat(shape.layout(), settings, source);
@@ -57,7 +57,7 @@ public final class PolicyTensors implements AutoCloseable {
                 .filled(false, own -> base.weights().forEach(own::add));
     }
 
-    /** See {@link ModelShape#openFrozen}. */
+    /** Opens frozen weights, which are shared within the process except for the value head; see {@link ModelShape#openFrozen}. */
     public static PolicyTensors frozen(
             TextShape shape,
             WeightConvention convention,
@@ -79,7 +79,7 @@ public final class PolicyTensors implements AutoCloseable {
         });
     }
 
-    /** See {@link Policy#adapted}. */
+    /** Returns tensors that share these base weights and add a LoRA adapter; see {@link Policy#adapted}. */
     public PolicyTensors adapted(Lora lora, WeightSource source) {
         return new PolicyTensors(shape, convention, settings, base.retain()).filled(true, own -> {
             Adapter added = new Adapter(shape, lora, settings, own.manager);

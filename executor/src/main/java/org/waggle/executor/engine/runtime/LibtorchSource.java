@@ -43,7 +43,7 @@ record LibtorchSource(String version, String flavor, String place) {
     private static final String JNI_LIBRARY = System.mapLibraryName("djl_torch");
     private static final String CPU = "cpu";
 
-    /** Matches versions such as {@code 2.7.1+cu126}. */
+    /** Matches a libtorch version string, such as {@code 2.7.1+cu126}. */
     private static final Pattern VERSION_NUMBER = Pattern.compile("\\d+\\.\\d+\\.[\\w.+]+");
 
     /**
@@ -156,7 +156,7 @@ record LibtorchSource(String version, String flavor, String place) {
                 && (version.length() == wanted.length() || !Character.isDigit(version.charAt(wanted.length())));
     }
 
-    /** Whether DJL has a binding for a flavour. */
+    /** Returns whether DJL has a JNI binding for a libtorch flavor, such as {@code cpu} or {@code cu128}. */
     static boolean isBound(Machine machine, String flavor) {
         String binding = "jnilib/%s/%s/%s".formatted(machine.platform(), flavor, JNI_LIBRARY);
         return machine.classes().getResource(binding) != null;
@@ -170,7 +170,7 @@ record LibtorchSource(String version, String flavor, String place) {
                 .orElse("cu128");
     }
 
-    /** Returns the libtorch version that the JNI binding was built for, the first part of {@code 2.7.1-0.35.1}. */
+    /** Returns the libtorch version that the JNI binding was built for. For example, binding version {@code 2.7.1-0.35.1} requires libtorch 2.7.1. */
     private static String requiredVersion(ClassLoader classes) {
         String version = jniVersion(classes);
         return version.isEmpty() ? "of any version" : version.substring(0, version.indexOf('-'));

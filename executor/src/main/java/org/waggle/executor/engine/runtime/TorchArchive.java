@@ -40,10 +40,8 @@ public final class TorchArchive {
 
     private TorchArchive() {}
 
-    /**
-     * A file of the engine that Java calls, and that is compiled together with a model's script.
-     *
-     * @param imported the module name under which it imports that script
+    /** An engine script with the entry points that Java calls. It is compiled together with a model's script.
+     * @param imported the module name under which it imports the model's script
      */
     record Api(String file, String imported) {}
 
@@ -56,7 +54,7 @@ public final class TorchArchive {
         return ScriptLinker.link(CLASS, CALLED, file -> text(file, absent));
     }
 
-    /** Returns an API's script, linked with a model's. */
+    /** Links the engine's entry-point script {@code api} with a model architecture's script, and returns the sources by file name. */
     public static Map<String, String> script(Api api, Script architecture, Set<String> absent) {
         Map<String, String> own = new HashMap<>(architecture.imports());
         for (String module : own.keySet()) {

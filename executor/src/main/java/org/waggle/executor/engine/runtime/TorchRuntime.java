@@ -74,9 +74,7 @@ public final class TorchRuntime {
         return script;
     }
 
-    /**
-     * Returns an API for an architecture, which is compiled on first use.
-     *
+    /** Returns the engine's entry-point script {@code api}, linked with a model architecture's script. It is compiled on first use.
      * @throws RunException if the architecture's script does not compile
      */
     public TorchScript script(TorchArchive.Api api, Script architecture) {

@@ -11,7 +11,7 @@ import org.waggle.executor.engine.ParameterLayout;
  * up weights and their biases, so that each group needs one matrix multiplication.
  */
 public final class DecoderLayout {
-    /** Number of tensors that every layer has in the script's list. */
+    /** Number of tensors per layer in the script's weight list, not counting optional parameters. */
     private static final int ALWAYS = 6;
 
     private final DecoderShape shape;
