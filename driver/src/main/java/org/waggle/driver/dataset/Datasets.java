@@ -98,9 +98,7 @@ public final class Datasets {
                         manifest.sourceColumns()));
     }
 
-    /**
-     * Returns an opened recipe with the rows that a phase trains on: SFT skips completions that are labelled as bad.
-     */
+    /** Restricts a recipe whose datasets are open to the rows that a phase trains on: SFT skips completions that are labelled as bad. */
     public static Recipe forPhase(Recipe recipe, PhaseRecipe phase) {
         if (!phase.signals().contains(TrainingSignal.DEMONSTRATIONS)) {
             return recipe;
@@ -112,7 +110,7 @@ public final class Datasets {
         return filtered;
     }
 
-    /** Returns an opened task with the rows that a phase trains on. */
+    /** Restricts a task whose dataset is open to the rows that a phase trains on. */
     public static Task forPhase(Task task, PhaseRecipe phase) {
         return phase.signals().contains(TrainingSignal.DEMONSTRATIONS)
                         && DerivedTask.source(task) instanceof SnapshotTask rows

@@ -11,7 +11,7 @@ import org.waggle.common.failure.RunException;
 import org.waggle.common.storage.Storage;
 import org.waggle.driver.files.DriverFiles;
 
-/** A folder for snapshots that no run keeps, which the driver and all executors can read and write. */
+/** A temporary folder for data snapshots that belong to no run. The driver and all executors can read and write it. */
 public final class TemporaryData implements AutoCloseable {
     private static final String PARENT = "spark.waggle.tmpdir";
 

@@ -36,7 +36,7 @@ record Cluster(
         }
     }
 
-    /** A finding for each executor. */
+    /** Applies a check to each executor's name and diagnostics, and returns the findings. */
     List<Finding> each(BiFunction<String, Machine, Finding> examined) {
         return executors.stream()
                 .map(answer -> examined.apply(answer.displayName(), answer.value()))

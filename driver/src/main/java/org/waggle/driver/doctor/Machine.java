@@ -113,7 +113,7 @@ record Machine(
             return new Round(new SerializableStorage(storage.configuration()), folder.toString(), token);
         }
 
-        /** Runs the test from this JVM and returns the error, or an empty string on success. */
+        /** Runs the shared storage test from this JVM. Returns the error, or an empty string on success. */
         String trip() {
             try {
                 Storage storage = configuration.open();
@@ -136,7 +136,7 @@ record Machine(
             return storage.list(new Path(folder)).size() - 1;
         }
 
-        /** Removes the folder. */
+        /** Deletes the temporary folder of the shared storage test. */
         void end(Storage storage) {
             storage.delete(new Path(folder));
         }

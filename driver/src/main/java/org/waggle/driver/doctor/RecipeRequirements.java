@@ -23,9 +23,7 @@ record RecipeRequirements(JavaSparkContext spark, Record recipe) {
     private static final String FILES = "files";
     private static final String PYTHON = "python";
 
-    /**
-     * Sends and checks the declared files as a run does, but continues after a failure. Call it before the probes run.
-     */
+    /** Sends the recipe's files and models to the executors and checks them, as a run does, but collects all failures. Call this before running the probes on executors. */
     List<Finding> files() {
         List<Finding> failures = new ArrayList<>();
         for (Declared declared : Resources.of(recipe)) {

@@ -34,7 +34,7 @@ import org.waggle.executor.tokenizer.Tokenizer;
  * @param number the one-based line number
  */
 public record JsonLine(String place, int number, ObjectNode fields) {
-    /** The name of the field that holds a standalone text. */
+    /** The name of the JSON field that holds plain text, as opposed to a prompt or a conversation. */
     public static final String TEXT = "text";
 
     private static final ObjectMapper MAPPER = JsonMapper.builder()

@@ -8,9 +8,7 @@ import java.util.stream.Stream;
 import org.waggle.common.failure.FailureKind;
 import org.waggle.common.failure.RunException;
 
-/**
- * Recognizes failures of Spark that the cluster's setup causes. Spark often keeps only the text of a task's failure.
- */
+/** Recognizes Spark failures that are caused by the cluster's setup. Often only the message of a task's exception is available, because Spark discards the rest. */
 public final class ClusterFailures {
     private static final Pattern MISSING = Pattern.compile("File file:(/.*?) does not exist");
     private static final Pattern UNREGISTERED = Pattern.compile("Class is not registered: (\\S+)");

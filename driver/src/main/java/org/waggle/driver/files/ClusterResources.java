@@ -32,7 +32,7 @@ import org.waggle.executor.python.PythonCode;
  * @param stored the Python code that a run has stored, by the file that its recipe names
  */
 public record ClusterResources(JavaSparkContext spark, Map<String, PythonCode> stored) {
-    /** Reads Python code from the original files. */
+    /** Creates an instance that reads Python code from the user's original files, not from a run's stored copy. */
     public ClusterResources(JavaSparkContext spark) {
         this(spark, Map.of());
     }
@@ -75,11 +75,8 @@ public record ClusterResources(JavaSparkContext spark, Map<String, PythonCode> s
                 && recipe.models().containsKey(declared.value());
     }
 
-    /**
-     * Sends or checks the weights of a model that the driver has opened.
-     *
-     * @throws RunException if an executor cannot read them
-     */
+    /** Makes a model's weight files available to executors: sends them, or checks that executors can already read them.
+     * @throws RunException if an executor cannot read the files */
     public void prepareWeights(Model model) {
         HubShipping.ship(spark, model);
         HubShipping.weightFiles(model)

@@ -10,7 +10,7 @@ import org.apache.hadoop.fs.FileStatus;
 interface FileService {
     FileStatus status(String path) throws IOException;
 
-    /** Returns the entries of a folder, or a file itself. */
+    /** Returns the statuses of a folder's entries or, if the path is a file, that file's status. */
     FileStatus[] list(String path) throws IOException;
 
     /** Returns up to {@code length} bytes; fewer only at the end of the file. */

@@ -27,7 +27,7 @@ import org.waggle.executor.model.StoredWeights;
 public final class HubShipping {
     private HubShipping() {}
 
-    /** Sends the snapshots that a model's weights are read from. */
+    /** Sends the Hugging Face Hub snapshots that hold a model's weights to the executors. */
     public static void ship(JavaSparkContext spark, Model model) {
         if (!spark.isLocal()) {
             weightFiles(model).flatMap(file -> snapshotOf(file).stream()).forEach(id -> ship(spark, id));
@@ -41,7 +41,7 @@ public final class HubShipping {
                 .map(org.apache.hadoop.fs.Path::new);
     }
 
-    /** Returns the snapshot in the driver's cache that a file belongs to, if any. */
+    /** Returns the id of the Hugging Face Hub snapshot in the driver's cache that contains a file, if any. */
     static Optional<HubId> snapshotOf(org.apache.hadoop.fs.Path file) {
         HubCache cache = HubEnvironment.current().cache();
         return Stream.iterate(file, Objects::nonNull, org.apache.hadoop.fs.Path::getParent)

@@ -8,17 +8,17 @@ interface Hint {
     /** Returns the symptom and its remedy in one line if it is present at the latest step, and otherwise empty. */
     Optional<String> seenIn(RecentMetrics recent);
 
-    /** False for a phase in which the symptom is normal. */
+    /** Returns whether to check this hint in a phase; false if its symptom is normal there. */
     default boolean appliesTo(PhaseRecipe phase) {
         return true;
     }
 
-    /** True if another hint names the cause of this one, which is then left out. */
+    /** Returns whether {@code other} explains this hint's symptom. If so, only {@code other} is reported. */
     default boolean followsFrom(Hint other) {
         return false;
     }
 
-    /** Returns the text of {@link #seenIn} with any advice that needs a run folder. */
+    /** Extends a message from {@link #seenIn} with any advice that applies only when there is a run folder. */
     default String inRun(String text) {
         return text;
     }

@@ -22,7 +22,7 @@ final class RecentMetrics {
     private DoubleSummaryStatistics losses = new DoubleSummaryStatistics();
     private double skipped;
 
-    /** A validation loss, and the mean training loss of the steps since the previous one. */
+    /** A validation loss, and the mean training loss of the steps since the previous validation. */
     record Validated(int step, double loss, double trainingLoss) {}
 
     RecentMetrics(MetricsLine first) {

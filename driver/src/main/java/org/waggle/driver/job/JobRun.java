@@ -34,7 +34,7 @@ import org.waggle.executor.python.PythonCode;
 
 /** Runs a {@link Job} in a run folder, from its latest intact checkpoint if there is one. */
 public final class JobRun {
-    /** The metric that counts a step's rows in the table of evaluations. */
+    /** The name of the metric that counts the rows a step adds to the job's evaluations table. */
     public static final String EVALUATIONS = "evaluations/count";
 
     private static final String SECONDS = "time/step";
@@ -61,11 +61,8 @@ public final class JobRun {
         this.stop = stop;
     }
 
-    /**
-     * Opens a job with the user's code as it is now, and runs no step.
-     *
-     * @throws RunException if the job cannot start
-     */
+    /** Checks that a job can start by opening it with the user's current code files. Runs no step.
+     * @throws RunException if the job cannot start */
     public static void validate(JobRecipe recipe, SparkConf settings) {
         try (JobCode code = JobCode.bind(recipe.job(), StoredCode.originals(recipe), settings)) {
             code.job().open(new JobCheckpoints.Start(new Seed(recipe.seed()), Optional.empty()));

@@ -7,12 +7,9 @@ import org.waggle.executor.model.StoredWeights;
 import org.waggle.executor.policy.InitialWeights;
 import org.waggle.executor.policy.ModelSpec;
 
-/**
- * A model and the files of its base.
- *
- * @param identity equal for models that can share a frozen base
- * @param mappedBytes bytes per value in its files; empty if they cannot be memory-mapped
- */
+/** A model's shape, and the facts about its base weights that memory planning needs.
+ * @param identity equal for models that can share one copy of frozen base weights
+ * @param mappedBytes bytes per parameter in the weight files; empty if they cannot be memory-mapped */
 record BaseModel(ModelSpec spec, String identity, OptionalInt mappedBytes, ModelSizes sizes) {
     BaseModel(ModelSpec spec, String identity, OptionalInt mappedBytes) {
         this(spec, identity, mappedBytes, ModelSizes.of(spec));

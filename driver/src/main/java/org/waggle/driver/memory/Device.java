@@ -4,7 +4,7 @@ package org.waggle.driver.memory;
 enum Device {
     CPU,
     GPU,
-    /** The GPU of a single process, which also holds the master weights and the optimizer state. */
+    /** A GPU that also holds the master weights and the optimizer state. Only single-process runs use this. */
     GPU_WITH_STATE;
 
     boolean isGpu() {

@@ -23,10 +23,7 @@ public record GpuFit(long bytes, int lanes) {
 
     private static final int MIN_MICRO_BATCH_TOKENS = 1024;
 
-    /**
-     * Returns the engine settings with the slots and the micro-batch size lowered to fit. Changes only the settings in
-     * {@code open}, which the recipe leaves unset.
-     */
+    /** Returns the engine settings with the generation batch size ({@code slots}) and the micro-batch size lowered to fit the GPU. Changes only the settings in {@code open}, which the recipe leaves unset. */
     public EngineRecipe engine(RunMemory run, Set<Choice> open) {
         SlotRange slots = open.contains(Choice.SLOTS)
                 ? SlotRange.of(run)
@@ -67,7 +64,7 @@ public record GpuFit(long bytes, int lanes) {
                 .toList();
     }
 
-    /** Returns the first candidate that fits the GPU, or else the first with the smallest excess. */
+    /** Returns the first candidate that fits in GPU memory or, if none does, the first that exceeds it by the least. */
     private RunMemory best(List<RunMemory> candidates) {
         RunMemory best = candidates.get(0);
         double min = Double.MAX_VALUE;

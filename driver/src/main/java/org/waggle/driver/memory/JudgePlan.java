@@ -25,18 +25,14 @@ import org.waggle.executor.model.QuantizedModels;
 import org.waggle.executor.policy.ModelSpec;
 import org.waggle.executor.reward.judge.JudgeReward;
 
-/**
- * The reward models, local LLM judges and other models of a run's components. Every process that scores holds them
- * beside the policy.
- *
- * @param recipe the whole recipe, with the phases that train them
- * @param storage Hadoop's file systems
- */
+/** Validates and plans the memory of a run's auxiliary models: reward models, local LLM judges and other models that components load. Every scoring process holds them in addition to the policy.
+ * @param recipe the whole recipe, including any phases that train these models
+ * @param storage Hadoop's file systems */
 public record JudgePlan(Recipe recipe, Storage storage) {
     /** The group size assumed where the recipe does not fix one. */
     private static final int VARIABLE_GROUP = 16;
 
-    /** Returns the first problem with a model, or with a reward's settings for it. */
+    /** Returns the first error in a scoring model, or in a reward's settings for that model. */
     public Optional<DeferredRecipeError> findError() {
         for (LoadedModel loaded : models(recipe)) {
             String key = loaded.key() + ".model";
@@ -74,7 +70,7 @@ public record JudgePlan(Recipe recipe, Storage storage) {
         }
     }
 
-    /** Returns the plan's lines for each model; a judge behind a server has none. */
+    /** Returns the memory plan's text lines for each scoring model. An LLM judge on a remote server has none. */
     List<String> lines(Device device) {
         return Stream.concat(
                         footprints(recipe).stream().flatMap(footprint -> footprint.lines(device).stream()),
@@ -92,7 +88,7 @@ public record JudgePlan(Recipe recipe, Storage storage) {
                                 : MemoryPart.mebibytes((double) bytes) + " per scoring process, without activations");
     }
 
-    /** Returns the hints about the models' files, and one for each context that is shorter than the longest input. */
+    /** Returns hints about the scoring models' files, and a hint for each model whose context length is shorter than its longest input. */
     public List<String> hints() {
         Stream<String> ofFiles = models(recipe).stream()
                 .map(LoadedModel::model)
@@ -162,7 +158,7 @@ public record JudgePlan(Recipe recipe, Storage storage) {
                 .orElse(VARIABLE_GROUP);
     }
 
-    /** Returns the tokens of the longest prompt and completion that a part scores; 0 if it scores none. */
+    /** Returns the token count of the longest prompt plus completion that the given part of a run scores; 0 if it scores none. */
     private int longestSequence(Recipe part) {
         boolean generates = part.phases().get(0).objective().trainsWriter();
         boolean scores = !part.evaluators().isEmpty()

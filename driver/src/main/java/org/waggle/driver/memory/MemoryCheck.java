@@ -23,7 +23,7 @@ public record MemoryCheck(PlacedRun run) {
     private static final double OVERHEAD_FACTOR = 0.1;
     private static final double MIN_OVERHEAD = 384 * MEBIBYTE;
 
-    /** A remedy is suggested only if it removes at least this fraction of the shortage. */
+    /** A recipe change is suggested only if it reduces the memory shortfall by at least this fraction. */
     private static final double MIN_SAVING = 0.05;
 
     private static final String LARGER_GPU = "use a GPU with more memory";
@@ -74,11 +74,8 @@ public record MemoryCheck(PlacedRun run) {
         return Optional.of(new Result(found, joined(advice(this::gpuBytes, usable(), LARGER_GPU))));
     }
 
-    /**
-     * Refuses a run whose weights alone exceed the GPU. The rest of the plan is an upper bound, so it only warns.
-     *
-     * @throws RunException of kind {@link FailureKind#RESOURCE}
-     */
+    /** Rejects a run whose weights alone exceed the GPU's memory. The other estimates are upper bounds, so exceeding the memory with them only causes a warning.
+     * @throws RunException of kind {@link FailureKind#RESOURCE} */
     public void requireGpu() {
         double weights = run.need().gpuWeightBytes();
         if (weights > run.hardware().gpu()) {
@@ -133,7 +130,7 @@ public record MemoryCheck(PlacedRun run) {
         }
     }
 
-    /** Returns the remedies that reduce a shortage, and then the advice on hardware; nothing without a shortage. */
+    /** Returns the recipe changes that would reduce a memory shortfall, followed by the {@code hardware} advice. Returns nothing if the run fits within {@code limit} bytes. */
     private Stream<String> advice(ToDoubleFunction<MemoryNeed> bytes, double limit, String hardware) {
         double excess = run.need().excess(bytes, limit);
         if (excess == 0) {

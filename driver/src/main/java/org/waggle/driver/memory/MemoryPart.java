@@ -19,7 +19,7 @@ record MemoryPart(When when, Owner owner, String what, double bytes, String rema
         GRADIENT
     }
 
-    /** The scope that holds one copy of a part. All but {@link #RUN} are off-heap. */
+    /** The scope that holds one copy of an allocation, such as a process or a lane. Memory is off-heap for all scopes except {@link #RUN}. */
     enum Owner {
         /** One copy per run, sharded across the executors' heaps. */
         RUN("all heaps"),
@@ -34,7 +34,7 @@ record MemoryPart(When when, Owner owner, String what, double bytes, String rema
         }
     }
 
-    /** A part in host memory. */
+    /** Creates a memory plan entry for host memory. */
     MemoryPart(When when, Owner owner, String what, double bytes, String remark) {
         this(when, owner, what, bytes, remark, false, "");
     }

@@ -12,7 +12,7 @@ import org.waggle.driver.spark.SparkSessions;
 public record MemoryReport(PlacedRun run) {
     private static final double GIBIBYTE = 1 << 30;
 
-    /** Returns the plan of a node's model in one of the recipe's parts. */
+    /** Returns the memory plan's text lines for one trained model, given the indices of the recipe part and the swarm node. */
     public List<String> model(int part, int node) {
         return run.plan(part, node).lines();
     }
@@ -22,7 +22,7 @@ public record MemoryReport(PlacedRun run) {
         return judges.lines(run.device());
     }
 
-    /** Returns the sums of all models for one executor. */
+    /** Formats one executor's total heap, off-heap and GPU memory for all models. */
     public String total() {
         MemoryNeed need = run.need();
         String host = "%s of heap, %s off-heap"

@@ -12,10 +12,10 @@ sealed interface MemoryRules permits TextMemoryRules, MediaMemoryRules {
         return model.modality().select(TextMemoryRules::new, MediaMemoryRules::new);
     }
 
-    /** Returns the weights that each version of the trained model holds. */
+    /** Returns the weight memory that each loaded version of the trained model needs for itself, excluding shared weights. */
     WeightMemory.Version version(WeightMemory weights);
 
-    /** Bounds the bytes of frozen matrices that a lane has expanded at once. */
+    /** Returns an upper bound on the bytes of frozen weight matrices that one lane has dequantized, converted or uploaded at a time. */
     double expanded(WeightMemory weights, Activations activations);
 
     /** Returns the memory of sampling, given the tokens of the longest prompt with its completion. */
@@ -24,9 +24,9 @@ sealed interface MemoryRules permits TextMemoryRules, MediaMemoryRules {
     /** Returns the memory of a forward and backward pass on a CPU. */
     List<MemoryPart> cpuMicroBatch(MemoryPlan plan);
 
-    /** Returns the maximum number of slots that plain sampling can use for the given number of completions. */
+    /** Returns the largest generation batch size that plain sampling can use for the given number of completions. */
     long usableSlots(long completions);
 
-    /** Returns why a trained model cannot be offloaded in this way. */
+    /** Returns an error message if a trained model does not support the given offload mode. */
     Optional<String> findError(Offload offload, ModelSpec model);
 }

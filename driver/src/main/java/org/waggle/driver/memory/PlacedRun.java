@@ -23,7 +23,7 @@ public final class PlacedRun {
     private final RunMemory resolved;
     private final Device device;
 
-    /** Places a run on the given number of executors, each with the given hardware. */
+    /** Plans a run's memory placement for the given number of executors, each with the given hardware. */
     public PlacedRun(RunMemory run, SparkConf conf, int executors, Hardware hardware) {
         this.given = run;
         this.conf = conf;
@@ -33,13 +33,13 @@ public final class PlacedRun {
         this.device = hardware.gpu() == 0 ? Device.CPU : holdsState() ? Device.GPU_WITH_STATE : Device.GPU;
     }
 
-    /** Places a run by Spark's settings, without executors. The host memory is that of this process. */
+    /** Plans a run's memory placement from Spark's settings alone, without querying executors. Assumes the host memory of this process. */
     public static PlacedRun fromSettings(RunMemory run, SparkConf conf) {
         return new PlacedRun(
                 run, conf, ConfiguredCluster.of(conf).executors(), Hardware.here(GpuSize.fromSettings(conf)));
     }
 
-    /** Places a run on a session's executors, assuming that all have the same hardware. */
+    /** Plans a run's memory placement on a session's executors, assuming that all have the same hardware. */
     public static PlacedRun on(JavaSparkContext spark, RunMemory run) {
         SparkConf conf = spark.getConf();
         Hardware hardware = Hardware.ofExecutor(spark);
@@ -90,7 +90,7 @@ public final class PlacedRun {
         return GpuSize.allowed(conf, hardware.gpu());
     }
 
-    /** Returns the run with a remedy applied; empty if the resulting settings are invalid. */
+    /** Returns the run with a memory-saving recipe change applied; empty if the resulting settings are invalid. */
     Optional<PlacedRun> after(Remedy remedy) {
         return Optional.of(remedy.applyTo(given))
                 .filter(RunMemory::isValid)

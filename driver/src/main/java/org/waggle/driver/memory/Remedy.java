@@ -9,7 +9,7 @@ import org.waggle.executor.model.LoraTargets;
 import org.waggle.executor.model.QuantizedModels;
 import org.waggle.executor.policy.ModelSpec;
 
-/** A change to a recipe that may save memory. It is advised only if the plan of the changed recipe is smaller. */
+/** A change to a recipe that may save memory. It is suggested only if it lowers the recipe's memory estimate. */
 enum Remedy {
     LORA("train a LoRA adapter"),
     NF4("set quantization: nf4 on the model"),

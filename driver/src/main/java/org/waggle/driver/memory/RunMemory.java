@@ -13,7 +13,7 @@ import org.waggle.driver.memory.MemoryPart.Owner;
 import org.waggle.driver.memory.MemoryPart.When;
 import org.waggle.executor.policy.ModelSpec;
 
-/** The memory of a whole recipe. Files are read once, so that other settings can be tried cheaply. */
+/** Estimates the memory use of a whole recipe. Model files are read once, so that other settings can be tried cheaply. */
 public final class RunMemory {
     private final Recipe recipe;
     private final List<Loaded> parts;
@@ -66,7 +66,7 @@ public final class RunMemory {
                 engine());
     }
 
-    /** Returns the plan of a node in one of {@link Recipe#parts()}. */
+    /** Returns the memory plan of one swarm node's model in one of the {@link Recipe#parts()}. */
     MemoryPlan plan(int part, int node, Device device) {
         return new MemoryPlan(recipe.parts().get(part), parts.get(part).nodes().get(node), device);
     }

@@ -28,7 +28,7 @@ record WeightMemory(BaseModel base, Precision precision, Offload offload, Device
         return spec().adapter() instanceof Lora;
     }
 
-    /** Returns the weights of a trained model. */
+    /** Returns the memory plan entries for a trained model's weights. */
     List<MemoryPart> trained() {
         List<MemoryPart> parts = new ArrayList<>(isAdapted() ? frozen() : List.of());
         Version version = version();
@@ -62,12 +62,12 @@ record WeightMemory(BaseModel base, Precision precision, Offload offload, Device
         return new Version("adapter", bytes, "float32, and a copy to compute with");
     }
 
-    /** Returns the weights of a model that only scores. */
+    /** Returns the memory plan entries for the weights of a model that is only used for scoring. */
     List<MemoryPart> forInference() {
         return isAdapted() ? trained() : frozen();
     }
 
-    /** Returns the frozen base, which a process holds once. */
+    /** Returns the memory plan entries for the frozen base weights, of which a process holds one copy. */
     private List<MemoryPart> frozen() {
         String format = sizes().quantized().values() > 0 ? "NF4" : isMapped() ? "memory-mapped" : type();
         return List.of(
@@ -115,7 +115,7 @@ record WeightMemory(BaseModel base, Precision precision, Offload offload, Device
         return quantized * NF4_BYTES + (sizes().linear().values() - quantized) * width;
     }
 
-    /** As in FrozenLoader: whether unquantized linear layers stay in their file's type. */
+    /** Returns whether unquantized linear layers stay memory-mapped in their file's dtype. Mirrors the rule in FrozenLoader. */
     private boolean isMapped() {
         return (offload == Offload.BASE || (isTuned() && !device.isGpu()))
                 && base.mappedBytes().orElse(Integer.MAX_VALUE) <= precision.bytes();

@@ -45,7 +45,7 @@ public record Accuracy(String evaluator, double value, double standardError) {
                 .or(() -> first(metrics, MEAN_SUFFIX));
     }
 
-    /** Returns the {@link #headline} of each evaluator, in alphabetical order, without breakdowns by column. */
+    /** Returns the name of each evaluator's {@link #headline} metric, in alphabetical order. Omits metrics that are broken down by a dataset column. */
     static List<String> headlines(Set<String> metrics) {
         Map<String, Set<String>> byEvaluator = metrics.stream()
                 .filter(name -> isName(name, SUFFIX) || isName(name, MEAN_SUFFIX))

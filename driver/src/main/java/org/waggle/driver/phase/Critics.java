@@ -24,11 +24,7 @@ import org.waggle.executor.gradient.CriticValues;
  * @param nodes number of nodes
  */
 record Critics(Reinforcement phase, int nodes) {
-    /**
-     * Returns the first batch's mean reward, less the mean initial value, for each node whose value head is new, that
-     * is, predicts 0 everywhere. AdamW moves a bias by about its learning rate per update, so it would take thousands
-     * of them to get there. Normalized returns are centred already.
-     */
+    /** Returns the initial value-head bias of each node whose head is new and so predicts 0 everywhere. The bias is the first batch's mean reward minus the mean value of any initial critic. Learning it would take thousands of updates, because AdamW moves a bias by about the learning rate per update. Empty if returns are normalized, since they are then already centred. */
     Map<Integer, Float> initialBiases(Step step, Scored scored) {
         if (phase.advantage() instanceof GeneralizedAdvantage gae && gae.normalizedReturns()) {
             return Map.of();
@@ -49,7 +45,7 @@ record Critics(Reinforcement phase, int nodes) {
         return biases;
     }
 
-    /** Returns the groups with the values that new critics predict once they have these biases. */
+    /** Returns the scored groups with each node's bias added to its critic's value predictions. */
     static Scored withBiases(Map<Integer, Float> biases, Scored scored) {
         if (biases.isEmpty()) {
             return scored;
@@ -92,7 +88,7 @@ record Critics(Reinforcement phase, int nodes) {
         return minus(CriticValues.of(group), estimator.returns(group));
     }
 
-    /** Subtracts in place. */
+    /** Subtracts {@code right} from {@code left} in place, and returns {@code left}. */
     private static float[][] minus(float[][] left, float[][] right) {
         for (int index = 0; index < left.length; index++) {
             for (int token = 0; token < left[index].length; token++) {

@@ -19,7 +19,7 @@ import org.waggle.executor.guard.Guarded;
 final class DecisionCheck {
     private DecisionCheck() {}
 
-    /** Checks that each allotment requests samples for one of the step's problems, at most once per round. */
+    /** Checks that an allocator requests samples only for the step's problems, and for each at most once per sampling round. */
     static List<Allotment> allotments(Guarded<?> allocator, int problems, List<Allotment> round, String about) {
         for (Allotment each : round) {
             allocator.check(

@@ -27,7 +27,7 @@ public record ExampleSequence(String kind, int[] tokens, boolean[] mask, List<Fl
     /** Characters that would break the line, drive a terminal, or make the output of check invalid YAML. */
     private static final Pattern CONTROL = Pattern.compile("[\\p{Cc}\\p{Zl}\\p{Zp}\\x{FFFE}\\x{FFFF}]");
 
-    /** Returns the sequence as an encoder scores it: at its first token. */
+    /** Returns a copy that marks the first token as the scored one, which is where an encoder model's score is read. */
     ExampleSequence scoredAtStart() {
         boolean[] first = new boolean[tokens.length];
         first[0] = true;
@@ -65,7 +65,7 @@ public record ExampleSequence(String kind, int[] tokens, boolean[] mask, List<Fl
         return new ExampleSequence(kind, tokens, mask, labels);
     }
 
-    /** Returns one line with the masked spans in double brackets. */
+    /** Formats the sequence as one line of text. Tokens that are trained on or scored appear in double brackets. */
     String line(Tokenizer tokenizer) {
         StringBuilder text = new StringBuilder();
         int from = 0;
@@ -80,7 +80,7 @@ public record ExampleSequence(String kind, int[] tokens, boolean[] mask, List<Fl
                 .formatted(kind, tokens.length, labels.isEmpty() ? "" : ", labels " + labels, text);
     }
 
-    /** Decodes after the preceding token, because SentencePiece decoders drop a leading space. */
+    /** Decodes the tokens in {@code [from, to)} with the preceding token as context, because SentencePiece decoders drop a leading space. */
     private String decoded(Tokenizer tokenizer, int from, int to) {
         int context = Math.max(0, from - 1);
         String before = tokenizer.decodeVerbatim(Arrays.copyOfRange(tokens, context, from));

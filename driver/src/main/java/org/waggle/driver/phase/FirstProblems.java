@@ -121,7 +121,7 @@ public record FirstProblems(Recipe recipe, NodeRecipe node, ModelSpec model) {
         return TokenizerCache.prompts(model);
     }
 
-    /** Nodes train on their own tasks, and are evaluated on the recipe's. */
+    /** Returns the swarm node's own task for the training split, and the recipe's task for the held-out split. */
     private Guarded<Task> task(Split split) {
         return Guarded.of(
                 split == Split.TRAIN ? node.task() : recipe.task(),

@@ -111,7 +111,7 @@ public record NodeDecisions(
                 .toList();
     }
 
-    /** Removes groups that dropped completions have left too small for the advantage estimator. */
+    /** Removes the groups that have too few completions for the advantage estimator because some were dropped. */
     private List<GroupSummary> comparable(List<GroupSummary> batch) {
         return batch.stream()
                 .filter(group -> group.dropped() == 0
@@ -128,10 +128,7 @@ public record NodeDecisions(
         return phase.objective().comparesTypical() ? withTypical(picks, batch) : picks;
     }
 
-    /**
-     * Appends each group's first completion to its picks as the typical sample. Any would do, since all were sampled
-     * alike.
-     */
+    /** Appends the group's first completion to each selected item, as a typical sample of the policy. Any completion of the group would do, since all come from the same distribution. */
     private static List<Pick> withTypical(List<Pick> picks, List<GroupSummary> batch) {
         Map<GroupId, Integer> first = batch.stream()
                 .filter(group -> !group.samples().isEmpty())

@@ -66,7 +66,7 @@ final class RolloutRounds {
         return Scored.merged(rounds);
     }
 
-    /** Scores the groups of a lazy rollout stage. */
+    /** Builds the rollout RDD by calling {@code sampling}, and scores its groups. */
     Scored scored(Step step, List<ScoreWorker> judges, Supplier<JavaRDD<ArrowBatch>> sampling) {
         context.describe(step.stage("rollout"));
         JavaRDD<ArrowBatch> rollouts = sampling.get();
@@ -74,7 +74,7 @@ final class RolloutRounds {
         return scoreStage.run(judges, rollouts);
     }
 
-    /** Returns the annotations of a round that need the trainer's weights. */
+    /** Returns a function that annotates a round's completions using the trainer's weights. It adds log-probabilities, gradient norms and critic values, as far as the phase needs them. */
     RolloutStage.Notes notes(int round) {
         int tokens = context.engine().microBatchTokens();
         List<RolloutStage.Notes> notes = new ArrayList<>();
@@ -105,7 +105,7 @@ final class RolloutRounds {
                         || context.recipe().phases().stream().anyMatch(PhaseRecipe::replays));
     }
 
-    /** Returns how each node samples, [nodes]. */
+    /** Returns each node's rollout worker for a step, [nodes]. */
     List<RolloutWorker> workers(Step step, List<ScoreWorker> judges) {
         return context.each(node -> new RolloutWorker(
                 context.task(node),

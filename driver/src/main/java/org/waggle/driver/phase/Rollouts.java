@@ -34,7 +34,7 @@ interface Rollouts {
         return true;
     }
 
-    /** Returns the metrics that only this kind of completions has. */
+    /** Returns the batch metrics that are specific to this source of completions. */
     default Map<String, Double> metrics(List<GroupSummary> batch) {
         return Map.of();
     }

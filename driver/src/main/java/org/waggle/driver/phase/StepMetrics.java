@@ -23,7 +23,7 @@ import org.waggle.driver.stage.GradientStage;
 
 /** Computes the metrics of a batch of rollouts, under their conventional names. */
 public final class StepMetrics {
-    /** Prefix of a reward's accuracy on preference pairs. */
+    /** The prefix of the metric names for a reward's accuracy on preference pairs. */
     public static final String PAIR_ACCURACY = "pair_accuracy/";
 
     private static final List<String> BY_NODE =
@@ -77,7 +77,7 @@ public final class StepMetrics {
         return metrics;
     }
 
-    /** Adds TRL's standard deviations over the whole batch, and its extreme lengths. */
+    /** Adds the rewards' standard deviations over the whole batch, as in TRL, and the minimum and maximum completion length. */
     private static void addSpreads(List<SampleSummary> samples, Map<String, Double> metrics) {
         sampleDeviation(samples.stream().mapToDouble(SampleSummary::reward))
                 .ifPresent(std -> metrics.put("reward_std", std));
@@ -168,7 +168,7 @@ public final class StepMetrics {
         return mean(batch.stream().flatMap(group -> group.samples().stream()).mapToDouble(SampleSummary::reward));
     }
 
-    /** Returns the tokens that a run has trained on, from its earlier lines and the sums of this step's updates. */
+    /** Returns the number of tokens that a run has trained on, given its earlier metrics lines and the metrics of this step's updates. */
     public static double tokensSoFar(List<MetricsLine> earlier, WeightedSums updates) {
         double before = earlier.isEmpty()
                 ? 0

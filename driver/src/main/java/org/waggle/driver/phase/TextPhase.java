@@ -70,7 +70,7 @@ public interface TextPhase extends Phase {
         return RunRules.of(model).example(item, this);
     }
 
-    /** Checks the ranges of keys that these phases have. */
+    /** Validates the ranges of the settings that all offline phases share. */
     static void check(int steps, int batchSize, double passes) {
         Phase.check(steps, passes);
         Check.that(batchSize >= 1, "batch-size", batchSize, "must be >= 1");

@@ -74,7 +74,7 @@ final class TextSource implements ExperienceSource {
         return new NodeItems(context.each(context::task), context.each(maker));
     }
 
-    /** The slices of all lanes; empty ones where a node is frozen. */
+    /** Divides each node's batch among its data-parallel lanes. A node that does not train in this phase gets empty slices. */
     private List<LaneSlice> slices(Step step) {
         int lanes = context.engine().lanes();
         List<LaneSlice> slices = new ArrayList<>();

@@ -30,7 +30,7 @@ import org.waggle.executor.task.RowTask;
  * @param task that task, opened; the same for all nodes
  */
 public record Validation(RunContext context, TextPhase phase, Task task) {
-    /** Prefix of the metrics over {@code validation.final-examples}. */
+    /** The name prefix of the validation metrics that are computed at a phase's end on {@code validation.final-examples} rows. */
     private static final String FINAL = "final/";
 
     /**
@@ -75,7 +75,7 @@ public record Validation(RunContext context, TextPhase phase, Task task) {
         return source instanceof RowTask || source instanceof SnapshotTask;
     }
 
-    /** See {@link PhaseRecipe#validationMetrics}. */
+    /** Returns the names of a phase's validation metrics, for {@link PhaseRecipe#validationMetrics}. */
     static Set<String> metrics(Recipe recipe, TextPhase phase) {
         if (!applies(recipe, phase)) {
             return Set.of();
@@ -119,7 +119,7 @@ public record Validation(RunContext context, TextPhase phase, Task task) {
         return run(stage, context.recipe().validation().examplesOf(task.size(Split.HELD_OUT)));
     }
 
-    /** As {@link #during}, with the {@code final/} metrics if they cover more rows. */
+    /** Returns the validation metrics at the end of the phase, [nodes]: those of {@link #during}, plus {@code final/} metrics if {@code validation.final-examples} covers more rows. */
     public List<SortedMap<String, Measurement>> atEnd(ValidationStage stage) {
         List<SortedMap<String, Measurement>> nodes = during(stage);
         ValidationRecipe settings = context.recipe().validation();

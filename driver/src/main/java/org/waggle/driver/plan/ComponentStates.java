@@ -27,7 +27,7 @@ public record ComponentStates(SortedMap<String, SortedMap<String, Double>> numbe
         this(numbers, Collections.emptySortedMap());
     }
 
-    /** Returns the same numbers with these learned states. */
+    /** Returns a copy with the same numeric state and the given states of learned rewards. */
     public ComponentStates with(SortedMap<String, byte[]> states) {
         return new ComponentStates(numbers, states);
     }

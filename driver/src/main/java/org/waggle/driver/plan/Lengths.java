@@ -13,15 +13,11 @@ import org.waggle.common.recipe.Passes;
 import org.waggle.common.recipe.PhaseRecipe;
 import org.waggle.common.recipe.Recipe;
 
-/**
- * The row counts and early stops that, with the recipe, determine the length of a run's phases. Every checkpoint stores
- * them.
- *
- * @param rows training problems by phase, for the phases that count their passes
- * @param stopped steps by phase, for the phases that stopped early
- */
+/** The row counts and early stops that, with the recipe, determine the length of a run's phases. Every checkpoint stores them.
+ * @param rows the number of training problems of each phase whose schedule depends on passes over its data
+ * @param stopped the number of steps of each phase that stopped early */
 public record Lengths(Map<String, Long> rows, Map<String, Long> stopped) {
-    /** Nothing is counted, and no phase has stopped. */
+    /** The initial value: no dataset rows have been counted, and no phase has stopped early. */
     public static final Lengths NONE = new Lengths(Map.of(), Map.of());
 
     private static final String ROWS = "phase_rows";
@@ -64,7 +60,7 @@ public record Lengths(Map<String, Long> rows, Map<String, Long> stopped) {
         stopped.forEach((phase, count) -> state.withObject("/" + STOPPED).put(phase, count));
     }
 
-    /** Returns whether the number of a phase's rows changes what it trains on. */
+    /** Returns whether a phase's batches depend on its dataset size: its length is given in passes over the data, or it does not fill a pass's last batch from the next pass. */
     public static boolean followsPasses(PhaseRecipe phase) {
         return phase.passes() > 0 || !(phase.lastBatch().in(phase) instanceof LastBatch.Filled);
     }
@@ -88,7 +84,7 @@ public record Lengths(Map<String, Long> rows, Map<String, Long> stopped) {
         return Passes.of(phase, rows.getOrDefault(phase.name(), Passes.ENDLESS));
     }
 
-    /** Returns the recipe with the actual steps of each phase, as far as they are known. */
+    /** Returns the recipe with each phase's actual number of steps filled in, where that number is known. */
     public Recipe resolve(Recipe recipe) {
         return Records.with(
                 recipe, "phases", recipe.phases().stream().map(this::resolve).toList());

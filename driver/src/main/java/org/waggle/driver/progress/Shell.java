@@ -12,7 +12,7 @@ public final class Shell {
         return words.map(Shell::quoted).collect(Collectors.joining(" "));
     }
 
-    /** Returns a Waggle command line that starts with the launcher in use. */
+    /** Returns a command line that runs Waggle with the given arguments, through the same launcher as this process. */
     public static String waggle(String... words) {
         return line(Stream.concat(Stream.of(System.getProperty("waggle.command", "./waggle")), Stream.of(words)));
     }

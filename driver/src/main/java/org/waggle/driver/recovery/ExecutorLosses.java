@@ -11,7 +11,7 @@ import org.apache.spark.SparkConf;
 import org.apache.spark.scheduler.SparkListener;
 import org.apache.spark.scheduler.SparkListenerExecutorRemoved;
 
-/** Tracks whether a run should expect to lose executors together with their blocks. It outlives rollbacks. */
+/** Tracks whether a run is likely to lose executors and their cached Spark blocks. The same instance is kept across rollbacks to a checkpoint. */
 public final class ExecutorLosses extends SparkListener {
     private static final Duration RECENT = Duration.ofHours(1);
 
@@ -52,7 +52,7 @@ public final class ExecutorLosses extends SparkListener {
         return hasRolledBack;
     }
 
-    /** Returns why losses are likely; empty if they are not. */
+    /** Returns why the run is likely to lose executors; empty if it is not. */
     synchronized Optional<String> risk() {
         if (evictsState) {
             return Optional.of("dynamic allocation may remove executors without migrating their blocks");

@@ -16,7 +16,7 @@ import org.waggle.driver.state.Replication;
 public final class StateProtection {
     private static final Duration MAX_REPEATED = Duration.ofMinutes(10);
 
-    /** Discounts earlier steps, so that the average follows a new phase within a few steps. */
+    /** The per-step decay factor of the moving average of seconds per update. The average adapts to a new phase within a few steps. */
     private static final double DECAY = 0.7;
 
     private final Replication replication;
@@ -93,7 +93,7 @@ public final class StateProtection {
                 || (hasOneCopy && unsavedSeconds + lastSeconds > MAX_REPEATED.toSeconds());
     }
 
-    /** Records a checkpoint of any kind. */
+    /** Records that a checkpoint was saved, whether for recovery or for any other reason. */
     public void saved() {
         unsavedSeconds = 0;
     }

@@ -41,11 +41,8 @@ final class Plots {
         this.run = run;
     }
 
-    /**
-     * Returns the figures that show whether a phase has learned.
-     *
-     * @param whole the run that it belongs to, whose evaluation just before the phase is the baseline
-     */
+    /** Returns the HTML of the main charts, which show whether the model improved in a phase.
+     * @param whole the whole run's metrics, whose evaluation just before the phase is the baseline */
     String main(RunMetrics whole) {
         Plot first = hasRewards() ? new Plot("Reward", "reward (band: ± 1 std)", Range.VALUES, 1, rewards()) : LOSS;
         int before = run.lines().get(0).step() - 1;
@@ -64,7 +61,7 @@ final class Plots {
                         shares("Label accuracy", "share of labels", withValidation("labels/accuracy", "accuracy"))));
     }
 
-    /** Returns the figures of the evaluators; each graded reward has its own scale. */
+    /** Returns the HTML of the held-out evaluation charts. Each evaluator whose reward is not just 0 or 1 gets a chart with its own scale. */
     String heldOut() {
         Stream<Plot> graded = run.metrics("eval/").stream()
                 .filter(name -> name.endsWith("/mean-score") && run.isGraded(Accuracy.evaluatorOf(name)))
@@ -94,12 +91,12 @@ final class Plots {
                 .map(name -> values("%s (%s)".formatted(title, Accuracy.evaluatorOf(name)), unit, name));
     }
 
-    /** Returns a phase's remaining figures. */
+    /** Returns the HTML of a phase's diagnostic charts, which supplement its main charts. */
     String diagnostics() {
         return figures(Stream.concat(learning(), training()).filter(plot -> hasRewards() || !plot.equals(LOSS)));
     }
 
-    /** Returns the figures on time and memory. */
+    /** Returns the HTML of the time and memory charts. */
     String system() {
         return run.nodes().stream()
                         .flatMap(node -> stages(node).stream())
@@ -227,7 +224,7 @@ final class Plots {
                 "episodes/turns", "turns", "episodes/tool_calls", "tool calls", "episodes/tool_errors", "tool errors");
     }
 
-    /** Returns legend labels for rejected external groups, one per reason. */
+    /** Returns legend labels for the rollout groups from swarm peers that were rejected, one per reason. */
     private Map<String, String> refused() {
         Map<String, String> labels = new LinkedHashMap<>();
         run.metrics(REFUSED).forEach(name -> labels.put(name, name.substring(REFUSED.length())));

@@ -20,7 +20,7 @@ record RunMetrics(List<MetricsLine> lines) {
                 lines.stream().flatMap(line -> line.byNode().stream()).toList());
     }
 
-    /** Returns the lines of a node that contain the metric. */
+    /** Returns a swarm node's metrics lines that contain the given metric. */
     List<MetricsLine> with(String node, String metric) {
         return lines.stream()
                 .filter(line -> line.node().equals(node) && line.number(metric).isPresent())

@@ -29,13 +29,13 @@ public record TranscriptLine(Kind kind, String label, String text) {
     public enum Kind {
         /** A tool's schema. */
         SCHEMA,
-        /** A message of the opening, or an observation. */
+        /** One of the episode's initial messages, or an observation from the environment. */
         INPUT,
         /** The policy's text or tool call. */
         ACTION,
         /** A tool's error, a malformed call or a failed episode. */
         ERROR,
-        /** Rewards and the end reason. */
+        /** Rewards, or the reason why the episode ended. */
         NOTE
     }
 

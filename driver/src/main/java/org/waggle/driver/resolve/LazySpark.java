@@ -62,7 +62,7 @@ public final class LazySpark implements AutoCloseable {
         return inProcess(storage.configuration(), run).bind(recipe);
     }
 
-    /** Returns snapshots in the temporary folder. */
+    /** Returns the table snapshots that copy Spark tables into the temporary folder, unless {@code run} has stored copies. */
     public TableSnapshots tables(Optional<RunFolder> run) {
         return context().isLocal()
                 ? inProcess(context().hadoopConfiguration(), run)

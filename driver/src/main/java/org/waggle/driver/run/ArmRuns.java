@@ -108,7 +108,7 @@ public final class ArmRuns implements ArmRunner {
         this.storage = new Storage(spark.hadoopConfiguration());
     }
 
-    /** Names an arm's run with a seed. */
+    /** Returns the name of an arm's run with the given seed: {@code ARM-seed-N}. */
     public static String name(Arm arm, long seed) {
         return "%s-seed-%d".formatted(arm.name(), seed);
     }
@@ -153,10 +153,7 @@ public final class ArmRuns implements ArmRunner {
                 .lines();
     }
 
-    /**
-     * Creates a run that starts after its shared phases. The recipe is written last, so a partial copy is never taken
-     * for a run. A marker file identifies a partial copy as safe to delete.
-     */
+    /** Creates an arm's run from a copy of the initial phases that it shares with other arms. The recipe is written last, so a partial copy is never mistaken for a run. A marker file identifies a partial copy as safe to delete. */
     private void branch(Recipe recipe, RunFolder folder) {
         Path mark = new Path(folder.root(), HALF);
         if (!storage.exists(mark) && !storage.list(folder.root()).isEmpty()) {

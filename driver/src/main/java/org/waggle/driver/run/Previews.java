@@ -34,14 +34,14 @@ import org.waggle.driver.state.Policies;
  * @param context the context of the run part that is being trained
  */
 record Previews(Recipe recipe, RunContext context, Storage storage, RunFolder folder) {
-    /** Takes the first preview if this step is the model's first. */
+    /** Stores sample completions for the report, if this step is the first to train the model. */
     void before(Step step, Policies policies) {
         if (step.inPhase() == 1 && step.phase().name().equals(phases().get(0))) {
             write(step.number() - 1, "", policies);
         }
     }
 
-    /** Takes a preview if this step ends the model's first or last phase. */
+    /** Stores sample completions for the report, if this step ends the model's first or last phase. */
     void after(Step step, Policies policies) {
         List<String> phases = phases();
         String phase = step.phase().name();

@@ -10,7 +10,7 @@ import org.waggle.driver.resolve.EnvironmentSpec;
 import org.waggle.executor.model.RunFolders;
 import picocli.CommandLine.Option;
 
-/** The environment of a command that samples from a model. None is loaded unless the user names it. */
+/** The {@code --environment} option of commands that sample from a model. No environment is loaded unless the user names one. */
 public final class EnvironmentOption {
     @Option(
             names = "--environment",
@@ -24,7 +24,7 @@ public final class EnvironmentOption {
         return spec != null;
     }
 
-    /** Returns the environment; without one, prints a hint if the model was trained with one. */
+    /** Returns the environment that {@code --environment} names. If the option is unset, returns empty, and prints a hint if the model's run used an environment. */
     public Optional<EnvironmentSpec> read(SparkOptions spark, String model) {
         if (spec != null) {
             return Optional.of(EnvironmentSpec.read(spark.resolutionContext(), "--environment", spec, List.of()));

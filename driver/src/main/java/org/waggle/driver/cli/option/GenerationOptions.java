@@ -69,9 +69,7 @@ public final class GenerationOptions {
         return withLength(generation, fitting(generation, room), usual);
     }
 
-    /**
-     * Returns the settings for episodes. Ignores the model's completion limit, which does not allow for observations.
-     */
+    /** Returns the sampling settings for multi-turn episodes, with {@code usual} as the fallback temperature. Ignores the model's own completion limit, which leaves no room for the environment's observations. */
     public SamplingSettings ofEpisodes(InferenceGenerator model, double usual) {
         return withLength(
                 model.generation(),
@@ -79,7 +77,7 @@ public final class GenerationOptions {
                 usual);
     }
 
-    /** The settings of a diffusion model, whose tokens are denoising steps. */
+    /** Returns the sampling settings for a diffusion model. The token limit counts denoising steps, and defaults to {@code usual}. */
     public SamplingSettings ofSteps(int usual) {
         return withLength(MissingNode.getInstance(), usual, 1);
     }

@@ -11,7 +11,7 @@ import org.waggle.executor.model.ModelChoice;
 import org.waggle.executor.model.QuantizedModels;
 import picocli.CommandLine.Option;
 
-/** Options that select a model's checkpoint, node and quantization. */
+/** Options that select which checkpoint and which policy of a swarm to load, and how to quantize the model. */
 public final class ModelOptions {
     @Option(
             names = "--checkpoint",

@@ -49,7 +49,7 @@ public final class RecipeOptions {
         return all;
     }
 
-    /** Resolves a recipe for training, and validates its models and first problems. */
+    /** Resolves a recipe for training, and validates its models and the first problems of its tasks. */
     public static Recipe tried(RecipeText recipe, List<String> overrides, RunResolutionContext context) {
         ComponentRegistry components = components();
         components.replaced().forEach(replaced -> System.err.println("hint: " + replaced));
@@ -90,7 +90,7 @@ public final class RecipeOptions {
         return writer().write(recipe);
     }
 
-    /** Returns a writer that knows all components. */
+    /** Returns a recipe writer that can serialize all built-in and plugin components. */
     public RecipeWriter writer() {
         return new RecipeWriter(components());
     }

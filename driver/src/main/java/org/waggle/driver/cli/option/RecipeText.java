@@ -21,7 +21,7 @@ import org.waggle.common.storage.Storage;
  * @param text YAML
  */
 public record RecipeText(String name, String text) {
-    /** RFC 2397: {@code data:;name=tiny.yaml;base64,…}. */
+    /** Matches a recipe passed inline as a data URI (RFC 2397), such as {@code data:;name=tiny.yaml;base64,…}. */
     private static final Pattern INLINE = Pattern.compile("data:[^;,]*;name=([^;,]*);base64,(.*)");
 
     private static final Pattern URI = Pattern.compile("[a-z][a-z0-9+.-]+:.*");

@@ -116,7 +116,7 @@ final class ArmRecipes implements ArmRuns.Arms {
         return new Path(folder, name + ".yaml");
     }
 
-    /** Returns the file of the recipe before defaults were applied, which is written last. */
+    /** Returns the file that stores an arm's recipe as given, without defaults. It is written after the resolved recipe. */
     private Path rawRecipe(String name) {
         return new Path(folder, name + ".given.yaml");
     }

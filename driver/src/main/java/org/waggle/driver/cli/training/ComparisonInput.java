@@ -36,7 +36,7 @@ final class ComparisonInput {
         return file;
     }
 
-    /** Returns the arms' recipes, without the missing files that {@link #validate} reports. */
+    /** Returns the recipes of the arms whose recipe file exists. {@link #validate} reports the missing files. */
     List<RecipeText> existingRecipes() {
         return file.arms().stream()
                 .filter(arm -> Files.isRegularFile(path(arm)))
@@ -55,7 +55,7 @@ final class ComparisonInput {
         return all;
     }
 
-    /** Rejects the first arm whose recipe is missing or fails the check, with the line in the arms file. */
+    /** Throws for the first arm whose recipe is missing or fails {@code check}. The error cites a line of the arms file. */
     void validate(Function<Arm, Optional<DeferredRecipeError>> check) {
         read(parsed -> parsed.arms().stream()
                 .map(arm -> Files.isRegularFile(path(arm))

@@ -46,7 +46,7 @@ final class PartOptions {
         settings.register();
     }
 
-    /** Returns the overrides of {@code --method} and of the common settings. */
+    /** Returns the recipe overrides for {@code --method} and for setting flags such as {@code --steps}. */
     List<String> settings() {
         List<String> overrides = new ArrayList<>(settings == null ? List.of() : settings.overrides());
         if (method != null) {
@@ -85,7 +85,7 @@ final class PartOptions {
         return overrides;
     }
 
-    /** Returns the overrides of a job's recipe, to which none of these options applies. */
+    /** Returns {@code overrides} unchanged for a job recipe. Throws if a training option such as {@code --model} is set, because jobs take none. */
     List<String> forJob(List<String> overrides) {
         if (areGiven() || !settings().isEmpty()) {
             throw RunException.input(

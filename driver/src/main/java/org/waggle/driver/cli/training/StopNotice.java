@@ -19,7 +19,7 @@ public final class StopNotice implements AutoCloseable {
         ShutdownHookManager.get().addShutdownHook(hook, LAST);
     }
 
-    /** Cancels the notice, except during shutdown, when the work may be incomplete. */
+    /** Cancels the notice on how to resume. Has no effect during JVM shutdown, when the run may be incomplete. */
     void finished() {
         if (!isStopping()) {
             ShutdownHookManager.get().removeShutdownHook(hook);

@@ -6,7 +6,7 @@ import org.waggle.common.swarm.Identity;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Parameters;
 
-/** {@code waggle swarm-key}: the public key that peers list to trust a job. */
+/** {@code waggle swarm-key}: prints a job's public key, which swarm peers list in order to trust that job. */
 @Command(
         name = "swarm-key",
         description = {

@@ -42,7 +42,7 @@ record NGrams(int n) implements Serializable {
         return TOKEN.matcher(normal).results().map(match -> match.group()).toList();
     }
 
-    /** Returns a 64-bit hash. Collisions are too rare, and cover too few tokens, to matter. */
+    /** Returns an n-gram's 64-bit hash. Collisions are harmless: they are rare, and each falsely matches only a few tokens. */
     private static long hash(List<String> tokens) {
         return ByteBuffer.wrap(Fingerprint.of(String.join(" ", tokens)).bits()).getLong();
     }

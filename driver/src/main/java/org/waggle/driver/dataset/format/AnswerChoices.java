@@ -28,9 +28,7 @@ import org.waggle.executor.task.RowTask;
  * @param labels their labels in the data, in lower case; empty if the data have none
  */
 record AnswerChoices(List<String> texts, List<String> labels) {
-    /**
-     * The role prefix of an answer column that holds choice numbers. The suffix, 0 or 1, is the first choice's number.
-     */
+    /** Prefix of the column roles {@code answer_from_0} and {@code answer_from_1}. Such a column holds the number of the correct choice, counted from 0 or 1. */
     static final String NUMBERED_FROM = "answer_from_";
 
     private static final int MAX_CHOICES = 26;

@@ -6,7 +6,7 @@ import java.util.regex.Pattern;
 import org.waggle.driver.dataset.schema.Schema;
 import org.waggle.executor.task.RowTask;
 
-/** Assigns the roles that mean the same in every format. */
+/** Assigns the column roles that all dataset formats share, such as prompt, answer and system message. */
 final class CommonColumns {
     private static final Pattern MESSAGES_AS_TEXT = Pattern.compile("\\s*\\[\\s*\\{\\s*[\"'](role|content|from)[\"']");
 

@@ -67,7 +67,7 @@ final class Completions {
         return byRole.getOrDefault(role, List.of());
     }
 
-    /** Removes the blank that follows "Assistant:" in a transcript. */
+    /** Strips the whitespace around each completion message, such as the space after "Assistant:" in a transcript. */
     void strip() {
         byRole.values().stream()
                 .flatMap(List::stream)
@@ -187,9 +187,7 @@ final class Completions {
         return shared;
     }
 
-    /**
-     * Stores each completion's text under its role. Also stores the completion's messages if they hold more than text.
-     */
+    /** Stores each completion's text in {@code extra}, keyed by its column role (completion, chosen or rejected). Also stores the completion's messages if they hold more than text. */
     void store(Map<String, String> extra) throws BadRow {
         for (Map.Entry<String, List<JsonNode>> completion : byRole.entrySet()) {
             String role = completion.getKey();

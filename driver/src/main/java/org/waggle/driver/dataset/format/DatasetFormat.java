@@ -8,6 +8,6 @@ interface DatasetFormat {
     /** Assigns roles to the columns that are specific to this format, if the data have them. */
     default void assign(Roles roles) {}
 
-    /** Whether data with these roles, inferred or set in the recipe, are in this format. */
+    /** Returns whether a dataset with the given column roles is in this format. The roles may be inferred or set in the recipe. */
     boolean matches(Roles roles);
 }

@@ -34,12 +34,9 @@ public final class DatasetFormats {
 
     private DatasetFormats() {}
 
-    /**
-     * Returns the column of each role, as {@code task.columns} has it.
-     *
-     * @param path names the data in a message
-     * @throws RunException if no column can be the prompt
-     */
+    /** Infers the map from role (such as prompt or answer) to column name, in the form of {@code task.columns}.
+     * @param path names the dataset in error messages
+     * @throws RunException if no column can be the prompt */
     public static SortedMap<String, String> roles(Schema schema, String path) {
         Roles roles = new Roles(schema, inferred(schema));
         if (!roles.hasPrompt() && !roles.has(RowTask.CHOSEN)) {
@@ -75,7 +72,7 @@ public final class DatasetFormats {
         return roles.columns();
     }
 
-    /** Returns the name of the format that the data have with these roles. */
+    /** Returns the name of the dataset format that matches a schema and its role-to-column map. */
     public static String name(Schema schema, Map<String, String> columns) {
         Roles roles = new Roles(schema, new TreeMap<>(columns));
         boolean isConversational = roles.has(RowTask.MESSAGES)

@@ -30,10 +30,7 @@ import org.waggle.executor.tokenizer.ReservedExtra;
  */
 public record InferenceRows(String prompt, Map<String, String> parts, boolean hasTemplate, PromptRecipe prefills)
         implements Serializable {
-    /**
-     * The roles that a chat template reads regardless of the model's training data, mapped to their default column
-     * names.
-     */
+    /** The default column name of each column role that a chat template always reads, whatever dataset the model was trained on. */
     public static final Map<String, String> STANDARD_PARTS = Map.of(
             RowTask.SYSTEM,
             RowTask.SYSTEM,
@@ -42,20 +39,17 @@ public record InferenceRows(String prompt, Map<String, String> parts, boolean ha
             RowTask.TEMPLATE_VARIABLES,
             RowTask.TEMPLATE_VARIABLES);
 
-    /**
-     * The roles of completions. They affect the prompt, because a completion may repeat the prompt and include earlier
-     * turns.
-     */
+    /** The column roles that hold completions. These columns affect the prompt, because a completion may repeat the prompt and include earlier turns. */
     public static final Set<String> COMPLETIONS = Set.of(RowTask.COMPLETION, RowTask.CHOSEN, RowTask.REJECTED);
 
     private static final String NO_TEXT = "no text";
 
-    /** A reader that continues a final assistant turn only if the row asks for it. */
+    /** Creates a reader that treats a final assistant turn as a prefill only if the row itself requests that. */
     public InferenceRows(String prompt, Map<String, String> parts, boolean hasTemplate) {
         this(prompt, parts, hasTemplate, new PromptRecipe.Plain());
     }
 
-    /** A completion to score, and the problem that it follows. */
+    /** A completion to score, and the problem that it answers. */
     public record Reply(Problem problem, String text) {}
 
     /**

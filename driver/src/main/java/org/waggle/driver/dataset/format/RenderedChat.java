@@ -4,7 +4,7 @@ import java.util.Optional;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/** Recognizes text that a common chat template has rendered, whichever model will read it. */
+/** Recognizes text that is already formatted with a common chat template, which need not be the trained model's template. */
 public final class RenderedChat {
     private static final Pattern START =
             Pattern.compile("\\s*+(?:<s>|<bos>|<\\|(?:begin_of_text|startoftext|endoftext)\\|>)?\\s*+"
@@ -13,7 +13,7 @@ public final class RenderedChat {
 
     private RenderedChat() {}
 
-    /** Returns the marker of the first turn, if the text starts with one. */
+    /** Returns the chat template's start-of-turn marker with which the text begins, if any. */
     public static Optional<String> marker(String text) {
         Matcher start = START.matcher(text);
         return start.lookingAt() ? Optional.of(start.group(1)) : Optional.empty();

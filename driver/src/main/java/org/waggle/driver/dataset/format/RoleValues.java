@@ -8,7 +8,7 @@ import org.waggle.driver.dataset.schema.BadRow;
 import org.waggle.driver.dataset.schema.RowValues;
 import org.waggle.executor.task.RowTask;
 
-/** A row whose values are looked up by role. */
+/** A dataset row whose values are looked up by column role, such as prompt or answer. */
 record RoleValues(RowTask settings, JsonNode json) {
     boolean has(String role) {
         return settings.columns().containsKey(role);
@@ -25,7 +25,7 @@ record RoleValues(RowTask settings, JsonNode json) {
                 : MissingNode.getInstance();
     }
 
-    /** Returns the value as text, a list as one paragraph for each item; empty if there is none. */
+    /** Returns the value of a role's column as text, or an empty string if there is no value. A list becomes one paragraph per item. */
     String text(String role) throws BadRow {
         JsonNode value = value(role);
         if (RowValues.isEmpty(value)) {

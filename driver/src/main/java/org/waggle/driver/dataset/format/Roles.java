@@ -14,12 +14,12 @@ import org.waggle.executor.task.RowTask;
  * @param columns role to column; mutable
  */
 record Roles(Schema schema, SortedMap<String, String> columns) {
-    /** Gives a role that is still free to the first candidate that exists and has no role yet. */
+    /** Assigns a role, unless it is already assigned, to the first candidate column that exists and has no role yet. */
     void assign(String role, String... candidates) {
         free(candidates).ifPresent(column -> columns.putIfAbsent(role, column));
     }
 
-    /** Returns the first candidate that exists and has no role yet. */
+    /** Returns the first candidate column that exists in the dataset and has no role yet. */
     Optional<String> free(String... candidates) {
         return Stream.of(candidates)
                 .flatMap(name -> schema.find(name).or(() -> Optional.of(name).filter(schema::hasValues)).stream())

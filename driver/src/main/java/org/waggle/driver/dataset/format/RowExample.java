@@ -88,7 +88,7 @@ final class RowExample {
         setConversation(merged(own, repeated));
     }
 
-    /** Reads a conversation whose final assistant message the completion continues. */
+    /** Reads a conversation that ends in a prefill: a partial assistant message that the completion continues. */
     void readPrefilled() throws BadRow {
         setConversation(Json.elements(RowMessages.of(row.json(), row.column(RowTask.MESSAGES)))
                 .toList());
@@ -107,7 +107,7 @@ final class RowExample {
         return Stream.concat(missing.stream(), repeated.stream()).toList();
     }
 
-    /** Reads a pair whose prompt is what both completions start with. */
+    /** Reads a preference pair whose prompt is the common prefix of the chosen and rejected completions. */
     void readImplicit(boolean hasTemplate) throws BadRow {
         if (ImplicitPrompt.areTexts(row) && !(hasTemplate && completions.parseTranscripts())) {
             ImplicitPrompt shared =

@@ -105,7 +105,7 @@ public record RowProblem(
         return choices.texts().isEmpty() ? answer : choices.answer(row, answer);
     }
 
-    /** The values that rewards receive under the name of their role. */
+    /** Returns the row's additional values for reward functions, keyed by column role. */
     static Map<String, String> extra(RoleValues row) throws BadRow {
         Map<String, String> extra = new TreeMap<>();
         for (String role : row.settings().columns().keySet()) {

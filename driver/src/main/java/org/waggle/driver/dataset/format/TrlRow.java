@@ -45,7 +45,7 @@ public record TrlRow(JsonNode prompt, SortedMap<String, JsonNode> completions, O
         return of(row, slice(prompt, 0, split), Map.of(RowTask.COMPLETION, slice(prompt, split, length(prompt))));
     }
 
-    /** Reads a pair. Without a prompt column, the prompt is what both sides start with. */
+    /** Reads a preference pair. Without a prompt column, the prompt is the common prefix of chosen and rejected. */
     public static TrlRow ofPair(RowTask settings, JsonNode json) throws BadRow {
         RoleValues row = new RoleValues(settings, json);
         JsonNode chosen = value(row, RowTask.CHOSEN);

@@ -41,7 +41,7 @@ record UltraFeedback() implements DatasetFormat {
                 || (roles.has(RowTask.CHOSEN) && roles.free("score_chosen").isPresent());
     }
 
-    /** Whether both completions of a pair come from one column. */
+    /** Returns whether chosen and rejected map to the same column, which then holds a list of rated completions. */
     static boolean isRated(Map<String, String> columns) {
         return columns.containsKey(RowTask.CHOSEN)
                 && Objects.equals(columns.get(RowTask.CHOSEN), columns.get(RowTask.REJECTED));

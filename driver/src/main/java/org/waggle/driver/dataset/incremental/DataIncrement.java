@@ -80,7 +80,7 @@ public final class DataIncrement {
         return rows.orElseThrow();
     }
 
-    /** Returns the watermark after these rows. */
+    /** Returns the watermark that marks this increment's rows as consumed. */
     public Watermark watermark() {
         return watermark;
     }

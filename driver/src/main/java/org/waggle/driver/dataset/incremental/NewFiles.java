@@ -23,7 +23,7 @@ import org.waggle.common.storage.Storage;
  * @param rule defines which files are new
  */
 record NewFiles(NewDataRecipe rule, Instant now) {
-    /** The new files, and the watermark after them. */
+    /** The new files, and the watermark that marks them as consumed. */
     record Taken(List<FileStatus> files, Watermark watermark) {}
 
     /**

@@ -20,7 +20,7 @@ import org.waggle.common.recipe.NewDataRecipe;
  * Finds the table rows that earlier runs have not consumed, by comparing one column in Spark's sort order for its type.
  */
 record NewRows(NewDataRecipe.Column rule) {
-    /** The new rows, if any, and the watermark after them. */
+    /** The new rows, if any, and the watermark that marks them as consumed. */
     record Taken(Optional<Dataset<Row>> rows, Watermark watermark) {}
 
     /**

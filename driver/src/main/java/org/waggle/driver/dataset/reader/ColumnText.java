@@ -26,7 +26,7 @@ import org.waggle.driver.dataset.schema.SizeLimit;
 
 /** Converts the columns of a table to the text that {@link ColumnDecoder} reads. */
 public final class ColumnText {
-    /** Replaces a value above the {@link SizeLimit}, so that it is never copied. */
+    /** The marker that replaces a value above the {@link SizeLimit}, so that the value is never copied. */
     static final String OVERSIZED = "\0waggle: oversized";
 
     private ColumnText() {}

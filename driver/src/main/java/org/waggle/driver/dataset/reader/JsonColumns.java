@@ -26,7 +26,7 @@ public final class JsonColumns {
         return field.metadata().contains(KEY) ? List.of(field.metadata().getStringArray(KEY)) : List.of();
     }
 
-    /** Returns the field with these paths as its only metadata. */
+    /** Returns a copy of the field whose metadata marks the given paths as JSON text. Any other metadata is dropped. */
     static StructField marked(StructField field, List<String> paths) {
         MetadataBuilder metadata = new MetadataBuilder();
         if (!paths.isEmpty()) {

@@ -5,7 +5,7 @@ import java.util.OptionalLong;
 import org.apache.hadoop.fs.Path;
 import org.waggle.common.storage.Storage;
 
-/** Finds overlong lines in constant memory, before a reader that holds whole lines meets them. */
+/** Finds overlong lines in constant memory, so that a file can be checked before a reader loads whole lines. */
 public final class LongLines {
     private LongLines() {}
 

@@ -24,7 +24,7 @@ public interface RowDecoder extends Serializable {
         return false;
     }
 
-    /** Returns the row's exact {@code values} and their {@code schema}; an empty object if they were not read. */
+    /** Returns a JSON object with the row's unsimplified {@code values} and their Spark {@code schema}. The object is empty if this decoder does not keep exact types. */
     default ObjectNode typed(Row row) {
         return JsonNodeFactory.instance.objectNode();
     }
@@ -34,7 +34,7 @@ public interface RowDecoder extends Serializable {
         return false;
     }
 
-    /** Adds to a row's problem what only the source knows, such as its file name. */
+    /** Returns the problem with any details added that are specific to the data source, such as the row's file name. */
     default Problem problem(JsonNode row, Problem problem) {
         return problem;
     }

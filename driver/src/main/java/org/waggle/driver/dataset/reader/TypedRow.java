@@ -29,7 +29,7 @@ import org.waggle.executor.task.RowTask;
  * @param schema the Spark schema of the exact values, as JSON
  */
 public record TypedRow(RowDecoder decoder, String schema) implements RowDecoder {
-    /** Name of {@link #column}. */
+    /** The name of the Spark column that {@link #column} builds. */
     public static final String VALUES = "waggle_values";
 
     private static final String MICROSECONDS = "yyyy-MM-dd'T'HH:mm:ss.SSSSSS";
@@ -48,7 +48,7 @@ public record TypedRow(RowDecoder decoder, String schema) implements RowDecoder 
         return new StructType(fields).json();
     }
 
-    /** Returns the column that {@link #typed} reads. */
+    /** Returns a Spark column that holds a row's exact values as one JSON object, for {@link #typed} to read. */
     public static Column column(StructType table) {
         // The decoder refuses a row with an oversized value.
         Column[] columns = fields(table)
@@ -86,7 +86,7 @@ public record TypedRow(RowDecoder decoder, String schema) implements RowDecoder 
         return typed(schema, row.getAs(VALUES));
     }
 
-    /** Returns {@link RowDecoder#typed} for a schema and a value of {@link #column}. */
+    /** Builds the result of {@link RowDecoder#typed} from two JSON texts: a Spark schema, and one row's value of {@link #column}. */
     public static ObjectNode typed(String schema, String values) {
         return JsonNodeFactory.instance
                 .objectNode()

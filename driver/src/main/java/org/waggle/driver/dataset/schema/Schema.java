@@ -17,10 +17,10 @@ import org.waggle.executor.task.Labels;
 
 /** The columns of a dataset, merged over its rows. Each keeps one shortened sample of its most general type. */
 public final class Schema {
-    /** Stands for the values of a numeric or boolean column in {@link #addTypes}. */
+    /** The placeholder value for a numeric or boolean column in {@link #addTypes}. */
     public static final JsonNode ANY_SCALAR = JsonNodeFactory.instance.numberNode(0);
 
-    /** Stands for the values of a text column. */
+    /** The placeholder value for a text column of which only the type is known. */
     public static final JsonNode ANY_TEXT = JsonNodeFactory.instance.textNode("text");
 
     private static final Pattern NUMBER =
@@ -146,7 +146,7 @@ public final class Schema {
         return RowValues.names(samples);
     }
 
-    /** Returns the first candidate that is a column, as the data spell it; case and surrounding blanks are ignored. */
+    /** Returns the dataset's spelling of the first candidate name that matches a column, ignoring case and surrounding whitespace. */
     public Optional<String> find(String... candidates) {
         List<String> names = names();
         return Stream.of(candidates)
@@ -178,12 +178,12 @@ public final class Schema {
         return generality(sample(path)) == Generality.LABEL;
     }
 
-    /** Returns whether a column holds only numbers and labels, which may be written as text. */
+    /** Returns whether a column holds only numbers, booleans and label words such as "good". The values may be stored as text. */
     public boolean isScalar(String path) {
         return generality(sample(path)) != Generality.ANY;
     }
 
-    /** Returns the number or boolean that a CSV cell spells; any other value unchanged. */
+    /** Parses a CSV cell as a number or boolean if possible. Returns any other value unchanged. */
     public static JsonNode typed(JsonNode cell) {
         String text = cell.asText();
         if (text.equalsIgnoreCase("true") || text.equalsIgnoreCase("false")) {

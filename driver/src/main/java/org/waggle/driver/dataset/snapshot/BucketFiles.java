@@ -17,26 +17,26 @@ import org.waggle.driver.dataset.reader.RowLocation;
 import org.waggle.driver.dataset.validation.RowStatus;
 import org.waggle.driver.dataset.validation.ValidatedRows;
 
-/** The files of one bucket, at most one for each split, and counts of all rows. */
+/** Writes the files of one bucket (hash partition) of a dataset snapshot, at most one per split, and counts the bucket's rows. */
 final class BucketFiles implements AutoCloseable {
     static final String STATUS = "fate";
     static final String FILE = "file";
     static final String ROWS = "rows";
     static final String BYTES = "bytes";
 
-    /** The number of problems in a file: its rows or, with sequence packing, its packs. */
+    /** The summary field with the number of problems in a file. With sequence packing, each packed sequence counts as one. */
     static final String EXAMPLES = "examples";
 
     /** The number of truncated rows in a file. */
     static final String TRUNCATED = "truncated";
 
-    /** Name of a column that is missing in some problems. */
+    /** The summary field that names a dataset column which some problems lack. */
     static final String COLUMN = "column";
 
-    /** The reason why the counted rows are invalid. */
+    /** The summary field with the reason why the rows of an entry are invalid. */
     static final String REASON = "reason";
 
-    /** An example of those invalid rows, as returned by {@link RowLocation#kept}. */
+    /** The summary field with the location of one invalid row, as returned by {@link RowLocation#kept}. */
     static final String EXAMPLE = "example";
 
     /**

@@ -20,7 +20,7 @@ import org.waggle.executor.task.DerivedTask;
 import org.waggle.executor.task.HeldOut;
 import org.waggle.executor.task.RowTask;
 
-/** Collects evaluation questions from outside a snapshot, which its training rows must not leak. */
+/** Collects the evaluation questions that are stored outside a dataset snapshot, so that its training rows can be checked for contamination. */
 record EvaluationQuestions(Snapshot snapshot) {
     private static final Seed ANY = new Seed(0);
 
@@ -60,10 +60,7 @@ record EvaluationQuestions(Snapshot snapshot) {
                 new DataOrigin.Files(new DataFiles(snapshot.storage(), format).all(path)), true, 1);
     }
 
-    /**
-     * Returns the column roles without optional prompt parts other than the input. A training row that quotes a
-     * question leaks it even without the benchmark's passage and choices.
-     */
+    /** Removes the optional prompt parts, such as a passage and answer choices, from a role-to-column map. The {@code input} role is kept. A training row that quotes just the question already leaks it. */
     private static Map<String, String> questionOnly(Map<String, String> columns) {
         Map<String, String> kept = new TreeMap<>(columns);
         kept.keySet().removeIf(role -> RowTask.isPromptPart(role) && !role.equals(RowTask.INPUT));

@@ -2,10 +2,7 @@ package org.waggle.driver.dataset.snapshot;
 
 import org.apache.spark.unsafe.hash.Murmur3_x86_32;
 
-/**
- * Inverts Spark SQL's hash partitioning, in place of Spark 4.1's {@code repartitionById}. Hashing the bucket numbers
- * themselves would leave a third of the tasks idle and give others several buckets.
- */
+/** Finds keys that Spark SQL's hash partitioning sends to chosen partitions, as a substitute for Spark 4.1's {@code repartitionById}. Using the partition numbers themselves as keys would leave a third of the tasks idle and give others several partitions' rows. */
 final class PartitionKeys {
     /**
      * The seed of Spark's partitioning hash. Spark cannot change the hash or the seed, because stored bucketed tables

@@ -43,7 +43,7 @@ public record SnapshotManifest(
         SourceColumns sourceColumns) {
     static final int VERSION = 1;
 
-    /** Starts the line of the summary that explains why rows are too long. */
+    /** The prefix of the dataset summary's line that lists the length limits for rows. */
     public static final String LENGTH_LIMITS = "length limits: ";
 
     private static final String NAME = "manifest.json";
@@ -74,7 +74,7 @@ public record SnapshotManifest(
         dropped = List.copyOf(dropped);
     }
 
-    /** Returns whether any row remains to train on. Packs without a trained token do not count. */
+    /** Returns whether any row remains to train on. Packed sequences with no token in the loss do not count. */
     public boolean hasTrainingExamples() {
         return counts.containsKey(RowStatus.TRAIN) && parts.stream().anyMatch(part -> part.split() == Split.TRAIN);
     }

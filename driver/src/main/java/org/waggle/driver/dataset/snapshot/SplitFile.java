@@ -10,7 +10,7 @@ import org.waggle.common.data.Problem;
 import org.waggle.driver.dataset.validation.RowStatus;
 import org.waggle.executor.tokenizer.LengthLimit;
 
-/** Writes the rows of one bucket and split to a file, packed if there is a packer. */
+/** Writes one split's rows of one snapshot partition to a file, with optional sequence packing. */
 final class SplitFile implements AutoCloseable {
 
     private final ProblemFile file;

@@ -38,7 +38,7 @@ public record DataFiles(Storage storage, DataFormat format) {
     /** Matches hidden paths in image folders, but not camera file names such as _DSC0001.JPG. */
     private static final Pattern HIDDEN_IMAGE = Pattern.compile("(^|/)(\\.|(__[^/]*|_temporary)/)");
 
-    /** Returns the training files, at least one; all data files if there are only validation and test splits. */
+    /** Returns the training files under a path, or all data files if there are only validation and test splits. The result is never empty. */
     public List<FileStatus> of(String path) {
         List<DataFile> files = list(path);
         List<FileStatus> train = select(files, Use.TRAIN);
@@ -104,7 +104,7 @@ public record DataFiles(Storage storage, DataFormat format) {
                 .toList();
     }
 
-    /** Returns every visible file of the path with its use, the skipped ones included. */
+    /** Returns every non-hidden file under a path, each marked as trained on, held out or skipped. */
     List<DataFile> list(String path) {
         if (format == DataFormat.IMAGES) {
             return images(path).files();

@@ -13,7 +13,7 @@ public sealed interface DataOrigin {
     /** Returns the estimated size in bytes. */
     long bytes();
 
-    /** The files, for the manifest. */
+    /** Returns the source files to record in the dataset snapshot's manifest. */
     List<SourceFile> files();
 
     /** Rows stored in files. */

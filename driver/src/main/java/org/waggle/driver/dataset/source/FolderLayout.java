@@ -32,7 +32,7 @@ record FolderLayout(DataFormat format, List<Config> declared) {
      */
     private static final List<String> VARIANTS = List.of("", "_prefs", "_sft");
 
-    /** Returns the files with their uses, in the same order. */
+    /** Returns the files in the same order, each marked as trained on, held out or skipped. */
     List<DataFile> assign(List<DataFile> files) {
         List<String> data = files.stream()
                 .filter(file -> !isMetadata(file))
@@ -75,7 +75,7 @@ record FolderLayout(DataFormat format, List<Config> declared) {
         return METADATA.matcher(file.status().getPath().getName()).matches();
     }
 
-    /** Returns the default configuration, else the first. Only configurations whose files were downloaded count. */
+    /** Returns the dataset's default Hugging Face configuration (subset), or else its first. Only configurations whose files were downloaded count. */
     private Optional<Config> config(List<String> data) {
         List<Config> present = declared.stream()
                 .filter(config ->
@@ -104,7 +104,7 @@ record FolderLayout(DataFormat format, List<Config> declared) {
                 .map(folder -> new Config(folder, true, List.of(new SplitFiles("", folder + "/**"))));
     }
 
-    /** Returns the use of each split that is read. */
+    /** Chooses the splits to read, and returns whether each is trained on or held out. */
     static Map<SplitName, Use> uses(Set<SplitName> splits) {
         List<SplitName> train = select(splits, Kind.TRAIN);
         List<SplitName> validation = select(splits, Kind.VALIDATION);
@@ -116,7 +116,7 @@ record FolderLayout(DataFormat format, List<Config> declared) {
         return uses;
     }
 
-    /** The split with the standard name or a known variant of it; else all splits of the kind. */
+    /** Selects the splits of one kind, such as train. Returns only the split with the kind's standard name, or a known variant of that name, if there is one. Otherwise returns all splits of the kind. */
     private static List<SplitName> select(Set<SplitName> splits, Kind kind) {
         return VARIANTS.stream()
                 .map(variant -> new SplitName(kind.standardName() + variant))

@@ -27,7 +27,7 @@ final class ImageDetection {
     private final Storage storage;
     private final long images;
 
-    /** The data files that belong to no image and no folder of images. */
+    /** The data files that are unrelated to the images: neither an image's annotation nor a folder's metadata. */
     private final List<DataFile> others;
 
     ImageDetection(Storage storage, List<DataFile> files) {

@@ -62,7 +62,7 @@ final class ImageLayout {
         images.stream().filter(image -> metadataAbove(image).isEmpty()).forEach(this::addUnlisted);
     }
 
-    /** Returns the files with their uses. */
+    /** Returns the image folder's files, each marked as trained on, held out or skipped. */
     List<DataFile> files() {
         return files.stream()
                 .map(file -> assigned.containsKey(file.name())
@@ -166,7 +166,7 @@ final class ImageLayout {
                 new ImageRow(uri(metadata.file()), record.line(), record.text(), record.wrong(), path, prompt));
     }
 
-    /** Finds a file that is named by an absolute path or through a parent folder, so that it keeps its split. */
+    /** Looks up a full path among the image folder's files. An image that the metadata names by an absolute path, or through a parent folder, thus keeps its split. */
     private Optional<DataFile> listed(Path path) {
         DataFile any = files.get(0);
         String full = any.status().getPath().toUri().getPath();

@@ -55,7 +55,7 @@ record ImageMetadata(DataFile file, List<DataRecord> records, Schema schema, Str
                 .findFirst();
     }
 
-    /** Orders the tables of one folder, the preferred one first. */
+    /** Returns the sort key for choosing among a folder's metadata files. The lowest key is preferred. */
     static int rank(DataFile file) {
         String name = file.status().getPath().getName().toLowerCase(Locale.ROOT);
         return (OPTIONAL.matcher(name).matches() ? 100 : 0)

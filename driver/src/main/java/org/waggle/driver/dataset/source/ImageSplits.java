@@ -13,11 +13,7 @@ import java.util.stream.IntStream;
 import org.waggle.driver.dataset.source.DataFile.Use;
 import org.waggle.driver.dataset.source.SplitName.Kind;
 
-/**
- * The splits and class labels that the paths in an image folder give. Names of images and classes are ordinary words,
- * so the outermost folder decides ({@code test/train/} is the class train in the test split), and file names count only
- * if all of them name a split ({@code train_station.jpg} alone names none).
- */
+/** Infers splits and class labels from the paths in an image folder. Words such as "train" may also name an image or a class, so the outermost folder decides the split: {@code test/train/} is the class "train" in the test split. File names decide only if every file name contains a split, so a lone {@code train_station.jpg} does not. */
 final class ImageSplits {
     private static final Pattern SEVERAL_WORDS = Pattern.compile("(?s)\\P{L}*+\\p{L}++\\P{L}++\\p{L}.*");
 
@@ -46,12 +42,12 @@ final class ImageSplits {
         return new SplitName(kind.map(Kind::standardName).orElse(""));
     }
 
-    /** Returns what the files of a split are read for. */
+    /** Returns whether a split's files are trained on, held out or skipped. */
     Use use(SplitName split) {
         return uses.getOrDefault(split, Use.OTHER_SPLIT);
     }
 
-    /** Whether an image is trained on although its own name suggests otherwise. */
+    /** Returns whether an image is assigned to no split although its file name suggests a validation or test split. */
     boolean looksHeldOut(String name) {
         return of(name).name().isEmpty()
                 && ofFileName(name).filter(kind -> kind != Kind.TRAIN).isPresent();

@@ -53,7 +53,7 @@ public final class MediaReferences implements Serializable {
         workingFolder = storage.qualified(".").toString();
     }
 
-    /** If none of the images that a data file names exists, returns the expected location of the first. */
+    /** Returns the expected location of the first image in {@code paths} if all of them are missing, and otherwise empty. {@code file} is the data file that lists them. */
     Optional<String> firstIfAllMissing(List<String> paths, String file) {
         return paths.stream().anyMatch(path -> exists(path, file))
                 ? Optional.empty()

@@ -49,7 +49,7 @@ public final class ReferenceCheck {
 
     private final SparkSession spark = SparkSession.builder().getOrCreate().newSession();
 
-    /** Opens a session in which the snapshots are views, under the last parts of their names. */
+    /** Opens a Spark session with a view of each table snapshot, named by the table's unqualified name. */
     public ReferenceCheck(TableSnapshots tables) {
         for (Snapshot table : tables.parquetTables()) {
             spark.read()
@@ -59,7 +59,7 @@ public final class ReferenceCheck {
         }
     }
 
-    /** Returns the report on the reference queries. The recipe must be bound to its tables, and its task opened. */
+    /** Returns a report on the rewards' ground-truth SQL queries. The recipe must be bound to its table snapshots, and its dataset must be open. */
     public List<String> lines(Recipe recipe) {
         return ask(recipe, (reward, problems) -> reward.check(problems, this::rows));
     }

@@ -61,17 +61,14 @@ public final class TableSnapshots {
         this.log = log;
     }
 
-    /**
-     * Returns the snapshots of a command that runs in one process and keeps nothing. SQLite files stay where they are.
-     *
-     * @param folder starts Spark and returns the folder for copies; called only if there is a table to copy
-     */
+    /** Returns temporary table snapshots for a command that runs in a single process. SQLite files are read in place instead of being copied.
+     * @param folder starts Spark and returns the folder for copies; called only if there is a table to copy */
     public static TableSnapshots inProcess(
             Configuration hadoop, Supplier<Path> folder, Optional<Path> stored, Consumer<String> log) {
         return new TableSnapshots(hadoop, folder, false, stored, log);
     }
 
-    /** Returns whether a recipe, or a part of one, has components to bind. It needs no Spark. */
+    /** Returns whether a recipe, or a part of one, has components that need table snapshots. Does not start Spark. */
     public static boolean areNeeded(Object recipe) {
         return !Components.find(recipe, TableReader.class).isEmpty();
     }
@@ -159,7 +156,7 @@ public final class TableSnapshots {
         return files.stream().mapToLong(FileStatus::getLen).sum();
     }
 
-    /** Returns the Spark tables that have been bound. */
+    /** Returns the Parquet snapshots of the Spark tables that components have been bound to so far. */
     List<Snapshot> parquetTables() {
         return tables.values().stream()
                 .filter(table -> table.format() == Format.PARQUET)

@@ -56,6 +56,6 @@ public sealed interface DataRules permits TextDataRules, MediaDataRules {
      */
     LengthCheck.Result fit(Problem problem, Split split);
 
-    /** Returns the hints that apply to a training row, each with its detail. */
+    /** Returns the warnings that apply to a training row, each mapped to the row-specific text for its message. */
     Map<RowHint, String> rowHints(Problem problem, RowDecoder decoder);
 }

@@ -13,15 +13,12 @@ import org.apache.spark.sql.Row;
 import org.apache.spark.sql.catalyst.expressions.GenericRowWithSchema;
 import org.waggle.driver.dataset.reader.RowLocation;
 
-/** Counts the rows of one partition that have each {@link RowHint}, and keeps the first of them. */
+/** Counts, for each {@link RowHint}, the rows of one partition that trigger it, and keeps the first such row as an example. */
 public final class HintCounts {
     private final Map<RowHint, Count> counts = new EnumMap<>(RowHint.class);
 
-    /**
-     * The rows of a partition with one hint.
-     *
-     * @param example the first of them, as {@link RowLocation#kept} gives it
-     */
+    /** The number of a partition's rows that trigger one hint.
+     * @param example the location of the first such row, as returned by {@link RowLocation#kept} */
     public record Count(RowHint hint, int partition, long rows, String text, Row example) implements Serializable {
         Count plus(long more) {
             return new Count(hint, partition, rows + more, text, example);

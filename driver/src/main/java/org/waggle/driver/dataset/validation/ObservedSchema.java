@@ -29,7 +29,7 @@ public record ObservedSchema(CollectionAccumulator<String> partitions, Collectio
         return new ObservedSchema(spark.sc().collectionAccumulator(), spark.sc().collectionAccumulator());
     }
 
-    /** Adds columns whose values may not be decoded. */
+    /** Adds column names without values, so that the schema also lists columns that are never decoded. */
     public void declare(List<String> names) {
         ObjectNode columns = JsonNodeFactory.instance.objectNode();
         names.forEach(columns::putNull);
@@ -44,7 +44,7 @@ public record ObservedSchema(CollectionAccumulator<String> partitions, Collectio
         return schema;
     }
 
-    /** Returns the counts for the running task's rows, which are collected when the task ends. */
+    /** Returns a hint counter for the running Spark task's rows. Its counts are collected when the task ends. */
     HintCounts hintsOfTask() {
         HintCounts counts = new HintCounts();
         TaskContext.get().addTaskCompletionListener((TaskCompletionListener)

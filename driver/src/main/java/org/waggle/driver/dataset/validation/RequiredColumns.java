@@ -71,7 +71,7 @@ public record RequiredColumns(
         return of(recipe.of(phase), List.of(phase)).beside(recipe.task());
     }
 
-    /** Returns these requirements for rows that open the episodes of an environment. */
+    /** Returns a copy of these requirements for a dataset whose rows each start an episode in the given environment. */
     public RequiredColumns with(Environment environment) {
         return readBy(consumers.with(environment));
     }

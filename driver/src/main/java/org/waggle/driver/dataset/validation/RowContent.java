@@ -18,7 +18,7 @@ import org.waggle.executor.task.RowTask;
 
 /** What the rows of a dataset hold. */
 public enum RowContent {
-    /** Only text, as in the prompts for any model. */
+    /** Text only. This includes prompt-only datasets for image models. */
     TEXT {
         @Override
         public RowDecoder decoder(Storage storage, RowTask settings, Source source, DataOrigin origin) {
@@ -67,7 +67,7 @@ public enum RowContent {
         }
     };
 
-    /** Returns the content of a dataset that is read without a model. */
+    /** Infers whether rows hold text or media from the task's settings alone, for use when no model is given. */
     public static RowContent of(RowTask settings) {
         return isImageFolder(settings) ? ofMedia(settings) : TEXT;
     }

@@ -35,7 +35,7 @@ record RowInspection(RowTask settings, RequiredColumns required, ModelSpec model
             ReservedExtra.CHOSEN,
             ReservedExtra.REJECTED);
 
-    /** Returns the detail of each hint that applies. */
+    /** Returns the warnings that apply to a problem, each mapped to the row-specific text for its message. */
     Map<RowHint, String> of(Problem read) {
         PromptInspection prompts = new PromptInspection(TokenizerCache.prompts(model));
         // An episode always starts from messages.

@@ -19,7 +19,7 @@ public final class ValidatedRows {
     /** The name of the row's {@link RowStatus}, which deduplication and decontamination may still change. */
     public static final String STATUS = "fate";
 
-    /** The bucket, which selects the row's output file. */
+    /** The column with the row's hash partition in the dataset snapshot, which selects its output file. */
     public static final String BUCKET = "bucket";
 
     /** The question's {@link Fingerprint}; sorting by it makes equal questions adjacent. */
@@ -127,7 +127,7 @@ public final class ValidatedRows {
         return database(problem).isEmpty() ? words : Fingerprint.of(words.name() + database(problem));
     }
 
-    /** Returns the problem with an id that includes its database, if it has one. */
+    /** Returns the problem with a new id that hashes both its question and its {@code db_id}. A problem that names no database is returned unchanged. */
     static Problem identified(Problem problem) {
         return database(problem).isEmpty()
                 ? problem
@@ -139,12 +139,12 @@ public final class ValidatedRows {
         return problem.extra().getOrDefault("db_id", "").strip();
     }
 
-    /** Returns the status of an examined row. */
+    /** Returns the status of a validated row. */
     public static RowStatus status(Row row) {
         return RowStatus.valueOf(row.getAs(STATUS));
     }
 
-    /** Returns the problem of an examined row. */
+    /** Returns the problem of a validated row. */
     public static Problem problem(Row row) {
         Map<String, String> extra = ExtraText.parse(row.getAs(EXTRA));
         return new Problem(row.getAs(ID), row.getAs(PROMPT), new Chat(row.getAs(CHAT)), row.getAs(ANSWER), extra);
