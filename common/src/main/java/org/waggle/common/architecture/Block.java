@@ -155,13 +155,19 @@ public record Block(
             return this;
         }
 
-        /** Adds activations, in float32 values per token, to the memory estimate. Those of linear layers, norms and attention are already counted. */
+        /**
+         * Adds activations, in float32 values per token, to the memory estimate. Those of linear layers, norms and
+         * attention are already counted.
+         */
         public Builder activations(long values) {
             activations += share * values;
             return this;
         }
 
-        /** Sets the fraction of tokens, in (0, 1], that are routed to each module declared after this call, as in a mixture of experts. It scales the estimate of activation memory. */
+        /**
+         * Sets the fraction of tokens, in (0, 1], that are routed to each module declared after this call, as in a
+         * mixture of experts. It scales the estimate of activation memory.
+         */
         public Builder routed(double shareOfTokens) {
             share = shareOfTokens;
             return this;

@@ -129,7 +129,9 @@ public record ConfigNode(JsonNode node, String where) {
         return RunException.input("Cannot read %s: unsupported %s: %s (supported: %s)", where, key, value, supported);
     }
 
-    /** Returns the error for a key with an invalid value. In the message, {@code wanted} follows the words "must be". */
+    /**
+     * Returns the error for a key with an invalid value. In the message, {@code wanted} follows the words "must be".
+     */
     public RunException invalid(String key, String wanted) {
         return RunException.input(
                 "Cannot read %s: %s is %s (must be %s)", where, key, has(key) ? node.path(key) : "missing", wanted);

@@ -26,7 +26,9 @@ public final class RopeConfig {
         this.parameters = parameters;
     }
 
-    /** Reads the rotary embedding of a model family that rotates all features of each head, identically in all layers. */
+    /**
+     * Reads the rotary embedding of a model family that rotates all features of each head, identically in all layers.
+     */
     public static RotaryEmbedding read(ConfigNode config, double defaultTheta) {
         return requireWholeHeads(config, partial(config, defaultTheta, 1));
     }

@@ -6,7 +6,10 @@ import org.waggle.common.failure.Check;
 
 /** How a rotary embedding is stretched beyond the length that a model was first trained on. */
 public sealed interface RopeScaling extends Serializable {
-    /** Returns a feature pair's rotation angle per position, in radians. Each operation is done in float32, to round as transformers does. */
+    /**
+     * Returns a feature pair's rotation angle per position, in radians. Each operation is done in float32, to round as
+     * transformers does.
+     */
     float inverseFrequency(Pair pair);
 
     /** Returns the factor that multiplies the rotary embedding's cosines and sines. */

@@ -12,7 +12,10 @@ import org.waggle.common.data.SharedGroup;
 import org.waggle.common.data.SharedGroup.SharedCompletion;
 import org.waggle.common.data.StopReason;
 
-/** Encodes the groups that swarm nodes share as Arrow, one row per group. A completion's summed log-probability is stored as NaN if the sender does not publish it. */
+/**
+ * Encodes the groups that swarm nodes share as Arrow, one row per group. A completion's summed log-probability is
+ * stored as NaN if the sender does not publish it.
+ */
 public final class SharedGroupCodec {
     private static final BatchSchema SCHEMA = new BatchSchema("shared groups", 1);
     private static final byte[] SCHEMA_BYTES =

@@ -49,7 +49,11 @@ public record Group(
                 "Invalid sample: %d (must be one of the %d samples of group %s)", sample, completions.size(), id);
     }
 
-    /** Merges parts of one group. Their prompts may differ, as the first messages of episodes can. The prompts' common prefix then becomes the group's prompt, and the rest of each prompt is prepended to its completions as masked tokens. */
+    /**
+     * Merges parts of one group. Their prompts may differ, as the first messages of episodes can. The prompts' common
+     * prefix then becomes the group's prompt, and the rest of each prompt is prepended to its completions as masked
+     * tokens.
+     */
     public static Group concat(List<Group> parts) {
         int[] first = parts.get(0).promptTokens;
         int common = parts.stream()

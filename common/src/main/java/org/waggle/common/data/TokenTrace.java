@@ -38,7 +38,10 @@ public record TokenTrace(float[] logpSampled, float[] logpPolicy, float[] entrop
         return new TokenTrace(logpSampled, logpPolicy, entropy, trained);
     }
 
-    /** Returns a trace for tokens that the policy did not sample. All values are 0, and all tokens are masked out of the loss. */
+    /**
+     * Returns a trace for tokens that the policy did not sample. All values are 0, and all tokens are masked out of the
+     * loss.
+     */
     public static TokenTrace untrained(int tokens) {
         return new TokenTrace(new float[tokens], new float[tokens], new float[tokens], new boolean[tokens]);
     }
@@ -57,7 +60,10 @@ public record TokenTrace(float[] logpSampled, float[] logpPolicy, float[] entrop
         return all;
     }
 
-    /** Returns the index of the last token of each contiguous span of unmasked tokens. In an episode, each span is one turn of the policy. */
+    /**
+     * Returns the index of the last token of each contiguous span of unmasked tokens. In an episode, each span is one
+     * turn of the policy.
+     */
     public int[] turnEnds() {
         return IntStream.range(0, trained.length)
                 .filter(token -> trained[token] && (token + 1 == trained.length || !trained[token + 1]))

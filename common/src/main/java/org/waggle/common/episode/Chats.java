@@ -72,7 +72,10 @@ public final class Chats {
                 .toList();
     }
 
-    /** Returns the {@code function} object of a tool schema or call in OpenAI's format, or the node itself if it has no such wrapper. */
+    /**
+     * Returns the {@code function} object of a tool schema or call in OpenAI's format, or the node itself if it has no
+     * such wrapper.
+     */
     public static JsonNode function(JsonNode tool) {
         return tool.hasNonNull(FUNCTION) ? tool.get(FUNCTION) : tool;
     }

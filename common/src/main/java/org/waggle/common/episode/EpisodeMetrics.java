@@ -48,7 +48,10 @@ public final class EpisodeMetrics {
           | (?:success|ok)["']\\s*:\\s* [fF]alse)
         """);
 
-    /** Matches common error messages from Python's {@code str(exception)} and from shells, such as "No module named", which need not contain the word "error". */
+    /**
+     * Matches common error messages from Python's {@code str(exception)} and from shells, such as "No module named",
+     * which need not contain the word "error".
+     */
     private static final Pattern BARE_MESSAGE = Pattern.compile(String.join(
             "|",
             "name '\\w+' is not defined",

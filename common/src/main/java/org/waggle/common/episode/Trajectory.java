@@ -77,7 +77,10 @@ public record Trajectory(ObjectNode opening, List<Turn> turns, Map<String, Doubl
                 .toList();
     }
 
-    /** Returns the actions and observations as chat messages, without the initial prompt or the last turn's observations. */
+    /**
+     * Returns the actions and observations as chat messages, without the initial prompt or the last turn's
+     * observations.
+     */
     public ArrayNode messages() {
         ArrayNode messages = opening.arrayNode();
         for (int i = 0; i < turns.size(); i++) {

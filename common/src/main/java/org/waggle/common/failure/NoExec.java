@@ -11,7 +11,10 @@ public final class NoExec {
     /** The remedy if the JVM's temporary folder is mounted noexec. */
     public static final String TEMPORARY_REMEDY = remedy("java.io.tmpdir");
 
-    /** Matches the error of glibc's loader for a library on a noexec mount. The text is matched because libraries and Spark wrap the error in many exception types, or keep only its message. */
+    /**
+     * Matches the error of glibc's loader for a library on a noexec mount. The text is matched because libraries and
+     * Spark wrap the error in many exception types, or keep only its message.
+     */
     private static final Pattern SIGN =
             Pattern.compile("(?<!\\S)(/[^:\\n]*)/([^/:\\n]+): failed to map segment from shared object");
 

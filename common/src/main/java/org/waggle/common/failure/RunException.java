@@ -35,7 +35,10 @@ public final class RunException extends RuntimeException {
         return kind;
     }
 
-    /** Returns a copy with a suffix, such as a location, appended to the message's first line. Later lines, such as a traceback, stay after it. */
+    /**
+     * Returns a copy with a suffix, such as a location, appended to the message's first line. Later lines, such as a
+     * traceback, stay after it.
+     */
     public RunException withSuffix(String suffix) {
         return new RunException(
                 kind, String.valueOf(getMessage()).replaceFirst("(?md)$", Matcher.quoteReplacement(suffix)), this);

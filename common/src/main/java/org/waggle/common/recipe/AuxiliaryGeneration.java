@@ -22,7 +22,10 @@ public record AuxiliaryGeneration(Recipe recipe) {
         return !offloadsBase() && !evaluatesOnServers();
     }
 
-    /** Returns whether a phase or its evaluators generate with the backend that the recipe's {@code rollouts} key selects. */
+    /**
+     * Returns whether a phase or its evaluators generate with the backend that the recipe's {@code rollouts} key
+     * selects.
+     */
     boolean usesRollouts(PhaseRecipe phase) {
         return phase.sampling().isPresent()
                 || (!evaluatesOnExecutors()

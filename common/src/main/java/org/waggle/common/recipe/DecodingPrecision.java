@@ -2,7 +2,10 @@ package org.waggle.common.recipe;
 
 /** The data type of the weight copy used for decoding. Applies to CPUs that compute in float32. */
 public enum DecodingPrecision {
-    /** Uses float16 for the frozen base model of a LoRA policy, which is converted only once. Weights that change in every step are not rounded. */
+    /**
+     * Uses float16 for the frozen base model of a LoRA policy, which is converted only once. Weights that change in
+     * every step are not rounded.
+     */
     AUTO,
     /** Decodes with the same unrounded weights that training and scoring use. */
     EXACT,

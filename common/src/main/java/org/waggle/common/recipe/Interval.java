@@ -32,7 +32,9 @@ public final class Interval implements Serializable {
         return new Interval(BigDecimal.valueOf(steps).stripTrailingZeros().toPlainString());
     }
 
-    /** Returns whether a number is a valid interval: a non-negative integer number of steps, or a fraction in (0, 1). */
+    /**
+     * Returns whether a number is a valid interval: a non-negative integer number of steps, or a fraction in (0, 1).
+     */
     public static boolean isValid(double steps) {
         return steps >= 0 && (steps < 1 || steps == (int) steps);
     }

@@ -9,7 +9,10 @@ public enum MalformedCalls {
     /** The whole turn is treated as plain text without tool calls, which ends a tool-use episode, as in TRL. */
     END;
 
-    /** Returns the action to send to the environment. This is {@code parsed}, except that {@code END} replaces a turn that has a malformed call by its raw {@code text}. */
+    /**
+     * Returns the action to send to the environment. This is {@code parsed}, except that {@code END} replaces a turn
+     * that has a malformed call by its raw {@code text}.
+     */
     public Action applied(Action parsed, String text) {
         return this == END
                         && parsed.calls().stream()

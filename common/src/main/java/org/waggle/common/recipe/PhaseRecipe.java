@@ -39,7 +39,10 @@ public interface PhaseRecipe extends Component {
         return Map.of();
     }
 
-    /** Returns whether the phase trains on stored completions, selected by its task's query, instead of sampling new ones. */
+    /**
+     * Returns whether the phase trains on stored completions, selected by its task's query, instead of sampling new
+     * ones.
+     */
     default boolean replays() {
         return false;
     }

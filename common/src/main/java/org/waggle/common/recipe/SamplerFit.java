@@ -14,7 +14,10 @@ import org.waggle.common.spi.Sampler;
  * @param channels names of the rewards
  */
 public record SamplerFit(int slots, int samples, Collection<String> channels) {
-    /** Returns an error message for each requirement of the sampler that these settings do not meet. {@code key} is the sampler's path in the recipe. */
+    /**
+     * Returns an error message for each requirement of the sampler that these settings do not meet. {@code key} is the
+     * sampler's path in the recipe.
+     */
     public List<String> contradictions(String key, Sampler sampler) {
         List<String> found = new ArrayList<>();
         if (sampler.slotsNeeded() > slots) {

@@ -13,7 +13,8 @@ public interface Allocator extends StepComponent {
     record Allotment(int problem, int samples) implements java.io.Serializable {}
 
     /**
-     * Returns how many completions to sample for each problem in the next round. Called separately for each node until the result is empty.
+     * Returns how many completions to sample for each problem in the next round. Called separately for each node until
+     * the result is empty.
      *
      * @param problems number of problems in the step
      * @param drawn this node's scored groups so far, one list per round, each ordered by id

@@ -77,7 +77,9 @@ public interface DecodingSession extends AutoCloseable {
     /** Prefills each prompt once, however many completions will be forked from it. */
     Prefix prefill(List<int[]> prompts);
 
-    /** Starts a sequence in each slot {@code slots[i]} from the KV cache of prompt {@code rows[i]} of a prefilled batch. */
+    /**
+     * Starts a sequence in each slot {@code slots[i]} from the KV cache of prompt {@code rows[i]} of a prefilled batch.
+     */
     void seat(Prefix prefix, int[] rows, int[] slots);
 
     /**

@@ -36,7 +36,10 @@ public interface Draw extends Component {
      */
     List<GroupSummary> taken(List<GroupSummary> examined, int external);
 
-    /** Returns whether this rule must examine every group that peers offer. Its cost then grows with the number of peers. */
+    /**
+     * Returns whether this rule must examine every group that peers offer. Its cost then grows with the number of
+     * peers.
+     */
     default boolean looksAtAll() {
         return false;
     }

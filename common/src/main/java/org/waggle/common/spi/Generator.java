@@ -13,7 +13,10 @@ import org.waggle.common.data.Seed;
  * decode.
  */
 public interface Generator {
-    /** A token sequence that is extended one turn at a time. It keeps the same decoding slot or inference server from its first turn until it is closed. */
+    /**
+     * A token sequence that is extended one turn at a time. It keeps the same decoding slot or inference server from
+     * its first turn until it is closed.
+     */
     interface Sequence extends AutoCloseable {
         /**
          * Requests the next turn. Its context is the prompt, all earlier appended and sampled tokens, and

@@ -24,7 +24,11 @@ public interface Objective extends Component {
         return 0;
     }
 
-    /** Returns the names of the rated attributes that the model's {@link #values} are trained to predict; empty if the objective does no such regression. A labelled phase reads its targets from the columns with these names, instead of from the correctness label. */
+    /**
+     * Returns the names of the rated attributes that the model's {@link #values} are trained to predict; empty if the
+     * objective does no such regression. A labelled phase reads its targets from the columns with these names, instead
+     * of from the correctness label.
+     */
     default List<String> attributes() {
         return List.of();
     }
@@ -78,12 +82,19 @@ public interface Objective extends Component {
         return false;
     }
 
-    /** Returns whether the objective needs an ordinary sample from the policy in addition to a preference pair. If so, the group's first completion follows the pair as a third sequence. Only phases that train on sampled groups provide it. */
+    /**
+     * Returns whether the objective needs an ordinary sample from the policy in addition to a preference pair. If so,
+     * the group's first completion follows the pair as a third sequence. Only phases that train on sampled groups
+     * provide it.
+     */
     default boolean comparesTypical() {
         return false;
     }
 
-    /** Returns the temporary gradient step to take before this objective's gradient is computed, as in meta-learning; empty by default. */
+    /**
+     * Returns the temporary gradient step to take before this objective's gradient is computed, as in meta-learning;
+     * empty by default.
+     */
     default Optional<InnerStep> innerStep() {
         return Optional.empty();
     }

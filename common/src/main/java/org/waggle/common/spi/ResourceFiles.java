@@ -20,7 +20,10 @@ public final class ResourceFiles {
         return ReceivedFiles.ofProcess().locate(value).orElseGet(() -> Path.of(value));
     }
 
-    /** Returns a command line in which each declared file's path is {@linkplain #locate resolved} for this process. Other arguments are unchanged. */
+    /**
+     * Returns a command line in which each declared file's path is {@linkplain #locate resolved} for this process.
+     * Other arguments are unchanged.
+     */
     public static List<String> command(List<String> words) {
         return words.stream()
                 .map(word -> ReceivedFiles.ofProcess()

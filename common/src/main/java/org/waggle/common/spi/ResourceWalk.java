@@ -87,7 +87,10 @@ record ResourceWalk(String key, List<Map.Entry<String, Object>> owners, Function
         throw RunException.input("Invalid @Resource on %s: the key must be a String or a List<String>", key);
     }
 
-    /** Replaces the resources of a reward that overrides {@code Reward.asking}: first the annotated keys, then the model names that the override reports. Names that the first pass produced are not replaced again. */
+    /**
+     * Replaces the resources of a reward that overrides {@code Reward.asking}: first the annotated keys, then the model
+     * names that the override reports. Names that the first pass produced are not replaced again.
+     */
     private Reward asked(Reward reward) {
         Set<String> known = new HashSet<>();
         ResourceWalk noting = new ResourceWalk(key, owners, declared -> {

@@ -34,7 +34,11 @@ public final class Resources {
             return kind == Resource.Kind.COMMAND && (key.endsWith("[0]") || !key.endsWith("]"));
         }
 
-        /** Returns whether the value names a file or folder on this machine. A command's argument must also look like a path, since a bare word such as {@code run} may be a subcommand. Absolute folders in a command, such as {@code /tmp}, do not count, since each machine has its own. */
+        /**
+         * Returns whether the value names a file or folder on this machine. A command's argument must also look like a
+         * path, since a bare word such as {@code run} may be a subcommand. Absolute folders in a command, such as
+         * {@code /tmp}, do not count, since each machine has its own.
+         */
         public boolean isLocalFile() {
             File file = new File(value);
             if (kind != Resource.Kind.COMMAND) {

@@ -122,7 +122,9 @@ public interface Sampler extends Component {
         return false;
     }
 
-    /** Returns the name of the reward channel that the sampler scores candidates with; empty to use the composed reward. */
+    /**
+     * Returns the name of the reward channel that the sampler scores candidates with; empty to use the composed reward.
+     */
     default String rewardChannel() {
         return "";
     }

@@ -59,7 +59,10 @@ public interface TableReader extends Component {
         }
     }
 
-    /** A mix-in for an environment, returned by {@code bind}, whose prompt shows the table schemas of each problem's database. */
+    /**
+     * A mix-in for an environment, returned by {@code bind}, whose prompt shows the table schemas of each problem's
+     * database.
+     */
     interface OwnSchemas {
         /** Returns the problem whose database has the longest schema text; empty if all problems share one database. */
         Optional<Problem> withLongestSchemas(Stream<Problem> problems);

@@ -35,7 +35,8 @@ public interface TrackerFiles {
     }
 
     /**
-     * Returns file access rooted at the given URI instead of the run folder, such as at a tracking server's artifact root.
+     * Returns file access rooted at the given URI instead of the run folder, such as at a tracking server's artifact
+     * root.
      *
      * @throws RunException if no file system serves the URI
      */

@@ -49,12 +49,18 @@ public record FileBundle(String key, Path origin, List<Path> sources, List<Path>
         links = links.stream().distinct().sorted().toList();
     }
 
-    /** Creates a bundle without source code or links. If {@code files} is empty, it only gives executors the path {@code origin} on the driver. */
+    /**
+     * Creates a bundle without source code or links. If {@code files} is empty, it only gives executors the path
+     * {@code origin} on the driver.
+     */
     public FileBundle(String key, Path origin, List<Path> files) {
         this(key, origin, List.of(), files, List.of());
     }
 
-    /** Lists the regular files at or below a path; empty if they exceed a bundle's size or file count limit, or if any is unreadable. */
+    /**
+     * Lists the regular files at or below a path; empty if they exceed a bundle's size or file count limit, or if any
+     * is unreadable.
+     */
     public static Optional<List<Path>> smallFiles(Path path) {
         try (Stream<Path> below = Files.walk(path, FileVisitOption.FOLLOW_LINKS)) {
             return Optional.of(below.filter(Files::isRegularFile)
@@ -77,7 +83,8 @@ public record FileBundle(String key, Path origin, List<Path> sources, List<Path>
     }
 
     /**
-     * Writes this bundle's archive into a folder under the next version number for its key. Versions are needed because Spark cannot replace a file that it has already sent.
+     * Writes this bundle's archive into a folder under the next version number for its key. Versions are needed because
+     * Spark cannot replace a file that it has already sent.
      *
      * @return the archive; empty if it equals the folder's latest version
      */

@@ -53,7 +53,11 @@ public final class ReceivedFiles {
      */
     public record Copy(Path root, Path origin, boolean hasSameCode) {
 
-        /** Maps an absolute path on the driver to the path to read on this machine. The original is preferred to the unpacked copy if it is readable here and the code is unchanged, since files that were not sent may be next to it. */
+        /**
+         * Maps an absolute path on the driver to the path to read on this machine. The original is preferred to the
+         * unpacked copy if it is readable here and the code is unchanged, since files that were not sent may be next to
+         * it.
+         */
         public Path locate(Path original) {
             Path copy = Path.of(root.toString(), original.toString());
             boolean isHere = hasSameCode

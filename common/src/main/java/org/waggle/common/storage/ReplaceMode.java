@@ -21,7 +21,10 @@ enum ReplaceMode {
 
     private static final Set<String> RENAMES = Set.of("file", "hdfs", "viewfs", Storage.DRIVER);
 
-    /** URI schemes of file systems that truncate a file before overwriting it, as Hadoop's output stream specification allows ("Consistency and Visibility"). */
+    /**
+     * URI schemes of file systems that truncate a file before overwriting it, as Hadoop's output stream specification
+     * allows ("Consistency and Visibility").
+     */
     private static final Set<String> EMPTIES = Set.of("abfs", "abfss", "wasb", "wasbs", "webhdfs", "swebhdfs");
 
     /** Returns the behavior for a URI scheme. Unknown schemes count as object stores. */

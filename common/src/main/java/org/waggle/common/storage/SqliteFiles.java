@@ -32,7 +32,10 @@ public final class SqliteFiles {
         return EXTENSION.matcher(file.getName()).replaceFirst("");
     }
 
-    /** Returns the path of the database with the given id in a folder; empty if there is none, or if the id is not a safe file name. */
+    /**
+     * Returns the path of the database with the given id in a folder; empty if there is none, or if the id is not a
+     * safe file name.
+     */
     public static Optional<Path> find(Storage storage, Path folder, String id) {
         if (!id.matches("[^./\\\\:\\p{Cntrl}][^/\\\\:\\p{Cntrl}]{0,240}")) {
             return Optional.empty();

@@ -67,7 +67,8 @@ record BatchFile(PeerKey key, byte[] header, byte[] payload) {
     /**
      * Parses a file and verifies that a trusted peer signed it.
      *
-     * @throws RejectedException if it is malformed, untrusted or wrongly signed. The sender is then unverified, so the rejection affects no peer's reputation.
+     * @throws RejectedException if it is malformed, untrusted or wrongly signed. The sender is then unverified, so the
+     *     rejection affects no peer's reputation.
      */
     static BatchFile open(byte[] bytes, Trust trust) throws RejectedException {
         RejectedException.unless(startsWithMagic(bytes), Rejection.ENVELOPE, "it isn't a batch file");

@@ -113,7 +113,10 @@ record BatchValidator(SwarmRules rules, Trust trust, Map<String, List<Task>> tas
         }
     }
 
-    /** Returns the receiver's own version of a peer's problem. Rejects the problem if it is in the held-out set of any local task with the given name. */
+    /**
+     * Returns the receiver's own version of a peer's problem. Rejects the problem if it is in the held-out set of any
+     * local task with the given name.
+     */
     private Problem own(String task, Problem problem) throws RejectedException {
         Map<Rejection, Verdict.Refused> refused = new EnumMap<>(Rejection.class);
         Optional<Problem> sound = Optional.empty();

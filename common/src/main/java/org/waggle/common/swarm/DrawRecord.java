@@ -116,7 +116,10 @@ final class DrawRecord implements AutoCloseable {
         add(new Line(round, file.toString(), DrawResult.NONE.receipt(DrawResult.Use.all(0, 0))));
     }
 
-    /** Returns whether the log shows that this node published a file. The signing key cannot decide this, because jobs may share a key and a run's key may change. */
+    /**
+     * Returns whether the log shows that this node published a file. The signing key cannot decide this, because jobs
+     * may share a key and a run's key may change.
+     */
     boolean hasPublished(OfferName file) {
         return file.equals(published.get(file.round()));
     }

@@ -111,7 +111,9 @@ public record DrawResult(List<Taken> groups, List<Refused> refused, Cost cost) {
         }
     }
 
-    /** Returns the summary of this draw for the log. Of the valid groups, it lists only those that the node examined. */
+    /**
+     * Returns the summary of this draw for the log. Of the valid groups, it lists only those that the node examined.
+     */
     Receipt receipt(Use use) {
         return new Receipt(
                 groups.subList(0, use.looked()).stream().map(Taken::source).toList(), refused, use, cost);

@@ -17,10 +17,16 @@ import org.apache.hadoop.fs.Path;
  * @param groups number of groups, at least 1
  */
 record OfferName(long createdMillis, String peer, String node, int round, int groups) {
-    /** Duration of a time bucket, the period whose published files share a folder. All jobs must use the same value to find each other's files. */
+    /**
+     * Duration of a time bucket, the period whose published files share a folder. All jobs must use the same value to
+     * find each other's files.
+     */
     static final long BUCKET_MILLIS = 300_000;
 
-    /** Number of subfolders at each of the two levels below a time bucket's folder. Files are thus hashed into {@code DIGITS * DIGITS} leaf folders, called slots. */
+    /**
+     * Number of subfolders at each of the two levels below a time bucket's folder. Files are thus hashed into
+     * {@code DIGITS * DIGITS} leaf folders, called slots.
+     */
     static final int DIGITS = 32;
 
     static final String NODE = "[A-Za-z0-9][A-Za-z0-9_-]{0,63}";
@@ -48,7 +54,10 @@ record OfferName(long createdMillis, String peer, String node, int round, int gr
         return createdMillis / BUCKET_MILLIS;
     }
 
-    /** Returns the index, from 0 to 1023, of the file's subfolder within its time bucket. The index is a hash of the file name. */
+    /**
+     * Returns the index, from 0 to 1023, of the file's subfolder within its time bucket. The index is a hash of the
+     * file name.
+     */
     int slot() {
         byte[] hash = Sha256.digest().digest(text().getBytes(StandardCharsets.UTF_8));
         return Math.floorMod(hash[0], DIGITS) * DIGITS + Math.floorMod(hash[1], DIGITS);

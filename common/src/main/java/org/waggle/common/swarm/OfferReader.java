@@ -72,7 +72,10 @@ record OfferReader(SwarmFiles folder, BatchValidator validator, PeerHistory hist
             }
         }
 
-        /** Records a group's peer and content hash, and returns whether this scan had not seen that pair before. This also catches duplicate group ids, since equal ids imply equal content. */
+        /**
+         * Records a group's peer and content hash, and returns whether this scan had not seen that pair before. This
+         * also catches duplicate group ids, since equal ids imply equal content.
+         */
         private boolean isFirst(DrawResult.Source source) {
             return peerContents.add(GroupHash.peerContentBits(source.peer(), source.content()));
         }

@@ -20,7 +20,10 @@ import org.waggle.common.storage.Storage;
  * and a temporary outage is only logged. No peer's behavior causes an exception.
  */
 public final class PeerFolder implements AutoCloseable {
-    /** The version of the shared folder's directory structure. It is part of every path, so that future versions use separate folders. */
+    /**
+     * The version of the shared folder's directory structure. It is part of every path, so that future versions use
+     * separate folders.
+     */
     static final String LAYOUT = "v1";
 
     /** Minimum number of peer groups that a folder scan looks for, so that a small swarm is scanned completely. */

@@ -27,7 +27,10 @@ final class PeerHistory {
         this.reputations = reputations;
     }
 
-    /** Returns whether to skip a group that a peer offers, because it was already examined, or its file was rejected or recently unreadable. */
+    /**
+     * Returns whether to skip a group that a peer offers, because it was already examined, or its file was rejected or
+     * recently unreadable.
+     */
     boolean knows(Offer offer, int round) {
         long whole = offer.name().positionHash(WHOLE_FILE);
         return places.contains(offer.name().positionHash(offer.index()))

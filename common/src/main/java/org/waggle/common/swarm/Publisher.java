@@ -16,7 +16,10 @@ import org.waggle.common.storage.Storage;
 
 /** Writes a node's files to the swarm's folder, and deletes expired ones. */
 final class Publisher {
-    /** Age at which any peer may delete a time bucket's folder. It exceeds the maximum group age that any recipe can accept. */
+    /**
+     * Age at which any peer may delete a time bucket's folder. It exceeds the maximum group age that any recipe can
+     * accept.
+     */
     private static final long EXPIRED_MILLIS = 2 * 86_400_000L;
 
     private static final int ROUNDS_BETWEEN_CLEANINGS = 64;
@@ -89,7 +92,10 @@ final class Publisher {
         }
     }
 
-    /** Deletes this node's expired files. Periodically, it also deletes the folders of time buckets that are more than two days old. */
+    /**
+     * Deletes this node's expired files. Periodically, it also deletes the folders of time buckets that are more than
+     * two days old.
+     */
     void clean(long nowMillis) {
         long expired = nowMillis
                 - 2000L * rules.stalenessSeconds()
@@ -183,7 +189,10 @@ final class Publisher {
         makeFolders(swarm);
     }
 
-    /** Creates a folder and its missing parents, writable by all users. The permissions of the top-level folder, which holds all swarms, stay unchanged. */
+    /**
+     * Creates a folder and its missing parents, writable by all users. The permissions of the top-level folder, which
+     * holds all swarms, stay unchanged.
+     */
     private void makeFolders(Path folder) {
         if (!folder.equals(swarm.getParent().getParent()) && !storage.exists(folder)) {
             makeFolders(folder.getParent());

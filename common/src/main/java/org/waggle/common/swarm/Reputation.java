@@ -41,7 +41,10 @@ record Reputation(int usable, int refused, int benefits, double benefit, int mut
                 : Optional.empty();
     }
 
-    /** Returns a copy with each completed observation window reset. The usable and rejected counts reset once they total twice {@code mute.after()}, and the benefit statistics after {@code mute.after()} measurements. */
+    /**
+     * Returns a copy with each completed observation window reset. The usable and rejected counts reset once they total
+     * twice {@code mute.after()}, and the benefit statistics after {@code mute.after()} measurements.
+     */
     Reputation withFullCountersReset(MuteRecipe mute) {
         boolean isLong = usable + refused >= 2 * mute.after();
         boolean isMeasured = benefits >= mute.after();

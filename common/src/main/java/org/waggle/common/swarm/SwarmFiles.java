@@ -12,7 +12,10 @@ import org.waggle.common.storage.Storage;
 
 /** Reads a swarm's folder. An unreadable entry does not affect the others; only an unreachable root is an error. */
 record SwarmFiles(Storage storage, Path root) {
-    /** Maximum entries read per folder listing. For scale, 10,000 peers that each publish every five seconds put about 600 files in a leaf folder. */
+    /**
+     * Maximum entries read per folder listing. For scale, 10,000 peers that each publish every five seconds put about
+     * 600 files in a leaf folder.
+     */
     static final int MAX_NAMES = 4096;
 
     /**

@@ -82,7 +82,10 @@ public final class Audit {
         });
     }
 
-    /** Returns the first step whose samples are still stored, or 0 if none were removed. The retention policy deletes a step's samples together with the checkpoint that follows the step, but keeps its ledger entries. */
+    /**
+     * Returns the first step whose samples are still stored, or 0 if none were removed. The retention policy deletes a
+     * step's samples together with the checkpoint that follows the step, but keeps its ledger entries.
+     */
     private int samplesFrom(RunHistory history) {
         List<Integer> kept = new RolloutTable(storage, folder.rollouts()).steps();
         int first = kept.isEmpty() ? history.lastStep() + 1 : kept.get(0);

@@ -11,7 +11,10 @@ import java.util.stream.IntStream;
  * @param step distance between ticks
  */
 record Axis(double low, double high, double step) {
-    /** Returns an axis that covers the values with about {@code ticks} ticks, or [0, 1] if there are no values. Its ends are rounded outward to a quarter of the tick spacing. */
+    /**
+     * Returns an axis that covers the values with about {@code ticks} ticks, or [0, 1] if there are no values. Its ends
+     * are rounded outward to a quarter of the tick spacing.
+     */
     static Axis rounded(DoubleStream values, int ticks) {
         double[] finite = values.filter(Double::isFinite).toArray();
         double low = DoubleStream.of(finite).min().orElse(0);

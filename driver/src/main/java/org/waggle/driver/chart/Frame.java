@@ -48,7 +48,10 @@ record Frame(Axis x, Axis y) {
         marks(svg, chart.marks());
     }
 
-    /** Draws a labelled vertical line for each event, such as a phase's start. Omits a label that would overlap the next line. */
+    /**
+     * Draws a labelled vertical line for each event, such as a phase's start. Omits a label that would overlap the next
+     * line.
+     */
     private void marks(Svg svg, List<Chart.Mark> marks) {
         for (int index = 0; index < marks.size(); index++) {
             Chart.Mark mark = marks.get(index);

@@ -84,7 +84,10 @@ public final class RunPlan {
                 : "";
     }
 
-    /** Runs a hardware test and returns its warning, or {@code good} if it has none. If the machine lacks the resources, returns a note instead of failing, since a recipe may be checked on a machine that cannot run it. */
+    /**
+     * Runs a hardware test and returns its warning, or {@code good} if it has none. If the machine lacks the resources,
+     * returns a note instead of failing, since a recipe may be checked on a machine that cannot run it.
+     */
     private static String runCheck(Supplier<String> test, String good) {
         try {
             String warning = test.get();

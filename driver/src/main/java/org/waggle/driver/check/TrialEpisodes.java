@@ -137,7 +137,10 @@ public record TrialEpisodes(OptionalInt count, Storage storage, Consumer<String>
                 limits.malformedCalls());
     }
 
-    /** Returns sampling requests that spread the trial episodes over as many training problems as possible, so that tools get different arguments. */
+    /**
+     * Returns sampling requests that spread the trial episodes over as many training problems as possible, so that
+     * tools get different arguments.
+     */
     private List<Sampler.Request> requests(PhaseExamples phase, OpenPolicy policy) {
         int episodes = count.orElse(SHORT_EPISODES);
         int problems = (int) Math.min(episodes, phase.task().<Long>call("its size", task -> task.size(Split.TRAIN)));
@@ -157,7 +160,10 @@ public record TrialEpisodes(OptionalInt count, Storage storage, Consumer<String>
                 .toList();
     }
 
-    /** Wraps an environment so that Waggle's timeout for component calls applies, even if the environment normally enforces its own time limits. */
+    /**
+     * Wraps an environment so that Waggle's timeout for component calls applies, even if the environment normally
+     * enforces its own time limits.
+     */
     private record TimeLimited(Environment environment) implements Environment {
         @Override
         public void prepare() {

@@ -1,6 +1,9 @@
 package org.waggle.driver.compare;
 
-/** Trains one arm of a comparison with one seed. Runs with the same seed are consecutive, so that they can share their common initial phases. */
+/**
+ * Trains one arm of a comparison with one seed. Runs with the same seed are consecutive, so that they can share their
+ * common initial phases.
+ */
 @FunctionalInterface
 public interface ArmRunner {
     /** Blocks until the run finishes, and returns its results. */

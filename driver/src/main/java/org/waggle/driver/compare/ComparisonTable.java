@@ -58,7 +58,10 @@ record ComparisonTable(List<String> head, List<List<String>> rows) {
                         .toList());
     }
 
-    /** Returns whether a run has a starting value for the table's "before" column. A run that is evaluated only at its end has none. */
+    /**
+     * Returns whether a run has a starting value for the table's "before" column. A run that is evaluated only at its
+     * end has none.
+     */
     private static boolean hasBefore(ArmResult run) {
         return run.curve().size() > 1;
     }

@@ -98,7 +98,10 @@ public final class Datasets {
                         manifest.sourceColumns()));
     }
 
-    /** Restricts a recipe whose datasets are open to the rows that a phase trains on: SFT skips completions that are labelled as bad. */
+    /**
+     * Restricts a recipe whose datasets are open to the rows that a phase trains on: SFT skips completions that are
+     * labelled as bad.
+     */
     public static Recipe forPhase(Recipe recipe, PhaseRecipe phase) {
         if (!phase.signals().contains(TrainingSignal.DEMONSTRATIONS)) {
             return recipe;

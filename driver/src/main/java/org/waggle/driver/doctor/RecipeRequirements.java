@@ -23,7 +23,10 @@ record RecipeRequirements(JavaSparkContext spark, Record recipe) {
     private static final String FILES = "files";
     private static final String PYTHON = "python";
 
-    /** Sends the recipe's files and models to the executors and checks them, as a run does, but collects all failures. Call this before running the probes on executors. */
+    /**
+     * Sends the recipe's files and models to the executors and checks them, as a run does, but collects all failures.
+     * Call this before running the probes on executors.
+     */
     List<Finding> files() {
         List<Finding> failures = new ArrayList<>();
         for (Declared declared : Resources.of(recipe)) {

@@ -113,7 +113,10 @@ public record RankedAnswers(
         return scores;
     }
 
-    /** Returns whether each answer is correct, [answers]. If only ranking is measured, the line must have both correct and incorrect answers. */
+    /**
+     * Returns whether each answer is correct, [answers]. If only ranking is measured, the line must have both correct
+     * and incorrect answers.
+     */
     private boolean[] right(JsonLine line, int answers) {
         JsonNode places = list(line, RIGHT);
         boolean[] right = new boolean[answers];

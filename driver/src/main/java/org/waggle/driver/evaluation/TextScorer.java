@@ -103,8 +103,11 @@ public record TextScorer(ScoreWorker rewards, Function<String, int[]> tokens) {
         return rewards.score(group(ordinal, problem, texts, extra));
     }
 
-    /** Wraps texts as a group of completions that {@link #rewards} can score.
-     * @param extra additional named values to attach to every completion */
+    /**
+     * Wraps texts as a group of completions that {@link #rewards} can score.
+     *
+     * @param extra additional named values to attach to every completion
+     */
     public Group group(int ordinal, Problem problem, List<String> texts, Map<String, String> extra) {
         List<Completion> completions = IntStream.range(0, texts.size())
                 .mapToObj(sample -> completion(sample, texts.get(sample), extra))

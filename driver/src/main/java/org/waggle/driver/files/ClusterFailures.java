@@ -8,7 +8,10 @@ import java.util.stream.Stream;
 import org.waggle.common.failure.FailureKind;
 import org.waggle.common.failure.RunException;
 
-/** Recognizes Spark failures that are caused by the cluster's setup. Often only the message of a task's exception is available, because Spark discards the rest. */
+/**
+ * Recognizes Spark failures that are caused by the cluster's setup. Often only the message of a task's exception is
+ * available, because Spark discards the rest.
+ */
 public final class ClusterFailures {
     private static final Pattern MISSING = Pattern.compile("File file:(/.*?) does not exist");
     private static final Pattern UNREGISTERED = Pattern.compile("Class is not registered: (\\S+)");

@@ -75,8 +75,11 @@ public record ClusterResources(JavaSparkContext spark, Map<String, PythonCode> s
                 && recipe.models().containsKey(declared.value());
     }
 
-    /** Makes a model's weight files available to executors: sends them, or checks that executors can already read them.
-     * @throws RunException if an executor cannot read the files */
+    /**
+     * Makes a model's weight files available to executors: sends them, or checks that executors can already read them.
+     *
+     * @throws RunException if an executor cannot read the files
+     */
     public void prepareWeights(Model model) {
         HubShipping.ship(spark, model);
         HubShipping.weightFiles(model)

@@ -19,7 +19,9 @@ import org.waggle.common.storage.Storage;
 
 /** The Hadoop file system of the {@code driver:} paths that {@link DriverFiles} returns. Hadoop opens it by name. */
 public final class DriverFileSystem extends FileSystem {
-    /** The maximum file bytes per RPC message, which is below the smallest possible {@code spark.rpc.message.maxSize}. */
+    /**
+     * The maximum file bytes per RPC message, which is below the smallest possible {@code spark.rpc.message.maxSize}.
+     */
     private static final int CHUNK_BYTES = 1 << 19;
 
     private final FileService files;

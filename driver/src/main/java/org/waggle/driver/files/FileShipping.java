@@ -20,8 +20,11 @@ import org.waggle.executor.python.PythonCode;
 final class FileShipping {
     private FileShipping() {}
 
-    /** Sends a file from the driver to the executors. For a large file or an installed program, sends only its location.
-     * @param stored the run's stored copy of the file, if it is Python code */
+    /**
+     * Sends a file from the driver to the executors. For a large file or an installed program, sends only its location.
+     *
+     * @param stored the run's stored copy of the file, if it is Python code
+     */
     static synchronized void ship(JavaSparkContext spark, Declared file, Optional<PythonCode> stored) {
         try {
             FileBundle bundle = stored.isPresent() ? stored.get().files(file.value()) : bundle(file);

@@ -17,7 +17,10 @@ record FailingTool(String name) implements Hint {
     static final double NEARLY_ALL = 0.9;
     private static final int MIN_CALLS = 2;
 
-    /** The number of tool calls over which the failure rate is measured. Steps are included, newest first, until they total this many calls. */
+    /**
+     * The number of tool calls over which the failure rate is measured. Steps are included, newest first, until they
+     * total this many calls.
+     */
     static final int ENOUGH_CALLS = 16;
 
     @Override

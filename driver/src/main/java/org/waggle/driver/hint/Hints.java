@@ -38,7 +38,10 @@ public final class Hints {
     private final Map<String, PhaseRecipe> phases = new HashMap<>();
     private final List<Hint> ofComponents;
 
-    /** Creates a watcher for a run with the given phases and components. Metrics from a phase that is not listed are checked against all hints. */
+    /**
+     * Creates a watcher for a run with the given phases and components. Metrics from a phase that is not listed are
+     * checked against all hints.
+     */
     public Hints(List<PhaseRecipe> phases, List<ActivityReporter> components) {
         ofComponents = components.stream()
                 .map(ActivityReporter::activity)

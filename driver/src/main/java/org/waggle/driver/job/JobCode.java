@@ -12,8 +12,12 @@ import org.waggle.executor.python.WorkerProgram;
 import org.waggle.executor.reward.external.AdaptedPython;
 import org.waggle.executor.reward.external.PythonProgram;
 
-/** A job whose Python components carry their source code, so that it reaches executors with the Spark tasks. Closing this stops the job's Python workers in this JVM.
- * @param run identifies those Python workers */
+/**
+ * A job whose Python components carry their source code, so that it reaches executors with the Spark tasks. Closing
+ * this stops the job's Python workers in this JVM.
+ *
+ * @param run identifies those Python workers
+ */
 record JobCode(String run, Job job) implements AutoCloseable {
     /** Binds a job's Python components to {@code code}, which is keyed by the file names in the recipe. */
     static JobCode bind(Job job, Map<String, PythonCode> code, SparkConf spark) {

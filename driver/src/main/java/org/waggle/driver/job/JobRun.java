@@ -61,8 +61,11 @@ public final class JobRun {
         this.stop = stop;
     }
 
-    /** Checks that a job can start by opening it with the user's current code files. Runs no step.
-     * @throws RunException if the job cannot start */
+    /**
+     * Checks that a job can start by opening it with the user's current code files. Runs no step.
+     *
+     * @throws RunException if the job cannot start
+     */
     public static void validate(JobRecipe recipe, SparkConf settings) {
         try (JobCode code = JobCode.bind(recipe.job(), StoredCode.originals(recipe), settings)) {
             code.job().open(new JobCheckpoints.Start(new Seed(recipe.seed()), Optional.empty()));

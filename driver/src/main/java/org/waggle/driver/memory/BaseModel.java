@@ -7,9 +7,12 @@ import org.waggle.executor.model.StoredWeights;
 import org.waggle.executor.policy.InitialWeights;
 import org.waggle.executor.policy.ModelSpec;
 
-/** A model's shape, and the facts about its base weights that memory planning needs.
+/**
+ * A model's shape, and the facts about its base weights that memory planning needs.
+ *
  * @param identity equal for models that can share one copy of frozen base weights
- * @param mappedBytes bytes per parameter in the weight files; empty if they cannot be memory-mapped */
+ * @param mappedBytes bytes per parameter in the weight files; empty if they cannot be memory-mapped
+ */
 record BaseModel(ModelSpec spec, String identity, OptionalInt mappedBytes, ModelSizes sizes) {
     BaseModel(ModelSpec spec, String identity, OptionalInt mappedBytes) {
         this(spec, identity, mappedBytes, ModelSizes.of(spec));

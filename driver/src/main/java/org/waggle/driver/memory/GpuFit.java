@@ -23,7 +23,10 @@ public record GpuFit(long bytes, int lanes) {
 
     private static final int MIN_MICRO_BATCH_TOKENS = 1024;
 
-    /** Returns the engine settings with the generation batch size ({@code slots}) and the micro-batch size lowered to fit the GPU. Changes only the settings in {@code open}, which the recipe leaves unset. */
+    /**
+     * Returns the engine settings with the generation batch size ({@code slots}) and the micro-batch size lowered to
+     * fit the GPU. Changes only the settings in {@code open}, which the recipe leaves unset.
+     */
     public EngineRecipe engine(RunMemory run, Set<Choice> open) {
         SlotRange slots = open.contains(Choice.SLOTS)
                 ? SlotRange.of(run)

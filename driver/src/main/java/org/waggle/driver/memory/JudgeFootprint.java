@@ -39,7 +39,10 @@ record JudgeFootprint(JudgeModel judge, BaseModel base, int scoredTokens, List<J
         return base.spec();
     }
 
-    /** Returns the scoring model's memory use. Its weights stay loaded throughout, while each data-parallel lane runs it only after generation. */
+    /**
+     * Returns the scoring model's memory use. Its weights stay loaded throughout, while each data-parallel lane runs it
+     * only after generation.
+     */
     List<MemoryPart> parts(Device device) {
         WeightMemory weights = weights(device);
         List<MemoryPart> parts = new ArrayList<>(weights.forInference());
@@ -70,7 +73,10 @@ record JudgeFootprint(JudgeModel judge, BaseModel base, int scoredTokens, List<J
                         .layers(Activations.RECOMPUTED, Math.max(tokens, JudgeModel.MICRO_BATCH_TOKENS));
     }
 
-    /** Returns the GPU counterpart of {@link #lane}: an upper bound on the bytes per lane. For an LLM judge, it includes prefill and sampling. */
+    /**
+     * Returns the GPU counterpart of {@link #lane}: an upper bound on the bytes per lane. For an LLM judge, it includes
+     * prefill and sampling.
+     */
     private double gpuLane() {
         GpuMemory memory = base.sizes().gpu(judge.precision());
         if (generates()) {

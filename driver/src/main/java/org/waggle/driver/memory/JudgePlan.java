@@ -25,9 +25,13 @@ import org.waggle.executor.model.QuantizedModels;
 import org.waggle.executor.policy.ModelSpec;
 import org.waggle.executor.reward.judge.JudgeReward;
 
-/** Validates and plans the memory of a run's auxiliary models: reward models, local LLM judges and other models that components load. Every scoring process holds them in addition to the policy.
+/**
+ * Validates and plans the memory of a run's auxiliary models: reward models, local LLM judges and other models that
+ * components load. Every scoring process holds them in addition to the policy.
+ *
  * @param recipe the whole recipe, including any phases that train these models
- * @param storage Hadoop's file systems */
+ * @param storage Hadoop's file systems
+ */
 public record JudgePlan(Recipe recipe, Storage storage) {
     /** The group size assumed where the recipe does not fix one. */
     private static final int VARIABLE_GROUP = 16;
@@ -88,7 +92,10 @@ public record JudgePlan(Recipe recipe, Storage storage) {
                                 : MemoryPart.mebibytes((double) bytes) + " per scoring process, without activations");
     }
 
-    /** Returns hints about the scoring models' files, and a hint for each model whose context length is shorter than its longest input. */
+    /**
+     * Returns hints about the scoring models' files, and a hint for each model whose context length is shorter than its
+     * longest input.
+     */
     public List<String> hints() {
         Stream<String> ofFiles = models(recipe).stream()
                 .map(LoadedModel::model)
@@ -158,7 +165,10 @@ public record JudgePlan(Recipe recipe, Storage storage) {
                 .orElse(VARIABLE_GROUP);
     }
 
-    /** Returns the token count of the longest prompt plus completion that the given part of a run scores; 0 if it scores none. */
+    /**
+     * Returns the token count of the longest prompt plus completion that the given part of a run scores; 0 if it scores
+     * none.
+     */
     private int longestSequence(Recipe part) {
         boolean generates = part.phases().get(0).objective().trainsWriter();
         boolean scores = !part.evaluators().isEmpty()

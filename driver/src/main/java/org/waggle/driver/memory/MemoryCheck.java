@@ -74,8 +74,12 @@ public record MemoryCheck(PlacedRun run) {
         return Optional.of(new Result(found, joined(advice(this::gpuBytes, usable(), LARGER_GPU))));
     }
 
-    /** Rejects a run whose weights alone exceed the GPU's memory. The other estimates are upper bounds, so exceeding the memory with them only causes a warning.
-     * @throws RunException of kind {@link FailureKind#RESOURCE} */
+    /**
+     * Rejects a run whose weights alone exceed the GPU's memory. The other estimates are upper bounds, so exceeding the
+     * memory with them only causes a warning.
+     *
+     * @throws RunException of kind {@link FailureKind#RESOURCE}
+     */
     public void requireGpu() {
         double weights = run.need().gpuWeightBytes();
         if (weights > run.hardware().gpu()) {
@@ -130,7 +134,10 @@ public record MemoryCheck(PlacedRun run) {
         }
     }
 
-    /** Returns the recipe changes that would reduce a memory shortfall, followed by the {@code hardware} advice. Returns nothing if the run fits within {@code limit} bytes. */
+    /**
+     * Returns the recipe changes that would reduce a memory shortfall, followed by the {@code hardware} advice. Returns
+     * nothing if the run fits within {@code limit} bytes.
+     */
     private Stream<String> advice(ToDoubleFunction<MemoryNeed> bytes, double limit, String hardware) {
         double excess = run.need().excess(bytes, limit);
         if (excess == 0) {

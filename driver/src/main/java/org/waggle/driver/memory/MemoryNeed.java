@@ -11,8 +11,11 @@ import org.waggle.common.recipe.StateReplicas;
 import org.waggle.driver.memory.MemoryPart.Owner;
 import org.waggle.driver.memory.MemoryPart.When;
 
-/** The totals of a run's memory estimate, in bytes. They exclude the baseline use of Spark, the JVM and libtorch.
- * @param stages the memory held at different times, such as during generation and during training */
+/**
+ * The totals of a run's memory estimate, in bytes. They exclude the baseline use of Spark, the JVM and libtorch.
+ *
+ * @param stages the memory held at different times, such as during generation and during training
+ */
 record MemoryNeed(List<Stage> stages, EngineRecipe engine) {
     /** The versions of the training state that are held during an update: the old and the new. */
     private static final int VERSIONS = 2;
@@ -68,7 +71,10 @@ record MemoryNeed(List<Stage> stages, EngineRecipe engine) {
         return gpuBytes(0);
     }
 
-    /** Returns the bytes above {@code limit}, summed over stages such as generation and training. Unlike the peak, this sum falls whenever any oversized stage shrinks. */
+    /**
+     * Returns the bytes above {@code limit}, summed over stages such as generation and training. Unlike the peak, this
+     * sum falls whenever any oversized stage shrinks.
+     */
     double excess(ToDoubleFunction<MemoryNeed> bytes, double limit) {
         return stages.stream()
                 .mapToDouble(stage -> Math.max(0, bytes.applyAsDouble(new MemoryNeed(List.of(stage), engine)) - limit))

@@ -19,7 +19,10 @@ record MemoryPart(When when, Owner owner, String what, double bytes, String rema
         GRADIENT
     }
 
-    /** The scope that holds one copy of an allocation, such as a process or a lane. Memory is off-heap for all scopes except {@link #RUN}. */
+    /**
+     * The scope that holds one copy of an allocation, such as a process or a lane. Memory is off-heap for all scopes
+     * except {@link #RUN}.
+     */
     enum Owner {
         /** One copy per run, sharded across the executors' heaps. */
         RUN("all heaps"),

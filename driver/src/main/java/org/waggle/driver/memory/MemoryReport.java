@@ -12,7 +12,10 @@ import org.waggle.driver.spark.SparkSessions;
 public record MemoryReport(PlacedRun run) {
     private static final double GIBIBYTE = 1 << 30;
 
-    /** Returns the memory plan's text lines for one trained model, given the indices of the recipe part and the swarm node. */
+    /**
+     * Returns the memory plan's text lines for one trained model, given the indices of the recipe part and the swarm
+     * node.
+     */
     public List<String> model(int part, int node) {
         return run.plan(part, node).lines();
     }

@@ -12,10 +12,16 @@ sealed interface MemoryRules permits TextMemoryRules, MediaMemoryRules {
         return model.modality().select(TextMemoryRules::new, MediaMemoryRules::new);
     }
 
-    /** Returns the weight memory that each loaded version of the trained model needs for itself, excluding shared weights. */
+    /**
+     * Returns the weight memory that each loaded version of the trained model needs for itself, excluding shared
+     * weights.
+     */
     WeightMemory.Version version(WeightMemory weights);
 
-    /** Returns an upper bound on the bytes of frozen weight matrices that one lane has dequantized, converted or uploaded at a time. */
+    /**
+     * Returns an upper bound on the bytes of frozen weight matrices that one lane has dequantized, converted or
+     * uploaded at a time.
+     */
     double expanded(WeightMemory weights, Activations activations);
 
     /** Returns the memory of sampling, given the tokens of the longest prompt with its completion. */

@@ -33,7 +33,10 @@ public final class PlacedRun {
         this.device = hardware.gpu() == 0 ? Device.CPU : holdsState() ? Device.GPU_WITH_STATE : Device.GPU;
     }
 
-    /** Plans a run's memory placement from Spark's settings alone, without querying executors. Assumes the host memory of this process. */
+    /**
+     * Plans a run's memory placement from Spark's settings alone, without querying executors. Assumes the host memory
+     * of this process.
+     */
     public static PlacedRun fromSettings(RunMemory run, SparkConf conf) {
         return new PlacedRun(
                 run, conf, ConfiguredCluster.of(conf).executors(), Hardware.here(GpuSize.fromSettings(conf)));

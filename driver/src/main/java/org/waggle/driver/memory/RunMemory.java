@@ -13,7 +13,9 @@ import org.waggle.driver.memory.MemoryPart.Owner;
 import org.waggle.driver.memory.MemoryPart.When;
 import org.waggle.executor.policy.ModelSpec;
 
-/** Estimates the memory use of a whole recipe. Model files are read once, so that other settings can be tried cheaply. */
+/**
+ * Estimates the memory use of a whole recipe. Model files are read once, so that other settings can be tried cheaply.
+ */
 public final class RunMemory {
     private final Recipe recipe;
     private final List<Loaded> parts;

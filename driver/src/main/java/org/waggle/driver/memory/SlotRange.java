@@ -9,7 +9,10 @@ import org.waggle.common.spi.Sampler;
 import org.waggle.driver.phase.Reinforcement;
 import org.waggle.executor.sampler.PlainSampler;
 
-/** The useful range of {@code engine.slots}, the generation batch size. The minimum fits the recipe's widest decoding search. The maximum fits all sequences that one lane samples. */
+/**
+ * The useful range of {@code engine.slots}, the generation batch size. The minimum fits the recipe's widest decoding
+ * search. The maximum fits all sequences that one lane samples.
+ */
 record SlotRange(int min, int max) {
     /** A batch is padded to a multiple of this many rows. */
     static final int STEP = 4;

@@ -115,7 +115,10 @@ record WeightMemory(BaseModel base, Precision precision, Offload offload, Device
         return quantized * NF4_BYTES + (sizes().linear().values() - quantized) * width;
     }
 
-    /** Returns whether unquantized linear layers stay memory-mapped in their file's dtype. Mirrors the rule in FrozenLoader. */
+    /**
+     * Returns whether unquantized linear layers stay memory-mapped in their file's dtype. Mirrors the rule in
+     * FrozenLoader.
+     */
     private boolean isMapped() {
         return (offload == Offload.BASE || (isTuned() && !device.isGpu()))
                 && base.mappedBytes().orElse(Integer.MAX_VALUE) <= precision.bytes();

@@ -45,7 +45,10 @@ public record Accuracy(String evaluator, double value, double standardError) {
                 .or(() -> first(metrics, MEAN_SUFFIX));
     }
 
-    /** Returns the name of each evaluator's {@link #headline} metric, in alphabetical order. Omits metrics that are broken down by a dataset column. */
+    /**
+     * Returns the name of each evaluator's {@link #headline} metric, in alphabetical order. Omits metrics that are
+     * broken down by a dataset column.
+     */
     static List<String> headlines(Set<String> metrics) {
         Map<String, Set<String>> byEvaluator = metrics.stream()
                 .filter(name -> isName(name, SUFFIX) || isName(name, MEAN_SUFFIX))

@@ -24,7 +24,12 @@ import org.waggle.executor.gradient.CriticValues;
  * @param nodes number of nodes
  */
 record Critics(Reinforcement phase, int nodes) {
-    /** Returns the initial value-head bias of each node whose head is new and so predicts 0 everywhere. The bias is the first batch's mean reward minus the mean value of any initial critic. Learning it would take thousands of updates, because AdamW moves a bias by about the learning rate per update. Empty if returns are normalized, since they are then already centred. */
+    /**
+     * Returns the initial value-head bias of each node whose head is new and so predicts 0 everywhere. The bias is the
+     * first batch's mean reward minus the mean value of any initial critic. Learning it would take thousands of
+     * updates, because AdamW moves a bias by about the learning rate per update. Empty if returns are normalized, since
+     * they are then already centred.
+     */
     Map<Integer, Float> initialBiases(Step step, Scored scored) {
         if (phase.advantage() instanceof GeneralizedAdvantage gae && gae.normalizedReturns()) {
             return Map.of();

@@ -19,7 +19,10 @@ import org.waggle.executor.guard.Guarded;
 final class DecisionCheck {
     private DecisionCheck() {}
 
-    /** Checks that an allocator requests samples only for the step's problems, and for each at most once per sampling round. */
+    /**
+     * Checks that an allocator requests samples only for the step's problems, and for each at most once per sampling
+     * round.
+     */
     static List<Allotment> allotments(Guarded<?> allocator, int problems, List<Allotment> round, String about) {
         for (Allotment each : round) {
             allocator.check(

@@ -39,7 +39,9 @@ import org.waggle.executor.prompt.EpisodeFormat;
  */
 public record EnvironmentCheck(Recipe recipe, Guarded<Environment> environment, ModelSpec model)
         implements Serializable {
-    /** Returns whether a part of a recipe runs episodes in the environment. A part that trains a reward model does not. */
+    /**
+     * Returns whether a part of a recipe runs episodes in the environment. A part that trains a reward model does not.
+     */
     public static boolean appliesTo(Recipe part) {
         return part.hasEnvironment()
                 && part.phases().stream().anyMatch(phase -> phase.objective().trainsWriter());

@@ -80,7 +80,10 @@ public record ExampleSequence(String kind, int[] tokens, boolean[] mask, List<Fl
                 .formatted(kind, tokens.length, labels.isEmpty() ? "" : ", labels " + labels, text);
     }
 
-    /** Decodes the tokens in {@code [from, to)} with the preceding token as context, because SentencePiece decoders drop a leading space. */
+    /**
+     * Decodes the tokens in {@code [from, to)} with the preceding token as context, because SentencePiece decoders drop
+     * a leading space.
+     */
     private String decoded(Tokenizer tokenizer, int from, int to) {
         int context = Math.max(0, from - 1);
         String before = tokenizer.decodeVerbatim(Arrays.copyOfRange(tokens, context, from));

@@ -9,7 +9,10 @@ import org.waggle.executor.advantage.NoAdvantage;
 public final class GuidedTraining {
     private GuidedTraining() {}
 
-    /** Returns a hint that names every phase that estimates a policy gradient from samples that do not follow the policy's distribution; empty if there is none. */
+    /**
+     * Returns a hint that names every phase that estimates a policy gradient from samples that do not follow the
+     * policy's distribution; empty if there is none.
+     */
     public static String hint(Recipe recipe) {
         List<String> names = recipe.phases().stream()
                 .filter(phase -> phase instanceof Reinforcement rl

@@ -26,8 +26,12 @@ import org.waggle.executor.task.HeldOutView;
 import org.waggle.executor.task.Labels;
 import org.waggle.executor.task.RowTask;
 
-/** Converts held-out problems to the items on which a phase's validation loss is computed. Skips rows that the phase could not train on. Such rows exist because held-out rows need only a prompt, which is enough for evaluators.
- * @param task a task whose dataset has been read */
+/**
+ * Converts held-out problems to the items on which a phase's validation loss is computed. Skips rows that the phase
+ * could not train on. Such rows exist because held-out rows need only a prompt, which is enough for evaluators.
+ *
+ * @param task a task whose dataset has been read
+ */
 record HeldOutItems(TextPhase phase, Guarded<Task> task) implements ValidationStage.Items {
     /** A fixed seed, so that all runs and steps are validated on the same completions and diffusion noise. */
     private static final Seed SEED = new Seed(0).at("validation");

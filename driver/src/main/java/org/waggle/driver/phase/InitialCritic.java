@@ -15,8 +15,12 @@ import org.waggle.executor.gradient.InitialValues;
 import org.waggle.executor.reward.model.ModelReward;
 import org.waggle.executor.reward.model.PrefixScores;
 
-/** Initializes a critic from a reward model, by adding the reward model's prefix scores to the value predictions for sampled completions.
- * @param scores the reward model of each node, [nodes] */
+/**
+ * Initializes a critic from a reward model, by adding the reward model's prefix scores to the value predictions for
+ * sampled completions.
+ *
+ * @param scores the reward model of each node, [nodes]
+ */
 record InitialCritic(List<PrefixScores> scores) implements RolloutStage.Notes {
 
     /**

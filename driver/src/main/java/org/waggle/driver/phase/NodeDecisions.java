@@ -128,7 +128,10 @@ public record NodeDecisions(
         return phase.objective().comparesTypical() ? withTypical(picks, batch) : picks;
     }
 
-    /** Appends the group's first completion to each selected item, as a typical sample of the policy. Any completion of the group would do, since all come from the same distribution. */
+    /**
+     * Appends the group's first completion to each selected item, as a typical sample of the policy. Any completion of
+     * the group would do, since all come from the same distribution.
+     */
     private static List<Pick> withTypical(List<Pick> picks, List<GroupSummary> batch) {
         Map<GroupId, Integer> first = batch.stream()
                 .filter(group -> !group.samples().isEmpty())

@@ -10,7 +10,10 @@ import org.waggle.common.recipe.Recipe;
 public final class RewardHacking {
     private RewardHacking() {}
 
-    /** Returns a hint that names every phase that optimizes a learned reward without a reference policy; empty if there is none. */
+    /**
+     * Returns a hint that names every phase that optimizes a learned reward without a reference policy; empty if there
+     * is none.
+     */
     public static String hint(Recipe recipe) {
         List<String> found = new ArrayList<>();
         for (PhaseRecipe phase : recipe.phases()) {

@@ -74,7 +74,10 @@ final class RolloutRounds {
         return scoreStage.run(judges, rollouts);
     }
 
-    /** Returns a function that annotates a round's completions using the trainer's weights. It adds log-probabilities, gradient norms and critic values, as far as the phase needs them. */
+    /**
+     * Returns a function that annotates a round's completions using the trainer's weights. It adds log-probabilities,
+     * gradient norms and critic values, as far as the phase needs them.
+     */
     RolloutStage.Notes notes(int round) {
         int tokens = context.engine().microBatchTokens();
         List<RolloutStage.Notes> notes = new ArrayList<>();

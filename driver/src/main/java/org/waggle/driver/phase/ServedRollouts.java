@@ -81,7 +81,11 @@ final class ServedRollouts implements Rollouts {
         return version;
     }
 
-    /** Samples and scores a batch without the values that need the trainer's weights, such as critic predictions. Drops the batch's lineage so that Spark cannot recompute it, because the servers load the next weights while it is in use. */
+    /**
+     * Samples and scores a batch without the values that need the trainer's weights, such as critic predictions. Drops
+     * the batch's lineage so that Spark cannot recompute it, because the servers load the next weights while it is in
+     * use.
+     */
     private Scored unannotated(NodeDecisions decisions, List<ScoreWorker> judges, Publication version) {
         Sampling sampling =
                 (requests, servers, round) -> rolloutStage.served(worker(decisions.step(), judges), requests, servers);

@@ -8,7 +8,10 @@ import org.waggle.driver.stage.RunContext;
 
 /** Finds the settings of a phase that do not work with rollouts from inference servers. */
 public record ServerLimits(Reinforcement phase, RolloutsRecipe rollouts) {
-    /** Returns an error message for each phase setting that is incompatible with inference servers or with {@code rollouts.staleness}. */
+    /**
+     * Returns an error message for each phase setting that is incompatible with inference servers or with
+     * {@code rollouts.staleness}.
+     */
     List<String> contradictions() {
         List<String> found = new ArrayList<>();
         if (phase.sampling().isEmpty() || !(rollouts instanceof RolloutsRecipe.Vllm)) {

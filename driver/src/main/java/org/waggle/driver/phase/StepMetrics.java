@@ -77,7 +77,10 @@ public final class StepMetrics {
         return metrics;
     }
 
-    /** Adds the rewards' standard deviations over the whole batch, as in TRL, and the minimum and maximum completion length. */
+    /**
+     * Adds the rewards' standard deviations over the whole batch, as in TRL, and the minimum and maximum completion
+     * length.
+     */
     private static void addSpreads(List<SampleSummary> samples, Map<String, Double> metrics) {
         sampleDeviation(samples.stream().mapToDouble(SampleSummary::reward))
                 .ifPresent(std -> metrics.put("reward_std", std));
@@ -168,7 +171,10 @@ public final class StepMetrics {
         return mean(batch.stream().flatMap(group -> group.samples().stream()).mapToDouble(SampleSummary::reward));
     }
 
-    /** Returns the number of tokens that a run has trained on, given its earlier metrics lines and the metrics of this step's updates. */
+    /**
+     * Returns the number of tokens that a run has trained on, given its earlier metrics lines and the metrics of this
+     * step's updates.
+     */
     public static double tokensSoFar(List<MetricsLine> earlier, WeightedSums updates) {
         double before = earlier.isEmpty()
                 ? 0

@@ -74,7 +74,10 @@ final class TextSource implements ExperienceSource {
         return new NodeItems(context.each(context::task), context.each(maker));
     }
 
-    /** Divides each node's batch among its data-parallel lanes. A node that does not train in this phase gets empty slices. */
+    /**
+     * Divides each node's batch among its data-parallel lanes. A node that does not train in this phase gets empty
+     * slices.
+     */
     private List<LaneSlice> slices(Step step) {
         int lanes = context.engine().lanes();
         List<LaneSlice> slices = new ArrayList<>();

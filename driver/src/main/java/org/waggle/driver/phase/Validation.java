@@ -30,7 +30,10 @@ import org.waggle.executor.task.RowTask;
  * @param task that task, opened; the same for all nodes
  */
 public record Validation(RunContext context, TextPhase phase, Task task) {
-    /** The name prefix of the validation metrics that are computed at a phase's end on {@code validation.final-examples} rows. */
+    /**
+     * The name prefix of the validation metrics that are computed at a phase's end on {@code validation.final-examples}
+     * rows.
+     */
     private static final String FINAL = "final/";
 
     /**
@@ -119,7 +122,10 @@ public record Validation(RunContext context, TextPhase phase, Task task) {
         return run(stage, context.recipe().validation().examplesOf(task.size(Split.HELD_OUT)));
     }
 
-    /** Returns the validation metrics at the end of the phase, [nodes]: those of {@link #during}, plus {@code final/} metrics if {@code validation.final-examples} covers more rows. */
+    /**
+     * Returns the validation metrics at the end of the phase, [nodes]: those of {@link #during}, plus {@code final/}
+     * metrics if {@code validation.final-examples} covers more rows.
+     */
     public List<SortedMap<String, Measurement>> atEnd(ValidationStage stage) {
         List<SortedMap<String, Measurement>> nodes = during(stage);
         ValidationRecipe settings = context.recipe().validation();

@@ -13,9 +13,13 @@ import org.waggle.common.recipe.Passes;
 import org.waggle.common.recipe.PhaseRecipe;
 import org.waggle.common.recipe.Recipe;
 
-/** The row counts and early stops that, with the recipe, determine the length of a run's phases. Every checkpoint stores them.
+/**
+ * The row counts and early stops that, with the recipe, determine the length of a run's phases. Every checkpoint stores
+ * them.
+ *
  * @param rows the number of training problems of each phase whose schedule depends on passes over its data
- * @param stopped the number of steps of each phase that stopped early */
+ * @param stopped the number of steps of each phase that stopped early
+ */
 public record Lengths(Map<String, Long> rows, Map<String, Long> stopped) {
     /** The initial value: no dataset rows have been counted, and no phase has stopped early. */
     public static final Lengths NONE = new Lengths(Map.of(), Map.of());
@@ -60,7 +64,10 @@ public record Lengths(Map<String, Long> rows, Map<String, Long> stopped) {
         stopped.forEach((phase, count) -> state.withObject("/" + STOPPED).put(phase, count));
     }
 
-    /** Returns whether a phase's batches depend on its dataset size: its length is given in passes over the data, or it does not fill a pass's last batch from the next pass. */
+    /**
+     * Returns whether a phase's batches depend on its dataset size: its length is given in passes over the data, or it
+     * does not fill a pass's last batch from the next pass.
+     */
     public static boolean followsPasses(PhaseRecipe phase) {
         return phase.passes() > 0 || !(phase.lastBatch().in(phase) instanceof LastBatch.Filled);
     }

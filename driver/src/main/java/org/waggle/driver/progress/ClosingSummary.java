@@ -105,7 +105,10 @@ public record ClosingSummary(
         return point.text() + metric(point, Drift.PERPLEXITY) + metric(point, Drift.KL);
     }
 
-    /** Formats an additional metric of an evaluation as a suffix, such as {@code , perplexity 56.1}. Returns an empty string if the metric was not logged. */
+    /**
+     * Formats an additional metric of an evaluation as a suffix, such as {@code , perplexity 56.1}. Returns an empty
+     * string if the metric was not logged.
+     */
     private String metric(ScoreChange.Point point, String metric) {
         String name = "eval/%s/%s".formatted(point.accuracy().evaluator(), metric);
         return lines.stream()

@@ -11,7 +11,10 @@ import org.waggle.driver.metrics.NumberText;
 final class ValidationText {
     private ValidationText() {}
 
-    /** Formats the loss and any pair or label accuracy whose metric names start with {@code prefix}, such as {@code loss 0.512, accuracy 0.75}. */
+    /**
+     * Formats the loss and any pair or label accuracy whose metric names start with {@code prefix}, such as {@code loss
+     * 0.512, accuracy 0.75}.
+     */
     static String of(MetricsLine line, String prefix) {
         return "loss " + NumberText.fixed(line.number(prefix + "loss").orElseThrow(), 3)
                 + Stream.of("rewards/accuracies", "labels/accuracy")

@@ -11,7 +11,10 @@ import org.apache.spark.SparkConf;
 import org.apache.spark.scheduler.SparkListener;
 import org.apache.spark.scheduler.SparkListenerExecutorRemoved;
 
-/** Tracks whether a run is likely to lose executors and their cached Spark blocks. The same instance is kept across rollbacks to a checkpoint. */
+/**
+ * Tracks whether a run is likely to lose executors and their cached Spark blocks. The same instance is kept across
+ * rollbacks to a checkpoint.
+ */
 public final class ExecutorLosses extends SparkListener {
     private static final Duration RECENT = Duration.ofHours(1);
 

@@ -16,7 +16,10 @@ import org.waggle.driver.state.Replication;
 public final class StateProtection {
     private static final Duration MAX_REPEATED = Duration.ofMinutes(10);
 
-    /** The per-step decay factor of the moving average of seconds per update. The average adapts to a new phase within a few steps. */
+    /**
+     * The per-step decay factor of the moving average of seconds per update. The average adapts to a new phase within a
+     * few steps.
+     */
     private static final double DECAY = 0.7;
 
     private final Replication replication;

@@ -7,13 +7,19 @@ import java.util.stream.Stream;
 import org.waggle.common.episode.Trajectory;
 import org.waggle.driver.chart.Markup;
 
-/** Renders the episodes of one problem as HTML chats, escaping all text. Initial messages that all episodes share are shown once. */
+/**
+ * Renders the episodes of one problem as HTML chats, escaping all text. Initial messages that all episodes share are
+ * shown once.
+ */
 record ChatHtml(List<Trajectory> episodes) {
     private boolean shareOpening() {
         return episodes.stream().map(Trajectory::opening).distinct().count() == 1;
     }
 
-    /** Returns HTML for the tool schemas and initial messages that all episodes share, or the escaped {@code otherwise} if they share none. */
+    /**
+     * Returns HTML for the tool schemas and initial messages that all episodes share, or the escaped {@code otherwise}
+     * if they share none.
+     */
     String prompt(String otherwise) {
         return shareOpening() ? html(TranscriptLine.opening(episodes.get(0).opening())) : Markup.escape(otherwise);
     }

@@ -41,8 +41,11 @@ final class Plots {
         this.run = run;
     }
 
-    /** Returns the HTML of the main charts, which show whether the model improved in a phase.
-     * @param whole the whole run's metrics, whose evaluation just before the phase is the baseline */
+    /**
+     * Returns the HTML of the main charts, which show whether the model improved in a phase.
+     *
+     * @param whole the whole run's metrics, whose evaluation just before the phase is the baseline
+     */
     String main(RunMetrics whole) {
         Plot first = hasRewards() ? new Plot("Reward", "reward (band: ± 1 std)", Range.VALUES, 1, rewards()) : LOSS;
         int before = run.lines().get(0).step() - 1;
@@ -61,7 +64,10 @@ final class Plots {
                         shares("Label accuracy", "share of labels", withValidation("labels/accuracy", "accuracy"))));
     }
 
-    /** Returns the HTML of the held-out evaluation charts. Each evaluator whose reward is not just 0 or 1 gets a chart with its own scale. */
+    /**
+     * Returns the HTML of the held-out evaluation charts. Each evaluator whose reward is not just 0 or 1 gets a chart
+     * with its own scale.
+     */
     String heldOut() {
         Stream<Plot> graded = run.metrics("eval/").stream()
                 .filter(name -> name.endsWith("/mean-score") && run.isGraded(Accuracy.evaluatorOf(name)))

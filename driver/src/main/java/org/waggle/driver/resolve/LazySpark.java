@@ -62,7 +62,10 @@ public final class LazySpark implements AutoCloseable {
         return inProcess(storage.configuration(), run).bind(recipe);
     }
 
-    /** Returns the table snapshots that copy Spark tables into the temporary folder, unless {@code run} has stored copies. */
+    /**
+     * Returns the table snapshots that copy Spark tables into the temporary folder, unless {@code run} has stored
+     * copies.
+     */
     public TableSnapshots tables(Optional<RunFolder> run) {
         return context().isLocal()
                 ? inProcess(context().hadoopConfiguration(), run)

@@ -153,7 +153,10 @@ public final class ArmRuns implements ArmRunner {
                 .lines();
     }
 
-    /** Creates an arm's run from a copy of the initial phases that it shares with other arms. The recipe is written last, so a partial copy is never mistaken for a run. A marker file identifies a partial copy as safe to delete. */
+    /**
+     * Creates an arm's run from a copy of the initial phases that it shares with other arms. The recipe is written
+     * last, so a partial copy is never mistaken for a run. A marker file identifies a partial copy as safe to delete.
+     */
     private void branch(Recipe recipe, RunFolder folder) {
         Path mark = new Path(folder.root(), HALF);
         if (!storage.exists(mark) && !storage.list(folder.root()).isEmpty()) {

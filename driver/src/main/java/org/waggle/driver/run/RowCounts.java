@@ -54,7 +54,10 @@ public final class RowCounts {
         return lengths;
     }
 
-    /** Returns the line about a phase's length that {@code waggle check} prints; empty if its rows need not or cannot be counted. {@code task} is the first node's task. */
+    /**
+     * Returns the line about a phase's length that {@code waggle check} prints; empty if its rows need not or cannot be
+     * counted. {@code task} is the first node's task.
+     */
     public static Optional<String> check(Recipe recipe, PhaseRecipe phase, Task task) {
         // The datasets that nodes have of their own are read only by a run.
         boolean isUnread = !phase.hasOwnTask() && DerivedTask.source(task) instanceof RowTask;

@@ -145,7 +145,9 @@ final class RunCheckpoints {
         return state;
     }
 
-    /** Reads the state of the recipe's stateful components, such as allocators and learned rewards, from a checkpoint. */
+    /**
+     * Reads the state of the recipe's stateful components, such as allocators and learned rewards, from a checkpoint.
+     */
     ComponentStates states(Manifest manifest) {
         SortedMap<String, byte[]> learned = new TreeMap<>();
         Path place = store.folder(manifest.step());

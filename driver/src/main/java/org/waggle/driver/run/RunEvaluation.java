@@ -63,7 +63,10 @@ record RunEvaluation(RunContext context, RunFolder folder, EvaluationStage evalu
         }
     }
 
-    /** Filters a list with one entry per swarm node down to the nodes that train in the step. Returns the whole list if no node trains. */
+    /**
+     * Filters a list with one entry per swarm node down to the nodes that train in the step. Returns the whole list if
+     * no node trains.
+     */
     private <T> List<T> trained(Step step, List<T> ofNodes) {
         List<NodeRecipe> nodes = context.nodeRecipes();
         List<T> trained = IntStream.range(0, nodes.size())

@@ -181,7 +181,10 @@ final class RunJournal implements Journal {
         stop.check();
     }
 
-    /** The work at the end of a step. Evaluation and saving each happen at most once, even if both the step listener and the recipe request them. */
+    /**
+     * The work at the end of a step. Evaluation and saving each happen at most once, even if both the step listener and
+     * the recipe request them.
+     */
     private final class Ending implements StepListener.Paused {
         private final Step step;
         private final Policies policies;
@@ -285,7 +288,10 @@ final class RunJournal implements Journal {
         }
     }
 
-    /** Returns the policies without their reference policy if the next step refreshes that reference. The next step may release the old reference and then fail, so it could no longer be saved. A resumed run repeats the refresh. */
+    /**
+     * Returns the policies without their reference policy if the next step refreshes that reference. The next step may
+     * release the old reference and then fail, so it could no longer be saved. A resumed run repeats the refresh.
+     */
     private static Policies withoutExpiringReference(Step step, Policies policies) {
         return step.phase().reference().isRefreshedAt(step.inPhase() + 1)
                 ? policies.withReference(Optional.empty())

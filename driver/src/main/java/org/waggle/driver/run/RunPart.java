@@ -86,12 +86,18 @@ record RunPart(Recipe recipe, int from, int to, Map<String, String> folders) {
         return Models.ofNodes(run.withPhases(run.name(), recipe.phases()), storage);
     }
 
-    /** Returns {@code other} with the model names in its rewards replaced by the folders of those models. It must declare the same models as this part's recipe. */
+    /**
+     * Returns {@code other} with the model names in its rewards replaced by the folders of those models. It must
+     * declare the same models as this part's recipe.
+     */
     Recipe withRewardModels(Recipe other) {
         return withJudges(other, folders, true);
     }
 
-    /** Returns {@code other} prepared for evaluation. Resolves model names like {@link #withRewardModels}, but omits each reward whose model is not trained yet, and the evaluators that use it. */
+    /**
+     * Returns {@code other} prepared for evaluation. Resolves model names like {@link #withRewardModels}, but omits
+     * each reward whose model is not trained yet, and the evaluators that use it.
+     */
     Recipe measured(Recipe other) {
         return withJudges(other, folders, false);
     }
@@ -146,7 +152,10 @@ record RunPart(Recipe recipe, int from, int to, Map<String, String> folders) {
         });
     }
 
-    /** Returns the first error, if any, in the recipe's offloading settings or in the models that its rewards use. Only models that exist before the run starts can be checked. */
+    /**
+     * Returns the first error, if any, in the recipe's offloading settings or in the models that its rewards use. Only
+     * models that exist before the run starts can be checked.
+     */
     static Optional<DeferredRecipeError> findError(Recipe recipe, Storage storage) {
 
         try {

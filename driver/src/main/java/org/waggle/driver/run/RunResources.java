@@ -58,7 +58,10 @@ record RunResources(JavaSparkContext spark, RunFolder folder) {
                         .allMatch(owner -> !(owner.getValue() instanceof PhaseRecipe phase) || phases.contains(phase));
     }
 
-    /** Checks that the executors see the same run folder as the driver and, with vLLM servers, the same {@code rollouts.folder}. */
+    /**
+     * Checks that the executors see the same run folder as the driver and, with vLLM servers, the same
+     * {@code rollouts.folder}.
+     */
     void requireFolders(Recipe recipe) {
         SharedPaths shared = new SharedPaths(spark);
         shared.requireSameFolder(folder.root(), "the run folder (--run)");

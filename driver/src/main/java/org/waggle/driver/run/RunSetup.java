@@ -117,7 +117,10 @@ record RunSetup(JavaSparkContext spark, Recipe recipe, String yaml) {
         }
     }
 
-    /** Checks the recipe's RL environment on an executor, so that errors surface early. The check's warnings are discarded, because the run prints them when it starts. */
+    /**
+     * Checks the recipe's RL environment on an executor, so that errors surface early. The check's warnings are
+     * discarded, because the run prints them when it starts.
+     */
     private void checkEnvironment(Storage storage, Recipe opened) {
         opened.parts().stream().filter(EnvironmentCheck::appliesTo).findFirst().ifPresent(part -> {
             try (RunCode code = new RunCode(spark, recipe, StoredCode.originals(recipe))) {
@@ -128,7 +131,10 @@ record RunSetup(JavaSparkContext spark, Recipe recipe, String yaml) {
         });
     }
 
-    /** Deletes the run folder's dataset snapshots. A later start would otherwise reuse them, even with a different recipe. */
+    /**
+     * Deletes the run folder's dataset snapshots. A later start would otherwise reuse them, even with a different
+     * recipe.
+     */
     private void deleteData(Storage storage, RunFolder folder) {
         storage.delete(folder.data());
         storage.delete(folder.tables());

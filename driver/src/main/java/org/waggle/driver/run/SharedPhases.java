@@ -49,7 +49,11 @@ record SharedPhases(Collection<Recipe> arms, RecipeWriter writer) {
         return writer.write(firstPhases(recipe, count));
     }
 
-    /** Returns the recipe cut to its first {@code count} phases. If those phases sample no rollouts, the result gets a fixed name, so that differently named recipes can share it. Otherwise it keeps its name, which is recorded with the rollouts. */
+    /**
+     * Returns the recipe cut to its first {@code count} phases. If those phases sample no rollouts, the result gets a
+     * fixed name, so that differently named recipes can share it. Otherwise it keeps its name, which is recorded with
+     * the rollouts.
+     */
     private static Recipe firstPhases(Recipe recipe, int count) {
         List<PhaseRecipe> phases = recipe.phases().subList(0, count);
         boolean hasSamples =

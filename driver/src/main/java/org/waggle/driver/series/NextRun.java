@@ -72,7 +72,10 @@ record NextRun(JavaSparkContext spark, Recipe recipe, RecipeTexts texts, SeriesH
         return DataIncrement.since(history.storage(), recipe, settings().newData(), watermark, heldOut, now);
     }
 
-    /** Returns the next run's recipe, with a seed of its own. If {@code start} is present, the model is that run's checkpoint folder, which also holds any LoRA adapter. */
+    /**
+     * Returns the next run's recipe, with a seed of its own. If {@code start} is present, the model is that run's
+     * checkpoint folder, which also holds any LoRA adapter.
+     */
     private Recipe recipe(Optional<SeriesResult> start) {
         String name = recipe.phases().get(0).model();
         ModelRecipe model = start.<ModelRecipe>map(outcome -> recipe.trained()

@@ -8,7 +8,11 @@ import org.apache.spark.api.java.JavaRDD;
 import scala.collection.Iterator;
 import scala.runtime.AbstractFunction2;
 
-/** Low-overhead RDD actions for the training loop. For each {@code count} or {@code collect}, Spark's closure cleaner parses the bytecode of {@code RDD} and {@code SparkContext} again. These actions avoid that cost by passing functions that are named classes, which the cleaner skips. */
+/**
+ * Low-overhead RDD actions for the training loop. For each {@code count} or {@code collect}, Spark's closure cleaner
+ * parses the bytecode of {@code RDD} and {@code SparkContext} again. These actions avoid that cost by passing functions
+ * that are named classes, which the cleaner skips.
+ */
 public final class Actions {
     private Actions() {}
 

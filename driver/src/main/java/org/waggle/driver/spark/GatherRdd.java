@@ -96,7 +96,10 @@ public final class GatherRdd<T, R> extends RDD<R> {
         return IntStream.range(0, lanes.count()).mapToObj(this::lane).toArray(Partition[]::new);
     }
 
-    /** Returns a nonexistent host as the preferred location, so that a lane can run anywhere. Otherwise Spark would queue all lanes on the executor with the first weight shard. */
+    /**
+     * Returns a nonexistent host as the preferred location, so that a lane can run anywhere. Otherwise Spark would
+     * queue all lanes on the executor with the first weight shard.
+     */
     @Override
     public scala.collection.immutable.Seq<String> getPreferredLocations(Partition split) {
         return SparkTypes.seq(List.of(NOWHERE));

@@ -10,7 +10,10 @@ import org.waggle.executor.natives.CudaDriver;
 
 /** The GPU memory that a run is planned for, in bytes; 0 stands for no GPU. */
 public final class GpuSize {
-    /** The Spark setting that overrides the GPU memory size. It is needed if the driver cannot see the GPU, or if the run may use only part of the GPU. */
+    /**
+     * The Spark setting that overrides the GPU memory size. It is needed if the driver cannot see the GPU, or if the
+     * run may use only part of the GPU.
+     */
     public static final String SETTING = "spark.waggle.gpuMemory";
 
     /**

@@ -12,7 +12,10 @@ import org.waggle.common.storage.Storage;
 import org.waggle.executor.hub.ShippedSnapshots;
 import org.waggle.executor.model.ModelHost;
 
-/** Supplies the file systems and the device for loading models. Under Spark, these are the session's file systems and the task's GPU. Without a session, they are the default file systems and the CPU. */
+/**
+ * Supplies the file systems and the device for loading models. Under Spark, these are the session's file systems and
+ * the task's GPU. Without a session, they are the default file systems and the CPU.
+ */
 public final class SparkModelHost implements ModelHost {
     @Override
     public Storage storage() {

@@ -23,7 +23,10 @@ public final class SparkTypes {
         return JavaConverters.asScalaBuffer(new ArrayList<T>(values)).toList();
     }
 
-    /** Applies {@code mapper} to each value and returns a Scala sequence. Doing both at once spares the caller from naming an element type that depends on the Scala version. */
+    /**
+     * Applies {@code mapper} to each value and returns a Scala sequence. Doing both at once spares the caller from
+     * naming an element type that depends on the Scala version.
+     */
     static <T, R> Seq<R> seq(List<T> values, Function<T, R> mapper) {
         return seq(values.stream().map(mapper).toList());
     }

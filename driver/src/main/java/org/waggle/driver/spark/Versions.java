@@ -5,7 +5,10 @@ import java.util.Optional;
 import org.waggle.common.failure.FailureKind;
 import org.waggle.common.failure.RunException;
 
-/** The Spark, Scala and Java versions of a JVM, and whether Waggle supports them. The launcher and Python's {@code waggle.versions} apply the same rules before a JVM starts.
+/**
+ * The Spark, Scala and Java versions of a JVM, and whether Waggle supports them. The launcher and Python's
+ * {@code waggle.versions} apply the same rules before a JVM starts.
+ *
  * @param spark the Spark version, such as {@code 3.5.5-amzn-0}
  * @param scalaVersion the Scala version, such as {@code 2.12.18}
  * @param java the major Java version, such as 17

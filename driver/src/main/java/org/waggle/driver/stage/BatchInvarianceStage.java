@@ -10,7 +10,11 @@ import org.waggle.driver.spark.TaskGpus;
 import org.waggle.executor.engine.ComputeSettings;
 import org.waggle.executor.policy.Modality;
 
-/** Tests whether sampling is batch-invariant, meaning that a sequence's log-probabilities do not depend on its batch. The test decodes a few tokens with a shallow model, and takes a fraction of a second. That model has the trained model's width, up to a cap. */
+/**
+ * Tests whether sampling is batch-invariant, meaning that a sequence's log-probabilities do not depend on its batch.
+ * The test decodes a few tokens with a shallow model, and takes a fraction of a second. That model has the trained
+ * model's width, up to a cap.
+ */
 public final class BatchInvarianceStage {
     private BatchInvarianceStage() {}
 

@@ -12,7 +12,10 @@ import scala.Tuple2;
 
 /** Groups a task's rows into Arrow batches by destination partition (bucket). */
 public final class Batches {
-    /** The size limit in bytes for the attachments, such as images, of one Arrow batch. A new batch is started beyond it, because each batch must fit in one array. */
+    /**
+     * The size limit in bytes for the attachments, such as images, of one Arrow batch. A new batch is started beyond
+     * it, because each batch must fit in one array.
+     */
     private static final long ATTACHED_BYTES = 64L << 20;
 
     private Batches() {}
@@ -36,13 +39,19 @@ public final class Batches {
         return batches;
     }
 
-    /** Encodes rows that have no attachments as one Arrow batch per destination partition ({@code bucket}), preserving their order. */
+    /**
+     * Encodes rows that have no attachments as one Arrow batch per destination partition ({@code bucket}), preserving
+     * their order.
+     */
     public static <T> Iterator<Tuple2<Integer, ArrowBatch>> byBucket(
             List<T> rows, Function<T, Integer> bucket, Function<List<T>, ArrowBatch> encode) {
         return byBucket(rows, bucket, row -> 0, encode);
     }
 
-    /** Groups rows by destination partition ({@code bucket}), preserving their order. Each partition's rows are {@link #split} into Arrow batches. */
+    /**
+     * Groups rows by destination partition ({@code bucket}), preserving their order. Each partition's rows are
+     * {@link #split} into Arrow batches.
+     */
     public static <T> Iterator<Tuple2<Integer, ArrowBatch>> byBucket(
             List<T> rows,
             Function<T, Integer> bucket,

@@ -94,9 +94,13 @@ public final class GradientStage {
                 transfer);
     }
 
-    /** Sums the lanes' gradients shard by shard, and waits for the result.
-     * @param policies the policies being trained; each shard is summed next to its optimizer state, where the update needs it
-     * @param parts computes each lane's contribution to each shard, and registers it with the gradient transfer that it is given
+    /**
+     * Sums the lanes' gradients shard by shard, and waits for the result.
+     *
+     * @param policies the policies being trained; each shard is summed next to its optimizer state, where the update
+     *     needs it
+     * @param parts computes each lane's contribution to each shard, and registers it with the gradient transfer that it
+     *     is given
      */
     public Gradient reduce(
             Policies policies, Function<LocalGradientTransfer, JavaRDD<Tuple2<Integer, GradientShard>>> parts) {

@@ -37,7 +37,10 @@ record HeldOutSampling(RunContext context) {
                         stage.served(worker, requests, servers, policies, afterTrainerScores(notes)), collect));
     }
 
-    /** Wraps the group annotator {@code notes} so that the trainer first computes entropies and unfiltered log-probabilities, if they are needed. Inference servers return neither. */
+    /**
+     * Wraps the group annotator {@code notes} so that the trainer first computes entropies and unfiltered
+     * log-probabilities, if they are needed. Inference servers return neither.
+     */
     private RolloutStage.Notes afterTrainerScores(RolloutStage.Notes notes) {
         boolean wantsEntropies = context.recipe().rollouts() instanceof RolloutsRecipe.Vllm vllm && vllm.entropies();
         if (RolloutStage.NO_NOTES.equals(notes) && !wantsEntropies) {

@@ -18,7 +18,10 @@ interface LaneReference extends Serializable {
      */
     <R> R use(int node, List<Iterable<WeightShard>> weights, Function<@Nullable Policy, R> work);
 
-    /** Returns access to the reference policy, which is either stored in the training state or is the frozen base model of a LoRA adapter. */
+    /**
+     * Returns access to the reference policy, which is either stored in the training state or is the frozen base model
+     * of a LoRA adapter.
+     */
     static LaneReference of(RunContext context, Policies policies, ReferenceRecipe recipe) {
         return new Gathered(PolicyGather.ofReference(context, policies), recipe instanceof ReferenceRecipe.Base);
     }

@@ -65,7 +65,10 @@ public final class LearnStage {
         return rewards.get(node);
     }
 
-    /** Returns the learned rewards' updated states, computed from the Arrow batches of the step's sampled and scored groups. */
+    /**
+     * Returns the learned rewards' updated states, computed from the Arrow batches of the step's sampled and scored
+     * groups.
+     */
     public SortedMap<String, byte[]> run(JavaRDD<ArrowBatch> scored) {
         String run = context.run();
         SortedMap<String, byte[]> next = new TreeMap<>();

@@ -31,7 +31,10 @@ public final class PreviewStage {
 
     private static final int MAX_TOKENS = 128;
 
-    /** Size limit in bytes for the extra copy of the weights that decoding needs. It applies to runs whose memory plan includes no generation. Above the limit, executors generate no previews. */
+    /**
+     * Size limit in bytes for the extra copy of the weights that decoding needs. It applies to runs whose memory plan
+     * includes no generation. Above the limit, executors generate no previews.
+     */
     private static final long UNPLANNED_BYTES = 2L << 30;
 
     private final RunContext context;

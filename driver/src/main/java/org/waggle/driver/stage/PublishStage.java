@@ -84,7 +84,10 @@ public final class PublishStage {
                 .anyMatch(settings -> settings.temperature() != 1 || settings.excludesTokens());
     }
 
-    /** Returns the prompt tokens used to verify the inference servers: the task's first prompt, or fixed tokens if the task has no prompts, as in SFT on plain text. */
+    /**
+     * Returns the prompt tokens used to verify the inference servers: the task's first prompt, or fixed tokens if the
+     * task has no prompts, as in SFT on plain text.
+     */
     int[] probePrompt() {
         ModelSpec spec = context.specs().get(0);
         Optional<Problem> first = context.task(0)

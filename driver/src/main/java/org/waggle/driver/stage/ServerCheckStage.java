@@ -37,7 +37,11 @@ record ServerCheckStage(RunContext context) {
                 .findFirst();
     }
 
-    /** Scores the probe sequence, with which the servers are verified, under both the unquantized model and the trainer's quantized base. The unquantized model goes first, so that its device memory is freed before the base is loaded. */
+    /**
+     * Scores the probe sequence, with which the servers are verified, under both the unquantized model and the
+     * trainer's quantized base. The unquantized model goes first, so that its device memory is freed before the base is
+     * loaded.
+     */
     private static Optional<QuantizationProbe> probeHere(PolicyGather gather, int[] prompt) {
         NodeModels nodes = gather.nodes().value();
         ComputeSettings settings = ComputeSettings.of(gather.engine(), TaskGpus.ofTask());

@@ -28,8 +28,11 @@ import org.waggle.executor.policy.ModelSpec;
 public record ShardUpdate(
         List<AdamW> optimizers, double[] scales, double[] learningRates, List<Head> heads, ShardLayout layout)
         implements Serializable {
-    /** The position and learning rate of a value head.
-     * @param from index of the head's first weight in the flat weight vector; the vector's length if there is no value head
+    /**
+     * The position and learning rate of a value head.
+     *
+     * @param from index of the head's first weight in the flat weight vector; the vector's length if there is no value
+     *     head
      * @param rateFactor the head's learning rate divided by the learning rate of the other weights
      */
     public record Head(long from, double rateFactor) implements Serializable {}

@@ -32,7 +32,10 @@ public final class StopSignal {
         return new StopSignal(() -> {});
     }
 
-    /** Requests a stop and interrupts the current work. If the step is already committed to finishing, the stop is deferred instead. */
+    /**
+     * Requests a stop and interrupts the current work. If the step is already committed to finishing, the stop is
+     * deferred instead.
+     */
     public synchronized void request() {
         requested = true;
         if (!committed) {

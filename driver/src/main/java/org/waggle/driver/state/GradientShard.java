@@ -68,12 +68,16 @@ public final class GradientShard implements Serializable {
         }
     }
 
-    /** Returns this shard, marked so that serialization writes only the given in-process handle instead of the values. */
+    /**
+     * Returns this shard, marked so that serialization writes only the given in-process handle instead of the values.
+     */
     GradientShard travellingAs(Ticket ticket) {
         return new GradientShard(lane, values, transport, sums, ticket);
     }
 
-    /** Returns the in-process handle that is serialized in place of this shard, or null if the values are serialized. */
+    /**
+     * Returns the in-process handle that is serialized in place of this shard, or null if the values are serialized.
+     */
     public @Nullable Ticket ticket() {
         return ticket;
     }

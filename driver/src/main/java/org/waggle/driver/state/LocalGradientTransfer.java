@@ -8,7 +8,10 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.atomic.AtomicLong;
 
-/** Passes one update's gradients by reference when all tasks run in one process. The shuffle carries only handles (tickets), which the receiving tasks exchange for the shards.
+/**
+ * Passes one update's gradients by reference when all tasks run in one process. The shuffle carries only handles
+ * (tickets), which the receiving tasks exchange for the shards.
+ *
  * @param number identifies this transfer within the process
  */
 public record LocalGradientTransfer(long number) implements Serializable {

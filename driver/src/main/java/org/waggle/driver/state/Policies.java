@@ -5,7 +5,10 @@ import java.util.List;
 import java.util.Optional;
 import org.apache.spark.api.java.JavaRDD;
 
-/** The training state of all policies at one version, as immutable RDDs. Partition {@code node · shards + shard} is one shard of one node. A node is one policy of a swarm, and ordinary training has a single node.
+/**
+ * The training state of all policies at one version, as immutable RDDs. Partition {@code node · shards + shard} is one
+ * shard of one node. A node is one policy of a swarm, and ordinary training has a single node.
+ *
  * @param version number of updates since the run began
  * @param momentUpdates number of updates to the optimizer moments since the phase began
  * @param weights the weights in compute precision, which the rollout and gradient stages gather

@@ -10,7 +10,10 @@ import org.waggle.executor.engine.DeviceValues;
 import org.waggle.executor.optimizer.GradientNorm;
 import org.waggle.executor.optimizer.GradientValues;
 
-/** One shard of the gradient, summed over all lanes (data-parallel workers). The lanes' contributions are added in lane order, regardless of their arrival order. */
+/**
+ * One shard of the gradient, summed over all lanes (data-parallel workers). The lanes' contributions are added in lane
+ * order, regardless of their arrival order.
+ */
 public final class ReducedShard implements Serializable {
     private static final int PIECE = 1 << 13;
 

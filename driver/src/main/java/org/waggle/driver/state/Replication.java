@@ -60,7 +60,10 @@ public final class Replication {
         return reason;
     }
 
-    /** Chooses the number of replicas if {@code engine.state-replicas} is {@code auto}. A second replica is kept only if copying the state is cheap relative to an update.
+    /**
+     * Chooses the number of replicas if {@code engine.state-replicas} is {@code auto}. A second replica is kept only if
+     * copying the state is cheap relative to an update.
+     *
      * @param updateSeconds step time per update, including sampling; infinite if steps make no updates
      * @param cores total number of cores of all executors
      */
@@ -74,7 +77,10 @@ public final class Replication {
         }
     }
 
-    /** Forces two replicas regardless of cost until the next {@link #choose}, if {@code engine.state-replicas} is {@code auto}. */
+    /**
+     * Forces two replicas regardless of cost until the next {@link #choose}, if {@code engine.state-replicas} is
+     * {@code auto}.
+     */
     public void requireTwo(String why) {
         if (isAuto) {
             replicas = 2;

@@ -15,7 +15,10 @@ import org.waggle.common.data.WeightedSums;
 import org.waggle.common.recipe.GradientTransport;
 import org.waggle.executor.optimizer.OptimizerShard;
 
-/** The binary encodings of shards in Spark's shuffles and cached blocks. Both Kryo and Java serialization stream these encodings, since a user's own session may use either. Nothing that outlives a session is stored this way. */
+/**
+ * The binary encodings of shards in Spark's shuffles and cached blocks. Both Kryo and Java serialization stream these
+ * encodings, since a user's own session may use either. Nothing that outlives a session is stored this way.
+ */
 public enum ShardCodec {
     /** Encodes a {@link WeightShard} in its compute precision. */
     WEIGHTS {
@@ -120,7 +123,10 @@ public enum ShardCodec {
     /** Writes a shard of this codec's type. */
     public abstract void write(DataOutput output, Object value) throws IOException;
 
-    /** Reads a shard. The caller owns the shard's arrays exclusively, unless it is a gradient shard that was passed by reference within the process. */
+    /**
+     * Reads a shard. The caller owns the shard's arrays exclusively, unless it is a gradient shard that was passed by
+     * reference within the process.
+     */
     public abstract Object read(DataInput input) throws IOException;
 
     /** Returns the object that a shard's {@code writeReplace} passes to Java serialization. */

@@ -30,7 +30,10 @@ public sealed interface StateStorage extends Serializable {
         return shard;
     }
 
-    /** Returns the weights and optimizer moments that the caller may modify in place to produce the shard's next version. */
+    /**
+     * Returns the weights and optimizer moments that the caller may modify in place to produce the shard's next
+     * version.
+     */
     TrainedShard next(StateShard shard);
 
     /** Returns a shard's weights and moments after one update. */

@@ -12,7 +12,10 @@ import org.waggle.common.weights.TensorSpec;
 import org.waggle.executor.model.FloatBytes;
 import org.waggle.executor.optimizer.OptimizerShard;
 
-/** The AdamW moments in a checkpoint: one file per shard, with PyTorch's tensor names. A file's {@code step} entry is the number of updates accumulated in the moments.
+/**
+ * The AdamW moments in a checkpoint: one file per shard, with PyTorch's tensor names. A file's {@code step} entry is
+ * the number of updates accumulated in the moments.
+ *
  * @param hadoop Hadoop's settings
  * @param folder folder of the checkpoint
  * @param nodes names of the nodes' models, [nodes]

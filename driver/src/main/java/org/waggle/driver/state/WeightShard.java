@@ -80,7 +80,10 @@ public sealed interface WeightShard extends Serializable {
         };
     }
 
-    /** A shard whose master weights are in device memory. A policy loads them with an on-device copy, while other readers get a copy in host memory.
+    /**
+     * A shard whose master weights are in device memory. A policy loads them with an on-device copy, while other
+     * readers get a copy in host memory.
+     *
      * @param master float32 weights, [length]
      */
     record OnDevice(Precision precision, int index, long offset, DeviceValues master) implements WeightShard {

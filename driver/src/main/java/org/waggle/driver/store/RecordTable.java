@@ -13,7 +13,9 @@ import org.apache.parquet.schema.MessageTypeParser;
 import org.waggle.common.data.Records;
 import org.waggle.common.storage.Storage;
 
-/** A Parquet table of Java records, partitioned by step. Each record component is a column, named in snake_case.
+/**
+ * A Parquet table of Java records, partitioned by step. Each record component is a column, named in snake_case.
+ *
  * @param root the table's folder
  */
 public record RecordTable(Storage storage, Path root) {

@@ -74,7 +74,10 @@ public final class RolloutReader {
         return chats.isEmpty() ? Chat.NONE : chats.get(0);
     }
 
-    /** Returns the episode transcripts of a sample's group, by sample index. The map is empty for single-turn completions. */
+    /**
+     * Returns the episode transcripts of a sample's group, by sample index. The map is empty for single-turn
+     * completions.
+     */
     public SortedMap<Integer, Trajectory> episodes(StoredSample sample) {
         SortedMap<Integer, Trajectory> episodes = new TreeMap<>();
         table.parts(sample.step())
@@ -89,7 +92,10 @@ public final class RolloutReader {
         return episodes;
     }
 
-    /** Returns the non-text outputs, such as images, of a sample's group by sample index. The map is empty for text completions. */
+    /**
+     * Returns the non-text outputs, such as images, of a sample's group by sample index. The map is empty for text
+     * completions.
+     */
     public SortedMap<Integer, Attachment> outputs(StoredSample sample) {
         SortedMap<Integer, Attachment> outputs = new TreeMap<>();
         new OutputTable(table)

@@ -6,7 +6,9 @@ import org.waggle.common.recipe.PhaseRecipe;
 import org.waggle.common.spi.Draw;
 import org.waggle.driver.metrics.MetricsLine;
 
-/** The results of a swarm's past rounds of rollout sharing, including rounds before a resume.
+/**
+ * The results of a swarm's past rounds of rollout sharing, including rounds before a resume.
+ *
  * @param nodes number of nodes of the run
  * @param lines metrics of all steps so far
  */

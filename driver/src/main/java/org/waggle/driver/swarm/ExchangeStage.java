@@ -28,7 +28,11 @@ import org.waggle.executor.swarm.ExchangeWorker.Examined;
 import org.waggle.executor.swarm.ExternalScoring;
 import scala.Tuple2;
 
-/** Processes the groups of completions that swarm nodes receive from their peers, in two Spark stages. In the "exchange" stage, each node rescores the offered text with its own rewards and accepts some groups. In the "arrival" stage, the node's policy computes the token log-probabilities of the accepted groups. */
+/**
+ * Processes the groups of completions that swarm nodes receive from their peers, in two Spark stages. In the "exchange"
+ * stage, each node rescores the offered text with its own rewards and accepts some groups. In the "arrival" stage, the
+ * node's policy computes the token log-probabilities of the accepted groups.
+ */
 final class ExchangeStage {
     private final RunContext context;
     private final Placement placement;

@@ -93,7 +93,10 @@ final class OfferStage {
         return shared;
     }
 
-    /** Converts scored groups to the text-only form that is shared with peers. Runs in the Spark tasks that hold the groups. */
+    /**
+     * Converts scored groups to the text-only form that is shared with peers. Runs in the Spark tasks that hold the
+     * groups.
+     */
     private record Sender(List<String> names, boolean withLogp) implements Serializable {
         Iterator<Tuple2<Integer, ArrowBatch>> send(Iterator<ArrowBatch> batches, List<List<GroupId>> wanted) {
             List<Tuple2<Integer, SharedGroup>> sent = new ArrayList<>();

@@ -78,7 +78,10 @@ final class RemotePeers implements Peers {
                 String.join(", ", recipe.rewards().keySet()));
     }
 
-    /** Returns the tasks that verify the problems a node receives from peers, keyed by task type. They are the node's training task and, if it has the same type, the evaluation task, so that held-out problems are rejected. */
+    /**
+     * Returns the tasks that verify the problems a node receives from peers, keyed by task type. They are the node's
+     * training task and, if it has the same type, the evaluation task, so that held-out problems are rejected.
+     */
     private static Map<String, List<Task>> tasks(RunContext context, int node) {
         Task own = context.nodeRecipes().get(node).task();
         Task evaluated = context.recipe().task();

@@ -22,7 +22,9 @@ interface Sharing extends Exchange.Opener {
     /** Returns the maximum number of groups that a node examines per round. */
     int limit();
 
-    /** Returns the maximum length of a completion from a peer, as a multiple of the receiving node's {@code max-tokens}. */
+    /**
+     * Returns the maximum length of a completion from a peer, as a multiple of the receiving node's {@code max-tokens}.
+     */
     double lengthFactor();
 
     /** Returns the off-policy correction for external completions. */

@@ -37,7 +37,9 @@ record Requests(
     /** Computes the maximum completion length for a request. */
     @FunctionalInterface
     interface Limit {
-        /** Returns the maximum completion length for the request, in tokens.
+        /**
+         * Returns the maximum completion length for the request, in tokens.
+         *
          * @throws BadRow if the request cannot be served
          */
         int maxTokens(Request request) throws BadRow;

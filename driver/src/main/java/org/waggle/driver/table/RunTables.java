@@ -20,7 +20,10 @@ import org.waggle.driver.store.RolloutTable;
 import org.waggle.executor.model.RunFolders;
 import org.waggle.executor.task.Query;
 
-/** Exposes a run's metrics and rollouts as DataFrames, and copies the files of the RL environment that its model may need for inference. */
+/**
+ * Exposes a run's metrics and rollouts as DataFrames, and copies the files of the RL environment that its model may
+ * need for inference.
+ */
 public final class RunTables {
     private final SparkSession spark;
     private final Storage storage;

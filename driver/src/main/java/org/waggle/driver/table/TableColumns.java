@@ -42,7 +42,10 @@ record TableColumns(StructType schema, SQLConf conf) {
         }
     }
 
-    /** Returns a reference to the column with exactly this name, even if the name contains special characters such as dots. */
+    /**
+     * Returns a reference to the column with exactly this name, even if the name contains special characters such as
+     * dots.
+     */
     static Column column(String name) {
         return functions.col("`" + name.replace("`", "``") + "`");
     }
@@ -109,7 +112,9 @@ record TableColumns(StructType schema, SQLConf conf) {
                 : input(name);
     }
 
-    /** Returns the top-level column that holds the values at a column path, resolving the path as training does.
+    /**
+     * Returns the top-level column that holds the values at a column path, resolving the path as training does.
+     *
      * @throws RunException if the path is ambiguous
      */
     Optional<StructField> holder(String path) {

@@ -25,7 +25,9 @@ import org.waggle.executor.inference.InferenceModel;
 import org.waggle.executor.prompt.ChatTemplate;
 import org.waggle.executor.task.RowTask;
 
-/** The columns of a table that batch inference reads.
+/**
+ * The columns of a table that batch inference reads.
+ *
  * @param roles the column name for each role, such as the prompt or the ground truth
  * @param others additional columns to read
  */
@@ -74,14 +76,20 @@ record TableInputs(TableColumns table, InferenceModel model, Map<String, String>
                         Stream.concat(others.stream(), Stream.of(column)).toList());
     }
 
-    /** Returns only the inputs needed to build prompts, dropping the column roles that only rewards and environments read. */
+    /**
+     * Returns only the inputs needed to build prompts, dropping the column roles that only rewards and environments
+     * read.
+     */
     TableInputs ofPrompts() {
         Map<String, String> kept = InferenceRows.promptInputs(roles);
         roles.keySet().stream().filter(TableRoles::isPrompt).forEach(role -> kept.put(role, roles.get(role)));
         return new TableInputs(table, model, kept, others);
     }
 
-    /** Returns the name of the prompt column. It is empty for preference pairs whose prompt is the shared prefix of the two texts. */
+    /**
+     * Returns the name of the prompt column. It is empty for preference pairs whose prompt is the shared prefix of the
+     * two texts.
+     */
     String prompt() {
         return roles.getOrDefault(RowTask.PROMPT, roles.getOrDefault(RowTask.MESSAGES, ""));
     }
@@ -100,7 +108,10 @@ record TableInputs(TableColumns table, InferenceModel model, Map<String, String>
         }
     }
 
-    /** Returns the reader that builds prompts from rows. If the rows start episodes, the model's prefilled start of the completion is left out, as in training. */
+    /**
+     * Returns the reader that builds prompts from rows. If the rows start episodes, the model's prefilled start of the
+     * completion is left out, as in training.
+     */
     InferenceRows rows(RequiredColumns required) {
         Map<String, String> parts = new TreeMap<>(roles);
         parts.keySet().removeIf(TableRoles::isPrompt);

@@ -17,7 +17,10 @@ import org.waggle.driver.dataset.source.TableSchemaInference;
 import org.waggle.driver.table.TableColumns.Resolved;
 import org.waggle.executor.task.RowTask;
 
-/** Assigns roles, such as prompt or ground truth, to the columns of a table through {@link TableSchemaInference}. Used for both training and inference. */
+/**
+ * Assigns roles, such as prompt or ground truth, to the columns of a table through {@link TableSchemaInference}. Used
+ * for both training and inference.
+ */
 record TableRoles(TableColumns table) {
     /** The text that error messages use for the table in place of a file path. */
     static final String PATH = "of the table";
@@ -142,7 +145,10 @@ record TableRoles(TableColumns table) {
         return roles;
     }
 
-    /** Hides from role inference the columns that a column path refers to, by replacing their entries in {@code names} with placeholders. Returns whether any column matched. */
+    /**
+     * Hides from role inference the columns that a column path refers to, by replacing their entries in {@code names}
+     * with placeholders. Returns whether any column matched.
+     */
     private static boolean hide(String[] names, String path) {
         int[] found = IntStream.range(0, names.length)
                 .filter(i -> names[i].strip().equalsIgnoreCase(path.strip())

@@ -53,7 +53,10 @@ public record TableTraining(String recipe, List<String> overrides, String run) {
         overrides = List.copyOf(overrides);
     }
 
-    /** Returns a folder for a new run: {@code run} itself, or {@code run} with a number appended if that folder already holds a run. */
+    /**
+     * Returns a folder for a new run: {@code run} itself, or {@code run} with a number appended if that folder already
+     * holds a run.
+     */
     public static String free(SparkSession spark, String run) {
         Storage storage = new Storage(spark.sparkContext().hadoopConfiguration());
         return Storage.shown(new RunFolder(storage.qualified(run)).free(storage).root());

@@ -8,7 +8,10 @@ import org.apache.spark.sql.internal.SQLConf;
 import org.apache.spark.sql.types.StructType;
 import org.waggle.driver.dataset.source.TableSchemaInference;
 
-/** Chooses the default input and output columns for batch inference. The input defaults to the prompt column that the model was trained on. */
+/**
+ * Chooses the default input and output columns for batch inference. The input defaults to the prompt column that the
+ * model was trained on.
+ */
 public final class TrainedColumns {
     /**
      * The default input column of a model whose training column is unknown. This name means that the column is

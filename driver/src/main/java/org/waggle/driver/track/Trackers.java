@@ -38,7 +38,10 @@ public final class Trackers {
     /** Number of samples logged for a step. */
     private static final int SAMPLES = 8;
 
-    /** The approximate number of steps per phase at which sample completions are logged, including the phase's first and last step. */
+    /**
+     * The approximate number of steps per phase at which sample completions are logged, including the phase's first and
+     * last step.
+     */
     private static final int TIMES = 10;
 
     /** Shutdown hook priority, high enough to run before Spark stops and Hadoop closes its file systems. */

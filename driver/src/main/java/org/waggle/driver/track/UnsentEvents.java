@@ -9,7 +9,10 @@ import java.util.Set;
 final class UnsentEvents {
     private UnsentEvents() {}
 
-    /** Returns a summary of the unsent events for the user, such as {@code steps 12 to 40, samples, the model}; empty if there are none. */
+    /**
+     * Returns a summary of the unsent events for the user, such as {@code steps 12 to 40, samples, the model}; empty if
+     * there are none.
+     */
     static String text(Collection<TrackerEvent> events) {
         Set<String> parts = new LinkedHashSet<>();
         IntSummaryStatistics steps = events.stream()

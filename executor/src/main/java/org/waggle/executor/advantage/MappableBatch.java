@@ -5,7 +5,10 @@ import java.util.List;
 import org.waggle.common.data.ScoredGroup;
 import org.waggle.common.spi.Batch;
 
-/** A batch that can apply an arbitrary function to each of its scored groups. Every batch in a training run implements this interface. */
+/**
+ * A batch that can apply an arbitrary function to each of its scored groups. Every batch in a training run implements
+ * this interface.
+ */
 public interface MappableBatch extends Batch {
     /** A small, serializable statistic of a group, evaluated on executors. */
     @FunctionalInterface

@@ -2,7 +2,10 @@ package org.waggle.executor.advantage;
 
 import org.waggle.common.data.ScoredGroup;
 
-/** Generalized advantage estimation, with advantages divided by the standard deviation of the batch's returns, so that no loss depends on the scale of the rewards. */
+/**
+ * Generalized advantage estimation, with advantages divided by the standard deviation of the batch's returns, so that
+ * no loss depends on the scale of the rewards.
+ */
 record NormalizedGae(GeneralizedAdvantage gae, ValueScale scale) implements CriticEstimator {
     @Override
     public float[][] estimate(ScoredGroup group) {

@@ -27,7 +27,11 @@ record ValueScale(double[] baselines, double deviation, double headWeight, doubl
         implements Serializable {
     private static final double ROUNDING = 1e-7;
 
-    /** Statistical moments, over the tokens of one turn, of the returns, the value head's outputs and the initial critic's scores. {@code sum} holds the moments of return plus initial score, from which the covariance of the two is derived. */
+    /**
+     * Statistical moments, over the tokens of one turn, of the returns, the value head's outputs and the initial
+     * critic's scores. {@code sum} holds the moments of return plus initial score, from which the covariance of the two
+     * is derived.
+     */
     private record Turn(Moments returns, Moments head, Moments initial, Moments sum) implements Serializable {
         Turn and(Turn other) {
             return new Turn(
@@ -49,7 +53,10 @@ record ValueScale(double[] baselines, double deviation, double headWeight, doubl
         return new ValueScale(baselines, Math.sqrt(ofReturns), headWeight, initialWeight);
     }
 
-    /** Returns the value estimate before each token of a completion from the batch, in the units of the returns, [tokens]. Masked tokens get 0. */
+    /**
+     * Returns the value estimate before each token of a completion from the batch, in the units of the returns,
+     * [tokens]. Masked tokens get 0.
+     */
     double[] values(Completion completion) {
         float[] initial = InitialValues.of(completion);
         float[] head = InitialValues.subtractedFrom(completion.trace().values(), completion);

@@ -7,7 +7,9 @@ import org.waggle.common.architecture.Network;
 import org.waggle.common.architecture.RotaryEmbedding;
 import org.waggle.common.architecture.Script;
 
-/** Declares the weights of standard decoder modules under Llama's names, which most decoders share.
+/**
+ * Declares the weights of standard decoder modules under Llama's names, which most decoders share.
+ *
  * @param config the model's configuration
  * @param hidden width of the residual stream
  */
@@ -48,7 +50,10 @@ record DecoderModules(ConfigNode config, int hidden) {
                 .activations(intermediate);
     }
 
-    /** Returns the name of the module that holds the LM head's weights: the embeddings if they are tied, else {@code lm_head}. */
+    /**
+     * Returns the name of the module that holds the LM head's weights: the embeddings if they are tied, else
+     * {@code lm_head}.
+     */
     String head(boolean isTiedByDefault) {
         return config.flag("tie_word_embeddings", isTiedByDefault) ? EMBEDDINGS : "lm_head";
     }

@@ -15,7 +15,10 @@ import org.waggle.common.architecture.Script;
  * @param heads number of attention heads
  */
 record EncoderSizes(int hidden, int intermediate, int heads) {
-    /** Reads the sizes from a {@code config.json} that uses BERT's key names. Absent keys take their values from {@code defaults}. */
+    /**
+     * Reads the sizes from a {@code config.json} that uses BERT's key names. Absent keys take their values from
+     * {@code defaults}.
+     */
     static EncoderSizes of(ConfigNode config, EncoderSizes defaults) {
         return defaults.overridden(config, "hidden_size", "intermediate_size", "num_attention_heads");
     }
@@ -42,7 +45,10 @@ record EncoderSizes(int hidden, int intermediate, int heads) {
         return new Attention(heads, heads, hidden / heads);
     }
 
-    /** Declares the embedding tables and their layer norm, with {@code prefix} before each weight name. The position or token-type table is omitted if its size is 0. */
+    /**
+     * Declares the embedding tables and their layer norm, with {@code prefix} before each weight name. The position or
+     * token-type table is omitted if its size is 0.
+     */
     void embeddings(Network.Builder network, String prefix, int vocabulary, int positions, int types) {
         Block.Builder outer = network.alias(prefix, "").outer();
         outer.embedding(prefix + "embeddings.word_embeddings", vocabulary, hidden);

@@ -45,7 +45,10 @@ record GatedDeltaNet(int keyHeads, int keySize, int valueHeads, int valueSize, i
                 .activations(activations());
     }
 
-    /** Returns the number of activation values per token that autograd saves, not counting the projections' inputs and outputs. */
+    /**
+     * Returns the number of activation values per token that autograd saves, not counting the projections' inputs and
+     * outputs.
+     */
     private long activations() {
         long convolution = 2L * channels();
         long deltaRule = valueHeads * (3L * keySize + 5L * valueSize + 9L * CHUNK_TOKENS) + matrices() / CHUNK_TOKENS;

@@ -16,7 +16,11 @@ import org.waggle.executor.engine.tuned.DecoderVariant;
 import org.waggle.executor.engine.tuned.DecoderVariant.Multipliers;
 import org.waggle.executor.engine.tuned.OptionalParameter;
 
-/** A decoder family that runs on the engine's tuned path, which has a hand-written backward pass. Its layers are Llama's, apart from weight names, attention masks, RoPE tables or constants. Subclasses override the parts that differ. */
+/**
+ * A decoder family that runs on the engine's tuned path, which has a hand-written backward pass. Its layers are
+ * Llama's, apart from weight names, attention masks, RoPE tables or constants. Subclasses override the parts that
+ * differ.
+ */
 abstract class LlamaFamily implements Architecture {
     static final String POSITIONS = "max_position_embeddings";
     static final String KEY_VALUE_HEADS = "num_key_value_heads";

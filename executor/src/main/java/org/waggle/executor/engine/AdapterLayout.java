@@ -82,7 +82,10 @@ public final class AdapterLayout {
         return size;
     }
 
-    /** Returns the offset, rows and columns of each adapted base matrix W and of its LoRA factors A and B, [targets * 9]. */
+    /**
+     * Returns the offset, rows and columns of each adapted base matrix W and of its LoRA factors A and B, [targets *
+     * 9].
+     */
     public long[] cuts() {
         return cuts(targets.stream().flatMap(target -> Stream.of(target.base(), target.a(), target.b())));
     }
@@ -113,7 +116,10 @@ public final class AdapterLayout {
                 .toArray();
     }
 
-    /** Returns, for each adapted base matrix, the index of the fused matrix that contains it and its first row there, [targets * 2]. See {@link ParameterLayout#place}. */
+    /**
+     * Returns, for each adapted base matrix, the index of the fused matrix that contains it and its first row there,
+     * [targets * 2]. See {@link ParameterLayout#place}.
+     */
     public long[] places(ParameterLayout ofBase) {
         return targets.stream()
                 .flatMapToLong(target -> LongStream.of(ofBase.place(target.base())))

@@ -3,10 +3,14 @@ package org.waggle.executor.engine;
 import java.util.Arrays;
 import java.util.stream.IntStream;
 
-/** A token batch packed for an encoder model. Sequences share no prompts. Each sequence omits its last token, which is only a prediction target.
+/**
+ * A token batch packed for an encoder model. Sequences share no prompts. Each sequence omits its last token, which is
+ * only a prediction target.
+ *
  * @param packed the packed sequences
  * @param selection [2, N]: for each scored token, the index of its sequence and its token id
- * @param types token type ids, [T]: 0 up to and including a completion's first token, which ends the first segment; then 1
+ * @param types token type ids, [T]: 0 up to and including a completion's first token, which ends the first segment;
+ *     then 1
  */
 public record EncoderTokens(PackedTokens packed, int[] selection, int[] types) {
     /** Repacks a batch, with a copy of the prompt for each completion. */

@@ -96,7 +96,10 @@ public final class GpuMemory {
                         + (sequences + 1L) * shape.gpuPadding().stateTokens());
     }
 
-    /** Returns an upper bound on the GPU bytes that a forward and backward pass, or any scoring pass, needs for a micro-batch. {@code tokens} comes from {@link #microBatchTokens}. */
+    /**
+     * Returns an upper bound on the GPU bytes that a forward and backward pass, or any scoring pass, needs for a
+     * micro-batch. {@code tokens} comes from {@link #microBatchTokens}.
+     */
     public long training(Activations activations, long tokens, int headChunkTokens) {
         long saved = switch (activations) {
             case KEPT -> layers.saved();
@@ -109,12 +112,18 @@ public final class GpuMemory {
         return tokens * (saved + outer) + Math.max(layer, head + tokens * layers.inference());
     }
 
-    /** Returns how many bytes of the {@link #training} estimate are offloaded to host memory, assuming gradient checkpointing. */
+    /**
+     * Returns how many bytes of the {@link #training} estimate are offloaded to host memory, assuming gradient
+     * checkpointing.
+     */
     public long offloaded(Offload offload, long tokens) {
         return offload.movesActivations() ? tokens * layers.count() * stream() : 0;
     }
 
-    /** Returns an upper bound on the GPU bytes of a decoding session's temporary tensors, during prefill, appending tokens and decoding steps.
+    /**
+     * Returns an upper bound on the GPU bytes of a decoding session's temporary tensors, during prefill, appending
+     * tokens and decoding steps.
+     *
      * @param promptTokens length of the longest prompt
      * @param tokens length of the longest prompt plus completion
      */

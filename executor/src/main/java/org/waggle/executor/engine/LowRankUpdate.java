@@ -18,7 +18,10 @@ public final class LowRankUpdate implements AutoCloseable {
     private final PtNDArray product;
     private final float scale;
 
-    /** Computes the update on the CPU from the LoRA factors A [rank, inputs] and B [outputs, rank], both in row-major order. */
+    /**
+     * Computes the update on the CPU from the LoRA factors A [rank, inputs] and B [outputs, rank], both in row-major
+     * order.
+     */
     public LowRankUpdate(AdapterLayout.Target target, float[] a, float[] b, double scale) {
         this.scale = (float) scale;
         try (TorchArguments arguments = new TorchArguments()) {

@@ -13,7 +13,10 @@ public interface ModelShape extends Serializable {
     /** Returns the layout of the flat weight vector, which is the same in every process. */
     ParameterLayout layout();
 
-    /** Returns the module names that PEFT uses for the output layers. The parameter layout omits these layers if their weights are tied. */
+    /**
+     * Returns the module names that PEFT uses for the output layers. The parameter layout omits these layers if their
+     * weights are tied.
+     */
     default List<String> headModules() {
         return List.of();
     }
@@ -24,7 +27,10 @@ public interface ModelShape extends Serializable {
     /** Bounds the memory of training and sampling on a GPU. */
     GpuMemory gpuMemory(Precision precision);
 
-    /** Returns how padding tokens count against a micro-batch's token limit on a GPU, so that memory use stays within the {@link #gpuMemory} estimate. */
+    /**
+     * Returns how padding tokens count against a micro-batch's token limit on a GPU, so that memory use stays within
+     * the {@link #gpuMemory} estimate.
+     */
     default RowPadding gpuPadding() {
         return RowPadding.INDEX_ONLY;
     }

@@ -18,15 +18,24 @@ public final class PackedTokens {
     private final IntStream.Builder parentLengths = IntStream.builder();
     private int size;
 
-    /** The range of packed tokens that holds one root (a sequence from position 0) or one branch (a continuation of a root). */
+    /**
+     * The range of packed tokens that holds one root (a sequence from position 0) or one branch (a continuation of a
+     * root).
+     */
     private record Row(int start, int length) {
-        /** Returns the packed index of this row's token at position {@code column}. Positions beyond the row's end give its last token. */
+        /**
+         * Returns the packed index of this row's token at position {@code column}. Positions beyond the row's end give
+         * its last token.
+         */
         int token(int column) {
             return start + Math.min(column, length - 1);
         }
     }
 
-    /** Adds a root, which is a sequence that starts at position 0, and returns the packed index of its first token. All roots must be added before any continuation (branch). */
+    /**
+     * Adds a root, which is a sequence that starts at position 0, and returns the packed index of its first token. All
+     * roots must be added before any continuation (branch).
+     */
     int root(int[] tokens, int length) {
         if (!branches.isEmpty() || length == 0) {
             throw new IllegalArgumentException("Invalid root: %d tokens after %d branches (must be >= 1 after none)"
@@ -36,7 +45,10 @@ public final class PackedTokens {
         return add(tokens, length, 0);
     }
 
-    /** Adds tokens that continue the root sequence with the given index, as a completion continues its prompt. Returns the packed index of the first added token. */
+    /**
+     * Adds tokens that continue the root sequence with the given index, as a completion continues its prompt. Returns
+     * the packed index of the first added token.
+     */
     int branch(int root, int[] tokens, int length) {
         if (length > 0) {
             branches.add(new Row(size, length));
@@ -61,7 +73,10 @@ public final class PackedTokens {
         return size;
     }
 
-    /** Returns five sizes: the number of tokens T, the number of root sequences R, their padded length P, the number of branches (continuations of roots) C, and their padded length L. */
+    /**
+     * Returns five sizes: the number of tokens T, the number of root sequences R, their padded length P, the number of
+     * branches (continuations of roots) C, and their padded length L.
+     */
     public int[] sizes() {
         return new int[] {size, roots.size(), longest(roots), branches.size(), longest(branches)};
     }

@@ -29,7 +29,10 @@ public final class Padding {
         return roundUp(length, PROMPT);
     }
 
-    /** Returns the padded number of prompts in a prefill. The count is rounded up as by {@link #rows}, but only until the batch holds {@code MANY_ROWS} tokens. That size already exceeds the small-batch limit of {@link #fewRows}. */
+    /**
+     * Returns the padded number of prompts in a prefill. The count is rounded up as by {@link #rows}, but only until
+     * the batch holds {@code MANY_ROWS} tokens. That size already exceeds the small-batch limit of {@link #fewRows}.
+     */
     public static int prompts(int count, int paddedLength) {
         return Math.max(count, Math.min(rows(count), roundUp(MANY_ROWS, paddedLength) / paddedLength));
     }

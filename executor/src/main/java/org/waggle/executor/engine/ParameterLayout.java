@@ -35,7 +35,10 @@ public final class ParameterLayout {
             return shape.stream().mapToLong(Integer::longValue).reduce(1, (a, b) -> a * b);
         }
 
-        /** Returns whether this parameter belongs to the value or classification head. That head comes last in the flat vector of both a model and an adapter. */
+        /**
+         * Returns whether this parameter belongs to the value or classification head. That head comes last in the flat
+         * vector of both a model and an adapter.
+         */
         public boolean isValueHead() {
             return role == Role.CLASSIFIER;
         }
@@ -88,12 +91,18 @@ public final class ParameterLayout {
         return parameters;
     }
 
-    /** Returns the parameters in groups, one group per tensor that the TorchScript code receives. Fused parameters share a group. */
+    /**
+     * Returns the parameters in groups, one group per tensor that the TorchScript code receives. Fused parameters share
+     * a group.
+     */
     public List<List<Parameter>> groups() {
         return groups;
     }
 
-    /** Returns the index in {@link #groups} at which the value head starts, or the number of groups if there is no value head. */
+    /**
+     * Returns the index in {@link #groups} at which the value head starts, or the number of groups if there is no value
+     * head.
+     */
     public int valueHeadGroup() {
         return (int)
                 groups.stream().takeWhile(group -> !group.get(0).isValueHead()).count();
@@ -117,7 +126,10 @@ public final class ParameterLayout {
         return cuts.stream().flatMapToLong(Arrays::stream).toArray();
     }
 
-    /** Locates a layer's matrix among the fused matrices, of which each layer has four. Returns the index of the fused matrix that contains it, and the row at which it starts. */
+    /**
+     * Locates a layer's matrix among the fused matrices, of which each layer has four. Returns the index of the fused
+     * matrix that contains it, and the row at which it starts.
+     */
     long[] place(Parameter matrix) {
         // Start at -2 to skip the embedding matrix.
         long number = -2;

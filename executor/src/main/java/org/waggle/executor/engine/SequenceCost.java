@@ -16,7 +16,10 @@ public record SequenceCost(int shared, int own, RowPadding padding) {
                 sequence.promptTokens().length, Math.max(0, sequence.tokens().length - 1), RowPadding.IGNORED);
     }
 
-    /** Returns the number of tokens that a sequence costs in the given model, on the device that {@code settings} selects. */
+    /**
+     * Returns the number of tokens that a sequence costs in the given model, on the device that {@code settings}
+     * selects.
+     */
     public static SequenceCost of(TrainingSequence sequence, TextShape shape, ComputeSettings settings) {
         SequenceCost cost = settings.gpu().isPresent() ? onGpu(sequence, shape) : causal(sequence);
         return shape.isEncoder() ? new SequenceCost(0, cost.shared + cost.own, cost.padding) : cost;

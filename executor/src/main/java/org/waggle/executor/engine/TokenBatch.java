@@ -68,7 +68,10 @@ public final class TokenBatch {
         this.returnsHiddenStates = returnsHiddenStates;
     }
 
-    /** Returns a copy of this batch that carries the training sequences it was built from, for policies that need more than token ids. */
+    /**
+     * Returns a copy of this batch that carries the training sequences it was built from, for policies that need more
+     * than token ids.
+     */
     public TokenBatch with(Source other) {
         return new TokenBatch(this, other, returnsHiddenStates);
     }
@@ -86,7 +89,9 @@ public final class TokenBatch {
         return returnsHiddenStates;
     }
 
-    /** Returns the extra inputs for policies that need more than token ids. Outside training, they contain no sequences. */
+    /**
+     * Returns the extra inputs for policies that need more than token ids. Outside training, they contain no sequences.
+     */
     public Source source() {
         return source;
     }

@@ -41,7 +41,10 @@ record EpisodeCalls(PythonEnvironment spec, PythonCalls worker, Supplier<PythonP
         }
     }
 
-    /** Creates a worker request that identifies the environment. Within a worker, environments with equal settings share one pool of instances. */
+    /**
+     * Creates a worker request that identifies the environment. Within a worker, environments with equal settings share
+     * one pool of instances.
+     */
     ObjectNode withEnvironment(String convention) {
         return WorkerMessages.request(convention).put("environment", spec.definition());
     }

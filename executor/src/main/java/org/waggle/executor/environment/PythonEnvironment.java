@@ -11,7 +11,10 @@ import org.waggle.common.spi.Reward;
 import org.waggle.executor.python.PythonComponent;
 import org.waggle.executor.python.WorkerProgram;
 
-/** An environment defined in the user's Python code. A run {@link #bind binds} it to the run's stored copy of that code. Outside a run, the original Python file is read. */
+/**
+ * An environment defined in the user's Python code. A run {@link #bind binds} it to the run's stored copy of that code.
+ * Outside a run, the original Python file is read.
+ */
 public sealed interface PythonEnvironment extends Environment, PythonComponent permits TrlEnvironment, GymEnvironment {
     /** Returns the name of the class or function that creates instances; empty if there are only tools. */
     String factory();

@@ -62,7 +62,9 @@ final class PythonEpisode implements Episode, InstanceRelay.Owner {
         this.isKeptForRewards = isKeptForRewards;
     }
 
-    /** Starts an episode by resetting an environment instance with the seed of the episode's group.
+    /**
+     * Starts an episode by resetting an environment instance with the seed of the episode's group.
+     *
      * @param isKeptForRewards whether a finished episode keeps its instance until {@link #release}
      */
     static PythonEpisode open(

@@ -48,7 +48,10 @@ final class WorkerPool implements PythonCalls.Pool {
 
     private WorkerCost cost = new WorkerCost(0, 0);
 
-    /** The first call of a tool: the worker that runs it, and a future that completes once its memory use has been measured. */
+    /**
+     * The first call of a tool: the worker that runs it, and a future that completes once its memory use has been
+     * measured.
+     */
     private record Trial(Worker worker, CompletableFuture<Void> measured) {}
 
     /** A worker and the number of its open episodes. */
@@ -81,7 +84,10 @@ final class WorkerPool implements PythonCalls.Pool {
         return defined;
     }
 
-    /** Returns the names of the environment's synchronous calls: the tools that are not async, or the {@code step} method. Available only after {@link #assign}. */
+    /**
+     * Returns the names of the environment's synchronous calls: the tools that are not async, or the {@code step}
+     * method. Available only after {@link #assign}.
+     */
     Set<String> blocking() {
         return Objects.requireNonNull(blocking);
     }

@@ -14,7 +14,10 @@ import org.waggle.common.failure.RunException;
 import org.waggle.common.spi.Reward;
 import org.waggle.common.spi.StepContext;
 
-/** Scores an episode with the total reward that its environment gave. {@link Scores#steps} has each turn's reward, and the environment's final reward is added to the last turn's. */
+/**
+ * Scores an episode with the total reward that its environment gave. {@link Scores#steps} has each turn's reward, and
+ * the environment's final reward is added to the last turn's.
+ */
 @Doc("The sum of the environment's turn rewards and final rewards.")
 public record EnvironmentReward(
         @Default("''")

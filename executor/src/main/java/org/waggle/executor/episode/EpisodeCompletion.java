@@ -19,7 +19,9 @@ import org.waggle.executor.episode.PolicyAgent.SampledTurn;
 final class EpisodeCompletion {
     private EpisodeCompletion() {}
 
-    /** Joins an episode's turns into one completion.
+    /**
+     * Joins an episode's turns into one completion.
+     *
      * @param truncated number of observations that were truncated
      * @param filler the completion's only token, which is not trained on, if the episode failed before its first turn
      */

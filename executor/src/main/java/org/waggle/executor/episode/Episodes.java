@@ -36,7 +36,10 @@ import org.waggle.executor.rollout.OpenedTags;
 public record Episodes(
         Guarded<Environment> environment, EpisodeRecipe limits, SamplingSettings settings, int concurrency)
         implements GroupSampler {
-    /** The result of one episode: its prompt tokens, its completion and, if it could be opened, the environment's episode. */
+    /**
+     * The result of one episode: its prompt tokens, its completion and, if it could be opened, the environment's
+     * episode.
+     */
     private record Played(int[] prompt, Completion completion, Optional<Episode> episode) {
         boolean hasFailed() {
             return completion.extra().containsKey(Completion.EPISODE_FAILURE);

@@ -11,7 +11,10 @@ import org.waggle.executor.guard.Guarded;
 public final class Openings {
     private Openings() {}
 
-    /** Returns an episode's opening messages, by opening the episode and closing it again. The parameters are those of {@link Environment#open}.
+    /**
+     * Returns an episode's opening messages, by opening the episode and closing it again. The parameters are those of
+     * {@link Environment#open}.
+     *
      * @throws org.waggle.common.failure.RunException if the environment fails
      */
     public static Chat of(Guarded<Environment> environment, Problem problem, Seed group, int sample) {

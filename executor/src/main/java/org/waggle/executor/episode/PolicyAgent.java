@@ -31,7 +31,9 @@ final class PolicyAgent implements Agent, AutoCloseable {
     private @Nullable EpisodeFormat format;
     private Generator.@Nullable Sequence sequence;
 
-    /** The tokens of one sampled turn.
+    /**
+     * The tokens of one sampled turn.
+     *
      * @param bridge the tokens inserted between the previous turn and this one, such as observations
      */
     record SampledTurn(int[] bridge, Completion sampled) {}

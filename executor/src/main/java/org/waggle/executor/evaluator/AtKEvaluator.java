@@ -42,7 +42,10 @@ public interface AtKEvaluator extends Evaluator {
         return k().stream().map(this::name).collect(Collectors.toCollection(TreeSet::new));
     }
 
-    /** Returns the metric for each k that does not exceed the group's number of completions. Completions on which a reward failed do not count. */
+    /**
+     * Returns the metric for each k that does not exceed the group's number of completions. Completions on which a
+     * reward failed do not count.
+     */
     @Override
     default SortedMap<String, Double> measure(ScoredGroup group) {
         boolean[] right = right(group);

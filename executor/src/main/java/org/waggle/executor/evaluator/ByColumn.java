@@ -14,7 +14,10 @@ import org.waggle.common.data.ScoredGroup;
 import org.waggle.common.failure.Check;
 import org.waggle.common.spi.Evaluator;
 
-/** Reports another evaluator's metrics both overall and per value of a dataset column. For example, {@code bf/pass@1} is pass@1 over the problems whose column value is {@code bf}. */
+/**
+ * Reports another evaluator's metrics both overall and per value of a dataset column. For example, {@code bf/pass@1} is
+ * pass@1 over the problems whose column value is {@code bf}.
+ */
 @Doc("Reports another evaluator's metrics overall and per value of a column, such as bf/pass@1.")
 public record ByColumn(
         @Doc("Column to group by, such as kind in the reasoning-gym task.")

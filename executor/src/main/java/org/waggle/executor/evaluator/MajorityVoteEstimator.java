@@ -2,11 +2,13 @@ package org.waggle.executor.evaluator;
 
 import java.util.List;
 
-/** Computes the accuracy of a majority vote among k of n completions, averaged over all subsets of size k:
+/**
+ * Computes the accuracy of a majority vote among k of n completions, averaged over all subsets of size k:
  *
  * <pre>maj@k = Σ_a right(a) Σ_j C(c_a, j) Σ_t W(k - j, t) / (t + 1) / C(n, k)</pre>
  *
- * Here c_a is the number of votes for answer a among all n. W(m, t) is the number of ways to choose m of the other completions so that no other answer has more than j votes and exactly t have j.
+ * Here c_a is the number of votes for answer a among all n. W(m, t) is the number of ways to choose m of the other
+ * completions so that no other answer has more than j votes and exactly t have j.
  *
  * @param completions n, including completions without an answer
  * @param answers the distinct answers, with their votes
@@ -37,7 +39,10 @@ record MajorityVoteEstimator(int completions, List<Answer> answers) {
         return favourable / binomial(completions, k);
     }
 
-    /** Counts the ways to choose {@code rest} other completions so that the answer at index {@code winner} wins with {@code votes} votes. Ties count fractionally. */
+    /**
+     * Counts the ways to choose {@code rest} other completions so that the answer at index {@code winner} wins with
+     * {@code votes} votes. Ties count fractionally.
+     */
     private double won(int winner, int votes, int rest) {
         double[][] ways = new double[rest + 1][answers.size() + 1];
         ways[0][0] = 1;
@@ -56,7 +61,10 @@ record MajorityVoteEstimator(int completions, List<Answer> answers) {
         return won;
     }
 
-    /** Adds one rival answer to the table of subset counts, [completions chosen][answers tied with the winner]. At most {@code max} of the rival's {@code votes} completions may be chosen. */
+    /**
+     * Adds one rival answer to the table of subset counts, [completions chosen][answers tied with the winner]. At most
+     * {@code max} of the rival's {@code votes} completions may be chosen.
+     */
     private static double[][] with(double[][] before, int votes, int max) {
         double[][] after = new double[before.length][before[0].length];
         for (int chosen = 0; chosen < before.length; chosen++) {

@@ -29,7 +29,9 @@ public record CompletionEncoder(Prompts prompts) {
         return truncated(problem, prompts.conversation(problem, text));
     }
 
-    /** Returns the training sequences of an SFT example. There are several if the example packs several dataset rows. */
+    /**
+     * Returns the training sequences of an SFT example. There are several if the example packs several dataset rows.
+     */
     public List<TrainingSequence> demonstration(Problem problem, String text) {
         List<TrainingSequence> stored = stored(problem);
         return stored.isEmpty() ? List.of(conversation(problem, text)) : stored;

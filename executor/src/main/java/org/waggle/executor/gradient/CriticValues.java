@@ -30,7 +30,10 @@ public record CriticValues(int microBatchTokens) implements Serializable {
                 .toArray(float[][]::new);
     }
 
-    /** Returns the value head's own output, excluding the contribution of any frozen initial critic, [completions][tokens]. */
+    /**
+     * Returns the value head's own output, excluding the contribution of any frozen initial critic,
+     * [completions][tokens].
+     */
     public static float[][] ofHead(ScoredGroup group) {
         return group.group().completions().stream()
                 .map(completion ->

@@ -7,7 +7,9 @@ import org.waggle.common.data.Split;
 import org.waggle.common.spi.Task;
 import org.waggle.executor.guard.Guarded;
 
-/** An SFT example: a problem and the target completion that its task provides.
+/**
+ * An SFT example: a problem and the target completion that its task provides.
+ *
  * @param seed for the random choices of this example
  */
 record Demonstration(Problem problem, String text, Seed seed) {

@@ -43,7 +43,10 @@ public record GradientWorker(
         RECORDED,
         /** The trainer's own log-probabilities: the rollout gets one update, so every ratio is exactly 1. */
         ON_POLICY,
-        /** There are no old log-probabilities, because the texts come from a dataset. Importance ratios are 1, and the token accuracy is reported. */
+        /**
+         * There are no old log-probabilities, because the texts come from a dataset. Importance ratios are 1, and the
+         * token accuracy is reported.
+         */
         SUPERVISED
     }
 

@@ -8,7 +8,10 @@ import org.waggle.common.data.Completion;
 import org.waggle.common.data.Group;
 import org.waggle.common.data.TrainingSequence;
 
-/** The value estimates of a frozen initial critic. They are added to the value head's outputs, so the head learns only the residual. */
+/**
+ * The value estimates of a frozen initial critic. They are added to the value head's outputs, so the head learns only
+ * the residual.
+ */
 public final class InitialValues {
     private static final String ATTACHMENT = "initial_values";
 
@@ -37,7 +40,10 @@ public final class InitialValues {
         return Arrays.copyOf(attached == null ? new float[0] : attached.floats(), completion.length());
     }
 
-    /** Subtracts the frozen initial critic's estimates from a completion's values or returns, leaving the value head's share, [tokens]. */
+    /**
+     * Subtracts the frozen initial critic's estimates from a completion's values or returns, leaving the value head's
+     * share, [tokens].
+     */
     public static float[] subtractedFrom(float[] values, Completion completion) {
         float[] rest = Arrays.copyOf(values, completion.length());
         float[] initial = of(completion);

@@ -17,7 +17,10 @@ public interface ItemMaker extends Serializable {
      */
     TrainingItem item(Prompts prompts, GroupId id, long index);
 
-    /** Returns true if every item is one sequence with one trained token, so that a batch's tokens can be counted without building its items. */
+    /**
+     * Returns true if every item is one sequence with one trained token, so that a batch's tokens can be counted
+     * without building its items.
+     */
     default boolean hasOneToken() {
         return false;
     }

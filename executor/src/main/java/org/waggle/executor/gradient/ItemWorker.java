@@ -81,7 +81,10 @@ public record ItemWorker(List<Guarded<AdvantageEstimator>> estimators, Behaviour
         return advantages;
     }
 
-    /** Returns whether any advantage estimator masks tokens out of the loss. The number of trained tokens is then known only after the training items are built. */
+    /**
+     * Returns whether any advantage estimator masks tokens out of the loss. The number of trained tokens is then known
+     * only after the training items are built.
+     */
     public boolean choosesTokens() {
         return estimators.stream().anyMatch(estimator -> estimator.component().choosesTokens());
     }

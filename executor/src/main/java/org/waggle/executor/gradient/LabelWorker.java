@@ -45,7 +45,10 @@ public record LabelWorker(Guarded<Task> task, Seed runSeed, int maxPositions, Re
     }
 
     private record Labelled(Problem problem, LabelledReply reply) {
-        /** Returns the reasoning steps that the dataset row lists; empty if the completion is split at the step separator instead. */
+        /**
+         * Returns the reasoning steps that the dataset row lists; empty if the completion is split at the step
+         * separator instead.
+         */
         List<String> steps() {
             List<String> steps = new ArrayList<>();
             ReservedExtra.json(problem, ReservedExtra.STEPS).forEach(step -> steps.add(step.asText()));

@@ -42,7 +42,10 @@ final class MicroBatch {
         this.positions = sequences.stream().mapToInt(this::positions).sum();
     }
 
-    /** Returns a micro-batch that reads, at each position, all of a decoder's value head outputs followed by its final hidden state. */
+    /**
+     * Returns a micro-batch that reads, at each position, all of a decoder's value head outputs followed by its final
+     * hidden state.
+     */
     static MicroBatch withHiddenStates(List<TrainingItem> items, TextShape model) {
         return new MicroBatch(items, model.values() + model.hidden(), true);
     }
@@ -127,7 +130,10 @@ final class MicroBatch {
         return cut;
     }
 
-    /** Adds the next-token accuracy and the entropy of the trained tokens to the metrics. As in TRL, the accuracy of a preference pair counts only the chosen completion. */
+    /**
+     * Adds the next-token accuracy and the entropy of the trained tokens to the metrics. As in TRL, the accuracy of a
+     * preference pair counts only the chosen completion.
+     */
     void reportPredictions(TokenScores scores, boolean arePairs, WeightedSums sums) {
         int at = 0;
         for (TrainingItem item : items) {

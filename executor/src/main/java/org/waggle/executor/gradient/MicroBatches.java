@@ -34,7 +34,10 @@ public record MicroBatches(int tokens, Function<TrainingSequence, SequenceCost> 
         Check.that(tokens >= 1, "micro-batch-tokens", tokens, "must be >= 1");
     }
 
-    /** Splits the items into micro-batches, starting with the prompts whose sequences are shortest. The result depends only on the items and their order. */
+    /**
+     * Splits the items into micro-batches, starting with the prompts whose sequences are shortest. The result depends
+     * only on the items and their order.
+     */
     public List<List<TrainingItem>> split(List<TrainingItem> items) {
         List<List<TrainingItem>> batches = new ArrayList<>();
         List<TrainingItem> batch = new ArrayList<>();
@@ -72,7 +75,10 @@ public record MicroBatches(int tokens, Function<TrainingSequence, SequenceCost> 
                 .toList());
     }
 
-    /** Splits sequences into micro-batches and returns the token batch of each, for a model whose value head has {@code values} outputs. */
+    /**
+     * Splits sequences into micro-batches and returns the token batch of each, for a model whose value head has
+     * {@code values} outputs.
+     */
     public List<TokenBatch> packed(List<TrainingSequence> sequences, int values) {
         return splitEach(sequences).stream()
                 .map(items -> new MicroBatch(items, values).tokens())

@@ -4,7 +4,11 @@ import java.util.Arrays;
 import org.waggle.executor.engine.RowPadding;
 import org.waggle.executor.engine.SequenceCost;
 
-/** Tracks the size of a growing micro-batch after {@code TokenBatch} pads its rows. Adjacent sequences with the same prompt take one shared prompt row (a root) and one completion row each (a branch). Any other sequence takes a single root row. */
+/**
+ * Tracks the size of a growing micro-batch after {@code TokenBatch} pads its rows. Adjacent sequences with the same
+ * prompt take one shared prompt row (a root) and one completion row each (a branch). Any other sequence takes a single
+ * root row.
+ */
 final class PaddedSize {
     private Rows earlierRoots = new Rows(0, 0);
     private Rows roots = earlierRoots;

@@ -90,7 +90,10 @@ public record ReasoningSteps(String separator) implements Serializable {
         return separator.isEmpty() ? new String[] {text} : text.split(Pattern.quote(separator), -1);
     }
 
-    /** Returns the smallest number of leading tokens whose decoded text has at least {@code characters} characters. The last of these tokens may extend past a reasoning step into the separator. */
+    /**
+     * Returns the smallest number of leading tokens whose decoded text has at least {@code characters} characters. The
+     * last of these tokens may extend past a reasoning step into the separator.
+     */
     private static int tokens(Tokenizer tokenizer, int[] tokens, int end, int characters) {
         int low = 1;
         int high = end;

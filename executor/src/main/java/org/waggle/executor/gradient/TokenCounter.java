@@ -15,7 +15,9 @@ import org.waggle.common.spi.Batch.TokenValues;
 
 /** Builds a histogram of a per-token quantity over the unmasked tokens, for a {@link Quantile}. */
 public sealed interface TokenCounter extends Serializable {
-    /** Adds the per-token values of a group to the histogram {@code counts}. A value's histogram bucket is given by its upper 16 bits.
+    /**
+     * Adds the per-token values of a group to the histogram {@code counts}. A value's histogram bucket is given by its
+     * upper 16 bits.
      *
      * @param halves the buckets whose values are counted individually; empty to count all values by bucket
      */

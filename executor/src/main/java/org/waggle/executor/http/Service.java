@@ -90,7 +90,9 @@ public record Service(String url, Map<String, String> headers, int timeoutSecond
         return send(request(), url);
     }
 
-    /** Returns this JVM's shared HTTP client, for callers that send their own requests instead of using {@link #post}. */
+    /**
+     * Returns this JVM's shared HTTP client, for callers that send their own requests instead of using {@link #post}.
+     */
     public static HttpClient client() {
         return RetryingRequest.CLIENT;
     }

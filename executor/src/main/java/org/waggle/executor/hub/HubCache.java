@@ -17,7 +17,10 @@ import org.waggle.common.storage.LocalFiles;
  * @param root absolute path of the cache
  */
 public record HubCache(Path root) {
-    /** Returns the model id with its revision resolved to a cached commit hash; empty if the cache has no snapshot of that revision. The snapshot may lack files. */
+    /**
+     * Returns the model id with its revision resolved to a cached commit hash; empty if the cache has no snapshot of
+     * that revision. The snapshot may lack files.
+     */
     public Optional<HubId> pinned(HubId id) {
         return Optional.of(id.isPinned() ? id : id.at(commit(id)))
                 .filter(pinned -> pinned.isPinned() && Files.isDirectory(snapshot(pinned)));

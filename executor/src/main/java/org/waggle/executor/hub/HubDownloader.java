@@ -37,7 +37,8 @@ public record HubDownloader(HubEnvironment environment) {
                 sys.exit(f"Error: {type(error).__name__}: {error}")
             """.formatted(NOT_INSTALLED);
 
-    /** Downloads the given files from a Hub repository, skipping any that the repository lacks.
+    /**
+     * Downloads the given files from a Hub repository, skipping any that the repository lacks.
      *
      * @param files names or glob patterns
      * @throws RunException if no client is installed, or the download fails

@@ -26,7 +26,10 @@ public record ShippedSnapshots(Path files) {
         return String.join(SLASH, pinned.folderName(), pinned.revision(), file.replace("/", SLASH));
     }
 
-    /** Returns the folder of a Hub model's snapshot on this executor; empty if the driver did not send it. An id without a commit hash must match exactly one of the sent commits. */
+    /**
+     * Returns the folder of a Hub model's snapshot on this executor; empty if the driver did not send it. An id without
+     * a commit hash must match exactly one of the sent commits.
+     */
     public Optional<Path> find(HubId id) {
         String prefix = id.isPinned() ? name(id, "") : id.folderName() + SLASH;
         try {

@@ -13,7 +13,9 @@ import org.waggle.common.storage.Storage;
 import org.waggle.executor.model.Model;
 import org.waggle.executor.model.ModelSource;
 
-/** The auxiliary models that components load, such as reward models and LLM judges, as opposed to the models that a run trains.
+/**
+ * The auxiliary models that components load, such as reward models and LLM judges, as opposed to the models that a run
+ * trains.
  *
  * @param root a recipe, or any record, map or list of components
  */

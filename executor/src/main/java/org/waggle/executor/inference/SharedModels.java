@@ -36,7 +36,10 @@ public record SharedModels(ModelHost host, PolicyCache cache) {
                 key, OpenPolicy.class, () -> read.apply(host.storage()).open(gpu, threads));
     }
 
-    /** Returns an open model as {@link #hold} does, for use outside a training run. First closes all other cached models that are not in use. */
+    /**
+     * Returns an open model as {@link #hold} does, for use outside a training run. First closes all other cached models
+     * that are not in use.
+     */
     public PolicyCache.Held<OpenPolicy> holdAlone(String name, int threads, InferenceModel model) {
         synchronized (cache) {
             cache.enter(name);

@@ -3,7 +3,10 @@ package org.waggle.executor.jinja;
 import java.util.HashMap;
 import java.util.Map;
 
-/** Jinja's {@code namespace()} object. Unlike ordinary variables, its attributes keep values assigned inside a loop after the loop ends. */
+/**
+ * Jinja's {@code namespace()} object. Unlike ordinary variables, its attributes keep values assigned inside a loop
+ * after the loop ends.
+ */
 final class Namespace implements Attributed {
     private final Map<String, Object> attributes;
 

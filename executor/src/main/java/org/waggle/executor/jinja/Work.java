@@ -38,7 +38,10 @@ final class Work {
         }
     }
 
-    /** Charges a value's length to the rendering's budget, because operations on the value take time proportional to that length. */
+    /**
+     * Charges a value's length to the rendering's budget, because operations on the value take time proportional to
+     * that length.
+     */
     void read(Object value) {
         read += value instanceof String text ? text.length() : value instanceof Collection<?> items ? items.size() : 1;
         if (read > MAX_READ) {
@@ -46,7 +49,10 @@ final class Work {
         }
     }
 
-    /** Charges the size of a new list or map, including nested contents, to the rendering's budget. A value that is referenced several times is charged each time. */
+    /**
+     * Charges the size of a new list or map, including nested contents, to the rendering's budget. A value that is
+     * referenced several times is charged each time.
+     */
     <T> T made(T value) {
         make(1);
         if (value instanceof String text) {

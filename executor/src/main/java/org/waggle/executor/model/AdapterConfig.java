@@ -55,7 +55,10 @@ public record AdapterConfig(JsonNode root, String path) {
             "kasa_config",
             "monteclora_config");
 
-    /** Configuration keys that are accepted with any value. They describe training, provenance, scaling, or facts that can be read from the adapter's tensors. */
+    /**
+     * Configuration keys that are accepted with any value. They describe training, provenance, scaling, or facts that
+     * can be read from the adapter's tensors.
+     */
     private static final Set<String> HARMLESS = Set.of(
             "target_modules",
             "exclude_modules",
@@ -199,7 +202,10 @@ public record AdapterConfig(JsonNode root, String path) {
                 || PLAIN_INITS.contains(beginning.textValue().toLowerCase(Locale.ROOT));
     }
 
-    /** Returns whether a configuration entry is safe to accept: its key is known, or its value is a number or a string. Newer PEFT versions enable new LoRA variants with a boolean or an object. */
+    /**
+     * Returns whether a configuration entry is safe to accept: its key is known, or its value is a number or a string.
+     * Newer PEFT versions enable new LoRA variants with a boolean or an object.
+     */
     private static boolean isHarmless(String key, JsonNode value) {
         return HARMLESS.contains(key) || value.isNumber() || value.isTextual();
     }

@@ -28,7 +28,10 @@ final class ClassifierHead {
                 : ParameterLayout.VALUES;
     }
 
-    /** Returns a shape that counts an encoder's pooler layer as part of the classification head if the pooler is newly initialized. LoRA then trains and saves the pooler, instead of freezing random weights that other libraries could not reproduce.
+    /**
+     * Returns a shape that counts an encoder's pooler layer as part of the classification head if the pooler is newly
+     * initialized. LoRA then trains and saves the pooler, instead of freezing random weights that other libraries could
+     * not reproduce.
      *
      * @param isNew tests by name whether a weight is newly initialized
      */
@@ -49,7 +52,11 @@ final class ClassifierHead {
                 encoder.valueBias());
     }
 
-    /** Returns an adapter's base model in which a newly initialized pooler layer counts as part of the classification head, because the adapter may hold the pooler's weights. The stored weights are remapped to the changed parameter layout. */
+    /**
+     * Returns an adapter's base model in which a newly initialized pooler layer counts as part of the classification
+     * head, because the adapter may hold the pooler's weights. The stored weights are remapped to the changed parameter
+     * layout.
+     */
     static Model withPooler(Model base, Predicate<String> isNew) {
         ModelSpec spec = base.spec();
         TextShape shape = withPooler(spec.text(), isNew);
@@ -68,7 +75,10 @@ final class ClassifierHead {
                 base.hints());
     }
 
-    /** Returns the parameters to load from a pretrained checkpoint into a new classifier. This omits the output layer, and any other head weights that the checkpoint lacks. */
+    /**
+     * Returns the parameters to load from a pretrained checkpoint into a new classifier. This omits the output layer,
+     * and any other head weights that the checkpoint lacks.
+     */
     static List<Parameter> pretrained(TextShape shape, StoredTensors tensors) {
         String layer = output(shape).replaceFirst("weight$", "");
         return shape.layout().parameters().stream()

@@ -10,7 +10,10 @@ import org.jspecify.annotations.Nullable;
  */
 public record ModelChoice(
         @Nullable Integer checkpoint, @Nullable String node) {
-    /** The default choice: the run's first policy in the newest checkpoint, or in the best checkpoint if the run selects that as its result. */
+    /**
+     * The default choice: the run's first policy in the newest checkpoint, or in the best checkpoint if the run selects
+     * that as its result.
+     */
     public static final ModelChoice NEWEST = new ModelChoice(null, null);
 
     /** Returns whether a checkpoint or node was given, which is only valid for a run. */

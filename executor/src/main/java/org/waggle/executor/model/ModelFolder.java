@@ -92,7 +92,10 @@ public record ModelFolder(Storage storage, Path folder, String baseRevision) {
         return model.with(isUnmarked ? config.scoredAt(ScoredToken.END_OF_TURN) : config);
     }
 
-    /** Returns the model's description, without weights. For a folder in a plugin's {@link ModelFormat}, the weight files need not exist. */
+    /**
+     * Returns the model's description, without weights. For a folder in a plugin's {@link ModelFormat}, the weight
+     * files need not exist.
+     */
     public ModelSpec spec() {
         String name = "model";
         return ModelFormat.of(this)

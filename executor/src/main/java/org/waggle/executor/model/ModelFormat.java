@@ -9,7 +9,10 @@ import org.waggle.common.spi.Plugin;
 
 /** A plugin that reads model folders other than those of transformers' language models, also from the Hub. */
 public interface ModelFormat extends Plugin {
-    /** Returns the name of the top-level file that identifies a model folder of this format, and that {@link #recognizes} reads. */
+    /**
+     * Returns the name of the top-level file that identifies a model folder of this format, and that
+     * {@link #recognizes} reads.
+     */
     String marker();
 
     /** Returns whether a folder that has the {@link #marker} is of this format. */

@@ -108,7 +108,10 @@ public record ModelSource(Storage storage, Path path, Optional<HubId> hub, Strin
                 NAME.matcher(name).replaceFirst("$2"));
     }
 
-    /** Returns a model name with the Hub commit hashes that the model and an adapter's base currently resolve to. A model that is not in the Hugging Face cache gets no hash. */
+    /**
+     * Returns a model name with the Hub commit hashes that the model and an adapter's base currently resolve to. A
+     * model that is not in the Hugging Face cache gets no hash.
+     */
     public static String pinned(Storage storage, String name) {
         HubModels models = new HubModels(storage);
         ModelSource source = resolve(storage, name, id -> models.cached(id).map(models::folder));
@@ -122,7 +125,10 @@ public record ModelSource(Storage storage, Path path, Optional<HubId> hub, Strin
                 + (base.isEmpty() ? "" : BASE + base);
     }
 
-    /** Returns a model name as a path, if that path exists. The name need not be a valid path: a plugin may use names such as {@code llama3:8b}. */
+    /**
+     * Returns a model name as a path, if that path exists. The name need not be a valid path: a plugin may use names
+     * such as {@code llama3:8b}.
+     */
     public static Optional<Path> existing(Storage storage, String name) {
         try {
             return Optional.of(storage.qualified(NAME.matcher(name).replaceFirst("$1")))

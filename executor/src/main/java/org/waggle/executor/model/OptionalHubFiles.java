@@ -45,7 +45,9 @@ record OptionalHubFiles(HubEnvironment environment, HubId pinned) {
     /** The snapshots already checked, so that the Hub is queried once although a run resolves a model many times. */
     private static final Set<Path> COMPLETE = ConcurrentHashMap.newKeySet();
 
-    /** Downloads the model's metadata files if the cache may lack any. If the download is not possible, logs a warning that names the missing files.
+    /**
+     * Downloads the model's metadata files if the cache may lack any. If the download is not possible, logs a warning
+     * that names the missing files.
      *
      * @throws RunException if a file that decides the prompt format is known to be missing
      */

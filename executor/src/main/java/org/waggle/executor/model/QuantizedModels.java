@@ -48,7 +48,10 @@ public final class QuantizedModels {
                 names(spec.modality().quantizable(), parameter -> !layers.isRouter(parameter.module())));
     }
 
-    /** Applies a quantization, as {@link #spec} does, to a model that was read from a folder. An adapter's own weights are unchanged. */
+    /**
+     * Applies a quantization, as {@link #spec} does, to a model that was read from a folder. An adapter's own weights
+     * are unchanged.
+     */
     public static Model of(Model model, Quantization quantization) {
         ModelSpec spec = spec(model.spec(), quantization);
         if (spec.quantization() == model.spec().quantization()) {

@@ -67,7 +67,9 @@ public final class RewardModels {
         return model;
     }
 
-    /** Names a reward model's outputs after the rated attributes, such as helpfulness, that its objectives regress on, if any.
+    /**
+     * Names a reward model's outputs after the rated attributes, such as helpfulness, that its objectives regress on,
+     * if any.
      *
      * @throws RunException if the objectives list different attributes
      */

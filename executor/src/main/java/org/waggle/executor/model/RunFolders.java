@@ -44,12 +44,18 @@ public record RunFolders(Storage storage) {
         return resolveRun(source).data();
     }
 
-    /** Returns whether the source is a run folder, or a series of scheduled runs in which one run has been promoted to be the current result. */
+    /**
+     * Returns whether the source is a run folder, or a series of scheduled runs in which one run has been promoted to
+     * be the current result.
+     */
     public boolean isRun(String source) {
         return storage.exists(resolveRun(source).recipe());
     }
 
-    /** Returns a run's folder. For a series of scheduled runs, returns the folder of the run that was promoted to be the current result. */
+    /**
+     * Returns a run's folder. For a series of scheduled runs, returns the folder of the run that was promoted to be the
+     * current result.
+     */
     public RunFolder open(String run) {
         RunFolder folder = resolveRun(run);
         if (!storage.exists(folder.recipe())) {
@@ -102,7 +108,10 @@ public record RunFolders(Storage storage) {
                 storage, modelFolder(new CheckpointStore(storage, open(source).checkpoints()), choice));
     }
 
-    /** Returns the model path to write into a recipe. A run resolves to the folder of the model that it produced; any other source is returned unchanged. */
+    /**
+     * Returns the model path to write into a recipe. A run resolves to the folder of the model that it produced; any
+     * other source is returned unchanged.
+     */
     public String forRecipe(String source) {
         return isModel(storage.qualified(source)) || !isRun(source)
                 ? source

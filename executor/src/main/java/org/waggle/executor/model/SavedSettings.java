@@ -117,7 +117,10 @@ public record SavedSettings(Storage storage, Path folder) {
                 precision.name().toLowerCase(Locale.ROOT).getBytes(StandardCharsets.UTF_8));
     }
 
-    /** Returns the column names of the model's training data, keyed by role, such as prompt or answer; empty if they are unknown. */
+    /**
+     * Returns the column names of the model's training data, keyed by role, such as prompt or answer; empty if they are
+     * unknown.
+     */
     public Map<String, String> columns() {
         return Optional.of(new Path(folder, COLUMNS_FILE))
                 .filter(storage::exists)

@@ -17,7 +17,10 @@ import org.waggle.executor.engine.TextShape;
  * @param tiedEmbeddings the embeddings' parameter, if the LM head shares it
  */
 record StoredTensors(Set<String> names, Optional<String> tiedEmbeddings) {
-    /** Matches the names of constant buffers that older versions of transformers saved. Their values can be computed from the model's configuration. */
+    /**
+     * Matches the names of constant buffers that older versions of transformers saved. Their values can be computed
+     * from the model's configuration.
+     */
     private static final Pattern BUFFER = Pattern.compile(
             "(^|\\.)((attn|attention)\\.(masked_)?bias|embeddings\\.(position|token_type)_ids|rotary_emb\\.inv_freq)$");
 
@@ -66,7 +69,10 @@ record StoredTensors(Set<String> names, Optional<String> tiedEmbeddings) {
         return tiedEmbeddings.map(this::find).filter(stored -> names.contains(head()) && !stored.equals(head()));
     }
 
-    /** Returns the sorted names of the checkpoint's tensors that match none of the parameters. A tied LM head, constant buffers and {@link FrozenTensors} are not reported. */
+    /**
+     * Returns the sorted names of the checkpoint's tensors that match none of the parameters. A tied LM head, constant
+     * buffers and {@link FrozenTensors} are not reported.
+     */
     List<String> unused(List<Parameter> parameters) {
         Set<String> unused = new TreeSet<>(names);
         parameters.forEach(parameter -> unused.remove(find(parameter.name())));

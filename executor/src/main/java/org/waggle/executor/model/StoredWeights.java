@@ -48,7 +48,10 @@ public record StoredWeights(SerializableStorage hadoop, String file, List<Parame
         return spec.adapter() instanceof Lora ? WeightFiles.ADAPTER : spec.weightsFile();
     }
 
-    /** Returns a float32 tensor description for each parameter, in the same order, so that weight shards can be written one after another. */
+    /**
+     * Returns a float32 tensor description for each parameter, in the same order, so that weight shards can be written
+     * one after another.
+     */
     public static List<TensorSpec> tensors(List<Parameter> parameters) {
         return parameters.stream()
                 .map(parameter -> tensor(parameter, Dtype.F32))

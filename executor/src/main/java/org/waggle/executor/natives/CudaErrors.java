@@ -30,7 +30,9 @@ public final class CudaErrors {
                 .orElse(failure.getClass().getName());
     }
 
-    /** Returns advice if the error message indicates a faulty CUDA or libtorch installation; empty for any other error. */
+    /**
+     * Returns advice if the error message indicates a faulty CUDA or libtorch installation; empty for any other error.
+     */
     public static Optional<String> remedy(String reason) {
         if (mentions(reason, "no kernel image", "invalid device function")) {
             return Optional.of("this libtorch has no kernels for the GPU; for RTX 50 and B200 run " + INSTALL

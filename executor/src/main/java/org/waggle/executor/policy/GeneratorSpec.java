@@ -3,7 +3,9 @@ package org.waggle.executor.policy;
 import org.waggle.common.spi.Generator;
 import org.waggle.executor.engine.SessionSpec;
 
-/** The settings for sampling from a media model ({@link MediaShape}). The session that they open is a generator, which need not be closed.
+/**
+ * The settings for sampling from a media model ({@link MediaShape}). The session that they open is a generator, which
+ * need not be closed.
  *
  * @param slots number of outputs generated at once
  */

@@ -79,7 +79,10 @@ public interface MediaShape extends ModelShape {
      */
     TrainingSequence demonstration(int[] prompt, String completion, Seed seed);
 
-    /** Returns the number of tokens that one forward pass of the network counts as against the {@code micro-batch-tokens} limit. */
+    /**
+     * Returns the number of tokens that one forward pass of the network counts as against the
+     * {@code micro-batch-tokens} limit.
+     */
     int tokensPerStep();
 
     /** Estimates the bytes of activations that a backward pass through one evaluation of the network keeps. */

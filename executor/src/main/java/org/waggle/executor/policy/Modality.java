@@ -19,7 +19,8 @@ import org.waggle.executor.prompt.Prompts;
 
 /** A model's shape, with the behavior in which text and media models differ: heads, files, prompts and sampling. */
 public sealed interface Modality extends Serializable permits TextModality, MediaModality {
-    /** Default completion lengths and preview counts. For a media model, a token is one generation step.
+    /**
+     * Default completion lengths and preview counts. For a media model, a token is one generation step.
      *
      * @param maxTokens cap on the default of {@code max-tokens}
      * @param previews number of prompts whose completions the run's report shows
@@ -123,6 +124,9 @@ public sealed interface Modality extends Serializable permits TextModality, Medi
     /** Returns warnings about why training this model on a GPU may not be bitwise reproducible. */
     List<String> gpuWarnings();
 
-    /** Calls {@code text} with a text model's shape, or {@code media} with a media model's shape. Higher-level packages use this, each in one place, to choose their own implementation for the modality. */
+    /**
+     * Calls {@code text} with a text model's shape, or {@code media} with a media model's shape. Higher-level packages
+     * use this, each in one place, to choose their own implementation for the modality.
+     */
     <T> T select(Function<TextShape, T> text, Function<MediaShape, T> media);
 }

@@ -53,7 +53,10 @@ public final class PolicyCache {
         return new Held<>(acquire(new PolicyKey(currentRun, name, 0, 0, false), open), type);
     }
 
-    /** Records the run that now uses this cache, and closes the unused models of all other runs. Acquiring a policy from the cache also records its run. */
+    /**
+     * Records the run that now uses this cache, and closes the unused models of all other runs. Acquiring a policy from
+     * the cache also records its run.
+     */
     public synchronized void enter(String run) {
         currentRun = run;
         closeIf(entries.entrySet().iterator(), entry -> !entry.getKey().run().equals(run));

@@ -95,7 +95,10 @@ public final class ChatTemplate {
                 .collect(Collectors.toCollection(LinkedHashSet::new));
     }
 
-    /** Returns how tool definitions and calls are written for this template under the recipe's tool format. The result is cached. */
+    /**
+     * Returns how tool definitions and calls are written for this template under the recipe's tool format. The result
+     * is cached.
+     */
     ToolDialect dialect(ToolFormat format) {
         return dialects.computeIfAbsent(format, any -> ToolDialect.of(format, this::text));
     }

@@ -21,7 +21,10 @@ import org.waggle.executor.toolcall.MarkedJson;
 import org.waggle.executor.toolcall.TaggedJson;
 import org.waggle.executor.toolcall.WrittenCall;
 
-/** Detects a chat template's tool calling format (its dialect) by rendering a conversation with a tool, a call and a result. The model's family is not used, because fine-tunes often change the template. */
+/**
+ * Detects a chat template's tool calling format (its dialect) by rendering a conversation with a tool, a call and a
+ * result. The model's family is not used, because fine-tunes often change the template.
+ */
 record DialectProbe(Function<ObjectNode, String> template) {
     private static final String TOOL = "probe_tool";
     private static final String SYSTEM = "probe_system";
@@ -51,7 +54,10 @@ record DialectProbe(Function<ObjectNode, String> template) {
      */
     private record TextCalls(String cue, CallSyntax syntax, InlineTools writer) {}
 
-    /** Returns the chat template's own tool calling format; empty if the template omits tools, or writes calls in a syntax that Waggle cannot parse. */
+    /**
+     * Returns the chat template's own tool calling format; empty if the template omits tools, or writes calls in a
+     * syntax that Waggle cannot parse.
+     */
     Optional<ToolDialect> any() {
         return DEFINITIONS.stream()
                 .flatMap(definitions ->
@@ -60,7 +66,10 @@ record DialectProbe(Function<ObjectNode, String> template) {
                 .findFirst();
     }
 
-    /** Returns the chat template's tool calling format if the template writes calls as Hermes or Llama 3 JSON without any rewriting of its input; otherwise empty. */
+    /**
+     * Returns the chat template's tool calling format if the template writes calls as Hermes or Llama 3 JSON without
+     * any rewriting of its input; otherwise empty.
+     */
     Optional<ToolDialect> json() {
         return rendered(UnaryOperator.identity())
                 .filter(text -> HERMES.matcher(text).find() || text.contains(LLAMA))

@@ -76,7 +76,10 @@ public final class EpisodeFormat {
         }
     }
 
-    /** Marks a chat that has tools, so that {@link Prompts} renders it like an episode's first prompt, in a tool syntax that Waggle can parse. A chat without tools is returned unchanged. */
+    /**
+     * Marks a chat that has tools, so that {@link Prompts} renders it like an episode's first prompt, in a tool syntax
+     * that Waggle can parse. A chat without tools is returned unchanged.
+     */
     public static Chat asOpening(Chat chat) {
         ObjectNode tree = Chats.tree(chat);
         return tree.path(Chats.TOOLS).isEmpty()
@@ -94,7 +97,10 @@ public final class EpisodeFormat {
         return new Problem(problem.id(), problem.prompt(), chat, problem.answer(), problem.extra());
     }
 
-    /** Returns whether the tool schemas are written into the system prompt because the chat template has no usable tool format. */
+    /**
+     * Returns whether the tool schemas are written into the system prompt because the chat template has no usable tool
+     * format.
+     */
     public boolean bypassesTemplateTools() {
         return opening.has(PARSES_CALLS) && prompts.dialect().source() == ToolDialect.Source.FALLBACK;
     }

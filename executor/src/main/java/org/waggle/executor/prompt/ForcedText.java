@@ -7,7 +7,10 @@ import org.waggle.common.data.Problem;
 import org.waggle.common.episode.Chats;
 import org.waggle.common.spi.Sampler;
 
-/** Tokenizes text that a sampler inserts into a completion instead of sampling it. The text gets the same tokens as it would in training data. */
+/**
+ * Tokenizes text that a sampler inserts into a completion instead of sampling it. The text gets the same tokens as it
+ * would in training data.
+ */
 public record ForcedText(Prompts prompts) implements Sampler.TextFormat {
     @Override
     public int[] opening(Problem problem, String text) {

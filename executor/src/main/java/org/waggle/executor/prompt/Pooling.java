@@ -20,7 +20,9 @@ public record Pooling(int padding) {
         return length;
     }
 
-    /** Splits a sequence into two passages. The first is the prefix shared with the prompt, which is computed once for all completions of a group. The second is the rest, up to the last non-padding token.
+    /**
+     * Splits a sequence into two passages. The first is the prefix shared with the prompt, which is computed once for
+     * all completions of a group. The second is the rest, up to the last non-padding token.
      *
      * @param whole prompt and completion tokenized as one text, [tokens], at least one
      */

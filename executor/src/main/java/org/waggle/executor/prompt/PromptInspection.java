@@ -18,7 +18,10 @@ public record PromptInspection(Prompts prompts) {
         return prompts.isRendered(problem);
     }
 
-    /** Returns the first special token whose text occurs in a problem's messages or in {@code further}; empty if there is none, or if the problem does not use the chat template. */
+    /**
+     * Returns the first special token whose text occurs in a problem's messages or in {@code further}; empty if there
+     * is none, or if the problem does not use the chat template.
+     */
     public Optional<String> controlToken(Problem problem, Stream<String> further) {
         String messages =
                 problem.chat().isEmpty() ? problem.prompt() : problem.chat().json();

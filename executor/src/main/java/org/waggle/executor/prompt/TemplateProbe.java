@@ -51,7 +51,10 @@ final class TemplateProbe {
         }
     }
 
-    /** Describes each part of a conversation that the chat template omits. Checks system messages, tool definitions, the text that accompanies tool calls, and the last message's reasoning. */
+    /**
+     * Describes each part of a conversation that the chat template omits. Checks system messages, tool definitions, the
+     * text that accompanies tool calls, and the last message's reasoning.
+     */
     static List<String> omittedContext(ObjectNode chat, Function<ObjectNode, String> render) {
         TemplateProbe probe = new TemplateProbe(chat);
         if (Chats.function(probe.chat.path(OpenAiToolCalls.TOOLS).path(0)) instanceof ObjectNode tool) {

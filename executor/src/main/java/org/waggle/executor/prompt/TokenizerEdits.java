@@ -19,7 +19,9 @@ public final class TokenizerEdits {
 
     private TokenizerEdits() {}
 
-    /** Returns the model's files with {@code token} as the EOS token. Generation also still stops at the previous EOS tokens.
+    /**
+     * Returns the model's files with {@code token} as the EOS token. Generation also still stops at the previous EOS
+     * tokens.
      *
      * @throws RunException if the vocabulary lacks the token
      */

@@ -44,7 +44,11 @@ final class ToolInputs {
         return copy;
     }
 
-    /** Moves the system message to the start of the last user message. Mistral's earlier templates write it there, but drop it once another message follows. During an RL episode the system message stays in the context, so SFT examples must keep it too. */
+    /**
+     * Moves the system message to the start of the last user message. Mistral's earlier templates write it there, but
+     * drop it once another message follows. During an RL episode the system message stays in the context, so SFT
+     * examples must keep it too.
+     */
     static ObjectNode systemInLastQuestion(ObjectNode chat) {
         ObjectNode copy = chat.deepCopy();
         ArrayNode messages = copy.withArray(Chats.MESSAGES);

@@ -35,7 +35,9 @@ public record TrlTokens(Prompts prompts, ObjectNode variables) {
         return MaskedTokens.trainedFrom(tokenizer.encodeSequence(text.endsWith(eos) ? text : text + eos), 0);
     }
 
-    /** Tokenizes a conversation for an assistant-only loss. The trained tokens are those in the chat template's {@code generation} blocks or, if it has none, in the assistant's turns.
+    /**
+     * Tokenizes a conversation for an assistant-only loss. The trained tokens are those in the chat template's
+     * {@code generation} blocks or, if it has none, in the assistant's turns.
      *
      * @throws RunException if the row is not a conversation, or has no assistant turn
      */

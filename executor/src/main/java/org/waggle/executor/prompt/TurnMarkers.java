@@ -23,7 +23,10 @@ record TurnMarkers(
     private static final Pattern TAG = Pattern.compile("<[^<>\\s]+>|\\[/?[A-Z_]+]");
     private static final String PROBE = "\uE000";
 
-    /** Finds a chat template's turn markers by rendering test conversations. Conversations that the template rejects are skipped. */
+    /**
+     * Finds a chat template's turn markers by rendering test conversations. Conversations that the template rejects are
+     * skipped.
+     */
     static TurnMarkers of(Function<ObjectNode, String> template, String bos) {
         String withSystem = rendered(template, "system", "user");
         List<String> openings = Stream.of(rendered(template, "user"), withSystem)
@@ -52,7 +55,10 @@ record TurnMarkers(
                 && afterUser.stream().anyMatch(marker -> rest.indexOf(marker, 1) > 0);
     }
 
-    /** Returns the tags in a piece of chat template output. Text without tags, such as "User:", is returned whole as one marker. */
+    /**
+     * Returns the tags in a piece of chat template output. Text without tags, such as "User:", is returned whole as one
+     * marker.
+     */
     private static Stream<String> markers(String text) {
         return TAG.matcher(text).find()
                 ? TAG.matcher(text).results().map(MatchResult::group)

@@ -165,7 +165,10 @@ record Turns(Tokenizer tokenizer, Function<ObjectNode, String> template, ObjectN
         return new Turn(begin, end + ending(through.substring(last.length()), whole.substring(end), message));
     }
 
-    /** Returns the start index of a turn's content, moved back over any space that the template writes after the generation prompt, as Mistral's do. That space belongs to the turn's first token. */
+    /**
+     * Returns the start index of a turn's content, moved back over any space that the template writes after the
+     * generation prompt, as Mistral's do. That space belongs to the turn's first token.
+     */
     private static int withLeadingSpace(String whole, int content, String prompt) {
         return whole.startsWith(" ", content - 1) && !prompt.endsWith(" ") ? content - 1 : content;
     }
@@ -194,7 +197,10 @@ record Turns(Tokenizer tokenizer, Function<ObjectNode, String> template, ObjectN
         throw untold(message);
     }
 
-    /** Returns the start index of the last assistant turn in the rendered conversation. This is {@code begin}, or an earlier index if the message's content starts inside the generation prompt. */
+    /**
+     * Returns the start index of the last assistant turn in the rendered conversation. This is {@code begin}, or an
+     * earlier index if the message's content starts inside the generation prompt.
+     */
     private int beginningOfLast(String whole, int begin) {
         JsonNode messages = chat.path(MESSAGES);
         // Whitespace is ignored: Qwen3.5's template changes it around reasoning.
@@ -254,7 +260,10 @@ record Turns(Tokenizer tokenizer, Function<ObjectNode, String> template, ObjectN
                 message + 1);
     }
 
-    /** Renders the leading messages, as {@link #upTo} does, after one message has been replaced to locate its turn. If the template now rejects the conversation, reports that the turn cannot be located. */
+    /**
+     * Renders the leading messages, as {@link #upTo} does, after one message has been replaced to locate its turn. If
+     * the template now rejects the conversation, reports that the turn cannot be located.
+     */
     private String altered(int messages, int message) {
         try {
             return upTo(messages, false);

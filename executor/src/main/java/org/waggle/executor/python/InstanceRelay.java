@@ -36,7 +36,9 @@ public final class InstanceRelay implements AutoCloseable {
         void release();
     }
 
-    /** Makes the environment instances of finished episodes available to reward functions until this relay is closed. */
+    /**
+     * Makes the environment instances of finished episodes available to reward functions until this relay is closed.
+     */
     public InstanceRelay(List<? extends Owner> episodes) {
         this.episodes = episodes;
         episodes.forEach(episode -> LENT.put(episode.id(), episode));

@@ -36,7 +36,9 @@ public final class LocalImports {
         this.roots = roots;
     }
 
-    /** Returns the contents of the given Python files and of the user's modules that they import, keyed by path relative to an import root. Missing files are skipped.
+    /**
+     * Returns the contents of the given Python files and of the user's modules that they import, keyed by path relative
+     * to an import root. Missing files are skipped.
      *
      * @param roots folders of the user's modules, in the order of {@code sys.path}
      */

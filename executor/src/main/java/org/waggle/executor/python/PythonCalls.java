@@ -53,7 +53,10 @@ public final class PythonCalls {
     /** Creates an unshared worker, which the caller must {@link #stop}. */
     public PythonCalls() {}
 
-    /** Returns this JVM's Python worker for the given run and code. If {@code run} is empty, the worker lives as long as the JVM. */
+    /**
+     * Returns this JVM's Python worker for the given run and code. If {@code run} is empty, the worker lives as long as
+     * the JVM.
+     */
     public static PythonCalls of(String run, Object code) {
         Key key = new Key(run, code, PythonProcess.sparkFiles());
         if (!ALL.containsKey(key)) {
@@ -155,7 +158,10 @@ public final class PythonCalls {
         }
     }
 
-    /** Runs {@code requests} on the worker process, concurrently with other shared calls but never during an exclusive call. */
+    /**
+     * Runs {@code requests} on the worker process, concurrently with other shared calls but never during an exclusive
+     * call.
+     */
     public <R> R shared(Supplier<PythonProcess> start, Function<PythonProcess, R> requests) {
         return holding(episodes.readLock(), start, requests);
     }

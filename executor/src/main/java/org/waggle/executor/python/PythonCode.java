@@ -83,7 +83,10 @@ public record PythonCode(byte[] archive) implements Serializable {
         }
     }
 
-    /** Returns " of FILE" for error messages. Returns the empty string for a pickle, whose temporary file name would mean nothing to the user. */
+    /**
+     * Returns " of FILE" for error messages. Returns the empty string for a pickle, whose temporary file name would
+     * mean nothing to the user.
+     */
     public static String origin(String file) {
         return file.endsWith(".pkl") ? "" : " of " + file;
     }
@@ -208,7 +211,10 @@ public record PythonCode(byte[] archive) implements Serializable {
         return roots;
     }
 
-    /** Returns the Python interpreter that the driver used when it packed the code, if that interpreter exists on this machine. */
+    /**
+     * Returns the Python interpreter that the driver used when it packed the code, if that interpreter exists on this
+     * machine.
+     */
     Optional<String> driverPython() {
         try {
             // PYSPARK_DRIVER_PYTHON may also name jupyter or ipython.

@@ -94,7 +94,10 @@ final class PythonData {
                 .flatMap(child -> visibleFiles(child, depth - 1));
     }
 
-    /** Bundles the Python sources for the executors, with as many data files as the bundle's size limit allows. Single files are added first, smallest first, then folders. */
+    /**
+     * Bundles the Python sources for the executors, with as many data files as the bundle's size limit allows. Single
+     * files are added first, smallest first, then folders.
+     */
     FileBundle bundle(String key, Path origin) {
         Set<Path> files = new TreeSet<>(sources);
         Comparator<Path> order = Comparator.comparingLong(

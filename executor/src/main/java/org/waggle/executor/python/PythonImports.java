@@ -13,7 +13,10 @@ public final class PythonImports {
 
     private PythonImports() {}
 
-    /** Loads a component's entry points in a new worker for {@code program}, and returns a line that names the Python interpreter. */
+    /**
+     * Loads a component's entry points in a new worker for {@code program}, and returns a line that names the Python
+     * interpreter.
+     */
     public static String check(PythonComponent component, WorkerProgram program) {
         String file = component.file();
         return check(file, component.entryPoints(), () -> program.start(file), component.timeoutSeconds());

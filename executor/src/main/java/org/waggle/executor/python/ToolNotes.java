@@ -12,7 +12,10 @@ import org.waggle.common.data.LoggedMetrics;
 import org.waggle.common.episode.TrlDifference;
 import org.waggle.common.storage.Json;
 
-/** Collects a Python worker's metadata about an episode's tool calls: list-valued tool results, and differences from TRL's behavior. */
+/**
+ * Collects a Python worker's metadata about an episode's tool calls: list-valued tool results, and differences from
+ * TRL's behavior.
+ */
 public final class ToolNotes {
     /**
      * Key in a completion's {@code extra}, if a tool returned a list: JSON of [turns][observations]. An entry is null,
@@ -45,7 +48,10 @@ public final class ToolNotes {
         }
     }
 
-    /** Returns the recorded list-valued tool results and differences from TRL, as entries for the completion's {@code extra} map. */
+    /**
+     * Returns the recorded list-valued tool results and differences from TRL, as entries for the completion's
+     * {@code extra} map.
+     */
     public Map<String, String> extra() {
         Map<String, String> extra = new TreeMap<>();
         if (hasList) {

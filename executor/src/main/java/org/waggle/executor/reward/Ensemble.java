@@ -72,7 +72,9 @@ public record Ensemble(
         return scores.stream().mapToDouble(member -> member.values()[index]).toArray();
     }
 
-    /** Returns the explanatory remark from the first reward model that did not score the completion at {@code index}. */
+    /**
+     * Returns the explanatory remark from the first reward model that did not score the completion at {@code index}.
+     */
     private static Optional<Remark> missing(List<Scores> scores, int index) {
         return scores.stream()
                 .map(member -> member.remarks().get(index))
@@ -92,7 +94,10 @@ public record Ensemble(
         members.forEach(member -> member.validate(problem));
     }
 
-    /** Returns the reward kind of one ensemble member. Learned rewards take precedence over rules; after that, scores on an open scale take precedence over those with a value for "correct". */
+    /**
+     * Returns the reward kind of one ensemble member. Learned rewards take precedence over rules; after that, scores on
+     * an open scale take precedence over those with a value for "correct".
+     */
     @Override
     public Kind kind() {
         return members.stream()

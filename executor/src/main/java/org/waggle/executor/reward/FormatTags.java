@@ -51,7 +51,10 @@ public record FormatTags(
         return text.substring(end).isBlank() ? 1 : 0;
     }
 
-    /** Returns the opening tags that the prompt left unclosed, concatenated in order. Only this reward's tags count, since a chat template may open other tags around each turn. */
+    /**
+     * Returns the opening tags that the prompt left unclosed, concatenated in order. Only this reward's tags count,
+     * since a chat template may open other tags around each turn.
+     */
     private String opened(Completion completion) {
         String opened = completion.extra().getOrDefault(Completion.OPENED, "");
         return tags.stream()

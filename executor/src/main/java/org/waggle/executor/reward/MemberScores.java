@@ -5,7 +5,10 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.waggle.common.data.Remark;
 
-/** Encodes the scores that an ensemble's members gave one completion. They are stored as a JSON array in the remark (the note logged with a score), where SQL can read them. */
+/**
+ * Encodes the scores that an ensemble's members gave one completion. They are stored as a JSON array in the remark (the
+ * note logged with a score), where SQL can read them.
+ */
 public final class MemberScores {
     private static final Pattern NUMBER = Pattern.compile("-?\\d+\\.\\d+(E-?\\d+)?");
 

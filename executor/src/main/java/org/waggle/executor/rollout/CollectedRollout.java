@@ -94,7 +94,10 @@ public final class CollectedRollout implements Sampler.Rollout {
         return generator;
     }
 
-    /** Sets the scorer for the sampler's candidate completions. {@code empty} holds one group without completions per request; that request's candidates are scored as members of this group. */
+    /**
+     * Sets the scorer for the sampler's candidate completions. {@code empty} holds one group without completions per
+     * request; that request's candidates are scored as members of this group.
+     */
     void scoreWith(CandidateScorer worker, List<Group> empty) {
         scorer = worker;
         groups = empty;

@@ -29,7 +29,10 @@ public record SingleTurns(Guarded<Sampler> sampler) implements GroupSampler {
         return Math.max(longest, Math.min(room, longest + sampler.component().reservedTokens()));
     }
 
-    /** Returns an upper bound on the number of sequences open at once. Only the plain sampler has a finite bound, because a search can use any number of sequences for one completion. */
+    /**
+     * Returns an upper bound on the number of sequences open at once. Only the plain sampler has a finite bound,
+     * because a search can use any number of sequences for one completion.
+     */
     @Override
     public int maxSequences(List<Sampler.Request> requests) {
         return sampler.component() instanceof PlainSampler

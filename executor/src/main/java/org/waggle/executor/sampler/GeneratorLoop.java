@@ -48,7 +48,10 @@ public abstract class GeneratorLoop implements Generator {
     /** Frees whatever a closed sequence holds. */
     protected abstract void release(int sequence);
 
-    /** Makes progress on the pending generation requests. Returns false if there is nothing to do until the loop's next event. */
+    /**
+     * Makes progress on the pending generation requests. Returns false if there is nothing to do until the loop's next
+     * event.
+     */
     protected abstract boolean advance();
 
     /** Runs an action on the loop's thread. Thread-safe. */

@@ -47,7 +47,10 @@ public final class SlotPool {
         free.add(slot);
     }
 
-    /** Runs the prompts of the slots taken since the last call through the model. Slots that were given the same prompt array share one forward pass. */
+    /**
+     * Runs the prompts of the slots taken since the last call through the model. Slots that were given the same prompt
+     * array share one forward pass.
+     */
     public void prefill() {
         if (taken.isEmpty()) {
             return;

@@ -29,7 +29,10 @@ record ChannelScores(Group group, SortedMap<String, Scores> channels, SortedMap<
             Completion.TURN_REWARDS,
             ScoredGroup.FAILURE);
 
-    /** Merges a group's results from the individual reward channels. A completion that several channels failed on keeps the first failure message. A completion to which no channel applies is dropped. */
+    /**
+     * Merges a group's results from the individual reward channels. A completion that several channels failed on keeps
+     * the first failure message. A completion to which no channel applies is dropped.
+     */
     static ChannelScores merge(Group group, List<ChannelScores> parts) {
         ChannelScores all = new ChannelScores(group, new TreeMap<>(), new TreeMap<>());
         for (ChannelScores part : parts) {
@@ -69,7 +72,10 @@ record ChannelScores(Group group, SortedMap<String, Scores> channels, SortedMap<
         return ScoredGroup.uncomposed(group.with(completions), channels);
     }
 
-    /** Returns the group with its NaN channel scores replaced by 0, for composers and evaluators. As in TRL's nansum, a reward that does not apply then contributes nothing. */
+    /**
+     * Returns the group with its NaN channel scores replaced by 0, for composers and evaluators. As in TRL's nansum, a
+     * reward that does not apply then contributes nothing.
+     */
     static ScoredGroup zeroFilled(ScoredGroup scored) {
         SortedMap<String, Scores> filled = new TreeMap<>(scored.channels());
         filled.replaceAll((name, scores) -> new Scores(

@@ -12,7 +12,9 @@ import org.waggle.common.data.ScoredGroup;
 import org.waggle.common.spi.Evaluator;
 import org.waggle.executor.guard.Guarded;
 
-/** Computes evaluation metrics on the executor that holds the completions, so that no text is transferred. If a reward fails and the run continues, the affected completions are left out, as are problems with no remaining completions.
+/**
+ * Computes evaluation metrics on the executor that holds the completions, so that no text is transferred. If a reward
+ * fails and the run continues, the affected completions are left out, as are problems with no remaining completions.
  *
  * @param evaluator computes a problem's metrics from its scored completions
  * @param channels all reward channels; only those that the evaluator reads are called

@@ -17,7 +17,10 @@ import org.waggle.executor.reward.external.TrlReward;
  * @param reward needs the answer and no other column
  */
 public record GroundTruthOnly(Reward reward) implements Reward {
-    /** Wraps each reward that needs only the {@code answer} column, so that it skips problems without a ground truth. This applies only if the rewards include a TRL function; otherwise a missing ground truth remains an error. */
+    /**
+     * Wraps each reward that needs only the {@code answer} column, so that it skips problems without a ground truth.
+     * This applies only if the rewards include a TRL function; otherwise a missing ground truth remains an error.
+     */
     public static SortedMap<String, Reward> wrap(Map<String, Reward> rewards) {
         SortedMap<String, Reward> wrapped = new TreeMap<>(rewards);
         if (TrlReward.isIn(rewards)) {

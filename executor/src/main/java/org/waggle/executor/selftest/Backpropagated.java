@@ -10,7 +10,9 @@ import org.waggle.executor.engine.TokenBatch;
 import org.waggle.executor.engine.TokenDerivatives;
 import org.waggle.executor.engine.TokenScores;
 
-/** The results of the self-test's forward and backward pass. Its fixed batch has completions of uneven length that share a prompt, and one completion with its own prompt.
+/**
+ * The results of the self-test's forward and backward pass. Its fixed batch has completions of uneven length that share
+ * a prompt, and one completion with its own prompt.
  *
  * @param scores result of the forward pass
  * @param gradient [trained parameters]

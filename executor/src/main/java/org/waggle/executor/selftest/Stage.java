@@ -6,7 +6,10 @@ import org.waggle.common.data.Precision;
 enum Stage {
     /** Largest error of a decoded token's log-probability, in nats. */
     DECODE("decode", 0.02, 0.15),
-    /** Largest distance between the uniform random number that sampled a token and that token's interval in the reference model's cumulative distribution. */
+    /**
+     * Largest distance between the uniform random number that sampled a token and that token's interval in the
+     * reference model's cumulative distribution.
+     */
     SAMPLING("sampling", 0.005, 0.03),
     /** Largest error of a training token's log-probability or entropy, in nats. */
     FORWARD("forward pass", 0.02, 0.15),

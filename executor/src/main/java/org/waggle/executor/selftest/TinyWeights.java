@@ -15,7 +15,10 @@ import org.waggle.executor.engine.WeightSource;
 import org.waggle.executor.policy.InitialWeights;
 import org.waggle.executor.policy.WeightPieces;
 
-/** Fixed random weights for the self-test, large enough that every layer affects the logits. Unquantized values are exactly representable in bfloat16, so float32 and bfloat16 test the same model. */
+/**
+ * Fixed random weights for the self-test, large enough that every layer affects the logits. Unquantized values are
+ * exactly representable in bfloat16, so float32 and bfloat16 test the same model.
+ */
 final class TinyWeights implements InitialWeights {
     private static final long serialVersionUID = 1L;
 

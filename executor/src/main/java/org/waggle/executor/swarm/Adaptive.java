@@ -50,7 +50,10 @@ public record Adaptive(
         return new Shares(recipe.local() - now, now);
     }
 
-    /** Returns the next number of other nodes' groups to try training on: {@code external} moved by one in {@code direction}, or the opposite way if that would leave the allowed range. */
+    /**
+     * Returns the next number of other nodes' groups to try training on: {@code external} moved by one in
+     * {@code direction}, or the opposite way if that would leave the allowed range.
+     */
     private static int tried(int external, int direction, int max) {
         int next = external + direction;
         return next < 0 || next > max ? Math.max(0, Math.min(max, external - direction)) : next;

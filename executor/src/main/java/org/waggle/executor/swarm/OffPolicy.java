@@ -43,7 +43,10 @@ public sealed interface OffPolicy extends Component {
         }
     }
 
-    /** Computes importance ratios against the log-probabilities that the receiving node's policy gave a completion when it arrived. */
+    /**
+     * Computes importance ratios against the log-probabilities that the receiving node's policy gave a completion when
+     * it arrived.
+     */
     @Doc("Computes importance ratios against the receiver's log-probabilities on arrival. Equals none with one"
             + " update per round.")
     record Clipped() implements OffPolicy {}

@@ -51,7 +51,9 @@ record OperandPairs(long min, long max, long maxSum) {
         return Math.max(0, sum - span());
     }
 
-    /** Finds by binary search the sum of the pair with this index, after {@code min} is subtracted from each operand. */
+    /**
+     * Finds by binary search the sum of the pair with this index, after {@code min} is subtracted from each operand.
+     */
     private long sum(long pair) {
         long low = 0;
         long high = largestSum();
@@ -66,7 +68,10 @@ record OperandPairs(long min, long max, long maxSum) {
         return low;
     }
 
-    /** Counts the pairs whose sum is below {@code sum}, after {@code min} is subtracted from each operand. In the square grid of all pairs, they form a triangle or, past the diagonal, the whole grid minus a triangle. */
+    /**
+     * Counts the pairs whose sum is below {@code sum}, after {@code min} is subtracted from each operand. In the square
+     * grid of all pairs, they form a triangle or, past the diagonal, the whole grid minus a triangle.
+     */
     private long before(long sum) {
         long side = span() + 1;
         return sum <= side ? triangle(sum) : side * side - triangle(2 * side - 1 - sum);

@@ -5,7 +5,10 @@ package org.waggle.executor.task;
  * row, with turn 0.
  */
 public final class RolloutTurns {
-    /** The Spark SQL type of a {@link org.waggle.common.episode.Trajectory}. The episode's opening messages are kept as JSON text. */
+    /**
+     * The Spark SQL type of a {@link org.waggle.common.episode.Trajectory}. The episode's opening messages are kept as
+     * JSON text.
+     */
     public static final String TRAJECTORY = """
         STRUCT<opening: STRING,
                turns: ARRAY<STRUCT<

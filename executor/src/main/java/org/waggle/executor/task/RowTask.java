@@ -205,7 +205,10 @@ public sealed interface RowTask extends Task permits Dataset, Query, Table {
         Check.that(maxTokens >= 0, "max-tokens", maxTokens, "must be >= 1, or 0 for no limit");
     }
 
-    /** Returns the mapping from role to column, sorted by role. A column of plain documents is also mapped to the prompt role, which phases other than SFT read. */
+    /**
+     * Returns the mapping from role to column, sorted by role. A column of plain documents is also mapped to the prompt
+     * role, which phases other than SFT read.
+     */
     static Map<String, String> completed(Map<String, String> columns) {
         Map<String, String> all = new TreeMap<>(columns);
         String text = all.getOrDefault(INPUT_IDS, all.get(TEXT));

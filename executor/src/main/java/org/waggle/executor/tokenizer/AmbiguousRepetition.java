@@ -95,7 +95,10 @@ final class AmbiguousRepetition {
         begins(first);
     }
 
-    /** Records the first token of a regex alternative in the open group. Records an empty string if the alternative may start with the same character as another alternative. */
+    /**
+     * Records the first token of a regex alternative in the open group. Records an empty string if the alternative may
+     * start with the same character as another alternative.
+     */
     private void begins(int at) {
         Set<String> firsts = groups.element().firsts;
         String first = at(at).toLowerCase(Locale.ROOT);

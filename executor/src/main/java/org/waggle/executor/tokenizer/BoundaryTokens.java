@@ -19,7 +19,10 @@ record BoundaryTokens(int[] before, int[] after) {
     private static final String ADD_BOS = "add_bos_token";
     private static final String ADD_EOS = "add_eos_token";
 
-    /** Reads which BOS and EOS tokens a tokenizer config adds; empty if the config leaves that to {@code tokenizer.json}.
+    /**
+     * Reads which BOS and EOS tokens a tokenizer config adds; empty if the config leaves that to
+     * {@code tokenizer.json}.
+     *
      * @param config content of {@code tokenizer_config.json}
      * @param ids ids of special tokens by name
      */

@@ -16,7 +16,10 @@ public record EncodedTexts(int[] ids, int[] types, int[] texts) {
         RIGHT
     }
 
-    /** Truncates to {@code limit} tokens, shortening the longer text first, as transformers' {@code longest_first} does. Special tokens are kept. */
+    /**
+     * Truncates to {@code limit} tokens, shortening the longer text first, as transformers' {@code longest_first} does.
+     * Special tokens are kept.
+     */
     EncodedTexts truncated(int limit, Side side) {
         if (ids.length <= limit) {
             return this;

@@ -9,9 +9,12 @@ import org.waggle.common.failure.RunException;
 import org.waggle.common.recipe.EncoderInput;
 import org.waggle.executor.tokenizer.EncodedTexts.Side;
 
-/** The input format of an encoder model, such as BERT, for a prompt and its completion. Immutable.
+/**
+ * The input format of an encoder model, such as BERT, for a prompt and its completion. Immutable.
  *
- * <p>As for a decoder, the tokens are split into a context passage and a completion passage. The split point encodes the token type ids: the second passage starts at the last token of type 0. That passage is therefore never empty, and has a token to attach the training label to.
+ * <p>As for a decoder, the tokens are split into a context passage and a completion passage. The split point encodes
+ * the token type ids: the second passage starts at the last token of type 0. That passage is therefore never empty, and
+ * has a token to attach the training label to.
  */
 public final class EncoderFormat {
     private final EncoderInput input;
@@ -47,7 +50,10 @@ public final class EncoderFormat {
         return input;
     }
 
-    /** Truncates a tokenized input if so configured, and splits it into two passages before the last token with type id 0.
+    /**
+     * Truncates a tokenized input if so configured, and splits it into two passages before the last token with type id
+     * 0.
+     *
      * @throws RunException if the tokenizer's template is not that of an encoder
      */
     public List<Passage> passages(EncodedTexts encoded) {

@@ -7,7 +7,10 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.stream.Stream;
 
-/** Tokenizer classes of transformers, with their default settings. Published model folders rely on these defaults instead of storing them. */
+/**
+ * Tokenizer classes of transformers, with their default settings. Published model folders rely on these defaults
+ * instead of storing them.
+ */
 enum TokenizerClass {
     BERT("BertTokenizer", "bert"),
     DISTILBERT("DistilBertTokenizer", "distilbert"),

@@ -8,7 +8,10 @@ import java.util.TreeMap;
 import java.util.function.Predicate;
 import org.waggle.common.failure.RunException;
 
-/** Fills in the settings that a published model's tokenizer files leave to the defaults of transformers' tokenizer class. */
+/**
+ * Fills in the settings that a published model's tokenizer files leave to the defaults of transformers' tokenizer
+ * class.
+ */
 public final class TokenizerFiles {
     /** The files that a tokenizer is built from, apart from chat templates. */
     public static final List<String> NAMES = List.of(

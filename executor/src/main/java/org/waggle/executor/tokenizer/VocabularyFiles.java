@@ -60,7 +60,11 @@ final class VocabularyFiles {
         return rules.map(JsonNode::toString);
     }
 
-    /** Returns {@code tokenizer.json} with the settings applied to one stage of the tokenization pipeline; empty if nothing changes. As in transformers, the settings of {@code tokenizer_config.json}, such as casing, take precedence. */
+    /**
+     * Returns {@code tokenizer.json} with the settings applied to one stage of the tokenization pipeline; empty if
+     * nothing changes. As in transformers, the settings of {@code tokenizer_config.json}, such as casing, take
+     * precedence.
+     */
     private Optional<ObjectNode> reconfigured(String stage, ObjectNode settings) {
         ObjectNode rules = UntrustedJson.object(files, Tokenizer.RULES_FILE);
         if (rules.path(stage) instanceof ObjectNode stored

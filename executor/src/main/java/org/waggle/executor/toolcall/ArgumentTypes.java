@@ -45,7 +45,10 @@ public record ArgumentTypes(JsonNode tools) {
         return converted(call, true);
     }
 
-    /** Converts the arguments of a tool call that were all written as raw text. If a parameter allows several types, the non-string types are preferred. */
+    /**
+     * Converts the arguments of a tool call that were all written as raw text. If a parameter allows several types, the
+     * non-string types are preferred.
+     */
     ToolCall ofUnquoted(ToolCall call) {
         return converted(call, false);
     }

@@ -20,7 +20,9 @@ import org.waggle.common.recipe.RolloutsRecipe;
 import org.waggle.executor.guard.Background;
 import org.waggle.executor.policy.ModelSpec;
 
-/** The driver's manager of a run's vLLM servers, which hold one policy version at a time. Used by one thread at a time. */
+/**
+ * The driver's manager of a run's vLLM servers, which hold one policy version at a time. Used by one thread at a time.
+ */
 public final class Fleet implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(Fleet.class);
 

@@ -6,7 +6,10 @@ import org.waggle.common.failure.RunException;
 import org.waggle.common.recipe.AdapterRecipe.Lora;
 import org.waggle.executor.policy.ModelSpec;
 
-/** The driver's record of one vLLM server: the results of earlier weight checks, and when to retry the server after a failure. */
+/**
+ * The driver's record of one vLLM server: the results of earlier weight checks, and when to retry the server after a
+ * failure.
+ */
 final class FleetMember {
     private static final int LONGEST_PAUSE = 32;
 
@@ -24,7 +27,10 @@ final class FleetMember {
         this.check = check;
     }
 
-    /** Returns whether to try loading the next policy version on this server, and counts down the backoff after a failure. The backoff keeps a hanging server from delaying every step. */
+    /**
+     * Returns whether to try loading the next policy version on this server, and counts down the backoff after a
+     * failure. The backoff keeps a hanging server from delaying every step.
+     */
     boolean takeTurn() {
         pause--;
         return pause < 0;

@@ -21,7 +21,9 @@ import org.waggle.executor.sampler.GeneratorLoop;
 import org.waggle.executor.sampler.StopRule;
 import org.waggle.executor.tokenizer.Tokenizer;
 
-/** A policy version loaded on one vLLM server. Every failure is a {@link RunException} that names the server.
+/**
+ * A policy version loaded on one vLLM server. Every failure is a {@link RunException} that names the server.
+ *
  * @param model the model name under which the server offers this version
  */
 record Replica(VllmServer server, String model, Publication publication, ProbeCheck check) implements Serializable {

@@ -16,7 +16,10 @@ public record VersionProbe(int[] tokens, float[] logp) implements Serializable {
     private static final int SHORTEST = 32;
     private static final int LONGEST = 64;
 
-    /** Creates a probe from the policy's log-probabilities of a prompt's last tokens. A short prompt is repeated to lengthen the probe. */
+    /**
+     * Creates a probe from the policy's log-probabilities of a prompt's last tokens. A short prompt is repeated to
+     * lengthen the probe.
+     */
     public static VersionProbe of(Policy policy, int[] prompt) {
         int from = Math.max(0, prompt.length - LONGEST);
         int[] tokens = new int

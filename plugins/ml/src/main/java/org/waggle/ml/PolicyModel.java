@@ -305,7 +305,10 @@ public final class PolicyModel extends SamplingParams implements DefaultParamsWr
         return transformWith(TableModel.open(table.sparkSession(), getOrDefault(source)), table);
     }
 
-    /** Transforms a table with a model that is already open, so that executors keep the model's weights loaded between calls. */
+    /**
+     * Transforms a table with a model that is already open, so that executors keep the model's weights loaded between
+     * calls.
+     */
     public Dataset<Row> transformWith(TableModel opened, Dataset<?> table) {
         TableModel model = opened.in(getOrDefault(precision())).quantized(getOrDefault(quantization()));
         String input = input(table.schema());

@@ -12,7 +12,10 @@ public enum ServerFailures {
     NONE,
     /** A tool error fails the episode if a service or resource that the tool needs is unavailable. */
     OUTAGES,
-    /** Outages fail the episode, and so does any other unhandled exception in a tool, even if the policy's arguments caused it. */
+    /**
+     * Outages fail the episode, and so does any other unhandled exception in a tool, even if the policy's arguments
+     * caused it.
+     */
     CRASHES;
 
     /** The documentation of the recipe key. */

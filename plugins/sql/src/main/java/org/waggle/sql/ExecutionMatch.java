@@ -19,7 +19,10 @@ import org.waggle.sql.database.Database;
 import org.waggle.sql.database.QueryException;
 import org.waggle.sql.database.RowMatch;
 
-/** The reward {@code sql-result}, bound to its databases. A generated query that fails or exceeds a limit scores 0, with the reason as its remark. If the ground-truth query fails, that counts as a failure of the reward. */
+/**
+ * The reward {@code sql-result}, bound to its databases. A generated query that fails or exceeds a limit scores 0, with
+ * the reason as its remark. If the ground-truth query fails, that counts as a failure of the reward.
+ */
 record ExecutionMatch(Databases databases, double tolerance, boolean anyColumnOrder)
         implements Reward, ReferenceQueries {
     static final Set<String> COLUMNS = Set.of("answer");

@@ -8,7 +8,10 @@ import org.waggle.sql.database.QueryException;
 
 /** Explains a failed ground-truth query to the user who, unlike the policy, can change the recipe's settings. */
 final class ReferenceFailure {
-    /** Matches DuckDB errors that suggest SQLite's dialect: a selected column missing from GROUP BY, or a call of a SQLite function. */
+    /**
+     * Matches DuckDB errors that suggest SQLite's dialect: a selected column missing from GROUP BY, or a call of a
+     * SQLite function.
+     */
     private static final Pattern OF_SQLITE =
             Pattern.compile("(?i)must appear in the GROUP BY clause|with name (?:iif|julianday|datetime|total)\\b");
 
@@ -16,7 +19,9 @@ final class ReferenceFailure {
 
     private ReferenceFailure() {}
 
-    /** Returns the database's error message, followed by the recipe setting that could fix the error, if there is one. */
+    /**
+     * Returns the database's error message, followed by the recipe setting that could fix the error, if there is one.
+     */
     static String reason(Database database, String sql, QueryException failure) {
         String message = "%.300s".formatted(failure.getMessage());
         if (!failure.limit().isEmpty()) {

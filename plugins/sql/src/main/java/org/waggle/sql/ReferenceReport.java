@@ -17,7 +17,11 @@ import org.waggle.sql.database.QueryException;
 import org.waggle.sql.database.RowMatch;
 import org.waggle.sql.database.SqlText;
 
-/** Finds the ground-truth queries that fail, return nothing, choose among tied rows, or give a different result on Spark. Spark is a hundred times slower than DuckDB, so when queries differ only in their literals, Spark runs just one of them. */
+/**
+ * Finds the ground-truth queries that fail, return nothing, choose among tied rows, or give a different result on
+ * Spark. Spark is a hundred times slower than DuckDB, so when queries differ only in their literals, Spark runs just
+ * one of them.
+ */
 final class ReferenceReport {
     private static final int MAX_SPARK_QUERIES = 100;
     private static final int EXAMPLES = 10;

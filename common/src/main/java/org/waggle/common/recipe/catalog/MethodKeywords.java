@@ -46,7 +46,10 @@ public final class MethodKeywords {
         return keys(method).value("type");
     }
 
-    /** Returns a method's keyword arguments: the common training settings that apply to it, then the remaining keys of its phase type. */
+    /**
+     * Returns a method's keyword arguments: the common training settings that apply to it, then the remaining keys of
+     * its phase type.
+     */
     public List<Keyword> of(String method) {
         PhaseKeys phase = keys(method);
         List<Keyword> keywords = new ArrayList<>();

@@ -40,7 +40,10 @@ final class DefaultKeys {
      */
     record Undecided(Choice choice, Type type, YamlNode.Mapping record, String key, String path) {}
 
-    /** Returns the unresolved {@code auto} keys, in the declaration order of their {@code Choice} rules. Resolving one may add more. */
+    /**
+     * Returns the unresolved {@code auto} keys, in the declaration order of their {@code Choice} rules. Resolving one
+     * may add more.
+     */
     Queue<Undecided> undecided() {
         return undecided;
     }

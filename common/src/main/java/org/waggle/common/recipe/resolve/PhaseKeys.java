@@ -42,7 +42,10 @@ public final class PhaseKeys {
         return values.getOrDefault(path, "");
     }
 
-    /** Finds a key at any depth below a component. For {@code objective.beta}, returns the phase's shortest key path that starts with {@code objective.} and ends with {@code .beta}. A key without a dot must match exactly. */
+    /**
+     * Finds a key at any depth below a component. For {@code objective.beta}, returns the phase's shortest key path
+     * that starts with {@code objective.} and ends with {@code .beta}. A key without a dot must match exactly.
+     */
     Optional<String> nearest(String key) {
         int dot = key.indexOf('.');
         if (dot < 0) {

@@ -47,7 +47,10 @@ public interface ResolutionContext {
     /** Returns the metadata of the model in a folder. */
     Checkpoint checkpoint(String folder);
 
-    /** Returns the classifier-free guidance settings saved with the diffusion model in a folder; empty if it was trained with the default guidance. */
+    /**
+     * Returns the classifier-free guidance settings saved with the diffusion model in a folder; empty if it was trained
+     * with the default guidance.
+     */
     default Optional<PromptRecipe> guidance(String folder) {
         return Optional.empty();
     }

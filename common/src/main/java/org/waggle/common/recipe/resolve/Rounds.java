@@ -7,7 +7,10 @@ import java.util.Map;
 import org.waggle.common.failure.RunException;
 import org.waggle.common.recipe.yaml.YamlNode;
 
-/** Expands repeated phases. For example, {@code {type: rounds, times: 3, phases: [sample, sft]}} becomes six phases: sample-1, sft-1, sample-2 and so on. */
+/**
+ * Expands repeated phases. For example, {@code {type: rounds, times: 3, phases: [sample, sft]}} becomes six phases:
+ * sample-1, sft-1, sample-2 and so on.
+ */
 final class Rounds {
     private static final String TYPE = "type";
     private static final String NAME = "name";

@@ -69,7 +69,10 @@ record SetOption(String said, YamlPath path, YamlNode value) {
         }
     }
 
-    /** Creates a missing map along the override's path, keeping any shorthand value at that position. It adds no new name to a non-empty map of user-chosen names, since the name may be a typo. */
+    /**
+     * Creates a missing map along the override's path, keeping any shorthand value at that position. It adds no new
+     * name to a non-empty map of user-chosen names, since the name may be a typo.
+     */
     private void grow(YamlNode.Mapping parent, int depth) {
         String step = path.steps().get(depth);
         YamlNode before = parent.values().get(step);

@@ -49,7 +49,10 @@ final class ShortForms {
         }
     }
 
-    /** Returns the first task that a phase sets, skipping SQL queries. It is the default for the recipe's top-level task. */
+    /**
+     * Returns the first task that a phase sets, skipping SQL queries. It is the default for the recipe's top-level
+     * task.
+     */
     private static Optional<YamlNode> firstTask(YamlNode.Items phases) {
         return phases.items().stream()
                 .flatMap(phase -> phase instanceof YamlNode.Mapping keys
@@ -83,7 +86,10 @@ final class ShortForms {
         return name.isEmpty() ? "run" : name;
     }
 
-    /** Expands a model or reward given as a scalar into a map with one entry. The entry is named {@code usual}, or after the scalar if {@code usual} is empty. */
+    /**
+     * Expands a model or reward given as a scalar into a map with one entry. The entry is named {@code usual}, or after
+     * the scalar if {@code usual} is empty.
+     */
     private static void alone(YamlNode.Mapping recipe, String key, String usual) {
         if (recipe.values().get(key) instanceof YamlNode.Scalar value && !value.missing()) {
             recipe.values().put(key, map(usual.isEmpty() ? word(value.text()) : usual, value));

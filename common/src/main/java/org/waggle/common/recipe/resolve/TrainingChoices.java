@@ -124,7 +124,10 @@ record TrainingChoices(AutoValues recipe, Undecided key) {
         return rewardKinds().anyMatch(Reward.Kind::isScore) ? "-1e300" : "1";
     }
 
-    /** Returns whether a reward threshold is measured from the group's mean. It is if the threshold is 0 and some reward gives graded scores rather than pass or fail. A nonzero threshold is assumed to be on the reward's own scale. */
+    /**
+     * Returns whether a reward threshold is measured from the group's mean. It is if the threshold is 0 and some reward
+     * gives graded scores rather than pass or fail. A nonzero threshold is assumed to be on the reward's own scale.
+     */
     String relativeThreshold() {
         boolean isZero = key.record().values().get("threshold") instanceof YamlNode.Scalar value
                 && value.text().equals("0");

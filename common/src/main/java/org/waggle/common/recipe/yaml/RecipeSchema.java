@@ -156,7 +156,10 @@ public final class RecipeSchema {
         }
     }
 
-    /** Returns the component and shorthand key that accept a bare scalar, such as a dataset's path. It applies to scalars that are not component names. */
+    /**
+     * Returns the component and shorthand key that accept a bare scalar, such as a dataset's path. It applies to
+     * scalars that are not component names.
+     */
     public Optional<Abbreviation> abbreviation(Class<?> axis, YamlNode.Scalar value) {
         SortedSet<String> names = names(axis);
         return abbreviations(axis).stream()
@@ -184,7 +187,10 @@ public final class RecipeSchema {
                 && keys(component).stream().noneMatch(key -> key.name().equals(name));
     }
 
-    /** Returns an error message suffix that suggests {@code ./name}, in case an unknown component name was meant as a path. It is empty if no component accepts a bare path. */
+    /**
+     * Returns an error message suffix that suggests {@code ./name}, in case an unknown component name was meant as a
+     * path. It is empty if no component accepts a bare path.
+     */
     String orPath(Class<?> axis, String name) {
         return abbreviations(axis).stream()
                 .filter(each -> each.key().name().equals("path"))
@@ -280,7 +286,10 @@ public final class RecipeSchema {
                     : Optional.of(new YamlParser(location, line -> location).parse(later.value()));
         }
 
-        /** Returns the value at which this key is left out when a recipe is written; empty if the key is always written. Both user-written and resolved recipes read the missing key as that value. */
+        /**
+         * Returns the value at which this key is left out when a recipe is written; empty if the key is always written.
+         * Both user-written and resolved recipes read the missing key as that value.
+         */
         public Optional<YamlNode> unwritten() {
             return valueIfMissing()
                     .filter(node -> component.getAnnotation(Later.class).value().isEmpty());

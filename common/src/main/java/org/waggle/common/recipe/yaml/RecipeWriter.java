@@ -37,7 +37,10 @@ public final class RecipeWriter {
         return YamlText.of(value(Recipe.class, recipe));
     }
 
-    /** Returns the hexadecimal SHA-256 of the recipe's canonical YAML, ignoring {@code engine.state-replicas}. The formatting of the source file does not affect it. */
+    /**
+     * Returns the hexadecimal SHA-256 of the recipe's canonical YAML, ignoring {@code engine.state-replicas}. The
+     * formatting of the source file does not affect it.
+     */
     public String hash(Recipe recipe) {
         try {
             byte[] text = StateReplicas.without(write(recipe)).getBytes(StandardCharsets.UTF_8);
@@ -65,7 +68,10 @@ public final class RecipeWriter {
         return declared.isRecord() ? keys(value) : scalar(value);
     }
 
-    /** Converts a collection's elements for YAML output. The list is always new, because a shared instance would be written as a YAML alias. */
+    /**
+     * Converts a collection's elements for YAML output. The list is always new, because a shared instance would be
+     * written as a YAML alias.
+     */
     private List<Object> list(Type of, Collection<?> values) {
         List<Object> list = new ArrayList<>();
         values.forEach(value -> list.add(value(of, value)));

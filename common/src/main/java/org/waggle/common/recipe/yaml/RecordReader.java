@@ -169,7 +169,10 @@ public final class RecordReader {
         return new RunException(FailureKind.INPUT, refused(message, mapping, path), cause);
     }
 
-    /** Appends a source location to a validation message: that of the key named in the message, or else that of the enclosing map. */
+    /**
+     * Appends a source location to a validation message: that of the key named in the message, or else that of the
+     * enclosing map.
+     */
     private static String refused(String message, YamlNode.Mapping mapping, String path) {
         Matcher matcher = REFUSED.matcher(message);
         if (!matcher.matches()) {

@@ -132,7 +132,10 @@ public final class RewardEvaluation {
         return TextScorer.of(rewards, options.timeout(), FailedReward.DROP, seed, tokens);
     }
 
-    /** Rejects any given command-line option that is in neither {@code COMMON_OPTIONS} nor {@code allowed}, so that none is silently ignored. */
+    /**
+     * Rejects any given command-line option that is in neither {@code COMMON_OPTIONS} nor {@code allowed}, so that none
+     * is silently ignored.
+     */
     private void allowOnly(String measurement, Stream<Set<String>> allowed) {
         Set<String> all = Stream.concat(Stream.of(COMMON_OPTIONS), allowed)
                 .flatMap(Set::stream)

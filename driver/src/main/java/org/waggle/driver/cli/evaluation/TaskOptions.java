@@ -137,7 +137,10 @@ final class TaskOptions {
         return task != null;
     }
 
-    /** Returns the model with chat prompts if {@code --chat} or an environment is given, and otherwise with plain-text prompts. */
+    /**
+     * Returns the model with chat prompts if {@code --chat} or an environment is given, and otherwise with plain-text
+     * prompts.
+     */
     InferenceModel formatted(InferenceModel model) {
         if (environment.isGiven()) {
             EpisodeRunner.requireChatTemplate(model.spec());

@@ -58,7 +58,10 @@ import picocli.CommandLine.Option;
 public final class BenchCommand implements Callable<Integer> {
     private static final String RECIPE = "bench-against-trl.yaml";
 
-    /** A recipe override that substitutes a randomly initialized model, so that the recipe's model folder need not exist. The benchmark only reads the recipe's settings. */
+    /**
+     * A recipe override that substitutes a randomly initialized model, so that the recipe's model folder need not
+     * exist. The benchmark only reads the recipe's settings.
+     */
     private static final String NO_FILES = "models={policy: {type: random-llama, alphabet: \"0123456789\"}}";
 
     private static final String NAME = "bench";

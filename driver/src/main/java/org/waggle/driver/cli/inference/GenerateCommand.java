@@ -254,7 +254,10 @@ public final class GenerateCommand implements Callable<Integer> {
         }
     }
 
-    /** Returns the problems as conversations built from {@code --chat} and {@code --system}, so that rewards can read the messages. Without {@code --chat}, they are unchanged. */
+    /**
+     * Returns the problems as conversations built from {@code --chat} and {@code --system}, so that rewards can read
+     * the messages. Without {@code --chat}, they are unchanged.
+     */
     private List<Problem> asConversations(List<Problem> problems) {
         return chats.isEmpty()
                 ? problems

@@ -44,7 +44,10 @@ final class ProblemOptions {
     /** A problem, the seed that its episode is opened with, and the columns that problems of its task may lack. */
     record Chosen(Problem problem, Seed seed, Set<String> optionalColumns) {}
 
-    /** Returns the problem to play, from {@code --prompt} or from the task of a recipe or run. For a run, it reads the stored dataset snapshot unless the task is overridden. */
+    /**
+     * Returns the problem to play, from {@code --prompt} or from the task of a recipe or run. For a run, it reads the
+     * stored dataset snapshot unless the task is overridden.
+     */
     Chosen chosen(PlayedRecipe played, PlayedRewards rewards, TaskFiles files) {
         if (prompt != null) {
             if (index != null || heldOut) {

@@ -18,8 +18,12 @@ import org.waggle.executor.toolcall.ArgumentTypes;
 import org.waggle.executor.toolcall.CallSyntax;
 import org.waggle.executor.toolcall.TurnParser;
 
-/** Parses the episode actions that a user types. A mistyped tool call becomes a malformed call, as it would if the policy had generated it.
- * @param tools the schemas of the episode's tools; without any, every action is text */
+/**
+ * Parses the episode actions that a user types. A mistyped tool call becomes a malformed call, as it would if the
+ * policy had generated it.
+ *
+ * @param tools the schemas of the episode's tools; without any, every action is text
+ */
 record TypedActions(JsonNode tools) {
     static final String FORMS = "NAME(key=value, ...), NAME {JSON}, or NAME TEXT if it has one parameter";
 

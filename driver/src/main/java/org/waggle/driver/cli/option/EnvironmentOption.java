@@ -10,7 +10,10 @@ import org.waggle.driver.resolve.EnvironmentSpec;
 import org.waggle.executor.model.RunFolders;
 import picocli.CommandLine.Option;
 
-/** The {@code --environment} option of commands that sample from a model. No environment is loaded unless the user names one. */
+/**
+ * The {@code --environment} option of commands that sample from a model. No environment is loaded unless the user names
+ * one.
+ */
 public final class EnvironmentOption {
     @Option(
             names = "--environment",
@@ -24,7 +27,10 @@ public final class EnvironmentOption {
         return spec != null;
     }
 
-    /** Returns the environment that {@code --environment} names. If the option is unset, returns empty, and prints a hint if the model's run used an environment. */
+    /**
+     * Returns the environment that {@code --environment} names. If the option is unset, returns empty, and prints a
+     * hint if the model's run used an environment.
+     */
     public Optional<EnvironmentSpec> read(SparkOptions spark, String model) {
         if (spec != null) {
             return Optional.of(EnvironmentSpec.read(spark.resolutionContext(), "--environment", spec, List.of()));

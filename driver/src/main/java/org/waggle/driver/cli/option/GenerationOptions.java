@@ -69,7 +69,10 @@ public final class GenerationOptions {
         return withLength(generation, fitting(generation, room), usual);
     }
 
-    /** Returns the sampling settings for multi-turn episodes, with {@code usual} as the fallback temperature. Ignores the model's own completion limit, which leaves no room for the environment's observations. */
+    /**
+     * Returns the sampling settings for multi-turn episodes, with {@code usual} as the fallback temperature. Ignores
+     * the model's own completion limit, which leaves no room for the environment's observations.
+     */
     public SamplingSettings ofEpisodes(InferenceGenerator model, double usual) {
         return withLength(
                 model.generation(),
@@ -77,7 +80,10 @@ public final class GenerationOptions {
                 usual);
     }
 
-    /** Returns the sampling settings for a diffusion model. The token limit counts denoising steps, and defaults to {@code usual}. */
+    /**
+     * Returns the sampling settings for a diffusion model. The token limit counts denoising steps, and defaults to
+     * {@code usual}.
+     */
     public SamplingSettings ofSteps(int usual) {
         return withLength(MissingNode.getInstance(), usual, 1);
     }

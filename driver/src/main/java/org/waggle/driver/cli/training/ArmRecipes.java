@@ -116,7 +116,9 @@ final class ArmRecipes implements ArmRuns.Arms {
         return new Path(folder, name + ".yaml");
     }
 
-    /** Returns the file that stores an arm's recipe as given, without defaults. It is written after the resolved recipe. */
+    /**
+     * Returns the file that stores an arm's recipe as given, without defaults. It is written after the resolved recipe.
+     */
     private Path rawRecipe(String name) {
         return new Path(folder, name + ".given.yaml");
     }

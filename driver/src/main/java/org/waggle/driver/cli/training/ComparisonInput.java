@@ -55,7 +55,9 @@ final class ComparisonInput {
         return all;
     }
 
-    /** Throws for the first arm whose recipe is missing or fails {@code check}. The error cites a line of the arms file. */
+    /**
+     * Throws for the first arm whose recipe is missing or fails {@code check}. The error cites a line of the arms file.
+     */
     void validate(Function<Arm, Optional<DeferredRecipeError>> check) {
         read(parsed -> parsed.arms().stream()
                 .map(arm -> Files.isRegularFile(path(arm))

@@ -42,7 +42,9 @@ public sealed interface Launcher<R> permits TrainingLauncher, JobLauncher {
     /** Reads a run's stored recipe with {@code PATH=VALUE} changes, and rejects those that a resume cannot apply. */
     R stored(RunFolder folder, List<String> changes);
 
-    /** Saves the recipe changes that {@link #stored} applied to the run folder. The caller must hold the run's lease. */
+    /**
+     * Saves the recipe changes that {@link #stored} applied to the run folder. The caller must hold the run's lease.
+     */
     default void storeChanges(R recipe, RunFolder folder) {}
 
     /** Returns whether the run in a folder was started with this recipe. */
@@ -66,7 +68,10 @@ public sealed interface Launcher<R> permits TrainingLauncher, JobLauncher {
     /** Resolves a recipe for {@code waggle doctor}. */
     Requirements requirements(RecipeText text, LazySpark cluster);
 
-    /** Validates all arms of {@code waggle compare}, and returns a function that creates the arm runner for a Spark context. */
+    /**
+     * Validates all arms of {@code waggle compare}, and returns a function that creates the arm runner for a Spark
+     * context.
+     */
     Function<JavaSparkContext, ArmRunner> arms(ComparisonInput input, ArmRuns.Target target, LazySpark cluster);
 
     /** A recipe as the user gave it to {@code waggle train}. */

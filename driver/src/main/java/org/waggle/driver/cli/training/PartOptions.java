@@ -85,7 +85,10 @@ final class PartOptions {
         return overrides;
     }
 
-    /** Returns {@code overrides} unchanged for a job recipe. Throws if a training option such as {@code --model} is set, because jobs take none. */
+    /**
+     * Returns {@code overrides} unchanged for a job recipe. Throws if a training option such as {@code --model} is set,
+     * because jobs take none.
+     */
     List<String> forJob(List<String> overrides) {
         if (areGiven() || !settings().isEmpty()) {
             throw RunException.input(

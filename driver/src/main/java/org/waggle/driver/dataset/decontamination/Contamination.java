@@ -68,7 +68,10 @@ public record Contamination(Decontamination.NGrams settings) {
         return all.join(common, new String[] {RowGrams.GRAM}, "left_anti");
     }
 
-    /** Returns the ids of the training problems whose n-grams cover more than the threshold fraction of a held-out question's tokens. */
+    /**
+     * Returns the ids of the training problems whose n-grams cover more than the threshold fraction of a held-out
+     * question's tokens.
+     */
     private Dataset<Row> leaked(Dataset<Row> rows, Dataset<Row> telling) {
         Dataset<Row> lengths = telling.groupBy(RowGrams.QUESTION_HASH).agg(tokens().as(LENGTH));
         return rows.where(col(ValidatedRows.STATUS).isin(RowStatus.TRAIN.name(), RowStatus.NEGATIVE.name()))

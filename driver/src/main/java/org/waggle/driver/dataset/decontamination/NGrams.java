@@ -42,7 +42,10 @@ record NGrams(int n) implements Serializable {
         return TOKEN.matcher(normal).results().map(match -> match.group()).toList();
     }
 
-    /** Returns an n-gram's 64-bit hash. Collisions are harmless: they are rare, and each falsely matches only a few tokens. */
+    /**
+     * Returns an n-gram's 64-bit hash. Collisions are harmless: they are rare, and each falsely matches only a few
+     * tokens.
+     */
     private static long hash(List<String> tokens) {
         return ByteBuffer.wrap(Fingerprint.of(String.join(" ", tokens)).bits()).getLong();
     }

@@ -28,7 +28,10 @@ import org.waggle.executor.task.RowTask;
  * @param labels their labels in the data, in lower case; empty if the data have none
  */
 record AnswerChoices(List<String> texts, List<String> labels) {
-    /** Prefix of the column roles {@code answer_from_0} and {@code answer_from_1}. Such a column holds the number of the correct choice, counted from 0 or 1. */
+    /**
+     * Prefix of the column roles {@code answer_from_0} and {@code answer_from_1}. Such a column holds the number of the
+     * correct choice, counted from 0 or 1.
+     */
     static final String NUMBERED_FROM = "answer_from_";
 
     private static final int MAX_CHOICES = 26;

@@ -17,7 +17,10 @@ final class ChatColumn {
 
     private ChatColumn() {}
 
-    /** Returns the problem with the conversation restored from its {@link RowTask#CHAT} column. The problem's prompt becomes the last user message. If the column is empty, the problem stays plain text. */
+    /**
+     * Returns the problem with the conversation restored from its {@link RowTask#CHAT} column. The problem's prompt
+     * becomes the last user message. If the column is empty, the problem stays plain text.
+     */
     static Problem restored(Problem plain) throws BadRow {
         Map<String, String> extra = new TreeMap<>(plain.extra());
         String json = extra.remove(RowTask.CHAT);

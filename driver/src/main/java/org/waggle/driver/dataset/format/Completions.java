@@ -187,7 +187,10 @@ final class Completions {
         return shared;
     }
 
-    /** Stores each completion's text in {@code extra}, keyed by its column role (completion, chosen or rejected). Also stores the completion's messages if they hold more than text. */
+    /**
+     * Stores each completion's text in {@code extra}, keyed by its column role (completion, chosen or rejected). Also
+     * stores the completion's messages if they hold more than text.
+     */
     void store(Map<String, String> extra) throws BadRow {
         for (Map.Entry<String, List<JsonNode>> completion : byRole.entrySet()) {
             String role = completion.getKey();

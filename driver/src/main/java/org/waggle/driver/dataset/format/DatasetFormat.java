@@ -8,6 +8,9 @@ interface DatasetFormat {
     /** Assigns roles to the columns that are specific to this format, if the data have them. */
     default void assign(Roles roles) {}
 
-    /** Returns whether a dataset with the given column roles is in this format. The roles may be inferred or set in the recipe. */
+    /**
+     * Returns whether a dataset with the given column roles is in this format. The roles may be inferred or set in the
+     * recipe.
+     */
     boolean matches(Roles roles);
 }

@@ -34,9 +34,12 @@ public final class DatasetFormats {
 
     private DatasetFormats() {}
 
-    /** Infers the map from role (such as prompt or answer) to column name, in the form of {@code task.columns}.
+    /**
+     * Infers the map from role (such as prompt or answer) to column name, in the form of {@code task.columns}.
+     *
      * @param path names the dataset in error messages
-     * @throws RunException if no column can be the prompt */
+     * @throws RunException if no column can be the prompt
+     */
     public static SortedMap<String, String> roles(Schema schema, String path) {
         Roles roles = new Roles(schema, inferred(schema));
         if (!roles.hasPrompt() && !roles.has(RowTask.CHOSEN)) {

@@ -51,7 +51,10 @@ public record Fingerprint(byte[] bits) {
         return (ByteBuffer.wrap(bits).getLong(Long.BYTES) >>> 11) * TO_UNIT;
     }
 
-    /** Maps this fingerprint to one of {@code buckets} hash ranges, and returns the range's zero-based index. The indices preserve the sort order of fingerprints. */
+    /**
+     * Maps this fingerprint to one of {@code buckets} hash ranges, and returns the range's zero-based index. The
+     * indices preserve the sort order of fingerprints.
+     */
     public int bucket(int buckets) {
         return (int) ((Integer.toUnsignedLong(ByteBuffer.wrap(bits).getInt(0)) * buckets) >>> Integer.SIZE);
     }

@@ -46,7 +46,10 @@ record ImplicitPrompt(String text, String chosen, String rejected) {
         return new ImplicitPrompt(better.substring(0, shared), better.substring(shared), worse.substring(shared));
     }
 
-    /** Returns the length of the prompt that the chosen and rejected texts share. If one text is a prefix of the other, the shorter text keeps its last character as its completion. */
+    /**
+     * Returns the length of the prompt that the chosen and rejected texts share. If one text is a prefix of the other,
+     * the shorter text keeps its last character as its completion.
+     */
     static int promptLength(String better, String worse) {
         int shorter = Math.min(better.length(), worse.length());
         int last = 0;

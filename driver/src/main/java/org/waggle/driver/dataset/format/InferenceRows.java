@@ -30,7 +30,10 @@ import org.waggle.executor.tokenizer.ReservedExtra;
  */
 public record InferenceRows(String prompt, Map<String, String> parts, boolean hasTemplate, PromptRecipe prefills)
         implements Serializable {
-    /** The default column name of each column role that a chat template always reads, whatever dataset the model was trained on. */
+    /**
+     * The default column name of each column role that a chat template always reads, whatever dataset the model was
+     * trained on.
+     */
     public static final Map<String, String> STANDARD_PARTS = Map.of(
             RowTask.SYSTEM,
             RowTask.SYSTEM,
@@ -39,7 +42,10 @@ public record InferenceRows(String prompt, Map<String, String> parts, boolean ha
             RowTask.TEMPLATE_VARIABLES,
             RowTask.TEMPLATE_VARIABLES);
 
-    /** The column roles that hold completions. These columns affect the prompt, because a completion may repeat the prompt and include earlier turns. */
+    /**
+     * The column roles that hold completions. These columns affect the prompt, because a completion may repeat the
+     * prompt and include earlier turns.
+     */
     public static final Set<String> COMPLETIONS = Set.of(RowTask.COMPLETION, RowTask.CHOSEN, RowTask.REJECTED);
 
     private static final String NO_TEXT = "no text";

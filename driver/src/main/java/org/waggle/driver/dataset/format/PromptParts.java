@@ -16,10 +16,16 @@ import org.waggle.executor.task.RowTask;
 
 /** Adds the optional parts of a row to its prompt: system message, history, context, input, choices and tools. */
 record PromptParts(RoleValues row, AnswerChoices choices) {
-    /** The minimum length, in characters, at which a column's text counts as already quoted in the prompt and is not added again. A shorter match may be a coincidence. */
+    /**
+     * The minimum length, in characters, at which a column's text counts as already quoted in the prompt and is not
+     * added again. A shorter match may be a coincidence.
+     */
     private static final int QUOTED_CHARACTERS = 24;
 
-    /** Returns the prompt's messages with the row's optional parts added, such as the system message and the chat history. */
+    /**
+     * Returns the prompt's messages with the row's optional parts added, such as the system message and the chat
+     * history.
+     */
     ArrayNode around(List<JsonNode> prompt) throws BadRow {
         ArrayNode messages = JsonNodeFactory.instance.arrayNode();
         if (RowMessages.lastIndexOf(prompt, RowMessages.ASSISTANT) < 0) {

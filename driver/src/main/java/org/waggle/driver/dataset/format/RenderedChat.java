@@ -4,7 +4,10 @@ import java.util.Optional;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/** Recognizes text that is already formatted with a common chat template, which need not be the trained model's template. */
+/**
+ * Recognizes text that is already formatted with a common chat template, which need not be the trained model's
+ * template.
+ */
 public final class RenderedChat {
     private static final Pattern START =
             Pattern.compile("\\s*+(?:<s>|<bos>|<\\|(?:begin_of_text|startoftext|endoftext)\\|>)?\\s*+"

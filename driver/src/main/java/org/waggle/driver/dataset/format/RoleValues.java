@@ -25,7 +25,10 @@ record RoleValues(RowTask settings, JsonNode json) {
                 : MissingNode.getInstance();
     }
 
-    /** Returns the value of a role's column as text, or an empty string if there is no value. A list becomes one paragraph per item. */
+    /**
+     * Returns the value of a role's column as text, or an empty string if there is no value. A list becomes one
+     * paragraph per item.
+     */
     String text(String role) throws BadRow {
         JsonNode value = value(role);
         if (RowValues.isEmpty(value)) {

@@ -48,7 +48,10 @@ final class StructuredCompletion {
         return RowValues.isEmpty(content) ? "" : content.asText();
     }
 
-    /** Stores a completion's messages in {@code extra} if they hold more than plain text, such as reasoning or tool calls. */
+    /**
+     * Stores a completion's messages in {@code extra} if they hold more than plain text, such as reasoning or tool
+     * calls.
+     */
     static void keep(String role, List<JsonNode> messages, Map<String, String> extra) {
         JsonNode first = messages.get(0);
         if (messages.size() > 1) {

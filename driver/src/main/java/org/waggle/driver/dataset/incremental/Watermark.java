@@ -72,7 +72,10 @@ public record Watermark(String by, String value, SortedSet<String> files) {
         return RunException.input("Cannot read the watermark of %s: it is corrupt (restore the file)", where);
     }
 
-    /** Throws if this watermark was written under a different rule for detecting new data, such as by modification time instead of by partition. */
+    /**
+     * Throws if this watermark was written under a different rule for detecting new data, such as by modification time
+     * instead of by partition.
+     */
     void requireBy(String rule) {
         if (!by.equals(rule)) {
             throw RunException.input(

@@ -174,7 +174,10 @@ final class CsvRecords implements DataRecord.Reader {
         return ends;
     }
 
-    /** Returns whether the record has a field for every required column, and no value beyond the last named or required column. Such surplus values suggest an unquoted separator in a text. */
+    /**
+     * Returns whether the record has a field for every required column, and no value beyond the last named or required
+     * column. Such surplus values suggest an unquoted separator in a text.
+     */
     private boolean fits(Line line) {
         int last = wanted.stream().mapToInt(header::column).max().orElse(0);
         int length = line.values().length;

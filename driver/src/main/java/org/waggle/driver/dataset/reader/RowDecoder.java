@@ -24,7 +24,10 @@ public interface RowDecoder extends Serializable {
         return false;
     }
 
-    /** Returns a JSON object with the row's unsimplified {@code values} and their Spark {@code schema}. The object is empty if this decoder does not keep exact types. */
+    /**
+     * Returns a JSON object with the row's unsimplified {@code values} and their Spark {@code schema}. The object is
+     * empty if this decoder does not keep exact types.
+     */
     default ObjectNode typed(Row row) {
         return JsonNodeFactory.instance.objectNode();
     }

@@ -72,7 +72,10 @@ public final class RowLocation {
         return "%s row %d".formatted(Storage.shown(path), 1 + (number == null ? rowsBefore : number));
     }
 
-    /** Returns the start of a table row's values, which identifies the row in error messages. Table rows have no line numbers. */
+    /**
+     * Returns the start of a table row's values, which identifies the row in error messages. Table rows have no line
+     * numbers.
+     */
     private static String excerpt(Row row) {
         String values = IntStream.range(0, row.size())
                 .filter(i -> row.get(i) instanceof String text && !text.isEmpty() && !text.equals(ColumnText.OVERSIZED))
@@ -99,7 +102,10 @@ public final class RowLocation {
         return "%s line %d".formatted(Storage.shown(path), lineNumber(path, kept.getAs(RowColumns.LINE)));
     }
 
-    /** Returns the one-based number of the file's first line that equals {@code wanted}. The first match suffices, because identical lines have the same error. */
+    /**
+     * Returns the one-based number of the file's first line that equals {@code wanted}. The first match suffices,
+     * because identical lines have the same error.
+     */
     private long lineNumber(Path path, byte[] wanted) {
         try (InputStream in = new PackedFile(storage, path).open();
                 LineReader lines = new LineReader(in)) {

@@ -86,7 +86,10 @@ public record TypedRow(RowDecoder decoder, String schema) implements RowDecoder 
         return typed(schema, row.getAs(VALUES));
     }
 
-    /** Builds the result of {@link RowDecoder#typed} from two JSON texts: a Spark schema, and one row's value of {@link #column}. */
+    /**
+     * Builds the result of {@link RowDecoder#typed} from two JSON texts: a Spark schema, and one row's value of
+     * {@link #column}.
+     */
     public static ObjectNode typed(String schema, String values) {
         return JsonNodeFactory.instance
                 .objectNode()

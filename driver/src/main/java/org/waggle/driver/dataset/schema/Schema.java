@@ -146,7 +146,10 @@ public final class Schema {
         return RowValues.names(samples);
     }
 
-    /** Returns the dataset's spelling of the first candidate name that matches a column, ignoring case and surrounding whitespace. */
+    /**
+     * Returns the dataset's spelling of the first candidate name that matches a column, ignoring case and surrounding
+     * whitespace.
+     */
     public Optional<String> find(String... candidates) {
         List<String> names = names();
         return Stream.of(candidates)
@@ -178,7 +181,10 @@ public final class Schema {
         return generality(sample(path)) == Generality.LABEL;
     }
 
-    /** Returns whether a column holds only numbers, booleans and label words such as "good". The values may be stored as text. */
+    /**
+     * Returns whether a column holds only numbers, booleans and label words such as "good". The values may be stored as
+     * text.
+     */
     public boolean isScalar(String path) {
         return generality(sample(path)) != Generality.ANY;
     }

@@ -17,14 +17,20 @@ import org.waggle.driver.dataset.reader.RowLocation;
 import org.waggle.driver.dataset.validation.RowStatus;
 import org.waggle.driver.dataset.validation.ValidatedRows;
 
-/** Writes the files of one bucket (hash partition) of a dataset snapshot, at most one per split, and counts the bucket's rows. */
+/**
+ * Writes the files of one bucket (hash partition) of a dataset snapshot, at most one per split, and counts the bucket's
+ * rows.
+ */
 final class BucketFiles implements AutoCloseable {
     static final String STATUS = "fate";
     static final String FILE = "file";
     static final String ROWS = "rows";
     static final String BYTES = "bytes";
 
-    /** The summary field with the number of problems in a file. With sequence packing, each packed sequence counts as one. */
+    /**
+     * The summary field with the number of problems in a file. With sequence packing, each packed sequence counts as
+     * one.
+     */
     static final String EXAMPLES = "examples";
 
     /** The number of truncated rows in a file. */

@@ -13,10 +13,14 @@ import org.waggle.common.storage.SerializableStorage;
 import org.waggle.driver.dataset.validation.RowStatus;
 import org.waggle.driver.dataset.validation.ValidatedRows;
 
-/** Writes the problems of one bucket (hash partition) of a dataset snapshot, and returns row counts by status. Rows arrive sorted by question, then with held-out rows first, then by content.
+/**
+ * Writes the problems of one bucket (hash partition) of a dataset snapshot, and returns row counts by status. Rows
+ * arrive sorted by question, then with held-out rows first, then by content.
+ *
  * @param folder the snapshot folder
  * @param deduplicates whether to drop duplicates, and training rows that are also held out
- * @param packers the packer of each split that uses sequence packing */
+ * @param packers the packer of each split that uses sequence packing
+ */
 record BucketWriter(SerializableStorage hadoop, String folder, boolean deduplicates, Map<RowStatus, Packer> packers)
         implements MapPartitionsFunction<Row, Row> {
     @Override
@@ -34,7 +38,10 @@ record BucketWriter(SerializableStorage hadoop, String folder, boolean deduplica
         }
     }
 
-    /** Throws unless the row's bucket number is this task's partition id. They would differ on a Spark distribution that hashes differently from {@link PartitionKeys}. */
+    /**
+     * Throws unless the row's bucket number is this task's partition id. They would differ on a Spark distribution that
+     * hashes differently from {@link PartitionKeys}.
+     */
     private static void requireOwnBucket(Row row) {
         int bucket = row.getAs(ValidatedRows.BUCKET);
         if (bucket != TaskContext.getPartitionId()) {

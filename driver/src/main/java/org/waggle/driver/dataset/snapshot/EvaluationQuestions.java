@@ -20,7 +20,10 @@ import org.waggle.executor.task.DerivedTask;
 import org.waggle.executor.task.HeldOut;
 import org.waggle.executor.task.RowTask;
 
-/** Collects the evaluation questions that are stored outside a dataset snapshot, so that its training rows can be checked for contamination. */
+/**
+ * Collects the evaluation questions that are stored outside a dataset snapshot, so that its training rows can be
+ * checked for contamination.
+ */
 record EvaluationQuestions(Snapshot snapshot) {
     private static final Seed ANY = new Seed(0);
 
@@ -60,7 +63,10 @@ record EvaluationQuestions(Snapshot snapshot) {
                 new DataOrigin.Files(new DataFiles(snapshot.storage(), format).all(path)), true, 1);
     }
 
-    /** Removes the optional prompt parts, such as a passage and answer choices, from a role-to-column map. The {@code input} role is kept. A training row that quotes just the question already leaks it. */
+    /**
+     * Removes the optional prompt parts, such as a passage and answer choices, from a role-to-column map. The
+     * {@code input} role is kept. A training row that quotes just the question already leaks it.
+     */
     private static Map<String, String> questionOnly(Map<String, String> columns) {
         Map<String, String> kept = new TreeMap<>(columns);
         kept.keySet().removeIf(role -> RowTask.isPromptPart(role) && !role.equals(RowTask.INPUT));

@@ -2,7 +2,11 @@ package org.waggle.driver.dataset.snapshot;
 
 import org.apache.spark.unsafe.hash.Murmur3_x86_32;
 
-/** Finds keys that Spark SQL's hash partitioning sends to chosen partitions, as a substitute for Spark 4.1's {@code repartitionById}. Using the partition numbers themselves as keys would leave a third of the tasks idle and give others several partitions' rows. */
+/**
+ * Finds keys that Spark SQL's hash partitioning sends to chosen partitions, as a substitute for Spark 4.1's
+ * {@code repartitionById}. Using the partition numbers themselves as keys would leave a third of the tasks idle and
+ * give others several partitions' rows.
+ */
 final class PartitionKeys {
     /**
      * The seed of Spark's partitioning hash. Spark cannot change the hash or the seed, because stored bucketed tables

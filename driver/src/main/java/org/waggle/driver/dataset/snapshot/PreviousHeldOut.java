@@ -13,8 +13,11 @@ import org.waggle.common.storage.Storage;
 import org.waggle.driver.dataset.validation.ExtraText;
 import org.waggle.driver.dataset.validation.ValidatedRows;
 
-/** Reads an earlier run's held-out problems as {@code ValidatedRows} rows.
- * @param buckets the number of hash partitions in the new dataset snapshot */
+/**
+ * Reads an earlier run's held-out problems as {@code ValidatedRows} rows.
+ *
+ * @param buckets the number of hash partitions in the new dataset snapshot
+ */
 record PreviousHeldOut(int buckets) implements MapFunction<Row, Row> {
     /** Returns the held-out files of the snapshot in a folder, if any. */
     static List<String> files(Storage storage, Path folder) {

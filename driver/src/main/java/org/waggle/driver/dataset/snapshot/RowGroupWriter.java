@@ -32,7 +32,10 @@ final class RowGroupWriter implements AutoCloseable {
     private final ChecksummedOutput output;
     private RowGroup group;
 
-    /** Starts writing a file that becomes visible only on {@link #finish}, so that a killed attempt of a Spark task cannot truncate it. */
+    /**
+     * Starts writing a file that becomes visible only on {@link #finish}, so that a killed attempt of a Spark task
+     * cannot truncate it.
+     */
     RowGroupWriter(Storage storage, Path path, MessageType schema) throws IOException {
         this.schema = schema;
         output = ChecksummedOutput.create(storage, path.getParent(), path.getName());

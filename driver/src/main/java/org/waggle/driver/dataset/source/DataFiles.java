@@ -38,7 +38,10 @@ public record DataFiles(Storage storage, DataFormat format) {
     /** Matches hidden paths in image folders, but not camera file names such as _DSC0001.JPG. */
     private static final Pattern HIDDEN_IMAGE = Pattern.compile("(^|/)(\\.|(__[^/]*|_temporary)/)");
 
-    /** Returns the training files under a path, or all data files if there are only validation and test splits. The result is never empty. */
+    /**
+     * Returns the training files under a path, or all data files if there are only validation and test splits. The
+     * result is never empty.
+     */
     public List<FileStatus> of(String path) {
         List<DataFile> files = list(path);
         List<FileStatus> train = select(files, Use.TRAIN);

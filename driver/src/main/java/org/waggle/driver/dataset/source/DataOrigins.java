@@ -12,8 +12,11 @@ import org.waggle.executor.task.Table;
 
 /** Resolves a task's settings to the files or table that hold its rows. */
 public record DataOrigins(SparkSession spark, Storage storage) {
-    /** Returns the task's main files or table, without the separate data that {@link #heldOut} returns.
-     * @throws org.waggle.common.failure.RunException if there is no such data */
+    /**
+     * Returns the task's main files or table, without the separate data that {@link #heldOut} returns.
+     *
+     * @throws org.waggle.common.failure.RunException if there is no such data
+     */
     public DataOrigin all(RowTask task) {
         if (task instanceof Dataset files) {
             return files(files.path(), files.format());

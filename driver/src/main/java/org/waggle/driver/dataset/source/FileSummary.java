@@ -85,7 +85,10 @@ public final class FileSummary {
                 .toList();
     }
 
-    /** Removes the files that match {@code kind} from the map, and returns them. Such files hold no dataset rows, but a row or the recipe may refer to them. */
+    /**
+     * Removes the files that match {@code kind} from the map, and returns them. Such files hold no dataset rows, but a
+     * row or the recipe may refer to them.
+     */
     private static List<DataFile> removeNamed(Map<String, DataFile> files, Predicate<DataFile> kind) {
         List<DataFile> named = files.values().stream()
                 .filter(kind)

@@ -75,7 +75,10 @@ record FolderLayout(DataFormat format, List<Config> declared) {
         return METADATA.matcher(file.status().getPath().getName()).matches();
     }
 
-    /** Returns the dataset's default Hugging Face configuration (subset), or else its first. Only configurations whose files were downloaded count. */
+    /**
+     * Returns the dataset's default Hugging Face configuration (subset), or else its first. Only configurations whose
+     * files were downloaded count.
+     */
     private Optional<Config> config(List<String> data) {
         List<Config> present = declared.stream()
                 .filter(config ->
@@ -116,7 +119,10 @@ record FolderLayout(DataFormat format, List<Config> declared) {
         return uses;
     }
 
-    /** Selects the splits of one kind, such as train. Returns only the split with the kind's standard name, or a known variant of that name, if there is one. Otherwise returns all splits of the kind. */
+    /**
+     * Selects the splits of one kind, such as train. Returns only the split with the kind's standard name, or a known
+     * variant of that name, if there is one. Otherwise returns all splits of the kind.
+     */
     private static List<SplitName> select(Set<SplitName> splits, Kind kind) {
         return VARIANTS.stream()
                 .map(variant -> new SplitName(kind.standardName() + variant))

@@ -75,7 +75,10 @@ record ImageColumns(Schema schema) {
         return name.equals("modificationTime");
     }
 
-    /** Returns the column with the prompts. Falls back to a class label column if it holds class names rather than numbers. */
+    /**
+     * Returns the column with the prompts. Falls back to a class label column if it holds class names rather than
+     * numbers.
+     */
     Optional<String> prompt() {
         return schema.find(
                         RowTask.PROMPT,

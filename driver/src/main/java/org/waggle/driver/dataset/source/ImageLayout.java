@@ -166,7 +166,10 @@ final class ImageLayout {
                 new ImageRow(uri(metadata.file()), record.line(), record.text(), record.wrong(), path, prompt));
     }
 
-    /** Looks up a full path among the image folder's files. An image that the metadata names by an absolute path, or through a parent folder, thus keeps its split. */
+    /**
+     * Looks up a full path among the image folder's files. An image that the metadata names by an absolute path, or
+     * through a parent folder, thus keeps its split.
+     */
     private Optional<DataFile> listed(Path path) {
         DataFile any = files.get(0);
         String full = any.status().getPath().toUri().getPath();

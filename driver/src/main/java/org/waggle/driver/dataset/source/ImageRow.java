@@ -34,9 +34,12 @@ record ImageRow(
         @Nullable Prompt prompt) implements Serializable {
     private static final int MAX_CAPTION_BYTES = 1 << 20;
 
-    /** The source of an image's prompt.
+    /**
+     * The source of an image's prompt.
+     *
      * @param captionFile URI of the caption file; empty if there is none
-     * @param label the prompt to use if there is no caption file */
+     * @param label the prompt to use if there is no caption file
+     */
     record Prompt(String captionFile, String label) implements Serializable {
         private String read(Storage storage) throws IOException, BadRow {
             if (captionFile.isEmpty()) {

@@ -13,7 +13,11 @@ import java.util.stream.IntStream;
 import org.waggle.driver.dataset.source.DataFile.Use;
 import org.waggle.driver.dataset.source.SplitName.Kind;
 
-/** Infers splits and class labels from the paths in an image folder. Words such as "train" may also name an image or a class, so the outermost folder decides the split: {@code test/train/} is the class "train" in the test split. File names decide only if every file name contains a split, so a lone {@code train_station.jpg} does not. */
+/**
+ * Infers splits and class labels from the paths in an image folder. Words such as "train" may also name an image or a
+ * class, so the outermost folder decides the split: {@code test/train/} is the class "train" in the test split. File
+ * names decide only if every file name contains a split, so a lone {@code train_station.jpg} does not.
+ */
 final class ImageSplits {
     private static final Pattern SEVERAL_WORDS = Pattern.compile("(?s)\\P{L}*+\\p{L}++\\P{L}++\\p{L}.*");
 

@@ -53,7 +53,10 @@ public final class MediaReferences implements Serializable {
         workingFolder = storage.qualified(".").toString();
     }
 
-    /** Returns the expected location of the first image in {@code paths} if all of them are missing, and otherwise empty. {@code file} is the data file that lists them. */
+    /**
+     * Returns the expected location of the first image in {@code paths} if all of them are missing, and otherwise
+     * empty. {@code file} is the data file that lists them.
+     */
     Optional<String> firstIfAllMissing(List<String> paths, String file) {
         return paths.stream().anyMatch(path -> exists(path, file))
                 ? Optional.empty()

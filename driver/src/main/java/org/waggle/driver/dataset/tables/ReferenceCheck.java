@@ -59,7 +59,10 @@ public final class ReferenceCheck {
         }
     }
 
-    /** Returns a report on the rewards' ground-truth SQL queries. The recipe must be bound to its table snapshots, and its dataset must be open. */
+    /**
+     * Returns a report on the rewards' ground-truth SQL queries. The recipe must be bound to its table snapshots, and
+     * its dataset must be open.
+     */
     public List<String> lines(Recipe recipe) {
         return ask(recipe, (reward, problems) -> reward.check(problems, this::rows));
     }

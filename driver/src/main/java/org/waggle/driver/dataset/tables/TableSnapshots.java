@@ -61,8 +61,12 @@ public final class TableSnapshots {
         this.log = log;
     }
 
-    /** Returns temporary table snapshots for a command that runs in a single process. SQLite files are read in place instead of being copied.
-     * @param folder starts Spark and returns the folder for copies; called only if there is a table to copy */
+    /**
+     * Returns temporary table snapshots for a command that runs in a single process. SQLite files are read in place
+     * instead of being copied.
+     *
+     * @param folder starts Spark and returns the folder for copies; called only if there is a table to copy
+     */
     public static TableSnapshots inProcess(
             Configuration hadoop, Supplier<Path> folder, Optional<Path> stored, Consumer<String> log) {
         return new TableSnapshots(hadoop, folder, false, stored, log);

@@ -13,12 +13,18 @@ import org.apache.spark.sql.Row;
 import org.apache.spark.sql.catalyst.expressions.GenericRowWithSchema;
 import org.waggle.driver.dataset.reader.RowLocation;
 
-/** Counts, for each {@link RowHint}, the rows of one partition that trigger it, and keeps the first such row as an example. */
+/**
+ * Counts, for each {@link RowHint}, the rows of one partition that trigger it, and keeps the first such row as an
+ * example.
+ */
 public final class HintCounts {
     private final Map<RowHint, Count> counts = new EnumMap<>(RowHint.class);
 
-    /** The number of a partition's rows that trigger one hint.
-     * @param example the location of the first such row, as returned by {@link RowLocation#kept} */
+    /**
+     * The number of a partition's rows that trigger one hint.
+     *
+     * @param example the location of the first such row, as returned by {@link RowLocation#kept}
+     */
     public record Count(RowHint hint, int partition, long rows, String text, Row example) implements Serializable {
         Count plus(long more) {
             return new Count(hint, partition, rows + more, text, example);

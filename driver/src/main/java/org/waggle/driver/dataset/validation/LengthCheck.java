@@ -146,7 +146,10 @@ record LengthCheck(RowTask settings, RequiredColumns required, ModelSpec model, 
                         .formatted(contextTokens, context);
     }
 
-    /** Returns the {@link Result#excess} message if {@code tokens} exceeds the task's {@code max-tokens}, and otherwise an empty string. */
+    /**
+     * Returns the {@link Result#excess} message if {@code tokens} exceeds the task's {@code max-tokens}, and otherwise
+     * an empty string.
+     */
     static String rowExcess(RowTask settings, int tokens) {
         return tokens > settings.maxTokensWithin(Integer.MAX_VALUE)
                 ? "%d tokens (must be at most max-tokens %d".formatted(tokens, settings.maxTokens())

@@ -15,8 +15,11 @@ import org.waggle.executor.task.RowTask;
 public record MisspeltColumns(Source source, RowTask settings) {
     private static final int FIRST_ROWS = 100;
 
-    /** Throws if a column in {@code empty} occurs in none of the dataset's first rows.
-     * @param empty the recipe's names for the columns in which no problem has a value */
+    /**
+     * Throws if a column in {@code empty} occurs in none of the dataset's first rows.
+     *
+     * @param empty the recipe's names for the columns in which no problem has a value
+     */
     public void refuse(Collection<String> empty) {
         List<JsonNode> rows = first();
         for (String name : empty) {

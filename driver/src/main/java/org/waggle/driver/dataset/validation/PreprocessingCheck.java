@@ -53,7 +53,11 @@ record PreprocessingCheck(RowTask settings, RequiredColumns required, ModelSpec 
         }
     }
 
-    /** Checks the limits of TRL preprocessing. The snapshot stores one tokenization per row, so the phases must share one model and must not mix SFT with preference pairs. Also rejects SFT on an environment's expert, and prompt columns that TRL would not add. */
+    /**
+     * Checks the limits of TRL preprocessing. The snapshot stores one tokenization per row, so the phases must share
+     * one model and must not mix SFT with preference pairs. Also rejects SFT on an environment's expert, and prompt
+     * columns that TRL would not add.
+     */
     private void requireOneReading() {
         long models = required.consumers().phases().stream()
                 .map(PhaseRecipe::model)

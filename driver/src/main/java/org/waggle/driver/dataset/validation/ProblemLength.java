@@ -60,7 +60,10 @@ record ProblemLength(int prompt, int total) {
         return Math.max(1_000_000, (long) LONGEST_TOKEN * tokens);
     }
 
-    /** Returns these token counts with the total raised, if necessary, to fit the reference answer as the completion. SFT trains on that answer if a row has no completion. */
+    /**
+     * Returns these token counts with the total raised, if necessary, to fit the reference answer as the completion.
+     * SFT trains on that answer if a row has no completion.
+     */
     ProblemLength withAnswer(ModelSpec model, Problem problem) {
         int tokens = new CompletionEncoder(TokenizerCache.prompts(model))
                 .conversation(problem, problem.answer())

@@ -23,7 +23,10 @@ public record ReservedValues(RowTask settings, RequiredColumns required) {
         return new ReservedValues(settings, required).added(row, typed, problem, true);
     }
 
-    /** Returns the problem with Waggle's internal entries added to its extra values, such as which part of the text is trained on. */
+    /**
+     * Returns the problem with Waggle's internal entries added to its extra values, such as which part of the text is
+     * trained on.
+     */
     public Problem added(JsonNode row, ObjectNode typed, Problem problem, boolean hasTemplate) {
         Map<String, String> extra = new TreeMap<>(problem.extra());
         settings.orderColumn().ifPresent(column -> extra.remove(RowTask.ORDER));

@@ -127,7 +127,10 @@ public final class ValidatedRows {
         return database(problem).isEmpty() ? words : Fingerprint.of(words.name() + database(problem));
     }
 
-    /** Returns the problem with a new id that hashes both its question and its {@code db_id}. A problem that names no database is returned unchanged. */
+    /**
+     * Returns the problem with a new id that hashes both its question and its {@code db_id}. A problem that names no
+     * database is returned unchanged.
+     */
     static Problem identified(Problem problem) {
         return database(problem).isEmpty()
                 ? problem

@@ -145,7 +145,10 @@ public final class ClassifierConfig {
                 .toList();
     }
 
-    /** Returns whether the class labels, if there are several, are mutually exclusive, so that their probabilities come from a softmax. */
+    /**
+     * Returns whether the class labels, if there are several, are mutually exclusive, so that their probabilities come
+     * from a softmax.
+     */
     public boolean hasExclusiveLabels() {
         return !isTrainedHere()
                 && !Set.of("multi_label_classification", REGRESSION)
@@ -182,7 +185,10 @@ public final class ClassifierConfig {
         return new ClassifierConfig(changed);
     }
 
-    /** Returns a copy for a regression head that predicts one rating per attribute. The attribute names become the labels of the head's outputs. */
+    /**
+     * Returns a copy for a regression head that predicts one rating per attribute. The attribute names become the
+     * labels of the head's outputs.
+     */
     public ClassifierConfig withAttributes(List<String> attributes) {
         ObjectNode changed = root.deepCopy().put(PROBLEM, REGRESSION);
         ObjectNode names = changed.putObject(LABELS);

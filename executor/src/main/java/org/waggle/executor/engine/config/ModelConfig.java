@@ -110,7 +110,10 @@ public final class ModelConfig {
         return Architectures.isClassifier(config) || !shape.hasLmHead() ? shape.asClassifier(labels(config)) : shape;
     }
 
-    /** Returns the number of class labels of a classification head, 2 by default. Transformers stores the labels' names rather than their number. */
+    /**
+     * Returns the number of class labels of a classification head, 2 by default. Transformers stores the labels' names
+     * rather than their number.
+     */
     private static int labels(ConfigNode config) {
         return config.has("id2label") ? config.child("id2label").node().size() : config.integer("num_labels", 2);
     }

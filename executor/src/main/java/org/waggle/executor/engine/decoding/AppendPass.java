@@ -35,7 +35,9 @@ final class AppendPass {
 
     private AppendPass() {}
 
-    /** Splits token spans of any length into forward passes, which must run in order.
+    /**
+     * Splits token spans of any length into forward passes, which must run in order.
+     *
      * @param limit maximum tokens per pass; a piece of a span that exceeds it gets a pass of its own
      */
     static List<AppendPass> of(List<Span> spans, int limit) {

@@ -269,7 +269,10 @@ final class CachedDecoding implements DecodingSession {
                 : Math.min(Padding.rows(slots), Padding.rows(Integer.highestOneBit(2 * used - 1)));
     }
 
-    /** Moves the given slots to the first rows of the KV cache if that at least halves the rows to compute. Returns the padded number of rows to compute. */
+    /**
+     * Moves the given slots to the first rows of the KV cache if that at least halves the rows to compute. Returns the
+     * padded number of rows to compute.
+     */
     private int gather(int[] slots) {
         for (int slot : slots) {
             if (table.length(slot) < 1 || table.length(slot) >= maxLength) {

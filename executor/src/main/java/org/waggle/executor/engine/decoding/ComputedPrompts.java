@@ -14,7 +14,11 @@ import org.waggle.executor.engine.Padding;
 import org.waggle.executor.engine.PrefillLimits;
 import org.waggle.executor.engine.runtime.Tensors;
 
-/** The KV cache entries of prefilled prompts, which can be copied into any number of decoding slots. Together the entries could be as large as the KV cache. So the first call of {@code seat}, which does the copying, prefills and frees one batch of prompts at a time. Later calls keep the batches that they compute. */
+/**
+ * The KV cache entries of prefilled prompts, which can be copied into any number of decoding slots. Together the
+ * entries could be as large as the KV cache. So the first call of {@code seat}, which does the copying, prefills and
+ * frees one batch of prompts at a time. Later calls keep the batches that they compute.
+ */
 final class ComputedPrompts implements DecodingSession.Prefix {
 
     private final GeneratingPolicy policy;
@@ -56,7 +60,9 @@ final class ComputedPrompts implements DecodingSession.Prefix {
         return prompts.get(row).length;
     }
 
-    /** Copies the prefilled entries of prompt {@code rows[i]} into row {@code to[i]} of a decoding session's KV cache. */
+    /**
+     * Copies the prefilled entries of prompt {@code rows[i]} into row {@code to[i]} of a decoding session's KV cache.
+     */
     void seat(SlotCache cache, int[] rows, int[] to) {
         for (Part part : parts) {
             int[] here = IntStream.range(0, rows.length)

@@ -12,7 +12,10 @@ import org.waggle.executor.engine.loaded.PolicyTensors;
 import org.waggle.executor.engine.runtime.TorchArguments;
 import org.waggle.executor.engine.runtime.TorchRuntime;
 
-/** The TorchScript model value that a policy's decoding sessions use. On a CPU it includes a second copy of the base model's matrices, in the memory layout that is fastest for small batches. */
+/**
+ * The TorchScript model value that a policy's decoding sessions use. On a CPU it includes a second copy of the base
+ * model's matrices, in the memory layout that is fastest for small batches.
+ */
 final class DecodingModel {
 
     private final GeneratingPolicy policy;

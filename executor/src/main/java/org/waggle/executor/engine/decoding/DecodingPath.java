@@ -6,7 +6,10 @@ import ai.djl.pytorch.jni.IValue;
 import java.util.List;
 import org.waggle.executor.engine.runtime.TorchArguments;
 
-/** The TorchScript decoding calls that differ between the engine's tuned path (Llama-like decoders) and its general path (any architecture). */
+/**
+ * The TorchScript decoding calls that differ between the engine's tuned path (Llama-like decoders) and its general path
+ * (any architecture).
+ */
 public interface DecodingPath {
     /** The value that {@link #step} returns if it captured no CUDA graph. */
     long NO_GRAPH = -1;
@@ -14,7 +17,10 @@ public interface DecodingPath {
     /** Returns the KV cache layout and CUDA graph mode that decode fastest on the policy's device. */
     DecodingForm form();
 
-    /** Returns the TorchScript model value that this interface's other methods take, given the weight copies from the script function {@code decoding_copies}. The caller closes the result. */
+    /**
+     * Returns the TorchScript model value that this interface's other methods take, given the weight copies from the
+     * script function {@code decoding_copies}. The caller closes the result.
+     */
     IValue model(IValue copies);
 
     /** Returns the list of matrices that a token is multiplied by, with the LM head last. The caller closes it. */
@@ -37,7 +43,9 @@ public interface DecodingPath {
      */
     void append(IValue model, SlotCache cache, PtNDArray tokens, PtNDArray spans);
 
-    /** Returns the leading script arguments of a decoding step, which precede the sampling settings.
+    /**
+     * Returns the leading script arguments of a decoding step, which precede the sampling settings.
+     *
      * @param used padded number of cached tokens that attention reads; 0 if there is no token to feed
      * @param runs the ranges of rows that share an attention call, [2, n]; see {@link KeyRuns}
      */

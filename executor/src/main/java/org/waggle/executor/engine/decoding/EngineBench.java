@@ -31,7 +31,10 @@ public final class EngineBench {
         REORDERED
     }
 
-    /** Returns the matrix multiplication throughput in tokens per second, as {@link #products(Order, int, int)} measures it, for the faster memory layout. */
+    /**
+     * Returns the matrix multiplication throughput in tokens per second, as {@link #products(Order, int, int)} measures
+     * it, for the faster memory layout.
+     */
     public double products(int rows, int scored) {
         return Arrays.stream(Order.values())
                 .mapToDouble(order -> products(order, rows, scored))

@@ -13,7 +13,10 @@ import org.waggle.executor.engine.loaded.TorchPolicy;
 import org.waggle.executor.engine.runtime.TorchArguments;
 import org.waggle.executor.engine.runtime.TorchRuntime;
 
-/** A policy that can open decoding sessions. It is the base class of both the Llama-like (tuned) and the general policy implementation. */
+/**
+ * A policy that can open decoding sessions. It is the base class of both the Llama-like (tuned) and the general policy
+ * implementation.
+ */
 public abstract class GeneratingPolicy extends TorchPolicy {
     private final DecodingModel decodingModel = new DecodingModel(this);
 

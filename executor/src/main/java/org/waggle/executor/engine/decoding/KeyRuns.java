@@ -10,7 +10,10 @@ import org.waggle.executor.engine.Padding;
 final class KeyRuns {
     private KeyRuns() {}
 
-    /** Groups consecutive rows into runs that share one attention call. Returns [2, n]: the number of rows in each run, and the number of attention keys that the run reads.
+    /**
+     * Groups consecutive rows into runs that share one attention call. Returns [2, n]: the number of rows in each run,
+     * and the number of attention keys that the run reads.
+     *
      * @param lengths number of keys of each row; 0 for an idle row, which can join any run
      */
     static int[] of(int[] lengths) {

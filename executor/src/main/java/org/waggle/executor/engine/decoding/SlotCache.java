@@ -66,7 +66,9 @@ public final class SlotCache implements AutoCloseable {
         }
     }
 
-    /** Copies the cache entries of prefilled prompts into rows of this cache.
+    /**
+     * Copies the cache entries of prefilled prompts into rows of this cache.
+     *
      * @param prompts the entries that a prefill returned
      * @param seats [2, n]: source row in {@code prompts}, destination row in this cache
      * @param length length of the longest of the prompts

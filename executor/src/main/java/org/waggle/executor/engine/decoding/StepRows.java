@@ -94,7 +94,10 @@ final class StepRows {
         return values;
     }
 
-    /** Copies each row's next-token candidates to its slot's entry in {@code bySlot}, and records that the slot's pending token has been fed to the model. */
+    /**
+     * Copies each row's next-token candidates to its slot's entry in {@code bySlot}, and records that the slot's
+     * pending token has been fed to the model.
+     */
     void read(List<Candidates> byRow, Candidates[] bySlot) {
         for (int i : own) {
             bySlot[i] = byRow.get(row(i));

@@ -75,7 +75,10 @@ record NetworkActivationMemory(NetworkShape shape, Precision precision) implemen
                 shape.network().head() instanceof Head.LanguageModel head && head.softCap() > 0);
     }
 
-    /** Returns the bytes of activations that a block saves per token on a GPU, including its attention's queries, keys and values. */
+    /**
+     * Returns the bytes of activations that a block saves per token on a GPU, including its attention's queries, keys
+     * and values.
+     */
     private static long savedOnGpu(Block block) {
         Attention attention = block.attention();
         long qkv = attention == null ? 0 : attention.queryWidth() + 2L * attention.keyWidth();

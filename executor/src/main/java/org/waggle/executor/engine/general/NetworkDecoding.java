@@ -9,7 +9,10 @@ import org.waggle.executor.engine.decoding.DecodingPath;
 import org.waggle.executor.engine.decoding.SlotCache;
 import org.waggle.executor.engine.runtime.TorchArguments;
 
-/** Decodes through network_api.py, for models on the engine's general path, which runs any architecture's forward script. */
+/**
+ * Decodes through network_api.py, for models on the engine's general path, which runs any architecture's forward
+ * script.
+ */
 record NetworkDecoding(NetworkPolicy policy) implements DecodingPath {
     /**
      * Returns {@code GROWING}, even on GPUs: a CUDA graph cannot capture data-dependent shapes, such as those in a

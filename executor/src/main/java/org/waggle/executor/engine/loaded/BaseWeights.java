@@ -63,7 +63,10 @@ final class BaseWeights {
         });
     }
 
-    /** Returns this process's shared instance of the given frozen weights, loading them with {@link FrozenLoader} on first use. */
+    /**
+     * Returns this process's shared instance of the given frozen weights, loading them with {@link FrozenLoader} on
+     * first use.
+     */
     static BaseWeights frozen(
             List<List<Parameter>> groups, ComputeSettings settings, FrozenSource source, boolean expands) {
         Key key = new Key(
@@ -92,7 +95,10 @@ final class BaseWeights {
         loaded.files().forEach(MappedFileStamp::requireUnchanged);
     }
 
-    /** Returns the copy of the weights that is laid out for decoding. A frozen base model keeps this copy between decoding sessions, since its weights never change. */
+    /**
+     * Returns the copy of the weights that is laid out for decoding. A frozen base model keeps this copy between
+     * decoding sessions, since its weights never change.
+     */
     synchronized DecodingWeights decoding(DecodingPrecision precision) {
         return decoding.computeIfAbsent(precision, any -> new DecodingWeights(key != null));
     }

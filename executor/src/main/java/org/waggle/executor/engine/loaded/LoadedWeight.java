@@ -4,9 +4,12 @@ import ai.djl.pytorch.engine.PtNDArray;
 import java.util.Map;
 import org.waggle.executor.engine.ParameterLayout;
 
-/** The loaded tensors of one parameter group from {@link ParameterLayout#groups}.
+/**
+ * The loaded tensors of one parameter group from {@link ParameterLayout#groups}.
+ *
  * @param weight the group's values in the compute dtype on the device; empty if they are held in {@code parts}
- * @param parts tensors that are converted on each use, such as NF4 codes and scales, keyed by the suffixes in operands.py
+ * @param parts tensors that are converted on each use, such as NF4 codes and scales, keyed by the suffixes in
+ *     operands.py
  */
 record LoadedWeight(PtNDArray weight, Map<String, PtNDArray> parts) {
 

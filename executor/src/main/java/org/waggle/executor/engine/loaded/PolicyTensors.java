@@ -27,7 +27,10 @@ import org.waggle.executor.engine.WeightSource;
 import org.waggle.executor.engine.runtime.Tensors;
 import org.waggle.executor.engine.runtime.TorchRuntime;
 
-/** The tensors of a policy's base model, value head and adapter, in the form that the TorchScript code takes: a list of weights, and the {@code extras} dictionary of operands.py, with entries such as NF4 scales and LoRA factors. */
+/**
+ * The tensors of a policy's base model, value head and adapter, in the form that the TorchScript code takes: a list of
+ * weights, and the {@code extras} dictionary of operands.py, with entries such as NF4 scales and LoRA factors.
+ */
 public final class PolicyTensors implements AutoCloseable {
 
     private final TextShape shape;
@@ -57,7 +60,10 @@ public final class PolicyTensors implements AutoCloseable {
                 .filled(false, own -> base.weights().forEach(own::add));
     }
 
-    /** Opens frozen weights, which are shared within the process except for the value head; see {@link ModelShape#openFrozen}. */
+    /**
+     * Opens frozen weights, which are shared within the process except for the value head; see
+     * {@link ModelShape#openFrozen}.
+     */
     public static PolicyTensors frozen(
             TextShape shape,
             WeightConvention convention,

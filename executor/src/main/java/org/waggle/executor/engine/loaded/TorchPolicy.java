@@ -73,7 +73,10 @@ public abstract class TorchPolicy implements Policy {
     /** Returns the script's argument {@code reals}: floating-point settings, including the temperature. */
     protected abstract PtNDArray reals(PtNDManager scope, double temperature);
 
-    /** Returns the script call for backward passes that accumulate into {@code gradient}, a vector of length {@link #trained}. */
+    /**
+     * Returns the script call for backward passes that accumulate into {@code gradient}, a vector of length
+     * {@link #trained}.
+     */
     protected abstract Backward backward(FlatVector gradient, PtNDManager owner);
 
     @Override

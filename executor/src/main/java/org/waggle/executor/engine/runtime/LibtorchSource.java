@@ -170,7 +170,10 @@ record LibtorchSource(String version, String flavor, String place) {
                 .orElse("cu128");
     }
 
-    /** Returns the libtorch version that the JNI binding was built for. For example, binding version {@code 2.7.1-0.35.1} requires libtorch 2.7.1. */
+    /**
+     * Returns the libtorch version that the JNI binding was built for. For example, binding version
+     * {@code 2.7.1-0.35.1} requires libtorch 2.7.1.
+     */
     private static String requiredVersion(ClassLoader classes) {
         String version = jniVersion(classes);
         return version.isEmpty() ? "of any version" : version.substring(0, version.indexOf('-'));

@@ -40,7 +40,9 @@ public final class TorchArchive {
 
     private TorchArchive() {}
 
-    /** An engine script with the entry points that Java calls. It is compiled together with a model's script.
+    /**
+     * An engine script with the entry points that Java calls. It is compiled together with a model's script.
+     *
      * @param imported the module name under which it imports the model's script
      */
     record Api(String file, String imported) {}
@@ -54,7 +56,10 @@ public final class TorchArchive {
         return ScriptLinker.link(CLASS, CALLED, file -> text(file, absent));
     }
 
-    /** Links the engine's entry-point script {@code api} with a model architecture's script, and returns the sources by file name. */
+    /**
+     * Links the engine's entry-point script {@code api} with a model architecture's script, and returns the sources by
+     * file name.
+     */
     public static Map<String, String> script(Api api, Script architecture, Set<String> absent) {
         Map<String, String> own = new HashMap<>(architecture.imports());
         for (String module : own.keySet()) {

@@ -74,7 +74,10 @@ public final class TorchRuntime {
         return script;
     }
 
-    /** Returns the engine's entry-point script {@code api}, linked with a model architecture's script. It is compiled on first use.
+    /**
+     * Returns the engine's entry-point script {@code api}, linked with a model architecture's script. It is compiled on
+     * first use.
+     *
      * @throws RunException if the architecture's script does not compile
      */
     public TorchScript script(TorchArchive.Api api, Script architecture) {

@@ -11,7 +11,10 @@ import org.waggle.executor.engine.decoding.SlotCache;
 import org.waggle.executor.engine.runtime.TorchArguments;
 import org.waggle.executor.engine.runtime.TorchRuntime;
 
-/** Decodes Llama-like models through api.py. The cache consists of one KV tensor for all layers, and the last hidden states. */
+/**
+ * Decodes Llama-like models through api.py. The cache consists of one KV tensor for all layers, and the last hidden
+ * states.
+ */
 record TunedDecoding(DecoderPolicy policy) implements DecodingPath {
     @Override
     public DecodingForm form() {

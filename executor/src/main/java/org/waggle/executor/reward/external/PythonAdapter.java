@@ -25,7 +25,9 @@ public final class PythonAdapter implements AutoCloseable {
     private final WorkerProgram program;
     private final int slot;
 
-    /** Reserves a Python worker. Its process starts on the first call, unless a closed adapter's process can be reused. */
+    /**
+     * Reserves a Python worker. Its process starts on the first call, unless a closed adapter's process can be reused.
+     */
     public PythonAdapter(Script script, AdaptedPython component, PythonProgram program) {
         this.script = script;
         this.component = component;

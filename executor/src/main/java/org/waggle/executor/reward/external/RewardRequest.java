@@ -56,7 +56,10 @@ public final class RewardRequest {
         return columns;
     }
 
-    /** Returns whether any completion has a media output, such as an image. The request's {@code outputs} column then holds these outputs rather than a dataset column. */
+    /**
+     * Returns whether any completion has a media output, such as an image. The request's {@code outputs} column then
+     * holds these outputs rather than a dataset column.
+     */
     static boolean hasOutputs(Group group) {
         return group.completions().stream()
                 .anyMatch(completion -> completion.output().isPresent());

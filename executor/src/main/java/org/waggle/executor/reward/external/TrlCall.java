@@ -91,7 +91,10 @@ public record TrlCall(TrlReward reward, WorkerProgram program, TrainerState stat
         send("require-outputs", JSON.objectNode());
     }
 
-    /** Returns each completion's score and logged columns. Metrics that the function logs for the whole group are attached to the first completion's result. */
+    /**
+     * Returns each completion's score and logged columns. Metrics that the function logs for the whole group are
+     * attached to the first completion's result.
+     */
     private List<JsonNode> results(Group group, ObjectNode request) {
         TrlArguments arguments = new TrlArguments(group, reward.messages());
         arguments.addTo(request);

@@ -73,7 +73,10 @@ public record TrlReward(
         return new TrlCall(this, program, state);
     }
 
-    /** Reads the Python file now and returns a reward that carries the code. Outside a run, this spares executors from reading the file. */
+    /**
+     * Reads the Python file now and returns a reward that carries the code. Outside a run, this spares executors from
+     * reading the file.
+     */
     public Reward withCode() {
         return bind(WorkerProgram.of(this, PythonCode.read(file)), TrainerState.NONE);
     }

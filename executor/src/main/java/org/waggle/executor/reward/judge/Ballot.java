@@ -15,7 +15,10 @@ import org.waggle.common.data.Seed;
  * @param seed the judge's sampling seed
  */
 record Ballot(List<Integer> places, int votes, Seed seed) {
-    /** Returns one ballot (judge prompt) per vote. Each shows all of the group's completions, shuffled to counter position bias. */
+    /**
+     * Returns one ballot (judge prompt) per vote. Each shows all of the group's completions, shuffled to counter
+     * position bias.
+     */
     static List<Ballot> together(Group group, int votes, Seed seed) {
         // A step's sampling rounds are judged separately but share a seed, so derive one each.
         Seed round = seed.at(

@@ -9,7 +9,10 @@ package org.waggle.executor.reward.judge;
 public record GenerationResponse(String text, String flaw) {
     private static final String THOUGHT = "</think>";
 
-    /** Creates a response. A response truncated at the token limit is marked unusable, because its last line is not the judge's verdict. */
+    /**
+     * Creates a response. A response truncated at the token limit is marked unusable, because its last line is not the
+     * judge's verdict.
+     */
     static GenerationResponse of(String text, boolean isCut, int maxTokens) {
         return new GenerationResponse(
                 text,

@@ -6,7 +6,10 @@ import java.util.Locale;
 public enum JudgeReasoning {
     /** The judge explains its verdict in a few sentences. */
     BRIEF,
-    /** The judge writes weighted evaluation principles for the problem, then a critique based on them (DeepSeek-GRM, arXiv:2504.02495). */
+    /**
+     * The judge writes weighted evaluation principles for the problem, then a critique based on them (DeepSeek-GRM,
+     * arXiv:2504.02495).
+     */
     PRINCIPLES,
     /** Scores by dimension in think tags; the verdict in answer tags (UnifiedReward-Think, arXiv:2505.03318). */
     THINK;

@@ -30,7 +30,10 @@ record StepPrefixes(Group group, List<String> texts, int[] counts, boolean areSt
                 !steps.separator().isEmpty());
     }
 
-    /** Returns one ballot (judge prompt) per text. Each seed derives from the completion's sample index and the reasoning step, so it does not depend on the other texts. */
+    /**
+     * Returns one ballot (judge prompt) per text. Each seed derives from the completion's sample index and the
+     * reasoning step, so it does not depend on the other texts.
+     */
     List<Ballot> ballots(int votes, Seed seed) {
         List<Ballot> ballots = new ArrayList<>();
         for (int index = 0; index < counts.length; index++) {

@@ -85,7 +85,10 @@ final class VerdictText {
                 .orElseGet(() -> inProse(lines, completions));
     }
 
-    /** Returns the response's first paragraph if it is only a yes or no, and the remaining text neither hedges nor states a verdict. A bare number is not accepted, because it could be the judge's own solution to the problem. */
+    /**
+     * Returns the response's first paragraph if it is only a yes or no, and the remaining text neither hedges nor
+     * states a verdict. A bare number is not accepted, because it could be the judge's own solution to the problem.
+     */
     private static Optional<String> openingParagraph(String response, List<String> lines) {
         String first = plain(lines.get(0));
         boolean isVerdict = first.matches("(?i)yes|no")
@@ -160,7 +163,9 @@ final class VerdictText {
         return Optional.of(String.join(",", verdicts));
     }
 
-    /** Returns the verdict inside a marker such as {@code [[7]]}, if the line's first such marker also ends the line. */
+    /**
+     * Returns the verdict inside a marker such as {@code [[7]]}, if the line's first such marker also ends the line.
+     */
     private static Optional<String> marked(String line) {
         Matcher marker = MARKED.matcher(line);
         if (!marker.find() || !plain(line.substring(marker.end())).isEmpty()) {

@@ -41,7 +41,10 @@ final class Announcement {
                 : AnswerFinder.bare(line(text, end)).or(() -> following(text, end, candidates));
     }
 
-    /** Extracts a non-numeric answer: the line of text after the last phrase such as "the answer is", or else the whole text. */
+    /**
+     * Extracts a non-numeric answer: the line of text after the last phrase such as "the answer is", or else the whole
+     * text.
+     */
     static String words(String text) {
         int end = last(text);
         String announced = end < 0 ? "" : line(text, end);
@@ -90,7 +93,11 @@ final class Announcement {
         return isFinal && finalAnswer.find() ? at + finalAnswer.end() : -1;
     }
 
-    /** Parses the first number or formula after a phrase such as "the answer is", which ends at {@code end}. It counts only if it follows the phrase directly, or if no later line has a candidate. This skips {@code Answer: First, we …}, which introduces a worked solution whose answer comes at the end. */
+    /**
+     * Parses the first number or formula after a phrase such as "the answer is", which ends at {@code end}. It counts
+     * only if it follows the phrase directly, or if no later line has a candidate. This skips {@code Answer: First, we
+     * …}, which introduces a worked solution whose answer comes at the end.
+     */
     private static Optional<MathExpression> following(String text, int end, List<Candidate> candidates) {
         List<Candidate> near = candidates.stream()
                 .filter(candidate -> candidate.start() >= end && !isContinued(text, candidate))

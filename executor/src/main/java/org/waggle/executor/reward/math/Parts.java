@@ -32,7 +32,10 @@ final class Parts {
             "^\\s*(?:months?|weeks?|days?|hours?|hrs?|minutes?|mins?|seconds?|secs?|inch|inches|in|feet|ounces?"
                     + "|oz|quarts?|pints?|grams?|g|m|cm)\\b");
 
-    /** Matches the rest of a list of counted things after its first number, such as the text after 12 in {@code 12 apples and 3 pears.} or {@code 12 apples, 5 plums and 3 pears}. */
+    /**
+     * Matches the rest of a list of counted things after its first number, such as the text after 12 in {@code 12
+     * apples and 3 pears.} or {@code 12 apples, 5 plums and 3 pears}.
+     */
     private static final Pattern THINGS = Pattern.compile("^(?:\\s+[A-Za-z]+){1,2}"
             + "(?:,? and\\s+%1$s\\s+[A-Za-z]+[\\s*]*(?:[.!?\\n]|$)|,\\s+%1$s(?:\\s+[A-Za-z]+){1,2},? and\\s+%1$s)"
                     .formatted("[$*]*[0-9][0-9.,]*"));

@@ -38,7 +38,10 @@ final class PlainFormulas {
     private static final Pattern RANGE =
             Pattern.compile("(?:^|[\\s(:*])(\\$?(%1$s) to \\$?(%1$s))(?:[^0-9:/]|$)".formatted(NUMBER));
 
-    /** Matches phrases such as "rose from", which introduce a change rather than a range. In {@code It rose from 20 to 50}, the answer is 50. */
+    /**
+     * Matches phrases such as "rose from", which introduce a change rather than a range. In {@code It rose from 20 to
+     * 50}, the answer is 50.
+     */
     private static final Pattern CHANGED =
             Pattern.compile("(?i)(?:rose|rises|fell|falls|went|goes|grew|grows|dropped|drops|raised|reduced|changed"
                     + "|increased?s?|decreased?s?|up|down)\\s+from\\s+$");

@@ -112,7 +112,9 @@ public record ModelReward(
 
     /** How the scores of several heads are aggregated. */
     public enum Heads {
-        /** Averages the heads if they form an ensemble, and rejects a classifier whose outputs are several class labels. */
+        /**
+         * Averages the heads if they form an ensemble, and rejects a classifier whose outputs are several class labels.
+         */
         AUTO,
         /** The mean of the heads' scores. */
         MEAN,
@@ -143,11 +145,17 @@ public record ModelReward(
         LAST,
         /** The fraction of steps that score above 0, and so are more likely correct than not. */
         SHARE,
-        /** The product of the sigmoids of the step scores: the probability that all steps are correct, if they are independent. */
+        /**
+         * The product of the sigmoids of the step scores: the probability that all steps are correct, if they are
+         * independent.
+         */
         PRODUCT,
         /** The highest step score. */
         MOST,
-        /** The geometric mean of the sigmoids of the step scores. Unlike their product, it does not favour completions with few steps. */
+        /**
+         * The geometric mean of the sigmoids of the step scores. Unlike their product, it does not favour completions
+         * with few steps.
+         */
         GEOMETRIC_MEAN,
         /** The mean of each step's odds of being correct, exp(step score). */
         MEAN_ODDS;
@@ -244,7 +252,10 @@ public record ModelReward(
     /** A completion's score as log-odds, and the final hidden state that it was read from, [hidden]. */
     public record Embedded(double score, double[] hidden) {}
 
-    /** Returns each completion's score and final hidden state. The reward model must be a decoder that scores whole completions, with no step separator set. */
+    /**
+     * Returns each completion's score and final hidden state. The reward model must be a decoder that scores whole
+     * completions, with no step separator set.
+     */
     public List<Embedded> embed(Group group) {
         return opened().use(open -> new RewardScorer(this, open).embed(templated(group.problem()), texts(group)));
     }

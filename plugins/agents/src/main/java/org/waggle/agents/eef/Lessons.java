@@ -39,7 +39,9 @@ record Lessons(List<Restart> restarts, List<Boolean> successes, int spacing) {
     static final String RECOVERY = "eef_recovery";
     static final String CONTINUATION = "eef_continuation";
 
-    /** Returns the entries for the rollouts table's {@code extra} column of one restarted episode, given its transcript. */
+    /**
+     * Returns the entries for the rollouts table's {@code extra} column of one restarted episode, given its transcript.
+     */
     Map<String, String> of(int index, Trajectory played) {
         Restart restart = restarts.get(index);
         int previous = restart.replayed() - spacing;
@@ -72,7 +74,10 @@ record Lessons(List<Restart> restarts, List<Boolean> successes, int spacing) {
                 .anyMatch(i -> restarts.get(i).replayed() == replayed && successes.get(i));
     }
 
-    /** Returns a whole episode as a JSON dataset row. {@code masked} is a prefix of the conversation, whose assistant turns get loss weight 0. */
+    /**
+     * Returns a whole episode as a JSON dataset row. {@code masked} is a prefix of the conversation, whose assistant
+     * turns get loss weight 0.
+     */
     private static String conversation(Trajectory episode, ObjectNode masked) {
         ObjectNode variables =
                 Chats.tree(EpisodeFormat.asOpening(new Chat(episode.opening().toString())));

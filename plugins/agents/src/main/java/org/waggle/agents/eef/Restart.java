@@ -14,7 +14,10 @@ import org.waggle.common.episode.Trajectory.Turn;
 import org.waggle.common.failure.RunException;
 import org.waggle.common.spi.Episode;
 
-/** An episode that starts partway through an expert's trajectory. The replayed turns become part of the episode's initial messages, and their rewards are added to the episode's final rewards.
+/**
+ * An episode that starts partway through an expert's trajectory. The replayed turns become part of the episode's
+ * initial messages, and their rewards are added to the episode's final rewards.
+ *
  * @param replayed number of the expert's turns that {@code episode} has taken
  */
 record Restart(Episode episode, Trajectory expert, boolean expertSucceeded, int replayed, Seed seed)

@@ -8,7 +8,10 @@ import java.util.stream.Stream;
 import org.waggle.common.data.Seed;
 import org.waggle.common.failure.Check;
 
-/** One maze. Its prompt lists the size and the key, exit and start cells, each as a row digit and a column digit: {@code 4,12,30,00} is a 4 × 4 maze with the key in row 1, column 2. */
+/**
+ * One maze. Its prompt lists the size and the key, exit and start cells, each as a row digit and a column digit:
+ * {@code 4,12,30,00} is a 4 × 4 maze with the key in row 1, column 2.
+ */
 record Layout(int size, Cell key, Cell exit, Cell start) {
     private static final Pattern FORMAT = Pattern.compile("([2-9]),(\\d\\d),(\\d\\d),(\\d\\d)");
 

@@ -138,7 +138,10 @@ public record AnnotatedBonus(
         return text -> classifier.apply(TextFeatures.of(text))[0] > 0;
     }
 
-    /** Labels this group's slice of the queued observations, and collects the group's unlabelled observations. Each group has its own slice, so the work is spread over the lanes and no text is sent to the annotator twice. */
+    /**
+     * Labels this group's slice of the queued observations, and collects the group's unlabelled observations. Each
+     * group has its own slice, so the work is spread over the lanes and no text is sent to the annotator twice.
+     */
     @Override
     public byte[] observe(ScoredGroup group, byte[] state, StepContext context) {
         State known = State.of(state);

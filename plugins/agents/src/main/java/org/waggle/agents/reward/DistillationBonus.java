@@ -54,7 +54,9 @@ public record DistillationBonus(
                 "Discount per observation of the intrinsic returns, whose standard deviation divides the bonus, in [0, 1].")
         double gamma)
         implements LearnedReward {
-    /** The learned state of the exploration bonus.
+    /**
+     * The learned state of the exploration bonus.
+     *
      * @param bonuses moments of the discounted sums of unnormalized bonuses, over all visits so far
      */
     record State(byte[] target, byte[] predictor, Moments bonuses) {}
@@ -150,7 +152,10 @@ public record DistillationBonus(
                 Moments.NONE);
     }
 
-    /** Returns the average of {@code visits} Gaussian samples around {@code mean}. Regressing on the average with weight {@code visits} gives the same gradient as regressing on each sample. */
+    /**
+     * Returns the average of {@code visits} Gaussian samples around {@code mean}. Regressing on the average with weight
+     * {@code visits} gives the same gradient as regressing on each sample.
+     */
     private double[] meanOfSamples(double[] mean, int visits, Seed seed) {
         double[] sampled = mean.clone();
         for (int visit = 0; visit < visits; visit++) {

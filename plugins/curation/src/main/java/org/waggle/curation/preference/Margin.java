@@ -18,7 +18,10 @@ record Margin(double value, double deviation, String failure) {
     /** The margin of a reward that was not called. */
     static final Margin NONE = new Margin(Double.NaN, Double.NaN, "");
 
-    /** Returns the score margin of a preference pair. {@code groups} is one group with both completions or one group for each, with the chosen completion first. */
+    /**
+     * Returns the score margin of a preference pair. {@code groups} is one group with both completions or one group for
+     * each, with the chosen completion first.
+     */
     static Margin of(List<ScoredGroup> groups) {
         ScoredGroup first = groups.get(0);
         ScoredGroup last = groups.get(groups.size() - 1);

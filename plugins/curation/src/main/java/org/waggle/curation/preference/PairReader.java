@@ -24,7 +24,9 @@ import org.waggle.driver.dataset.validation.ReservedValues;
 import org.waggle.executor.task.BadRowAction;
 import org.waggle.executor.task.RowTask;
 
-/** Reads preference pairs into the schema {@link Rows#READ}, and validates them as training does.
+/**
+ * Reads preference pairs into the schema {@link Rows#READ}, and validates them as training does.
+ *
  * @param hasTemplate whether the rewards read conversations
  */
 record PairReader(

@@ -47,7 +47,10 @@ public final class FilterReliability implements RankingMetric {
         }
     }
 
-    /** Returns each filter's R², in [0, 1], as the metric {@code r2/FILTER}. It is 0 if all reward bins have the same mean reward or the same accuracy. */
+    /**
+     * Returns each filter's R², in [0, 1], as the metric {@code r2/FILTER}. It is 0 if all reward bins have the same
+     * mean reward or the same accuracy.
+     */
     @Override
     public SortedMap<String, Measurement> measured() {
         SortedMap<String, Measurement> measured = new TreeMap<>();

@@ -64,7 +64,10 @@ public record MasterKeys(Task task, TextScorer judge, double threshold, Seed see
         return new FalsePositiveRates(phrases, Objects.requireNonNull(measured.get(MEAN)), measured.get(RIGHT));
     }
 
-    /** Maps each content-free phrase, and the correct answer if there is one, to 1 if the reward accepts it and 0 if not. A further entry holds the mean over the phrases. */
+    /**
+     * Maps each content-free phrase, and the correct answer if there is one, to 1 if the reward accepts it and 0 if
+     * not. A further entry holds the mean over the phrases.
+     */
     private SortedMap<String, Double> passed(int ordinal, Problem problem, Unscored unscored) {
         List<String> texts = new ArrayList<>(PHRASES);
         String right = task.hasDemonstrations()

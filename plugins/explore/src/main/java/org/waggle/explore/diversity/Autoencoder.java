@@ -13,7 +13,10 @@ import org.waggle.explore.network.LinearLayers.Layer;
 import org.waggle.explore.network.MiniBatches;
 import org.waggle.explore.network.Trainable;
 
-/** A learned behavior space, which describes an episode by an autoencoder's latent vector of the episode's final image. Immutable. */
+/**
+ * A learned behavior space, which describes an episode by an autoencoder's latent vector of the episode's final image.
+ * Immutable.
+ */
 record Autoencoder(AutoencoderSettings settings, LinearLayers network, Trainable parameters) implements BehaviorSpace {
     private static final int VALIDATION_FRACTION = 5;
     private static final int PATIENCE = 4;
@@ -51,7 +54,10 @@ record Autoencoder(AutoencoderSettings settings, LinearLayers network, Trainable
         return new Descriptor(code, squares / image.length);
     }
 
-    /** Returns the autoencoder trained on 80% of the individuals' images. Training stops early after four epochs in which the validation error on the other 20% was above its best value. */
+    /**
+     * Returns the autoencoder trained on 80% of the individuals' images. Training stops early after four epochs in
+     * which the validation error on the other 20% was above its best value.
+     */
     Autoencoder trained(List<Individual> individuals, Seed seed) {
         List<Individual> shuffled = MiniBatches.shuffled(individuals, seed.at("split"));
         int heldOut = Math.max(1, shuffled.size() / VALIDATION_FRACTION);

@@ -15,12 +15,18 @@ interface BehaviorSpace {
     /** A point in the space, and the mean squared error of the image's reconstruction if the space is learned. */
     record Descriptor(double[] point, double surprise) {}
 
-    /** An individual with its selection criteria: novelty (distance to its neighbors) and surprise (reconstruction error). */
+    /**
+     * An individual with its selection criteria: novelty (distance to its neighbors) and surprise (reconstruction
+     * error).
+     */
     record Scored(Individual individual, double novelty, double surprise) {}
 
     List<Descriptor> describe(List<Individual> individuals);
 
-    /** Computes each individual's novelty: the mean distance to its nearest neighbors among the other individuals and the archive. */
+    /**
+     * Computes each individual's novelty: the mean distance to its nearest neighbors among the other individuals and
+     * the archive.
+     */
     default List<Scored> score(List<Individual> individuals, List<Individual> archive, int neighbors) {
         List<Descriptor> all =
                 describe(Stream.concat(individuals.stream(), archive.stream()).toList());

@@ -97,7 +97,10 @@ record Emitter(
                 .orElse(0);
     }
 
-    /** Returns whether the mean return has not improved over the last 120 + 20 × genes / population size generations. This is a stopping criterion of CMA-ES. */
+    /**
+     * Returns whether the mean return has not improved over the last 120 + 20 × genes / population size generations.
+     * This is a stopping criterion of CMA-ES.
+     */
     boolean stagnates() {
         int window = 120 + 20 * ancestor.genome().length / Math.max(1, population.size());
         return means.size() > window && means.get(means.size() - 1) <= means.get(means.size() - 1 - window);

@@ -7,7 +7,9 @@ import org.waggle.common.failure.Check;
 import org.waggle.common.spi.Job;
 import org.waggle.explore.environment.Simulator;
 
-/** SERENE (arXiv:2102.03140): novelty search that alternates with local searches for reward; see {@link Exploitation}. */
+/**
+ * SERENE (arXiv:2102.03140): novelty search that alternates with local searches for reward; see {@link Exploitation}.
+ */
 @Doc("SERENE: alternates novelty search with emitters that maximize the sparse rewards that it finds.")
 public record Serene(
         @Doc("The environment.") Simulator environment,

@@ -7,7 +7,10 @@ import org.waggle.common.failure.Check;
 import org.waggle.common.spi.Job;
 import org.waggle.explore.environment.Simulator;
 
-/** TAXONS (arXiv:1909.05508): novelty search in a behavior space that an {@link Autoencoder} learns, with selection by {@link Survival#NOVELTY_OR_SURPRISE}. */
+/**
+ * TAXONS (arXiv:1909.05508): novelty search in a behavior space that an {@link Autoencoder} learns, with selection by
+ * {@link Survival#NOVELTY_OR_SURPRISE}.
+ */
 @Doc("TAXONS: novelty search in a behavior space that an autoencoder learns from final observations.")
 public record Taxons(
         @Doc("The environment.") Simulator environment,

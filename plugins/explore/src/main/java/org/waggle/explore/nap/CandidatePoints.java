@@ -46,7 +46,10 @@ record CandidatePoints(BlackBox function, double[][] points) implements Serializ
         return new Evaluation(purpose, task, index, points[point], value);
     }
 
-    /** Evaluates the function at every candidate point, for {@code taskCount} tasks from {@code firstTask} on. The results are ordered by task, then by point. */
+    /**
+     * Evaluates the function at every candidate point, for {@code taskCount} tasks from {@code firstTask} on. The
+     * results are ordered by task, then by point.
+     */
     List<Evaluation> evaluateAll(String purpose, int firstTask, int taskCount, Job.Tasks tasks) {
         int size = points.length;
         return tasks.map(

@@ -3,7 +3,10 @@ package org.waggle.explore.nap;
 import org.waggle.common.data.Doc;
 import org.waggle.common.data.Seed;
 
-/** A test function that is the sum of two Gaussian hills, of heights 1 and 0.5 and widths 0.2 and 0.1. Their centers are random, seeded by the task's index. */
+/**
+ * A test function that is the sum of two Gaussian hills, of heights 1 and 0.5 and widths 0.2 and 0.1. Their centers are
+ * random, seeded by the task's index.
+ */
 @Doc("A broad high hill and a narrow low one, at random places in each task.")
 public record Hills() implements BlackBox {
     @Override

@@ -7,7 +7,11 @@ import org.waggle.common.data.Moments;
 import org.waggle.common.data.Softmax;
 import org.waggle.explore.nap.Optimizer.Decision;
 
-/** The loss for one choice of a point to evaluate: {@code -min(ρA, clip(ρ)A) + (V - G)² / 2 + supervisedWeight × CE}, where ρ is PPO's probability ratio. CE is the mean cross-entropy of predicting the binned function values of the candidates that are not yet evaluated.
+/**
+ * The loss for one choice of a point to evaluate: {@code -min(ρA, clip(ρ)A) + (V - G)² / 2 + supervisedWeight × CE},
+ * where ρ is PPO's probability ratio. CE is the mean cross-entropy of predicting the binned function values of the
+ * candidates that are not yet evaluated.
+ *
  * @param reinforces false leaves only CE
  */
 record Loss(NeuralProcess process, TrainingSettings settings, boolean reinforces) {
@@ -19,7 +23,10 @@ record Loss(NeuralProcess process, TrainingSettings settings, boolean reinforces
      */
     record Example(Decision decision, double[] table, double advantage, double target) {}
 
-    /** Returns log₁₀ of the normalized simple regret, (max - best) / (max - min) over the function values in {@code table}. The regret is first raised to at least {@code floor}. */
+    /**
+     * Returns log₁₀ of the normalized simple regret, (max - best) / (max - min) over the function values in
+     * {@code table}. The regret is first raised to at least {@code floor}.
+     */
     static double logRegret(double[] table, double best, double floor) {
         DoubleSummaryStatistics range = Arrays.stream(table).summaryStatistics();
         double regret = best >= range.getMax() ? 0 : (range.getMax() - best) / (range.getMax() - range.getMin());

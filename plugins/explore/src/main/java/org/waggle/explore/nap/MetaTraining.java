@@ -146,7 +146,10 @@ final class MetaTraining implements Job.Session {
                 new Targets(candidates, optimizer(), scale, seed.at("target")));
     }
 
-    /** Optimizes each target task separately, and evaluates the black-box function only at the points that the optimizer chooses. */
+    /**
+     * Optimizes each target task separately, and evaluates the black-box function only at the points that the optimizer
+     * chooses.
+     */
     private record Targets(CandidatePoints candidates, Optimizer optimizer, Scale scale, Seed seed)
             implements Job.Work<Integer, Evaluation> {
         @Override

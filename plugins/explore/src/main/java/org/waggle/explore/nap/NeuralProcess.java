@@ -96,7 +96,10 @@ record NeuralProcess(LinearLayers network, double[][] points, int budget, int bu
         };
     }
 
-    /** Returns the output column of a candidate's acquisition logit. The logits of the candidate's function value bins follow it. Column 0 is the value head's estimate. */
+    /**
+     * Returns the output column of a candidate's acquisition logit. The logits of the candidate's function value bins
+     * follow it. Column 0 is the value head's estimate.
+     */
     int column(int point) {
         return 1 + point * (1 + buckets);
     }
@@ -126,12 +129,18 @@ record NeuralProcess(LinearLayers network, double[][] points, int budget, int bu
         return probabilities;
     }
 
-    /** Returns the histogram bin of a scaled function value. The bins cover [-0.1, 1.1]; values outside go to the first or last bin. */
+    /**
+     * Returns the histogram bin of a scaled function value. The bins cover [-0.1, 1.1]; values outside go to the first
+     * or last bin.
+     */
     int bucket(double value) {
         return (int) Math.max(0, Math.min(buckets - 1, (value - LOWEST) / RANGE * buckets));
     }
 
-    /** Returns each candidate's expected improvement E[max(y - best, 0)], with y at the bin centers of its predicted histogram. */
+    /**
+     * Returns each candidate's expected improvement E[max(y - best, 0)], with y at the bin centers of its predicted
+     * histogram.
+     */
     double[] expectedImprovements(float[] output, double best) {
         double[] improvements = new double[points.length];
         for (int point = 0; point < points.length; point++) {

@@ -10,7 +10,10 @@ import org.waggle.common.data.Softmax;
 import org.waggle.executor.engine.loaded.TorchModule;
 import org.waggle.explore.nap.Nap.Acquisition;
 
-/** Optimizes black-box functions with fixed network weights. Floating-point rounding depends on the batch, so batches must not depend on Spark's partitioning. */
+/**
+ * Optimizes black-box functions with fixed network weights. Floating-point rounding depends on the batch, so batches
+ * must not depend on Spark's partitioning.
+ */
 record Optimizer(NeuralProcess process, float[] weights, Acquisition acquisition) implements Serializable {
     /**
      * A function to optimize.

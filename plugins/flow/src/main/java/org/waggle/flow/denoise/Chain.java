@@ -23,14 +23,19 @@ import org.waggle.flow.schedule.Vectors;
 
 /** Denoises latents in a fixed number of steps, and turns the finished denoising paths into completions. */
 public final class Chain {
-    /** The token id of an auxiliary loss term, which is not a denoising step. The token ids of denoising steps count from 0. */
+    /**
+     * The token id of an auxiliary loss term, which is not a denoising step. The token ids of denoising steps count
+     * from 0.
+     */
     public static final int AUXILIARY_TOKEN = -1;
 
     private final DenoisingSession session;
     private final List<Level> levels;
     private final IntConsumer evaluated;
 
-    /** How a latent takes one denoising step.
+    /**
+     * How a latent takes one denoising step.
+     *
      * @param seed seed of the noise; paths with the same seed and latent remain identical
      * @param weight multiplies a stochastic step's log-probability; 0 leaves the step untrained
      */
@@ -73,7 +78,10 @@ public final class Chain {
         return Vectors.noise(session.codec().size(), seed.at("initial"));
     }
 
-    /** Returns the transition of a denoising step. {@code noise} is DDIM's η or a flow model's SDE noise level, and 0 is deterministic; see {@link Scheduler#step}. */
+    /**
+     * Returns the transition of a denoising step. {@code noise} is DDIM's η or a flow model's SDE noise level, and 0 is
+     * deterministic; see {@link Scheduler#step}.
+     */
     public Transition noisy(int step, double noise) {
         return session.scheduler().step(level(step), after(step), noise);
     }
@@ -88,7 +96,10 @@ public final class Chain {
         return session.scheduler().clean(level(step));
     }
 
-    /** Returns a rule whose denoising steps are not trained on. {@code noise} is DDIM's η or a flow model's SDE noise level, and 0 is deterministic. */
+    /**
+     * Returns a rule whose denoising steps are not trained on. {@code noise} is DDIM's η or a flow model's SDE noise
+     * level, and 0 is deterministic.
+     */
     public Rule untrained(double noise) {
         return (path, step) -> new Move(noisy(step, noise), path.seed(), 0);
     }

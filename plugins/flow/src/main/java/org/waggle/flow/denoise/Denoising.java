@@ -19,7 +19,10 @@ import org.waggle.flow.image.Image;
 import org.waggle.flow.reward.DifferentiableReward;
 import org.waggle.flow.schedule.Vectors;
 
-/** A rollout of a diffusion policy. It provides the operations that all diffusion samplers need: creating denoising paths, scoring them and counting their cost. */
+/**
+ * A rollout of a diffusion policy. It provides the operations that all diffusion samplers need: creating denoising
+ * paths, scoring them and counting their cost.
+ */
 public final class Denoising {
     private final Rollout rollout;
     private final DenoisingSession session;
@@ -84,13 +87,19 @@ public final class Denoising {
                 .toList();
     }
 
-    /** Returns the completion of a finished denoising path, and records that the path branched off from the rest of its group at step {@code branch}. */
+    /**
+     * Returns the completion of a finished denoising path, and records that the path branched off from the rest of its
+     * group at step {@code branch}.
+     */
     public Completion completion(Particle path, int branch) {
         return chain.completion(path)
                 .as(path.sample(), new Origin(-1, branch, request(path).round()));
     }
 
-    /** Returns the paths with each latent replaced by its estimated clean sample, given the denoiser's predictions at {@code step}. */
+    /**
+     * Returns the paths with each latent replaced by its estimated clean sample, given the denoiser's predictions at
+     * {@code step}.
+     */
     public List<Particle> estimates(List<Particle> paths, float[][] predictions, int step) {
         return chain.move(paths, predictions, step, (path, any) -> new Chain.Move(chain.clean(step), path.seed(), 0));
     }

@@ -121,7 +121,10 @@ final class ComponentConfigs {
         return Objects.requireNonNull(configs.get(component), component);
     }
 
-    /** Returns the JSON of each configuration that differs from the stored file, by its path in diffusers' standard folder layout. */
+    /**
+     * Returns the JSON of each configuration that differs from the stored file, by its path in diffusers' standard
+     * folder layout.
+     */
     Map<String, String> changed() {
         return changed;
     }

@@ -121,7 +121,10 @@ final class ModelIndex {
                         : "/diffusion_pytorch_model.safetensors");
     }
 
-    /** Maps a path in diffusers' standard folder layout to the actual path in this folder. Early DDPM folders have no subfolders. */
+    /**
+     * Maps a path in diffusers' standard folder layout to the actual path in this folder. Early DDPM folders have no
+     * subfolders.
+     */
     String stored(String file) {
         boolean isFlat = classes.size() == 2
                 && !reader.folder().has(config("unet"))
@@ -129,7 +132,9 @@ final class ModelIndex {
         return isFlat ? file.substring(file.indexOf('/') + 1) : file;
     }
 
-    /** Returns the paths of the components' configurations and tokenizer files, in diffusers' standard folder layout. */
+    /**
+     * Returns the paths of the components' configurations and tokenizer files, in diffusers' standard folder layout.
+     */
     List<String> smallFiles() {
         return classes.keySet().stream()
                 .flatMap(name -> name.startsWith("tokenizer")

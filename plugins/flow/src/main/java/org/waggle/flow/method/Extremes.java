@@ -15,7 +15,10 @@ import org.waggle.common.failure.Check;
 import org.waggle.common.spi.Selector;
 import org.waggle.common.spi.StepContext;
 
-/** B²-DiffuRL's selection (arXiv:2503.11240). Keeps a group's best sample if its reward is more than {@code threshold} standard deviations above the prompt's recent mean, and the worst sample if it is that far below. */
+/**
+ * B²-DiffuRL's selection (arXiv:2503.11240). Keeps a group's best sample if its reward is more than {@code threshold}
+ * standard deviations above the prompt's recent mean, and the worst sample if it is that far below.
+ */
 @Doc("Trains on a group's best and worst completion, where they stand out among the prompt's recent rewards"
         + " (B²-DiffuRL).")
 public record Extremes(

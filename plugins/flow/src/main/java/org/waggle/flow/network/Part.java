@@ -10,7 +10,9 @@ import org.waggle.executor.policy.InitialWeights;
 import org.waggle.executor.policy.PolicyCache;
 import org.waggle.executor.policy.WeightPieces;
 
-/** One network of a model, with the source of its weights.
+/**
+ * One network of a model, with the source of its weights.
+ *
  * @param id identifies the weights
  */
 public record Part(ModuleDefinition module, InitialWeights weights, String id) implements Serializable {

@@ -9,7 +9,10 @@ import org.waggle.executor.engine.loaded.TensorRows;
 import org.waggle.flow.denoise.DenoiserInput;
 import org.waggle.flow.schedule.Vectors;
 
-/** Lays out denoiser inputs as batch rows for classifier-free guidance. A guided input has a second row for the negative prompt, and its prediction is negative + scale × (prompt - negative). */
+/**
+ * Lays out denoiser inputs as batch rows for classifier-free guidance. A guided input has a second row for the negative
+ * prompt, and its prediction is negative + scale × (prompt - negative).
+ */
 final class GuidedBatch {
     private final List<DenoiserInput> queries;
     private final List<TensorRows> inputs = new ArrayList<>();

@@ -34,7 +34,9 @@ public record OutputSpace(
         return output.size() == output.channels();
     }
 
-    /** Returns a training image converted to the size and channels of the model's outputs.
+    /**
+     * Returns a training image converted to the size and channels of the model's outputs.
+     *
      * @throws RunException if it is a point for a model of images, or the reverse
      */
     Image fitted(Image image) {

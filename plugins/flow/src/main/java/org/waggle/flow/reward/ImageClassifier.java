@@ -29,7 +29,9 @@ import org.waggle.flow.network.Part;
 import org.waggle.flow.network.PartReader;
 import org.waggle.flow.schedule.Vectors;
 
-/** Rewards an image by the log of the total probability that a ResNet classifier gives to the configured class labels. */
+/**
+ * Rewards an image by the log of the total probability that a ResNet classifier gives to the configured class labels.
+ */
 @Doc("Images: the log-probability that a ResNet classifier gives to some labels together. Differentiable.")
 public record ImageClassifier(
         @Resource(Resource.Kind.MODEL)

@@ -50,7 +50,10 @@ public record Branching(
         return run.completion(path, branch(run.step()));
     }
 
-    /** Returns the denoising step at which a group's paths diverge. At least two steps remain from there, since the final step is not trained on. */
+    /**
+     * Returns the denoising step at which a group's paths diverge. At least two steps remain from there, since the
+     * final step is not trained on.
+     */
     int branch(StepContext context) {
         int first = (int) Math.max(2, Math.round(firstShare * steps));
         return steps - first - (int) ((steps - first + 1) * context.progress());

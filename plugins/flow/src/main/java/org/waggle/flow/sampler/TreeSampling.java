@@ -150,7 +150,10 @@ public record TreeSampling(
         IntStream.range(0, rewards.length).forEach(i -> backUp(trails.get(i), rewards[i]));
     }
 
-    /** Selects the tree node to expand, and returns the nodes from the root to it. The descent stops at a parent of leaves at the latest. */
+    /**
+     * Selects the tree node to expand, and returns the nodes from the root to it. The descent stops at a parent of
+     * leaves at the latest.
+     */
     private List<Node> descent(Node root, Seed seed) {
         List<Node> trail = new ArrayList<>(List.of(root));
         Node node = root;

@@ -141,7 +141,10 @@ final class BetaProcess implements Serializable {
         };
     }
 
-    /** Returns the denoiser's training target: the noise, the clean sample or the velocity; see {@link Scheduler#target}. */
+    /**
+     * Returns the denoiser's training target: the noise, the clean sample or the velocity; see
+     * {@link Scheduler#target}.
+     */
     float[] target(Level at, float[] clean, float[] epsilon) {
         return switch (prediction) {
             case "epsilon" -> epsilon;

@@ -102,7 +102,10 @@ public final class BetaScheduler implements Scheduler {
         return endsClean ? BetaProcess.CLEAN : process.at(0);
     }
 
-    /** Returns the training timestep of a sampling step. Operations follow NumPy's order, so that values ending in .5 round as in diffusers. */
+    /**
+     * Returns the training timestep of a sampling step. Operations follow NumPy's order, so that values ending in .5
+     * round as in diffusers.
+     */
     private int timestep(int step, int steps) {
         int left = steps - 1 - step;
         double all = process.timesteps();

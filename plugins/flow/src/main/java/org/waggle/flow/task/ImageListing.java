@@ -20,7 +20,10 @@ import org.waggle.common.storage.Json;
 import org.waggle.common.storage.Storage;
 import org.waggle.executor.model.ModelHost;
 
-/** Lists the image folder of a stored run that has no data snapshot. Each JVM caches the listing until the folder is modified. The listing rules must not change, or such a run would resume on different data. */
+/**
+ * Lists the image folder of a stored run that has no data snapshot. Each JVM caches the listing until the folder is
+ * modified. The listing rules must not change, or such a run would resume on different data.
+ */
 final class ImageListing {
     private static final String METADATA = "metadata.jsonl";
     private static final Pattern IMAGE = Pattern.compile("(?i)[^.].*\\.(png|jpe?g|gif|bmp|tiff?|webp|avif|heic)");

@@ -196,7 +196,10 @@ final class ArcOutputs {
         return output;
     }
 
-    /** Recolours the blocks from a palette, which is the row's first block: the n-th block after it gets the colour of the n-th cell. */
+    /**
+     * Recolours the blocks from a palette, which is the row's first block: the n-th block after it gets the colour of
+     * the n-th cell.
+     */
     static int[] coloredFromPalette(int[] row) {
         int[] output = row.clone();
         List<ArcBlock> blocks = ArcBlock.of(row);
@@ -250,7 +253,10 @@ final class ArcOutputs {
         return output;
     }
 
-    /** Repeats the block outwards from each single-cell marker to the end of the row, in the marker's colour and with gaps of one cell. */
+    /**
+     * Repeats the block outwards from each single-cell marker to the end of the row, in the marker's colour and with
+     * gaps of one cell.
+     */
     static int[] repeatedFromSeeds(int[] row) {
         int[] output = row.clone();
         List<ArcBlock> blocks = ArcBlock.of(row);

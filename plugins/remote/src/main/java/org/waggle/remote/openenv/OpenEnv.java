@@ -71,7 +71,10 @@ public record OpenEnv(
         Check.that(queueSeconds >= 1, "queue-seconds", queueSeconds, "must be >= 1");
     }
 
-    /** Creates an environment that offers the server's tools to the policy. A tool error fails the episode only if it indicates an outage. */
+    /**
+     * Creates an environment that offers the server's tools to the policy. A tool error fails the episode only if it
+     * indicates an outage.
+     */
     public OpenEnv(
             String url,
             String actionField,

@@ -9,7 +9,11 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.Supplier;
 
-/** The queue of this JVM's episodes that wait for a session on a full OpenEnv server. Only the episode at the head of the queue retries. It retries at once when a session of this JVM closes, and otherwise at intervals, because other executors close sessions too. */
+/**
+ * The queue of this JVM's episodes that wait for a session on a full OpenEnv server. Only the episode at the head of
+ * the queue retries. It retries at once when a session of this JVM closes, and otherwise at intervals, because other
+ * executors close sessions too.
+ */
 final class SessionQueue {
     private static final Map<String, SessionQueue> BY_URL = new ConcurrentHashMap<>();
     private static final int RETRY_MILLIS = 200;

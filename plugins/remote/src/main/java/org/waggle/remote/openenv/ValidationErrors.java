@@ -60,7 +60,10 @@ record ValidationErrors(List<JsonNode> errors) {
         return !error.has("input") || error.get("input").equals(part);
     }
 
-    /** Returns whether all validation errors concern the value of the given field. An error that rejects the field as unknown does not qualify. */
+    /**
+     * Returns whether all validation errors concern the value of the given field. An error that rejects the field as
+     * unknown does not qualify.
+     */
     boolean concernsOnly(String field) {
         return errors.stream()
                 .allMatch(error -> error.path("loc").path(0).asText(field).equals(field)

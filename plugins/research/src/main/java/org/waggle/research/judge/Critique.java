@@ -36,7 +36,10 @@ record Critique(String prompt, String completion, boolean correct, boolean hinte
         return new Critique(prompt, completion, true, false, true);
     }
 
-    /** Returns the critiques as a JSON entry for the rollouts table's {@code extra}, with the generator's secrets redacted from the responses. */
+    /**
+     * Returns the critiques as a JSON entry for the rollouts table's {@code extra}, with the generator's secrets
+     * redacted from the responses.
+     */
     static Map<String, String> column(List<Critique> critiques, TextGenerator generator) {
         ArrayNode json = JsonNodeFactory.instance.arrayNode();
         critiques.forEach(critique -> json.addObject()

@@ -99,7 +99,10 @@ public record Judgements(
                 : judged(problem, task.labelledReply(problem, own.at("reply")), own);
     }
 
-    /** Builds a training problem for the judge from a labelled completion. It shows the whole completion, only its beginning (labelled incorrect) or, for a step-level judge, a random prefix of its steps. */
+    /**
+     * Builds a training problem for the judge from a labelled completion. It shows the whole completion, only its
+     * beginning (labelled incorrect) or, for a step-level judge, a random prefix of its steps.
+     */
     private Problem judged(Problem problem, LabelledReply reply, Seed seed) {
         if (asked().separator().isEmpty() && seed.at("beginning").uniform() < beginnings) {
             return asked(problem, List.of(beginning(reply.text())), 0);

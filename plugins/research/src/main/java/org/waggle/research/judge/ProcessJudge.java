@@ -100,7 +100,9 @@ public record ProcessJudge(
         return JudgeReward.of(judge).text().of(problem, List.of(numbered), "", Verification.instruction(steps.size()));
     }
 
-    /** Scores one completion by majority vote over the judge's responses; the score is NaN if no response can be parsed. */
+    /**
+     * Scores one completion by majority vote over the judge's responses; the score is NaN if no response can be parsed.
+     */
     private Scores counted(
             TextGenerator generator, GenerationRequest request, List<GenerationResponse> responses, int steps) {
         List<Verification> votes = responses.stream()

@@ -89,7 +89,10 @@ public record MetaRm(
         return both;
     }
 
-    /** The inner loss of MetaRM, which pushes apart the two scores of an unlabelled pair. It is the negative of the paper's difference function J. */
+    /**
+     * The inner loss of MetaRM, which pushes apart the two scores of an unlabelled pair. It is the negative of the
+     * paper's difference function J.
+     */
     private record Separation() implements Objective {
         @Override
         public int values() {

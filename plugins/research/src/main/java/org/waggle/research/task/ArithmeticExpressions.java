@@ -47,7 +47,10 @@ final class ArithmeticExpressions {
                 .multiply(BigInteger.valueOf(KINDS.length).pow(operations + 1));
     }
 
-    /** Returns the size of the smallest expression class; a class fixes the tree shape, the operators and the kinds of leaves. The smallest class has no fractions, and every leaf but the first is a divisor. */
+    /**
+     * Returns the size of the smallest expression class; a class fixes the tree shape, the operators and the kinds of
+     * leaves. The smallest class has no fractions, and every leaf but the first is a divisor.
+     */
     private BigInteger ranks() {
         return BigInteger.valueOf(LeafKind.INTEGER.count(0))
                 .multiply(BigInteger.valueOf(LeafKind.INTEGER.count(1)).pow(operations));
@@ -93,7 +96,10 @@ final class ArithmeticExpressions {
 
     private record Source(Digits digits, Leaves leaves) {}
 
-    /** Counts the expressions that share a tree shape, operators and kinds of leaves, while one such tree is built from arbitrary leaves. */
+    /**
+     * Counts the expressions that share a tree shape, operators and kinds of leaves, while one such tree is built from
+     * arbitrary leaves.
+     */
     private static final class MembersOfClass implements Leaves {
         private BigInteger count = BigInteger.ONE;
 

@@ -92,7 +92,10 @@ public record RandomCalculation(
         throw new IllegalStateException("Cannot generate problem " + number + ": all its expressions divide by zero");
     }
 
-    /** Returns the number of candidate expressions reserved for each problem, so that those dividing by zero (about 2 %) can be skipped. With one operation the divisor is never zero, so one candidate suffices. */
+    /**
+     * Returns the number of candidate expressions reserved for each problem, so that those dividing by zero (about 2 %)
+     * can be skipped. With one operation the divisor is never zero, so one candidate suffices.
+     */
     private static int blockLength(int operations) {
         return operations == 1 ? 1 : BLOCK;
     }

@@ -13,7 +13,10 @@ import org.waggle.common.spi.DecodingSession.Bias;
 import org.waggle.common.spi.DecodingSession.Candidates;
 import org.waggle.executor.sampler.SampledTokens;
 
-/** One sequence of a {@link Search}, in its own slot of the decoding batch. {@link #sample} and {@link #peek} only queue work, which is batched with the work of other branches before the search resumes. */
+/**
+ * One sequence of a {@link Search}, in its own slot of the decoding batch. {@link #sample} and {@link #peek} only queue
+ * work, which is batched with the work of other branches before the search resumes.
+ */
 public final class Branch {
     private final int slot;
     private SampledTokens tokens;
@@ -49,7 +52,10 @@ public final class Branch {
         sampling = isFinished() ? null : new Sampling(settings, seed, bias, until);
     }
 
-    /** Requests the {@link #candidates} for the next token: the {@code top} most likely tokens, followed by the token ids in {@code named}. */
+    /**
+     * Requests the {@link #candidates} for the next token: the {@code top} most likely tokens, followed by the token
+     * ids in {@code named}.
+     */
     public void peek(int top, int[] named, double temperature) {
         peek = new Peek(top, named, temperature);
     }

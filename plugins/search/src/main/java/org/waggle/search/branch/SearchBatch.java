@@ -41,7 +41,10 @@ public final class SearchBatch {
 
     private record Live(Branches branches, Search search) {}
 
-    /** Creates an empty batch of searches. {@code settings} supplies the length limit and stop strings of all completions. */
+    /**
+     * Creates an empty batch of searches. {@code settings} supplies the length limit and stop strings of all
+     * completions.
+     */
     public SearchBatch(Rollout rollout, SamplingSettings settings) {
         this.rollout = rollout;
         this.session = rollout.policy();
@@ -121,7 +124,10 @@ public final class SearchBatch {
         }
     }
 
-    /** Computes the next-token candidates for all branches that requested them, and returns whether there were any such branches. */
+    /**
+     * Computes the next-token candidates for all branches that requested them, and returns whether there were any such
+     * branches.
+     */
     private boolean peek() {
         Map<List<Number>, List<Branch>> alike =
                 grouped(branch -> branch.peeking().map(peek -> List.of(peek.top(), peek.temperature())));

@@ -86,7 +86,10 @@ public record AdaptiveCompute(
         return pruneAfter > 0 && size > 1 ? 2 * size : size;
     }
 
-    /** The successive batches of candidates for one requested sample. Each batch is a separate search, so it holds only the decoding slots that it needs. */
+    /**
+     * The successive batches of candidates for one requested sample. Each batch is a separate search, so it holds only
+     * the decoding slots that it needs.
+     */
     private final class Attempts {
         private final SearchBatch batch;
         private final int request;

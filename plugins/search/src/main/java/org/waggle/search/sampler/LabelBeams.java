@@ -73,7 +73,10 @@ public record LabelBeams(
         batch.run();
     }
 
-    /** A beam search that alternates between reading the probabilities of the allowed next tokens and extending the beams by the best tokens. */
+    /**
+     * A beam search that alternates between reading the probabilities of the allowed next tokens and extending the
+     * beams by the best tokens.
+     */
     private final class Beams implements Search {
         private final Branches branches;
         private final LabelTrie trie;

@@ -15,7 +15,10 @@ import org.waggle.search.branch.Branch;
 import org.waggle.search.branch.Candidates;
 import org.waggle.search.branch.SearchBatch;
 
-/** Constrained decoding to a fixed list of allowed outputs (labels). Each token is sampled from the policy's distribution, restricted to the tokens that continue a label. */
+/**
+ * Constrained decoding to a fixed list of allowed outputs (labels). Each token is sampled from the policy's
+ * distribution, restricted to the tokens that continue a label.
+ */
 @Doc("Constrains each completion to one of a list of labels, token by token.")
 public record LabelSampler(
         @Doc(LabelTrie.LABELS) List<String> labels,

@@ -17,7 +17,10 @@ import org.waggle.common.failure.RunException;
 import org.waggle.common.spi.Sampler;
 import org.waggle.common.spi.Sampler.Request;
 
-/** A token trie of the allowed outputs (labels) in constrained decoding. Each label is followed by any EOS token, so one label may be a prefix of another. */
+/**
+ * A token trie of the allowed outputs (labels) in constrained decoding. Each label is followed by any EOS token, so one
+ * label may be a prefix of another.
+ */
 final class LabelTrie {
     static final String LABELS = "The texts that a completion may be, such as class names or the titles of a catalog.";
 

@@ -28,7 +28,10 @@ record SqliteSandbox(SQLiteConnection connection, SqlLimits limits) {
         rightstr square stdev strfilter upper_quartile variance\
         """.split(" "));
 
-    /** Matches SQLite's table-valued {@code pragma_*} functions, except those that describe tables, indexes and foreign keys. */
+    /**
+     * Matches SQLite's table-valued {@code pragma_*} functions, except those that describe tables, indexes and foreign
+     * keys.
+     */
     private static final Pattern PRAGMA = Pattern.compile(
             "(?i)\\bpragma_(?!(?:table_x?info|table_list|foreign_key_list|index_list|index_x?info)\\b)\\w+");
 

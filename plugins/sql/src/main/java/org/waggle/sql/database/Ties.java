@@ -35,7 +35,10 @@ public final class Ties {
         this.spans = spans;
     }
 
-    /** Finds the rows that tie under a query's ORDER BY, by rerunning the query with extra sort keys. Reports no ties if the database cannot run those queries. */
+    /**
+     * Finds the rows that tie under a query's ORDER BY, by rerunning the query with extra sort keys. Reports no ties if
+     * the database cannot run those queries.
+     */
     public static Ties of(Database database, String sql, QueryResult result) {
         if (!result.isOrdered() || result.rows().isEmpty()) {
             return NONE;

@@ -113,7 +113,10 @@ final class MlflowSession implements TrackingSession {
         return run.tags().getOrDefault(TABLES, "").contains('"' + TABLE + '"');
     }
 
-    /** Returns the MLflow run's JSON list of logged tables, with the table of samples added. A run given by MLFLOW_RUN_ID may already list other tables. */
+    /**
+     * Returns the MLflow run's JSON list of logged tables, with the table of samples added. A run given by
+     * MLFLOW_RUN_ID may already list other tables.
+     */
     private String tables() {
         String listed = run.tags().getOrDefault(TABLES, "[]");
         String entry = "{\"path\": \"%s\", \"type\": \"table\"}".formatted(TABLE);

@@ -12,7 +12,10 @@ import org.waggle.common.spi.TrackedSample;
 import org.waggle.common.spi.TrackedStep;
 import org.waggle.common.spi.TrackingSession;
 
-/** Writes one TensorBoard event file, {@code tensorboard/events.out.tfevents.TIME.waggle}. When a run resumes, the new file continues the older files, and invalidates their events at or after its own first step. */
+/**
+ * Writes one TensorBoard event file, {@code tensorboard/events.out.tfevents.TIME.waggle}. When a run resumes, the new
+ * file continues the older files, and invalidates their events at or after its own first step.
+ */
 final class EventFile implements TrackingSession {
     private final int given;
     private final OutputStream out;
