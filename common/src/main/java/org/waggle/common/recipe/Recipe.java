@@ -359,29 +359,7 @@ public record Recipe(
     public Recipe withSeedAndModel(long otherSeed, ModelRecipe model) {
         Map<String, ModelRecipe> others = new TreeMap<>(models);
         others.put(trainedLast(), model);
-        return withSeedModelsAndRollouts(otherSeed, others, rollouts);
-    }
-
-    private Recipe withSeedModelsAndRollouts(
-            long otherSeed, Map<String, ModelRecipe> others, RolloutsRecipe otherRollouts) {
-        return new Recipe(
-                name,
-                otherSeed,
-                others,
-                task,
-                environment,
-                episodes,
-                rewards,
-                evaluators,
-                validation,
-                engine,
-                checkpoints,
-                nodes,
-                exchange,
-                scheduled,
-                trackers,
-                otherRollouts,
-                phases);
+        return Records.with(Records.with(this, "seed", otherSeed), "models", others);
     }
 
     /** Returns false if the steps of a phase are still to be derived from its passes. */
@@ -399,6 +377,6 @@ public record Recipe(
      * {@link RolloutsRecipe#connectedLike}.
      */
     public Recipe connectedLike(Recipe other) {
-        return withSeedModelsAndRollouts(seed, models, rollouts.connectedLike(other.rollouts));
+        return Records.with(this, "rollouts", rollouts.connectedLike(other.rollouts));
     }
 }

@@ -15,7 +15,6 @@ import java.util.Optional;
 import java.util.TreeMap;
 import java.util.function.IntPredicate;
 import java.util.stream.Stream;
-import org.waggle.common.data.Chat;
 import org.waggle.common.data.Problem;
 import org.waggle.common.failure.RunException;
 import org.waggle.common.recipe.EncoderInput;
@@ -173,7 +172,7 @@ public final class Prompts {
         if (!isChat(problem) || Prefill.isIn(problem.chat())) {
             return plain(problem, text);
         }
-        ArrayNode completion = completion(problem, text);
+        ArrayNode completion = ChatJson.completion(problem, text);
         ObjectNode chat = chat(problem, completion);
         int first = chat.path(MESSAGES).size() - completion.size();
         return trained(chat, message -> message >= first);
@@ -198,7 +197,7 @@ public final class Prompts {
         if (!isChat(problem) || Prefill.isIn(problem.chat())) {
             return plain(problem, text);
         }
-        ArrayNode completion = completion(problem, text);
+        ArrayNode completion = ChatJson.completion(problem, text);
         ObjectNode chat = chat(problem, completion);
         JsonNode messages = chat.path(MESSAGES);
         int first = trains(problem, ReservedExtra.COMPLETION_ONLY) ? messages.size() - completion.size() : 0;
@@ -210,7 +209,7 @@ public final class Prompts {
             int[] ids = whole(problem, text);
             return new EncodedTexts(ids, new int[ids.length], new int[ids.length]);
         }
-        ArrayNode messages = completion(problem, text);
+        ArrayNode messages = ChatJson.completion(problem, text);
         String completion = Transcript.ofCompletion(messages);
         return switch (input) {
             case AUTO, PAIR -> tokenizer.encodePair(text(problem), completion);
@@ -225,7 +224,7 @@ public final class Prompts {
     private int[] whole(Problem problem, String text) {
         return isChat(problem)
                 ? tokenizer.encode(
-                        render(chat(problem, completion(problem, text)).put(GENERATION, false)))
+                        render(chat(problem, ChatJson.completion(problem, text)).put(GENERATION, false)))
                 : ended(standalone(problem, text));
     }
 
@@ -260,7 +259,7 @@ public final class Prompts {
         List<ObjectNode> chats = storedChats(problem);
         if (chats.stream().allMatch(chat -> chat.path(GENERATION).asBoolean())) {
             chats.forEach(
-                    chat -> chat.put(GENERATION, false).withArray(MESSAGES).add(message("assistant", "Yes")));
+                    chat -> chat.put(GENERATION, false).withArray(MESSAGES).add(ChatJson.message("assistant", "Yes")));
         }
         return omittedFrom(chats);
     }
@@ -274,30 +273,11 @@ public final class Prompts {
 
     private List<ObjectNode> storedChats(Problem problem) {
         return Stream.of(REPLY, ReservedExtra.CHOSEN, ReservedExtra.REJECTED)
-                .map(key -> stored(problem, key))
+                .map(key -> ChatJson.stored(problem, key))
                 .distinct()
                 .filter(completion -> usesTemplate(problem))
                 .map(completion -> chat(problem, completion).put(GENERATION, completion.isEmpty()))
                 .toList();
-    }
-
-    /**
-     * Returns a completion as messages: the problem's stored messages, with any reasoning or tool calls, if they end
-     * with {@code text}; else a new assistant message.
-     */
-    private static ArrayNode completion(Problem problem, String text) {
-        ArrayNode stored = stored(problem, REPLY);
-        JsonNode last = stored.path(stored.size() - 1);
-        String content = last.path("content").asText("");
-        return last.has("role") && (content.equals(text) || (content.isBlank() && text.isEmpty()))
-                ? stored
-                : stored.arrayNode().add(message("assistant", text));
-    }
-
-    private static ArrayNode stored(Problem problem, String key) {
-        JsonNode stored = ReservedExtra.json(problem, key);
-        ArrayNode messages = stored instanceof ArrayNode list ? list : JsonNodeFactory.instance.arrayNode();
-        return stored.isObject() ? messages.add(stored) : messages;
     }
 
     private List<Passage> plain(Problem problem, String text) {
@@ -370,39 +350,18 @@ public final class Prompts {
     }
 
     private ObjectNode chat(Problem problem, ArrayNode completion) {
-        ObjectNode chat = problem.chat().isEmpty() ? userChat(problem.prompt()) : parsed(problem.chat());
+        ObjectNode chat =
+                problem.chat().isEmpty() ? ChatJson.userChat(problem.prompt()) : ChatJson.parsed(problem.chat());
         withSettings(chat).withArray(MESSAGES).addAll(completion);
         return usesTranscript() ? chat : OpenAiToolCalls.normalize(chat, this::render);
     }
 
     /** Adds the recipe's system message and template variables to a chat that lacks them, in place. */
     ObjectNode withSettings(ObjectNode chat) {
-        settings.filter(recipe -> !recipe.system().isEmpty() && !beginsWithSystem(chat))
-                .ifPresent(recipe -> chat.withArray(MESSAGES).insert(0, message("system", recipe.system())));
+        settings.filter(recipe -> !recipe.system().isEmpty() && !ChatJson.beginsWithSystem(chat))
+                .ifPresent(recipe -> chat.withArray(MESSAGES).insert(0, ChatJson.message("system", recipe.system())));
         variables.forEach(chat::putIfAbsent);
         chat.putIfAbsent(GENERATION, chat.booleanNode(true));
         return chat;
-    }
-
-    private static ObjectNode userChat(String prompt) {
-        ObjectNode chat = JsonNodeFactory.instance.objectNode();
-        chat.putArray(MESSAGES).add(message("user", prompt));
-        return chat;
-    }
-
-    private static ObjectNode message(String role, String content) {
-        return JsonNodeFactory.instance.objectNode().put("role", role).put("content", content);
-    }
-
-    private static ObjectNode parsed(Chat chat) {
-        if (UntrustedJson.tree(chat.json(), "chat") instanceof ObjectNode object
-                && object.path(MESSAGES).isArray()) {
-            return object;
-        }
-        throw RunException.input("Invalid chat: %s (must be a JSON object with messages)", chat.json());
-    }
-
-    private static boolean beginsWithSystem(ObjectNode chat) {
-        return chat.path(MESSAGES).path(0).path("role").asText().equals("system");
     }
 }

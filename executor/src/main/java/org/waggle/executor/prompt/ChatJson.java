@@ -1,0 +1,59 @@
+package org.waggle.executor.prompt;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.ArrayNode;
+import com.fasterxml.jackson.databind.node.JsonNodeFactory;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import org.waggle.common.data.Chat;
+import org.waggle.common.data.Problem;
+import org.waggle.common.failure.RunException;
+import org.waggle.executor.tokenizer.ReservedExtra;
+import org.waggle.executor.tokenizer.UntrustedJson;
+
+/** Builds a problem's chat and stored completions as the JSON that chat templates take. */
+final class ChatJson {
+    private static final String MESSAGES = "messages";
+
+    private ChatJson() {}
+
+    /**
+     * Returns a completion as messages: the problem's stored messages, with any reasoning or tool calls, if they end
+     * with {@code text}; else a new assistant message.
+     */
+    static ArrayNode completion(Problem problem, String text) {
+        ArrayNode stored = stored(problem, ReservedExtra.REPLY);
+        JsonNode last = stored.path(stored.size() - 1);
+        String content = last.path("content").asText("");
+        return last.has("role") && (content.equals(text) || (content.isBlank() && text.isEmpty()))
+                ? stored
+                : stored.arrayNode().add(message("assistant", text));
+    }
+
+    static ArrayNode stored(Problem problem, String key) {
+        JsonNode stored = ReservedExtra.json(problem, key);
+        ArrayNode messages = stored instanceof ArrayNode list ? list : JsonNodeFactory.instance.arrayNode();
+        return stored.isObject() ? messages.add(stored) : messages;
+    }
+
+    static ObjectNode userChat(String prompt) {
+        ObjectNode chat = JsonNodeFactory.instance.objectNode();
+        chat.putArray(MESSAGES).add(message("user", prompt));
+        return chat;
+    }
+
+    static ObjectNode message(String role, String content) {
+        return JsonNodeFactory.instance.objectNode().put("role", role).put("content", content);
+    }
+
+    static ObjectNode parsed(Chat chat) {
+        if (UntrustedJson.tree(chat.json(), "chat") instanceof ObjectNode object
+                && object.path(MESSAGES).isArray()) {
+            return object;
+        }
+        throw RunException.input("Invalid chat: %s (must be a JSON object with messages)", chat.json());
+    }
+
+    static boolean beginsWithSystem(ObjectNode chat) {
+        return chat.path(MESSAGES).path(0).path("role").asText().equals("system");
+    }
+}
