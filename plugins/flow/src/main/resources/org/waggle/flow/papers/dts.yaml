@@ -12,5 +12,5 @@ command: |-
   ./waggle train recipes/testbeds/digits-start.yaml --run digits-start
   ./waggle compare recipes/arms/diffusion-samplers.yaml
 outcome: >-
-  On digits, its search only matches best-of-N at a small budget.
+  On digits, its search slightly beats best-of-N at a small budget. Its sampling is tested only on an exact density.
 results: results/diffusion.md#samplers-on-digits
