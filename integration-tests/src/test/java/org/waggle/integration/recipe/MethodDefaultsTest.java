@@ -127,10 +127,10 @@ class MethodDefaultsTest {
                 "phases.spct.task={task: addition, judge: {type: judge, model: policy, question: Good, compares: true, verdict: {type: grade, to: 5}}}");
         assertThat(recipe.phases())
                 .extracting(phase -> phase.rewards().get("right"))
-                .containsOnly(new VerdictReward(new VerdictForm.Grade(1, 5), false));
+                .containsOnly(new VerdictReward(new VerdictForm.Grade(1, 5)));
         assertThat(last("sample, unified-reward-think", "rewards={right: {type: verdict, form: grade}}")
                         .rewards())
-                .containsEntry("right", new VerdictReward(new VerdictForm.Grade(1, 10), false));
+                .containsEntry("right", new VerdictReward(new VerdictForm.Grade(1, 10)));
     }
 
     @Test

@@ -71,7 +71,7 @@ import org.waggle.research.task.RandomCalculation;
 /** The contracts of the extension points, kept by the components of this module. */
 class ResearchContractTest {
     private static final WeightedSum SUM = new WeightedSum(Map.of(Examples.CHANNEL, 0.5, "other", -2.0));
-    private static final VerdictReward VERDICT = new VerdictReward(new VerdictForm.YesNo(), false);
+    private static final VerdictReward VERDICT = new VerdictReward(new VerdictForm.YesNo());
 
     /** A new component is added here, and then runs all contracts of its extension point. */
     private static final List<Component> EXAMPLES = List.of(

@@ -8,9 +8,7 @@ import org.waggle.common.data.Completion;
 import org.waggle.common.data.Default;
 import org.waggle.common.data.Doc;
 import org.waggle.common.data.Problem;
-import org.waggle.common.data.StopReason;
 import org.waggle.common.failure.RunException;
-import org.waggle.common.recipe.Later;
 import org.waggle.common.spi.CompletionReward;
 import org.waggle.executor.reward.judge.GenerationResponse;
 import org.waggle.executor.reward.judge.VerdictForm;
@@ -29,13 +27,7 @@ public record VerdictReward(
         @Default("yes-no")
         @Auto(Choice.VERDICT)
         @Doc("The judge's verdict format. auto takes it from the phase's task, an earlier phase or the recipe.")
-        VerdictForm form,
-
-        @Later("true")
-        @Default("false")
-        @Doc(
-                "Whether a completion that is truncated at the token limit can score. The judge reward discards such votes.")
-        boolean allowTruncated)
+        VerdictForm form)
         implements CompletionReward {
     @Override
     public Set<String> neededColumns(Set<String> columns) {
@@ -50,9 +42,6 @@ public record VerdictReward(
                 .orElseThrow(() -> RunException.input(
                         "Invalid answer: %s of problem %s (must be a verdict: %s)",
                         answer, problem.id(), form.formatInstruction()));
-        if (completion.stop() == StopReason.LENGTH && !allowTruncated) {
-            return 0;
-        }
         Optional<double[]> said = line.scores(new GenerationResponse(completion.text(), ""));
         return said.isPresent() && agree(right, said.get()) ? 1 : 0;
     }

@@ -16,20 +16,17 @@ import org.waggle.executor.reward.judge.VerdictForm;
 
 class VerdictRewardTest {
     private static double score(VerdictForm form, String answer, String text) {
-        return score(new VerdictReward(form, false), answer, text, StopReason.END_OF_SEQUENCE);
-    }
-
-    private static double score(VerdictReward reward, String answer, String text, StopReason stop) {
-        return reward.score(
-                new Problem("1", "?", answer, Map.of()),
-                new Completion(
-                        0,
-                        new int[0],
-                        text,
-                        TokenTrace.sampled(new float[0], new float[0], new float[0]),
-                        stop,
-                        Origin.PROMPT,
-                        Map.of()));
+        return new VerdictReward(form)
+                .score(
+                        new Problem("1", "?", answer, Map.of()),
+                        new Completion(
+                                0,
+                                new int[0],
+                                text,
+                                TokenTrace.sampled(new float[0], new float[0], new float[0]),
+                                StopReason.END_OF_SEQUENCE,
+                                Origin.PROMPT,
+                                Map.of()));
     }
 
     @ParameterizedTest
@@ -48,17 +45,5 @@ class VerdictRewardTest {
     void anAnswerThatIsNoVerdictIsRefused() {
         assertThatThrownBy(() -> score(new VerdictForm.YesNo(), "8", "yes"))
                 .hasMessageContaining("Invalid answer: 8 of problem 1 (must be a verdict: yes or no)");
-    }
-
-    @Test
-    void aTruncatedCompletionHasNoVerdict() {
-        // The last grade may be the beginning of 10.
-        VerdictForm form = new VerdictForm.Grade(1, 10);
-        assertThat(score(new VerdictReward(form, false), "10, 1", "7, 1", StopReason.LENGTH))
-                .isZero();
-        assertThat(score(new VerdictReward(form, false), "10, 1", "7, 1", StopReason.STOP_STRING))
-                .isEqualTo(1);
-        assertThat(score(new VerdictReward(form, true), "10, 1", "7, 1", StopReason.LENGTH))
-                .isEqualTo(1);
     }
 }
