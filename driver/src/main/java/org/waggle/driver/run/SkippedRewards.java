@@ -10,7 +10,7 @@ import org.waggle.executor.task.RowTask;
 final class SkippedRewards {
     private SkippedRewards() {}
 
-    /** Returns the warnings for a recipe whose dataset is open. */
+    /** Returns warnings about rewards that are skipped for lack of a ground truth; none before the dataset is read. */
     static List<String> hints(Recipe recipe) {
         if (!(recipe.task() instanceof SnapshotTask rows)) {
             return List.of();

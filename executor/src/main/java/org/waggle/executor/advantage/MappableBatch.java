@@ -13,7 +13,7 @@ public interface MappableBatch extends Batch {
     /** A small, serializable statistic of a group, evaluated on executors. */
     @FunctionalInterface
     interface Statistic<T> extends Serializable {
-        /** Returns the statistic of a group, which may have dropped completions. */
+        /** Computes this statistic for one group. The group can include completions that are marked as dropped. */
         T of(ScoredGroup group);
     }
 

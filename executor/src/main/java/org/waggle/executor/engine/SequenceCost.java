@@ -7,7 +7,7 @@ import org.waggle.common.data.TrainingSequence;
  *
  * @param shared computed once for adjacent sequences with the same prompt
  * @param own computed for this sequence alone
- * @param padding how the padding of its rows counts
+ * @param padding how padding tokens count against the micro-batch's token limit
  */
 public record SequenceCost(int shared, int own, RowPadding padding) {
     /** Returns a decoder's cost on a CPU: the prompt is shared, and the last token is only a target. */

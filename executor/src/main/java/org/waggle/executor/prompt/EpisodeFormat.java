@@ -88,8 +88,8 @@ public final class EpisodeFormat {
     }
 
     /**
-     * Returns the problem marked so that its stored tool calls render as in an episode, where the environment has added
-     * its tools.
+     * Returns a copy whose chat has the flag {@code parses_tool_calls}, as in an episode with tools. Tool calls in the
+     * data are then rendered in the syntax that episodes use.
      */
     public static Problem withCallsParsed(Problem problem) {
         Chat chat =

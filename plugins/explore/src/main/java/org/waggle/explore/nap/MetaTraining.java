@@ -31,7 +31,7 @@ final class MetaTraining implements Job.Session {
      */
     record State(Trainable network, double[][] sources) {}
 
-    /** A training episode on the scaled values of a source task. */
+    /** One training episode: a source task's scaled objective value at each candidate point, and the episode's seed. */
     private record Practice(double[] table, Seed seed) implements Serializable {}
 
     private final Nap settings;

@@ -10,7 +10,7 @@ import org.waggle.common.data.Seed;
  * @param std its standard deviation; 0 for a deterministic step
  */
 public record Transition(Affine direct, double cleanWeight, Affine clean, double limit, double std) {
-    /** The mean is the prediction itself. */
+    /** The noiseless transition whose next latent is the denoiser's prediction. */
     public static final Transition PREDICTION = linear(new Affine(0, 1), 0);
 
     static Transition linear(Affine mean, double std) {
