@@ -1,29 +1,30 @@
-# Exploration bonuses (RDD, arXiv:2505.11044) in 6 × 6 mazes whose exit is far from the key, from a policy that moves at
-# random, at equal episodes and updates. The metric is the number of new cells per episode of 12 moves.
+# Exploration bonuses (RDD, arXiv:2505.11044) at equal episodes and updates. The SFT model of recipes/maze.yaml knows only
+# 4 × 4 mazes, so in 5 × 5 ones it has a row and a column to discover. All arms are rewarded for success; the new cells
+# per episode are only logged.
 #
+#   ./waggle train recipes/maze.yaml --run maze-start --set phases.rl.steps=1
 #   ./waggle compare recipes/arms/rdd.yaml
 name: rdd-arms
 seeds: [1, 2, 3]
-metric: held-out/mean-score
-columns: [entropy]
+metric: held-out/pass@1
+columns: [reward/cells, reward/intrinsic, entropy]
 arms:
-  - name: rdd
-    recipe: ../maze.yaml
-    set:
-      - &task "task={type: maze, side: 6, goals: '55,00'}"
-      - &maze "environment={type: maze, teacher-noise: 1, rewards: [success, cells]}"
-      - &cells "rewards={cells: {type: environment, name: cells}}"
-      - &mean "evaluators={held-out: {type: mean-score, problems: 128, samples: 1, sampling: {max-tokens: 64}}}"
-      - &phases "phases=[
-          {type: sft, name: warm-up, steps: 20, batch-size: 8, evaluate-every: 0,
-            optimizer: {learning-rate: 3e-3, beta2: 0.95, schedule: {shape: constant, warm-up: 0}}},
-          {type: rdd, name: rl, steps: 10, problems: 4, sampler: {settings: {max-tokens: 64}},
-            rewards: {extrinsic: {type: environment, name: success}, intrinsic: rdd},
-            objective: {policy: {kl-coefficient: 0}, value-learning-rate: 1e-2},
-            optimizer: {learning-rate: 1e-3, beta2: 0.95, schedule: {shape: constant, warm-up: 0}}}]"
-  - name: rnd
-    recipe: ../maze.yaml
-    set: [*task, *maze, *cells, *mean, *phases, "phases.rl.rewards.intrinsic={type: rdd, sigma: 0}"]
   - name: no-bonus
     recipe: ../maze.yaml
-    set: [*task, *maze, *cells, *mean, *phases, "phases.rl.composer={type: weighted-sum, weights: {extrinsic: 1, intrinsic: 0}}"]
+    set:
+      - &start "models.policy=maze-start/checkpoints/step-000300/policy"
+      - &task "task={type: maze, side: 5}"
+      - &maze "environment={type: maze, rewards: [success, cells]}"
+      - &success "rewards={success: {type: environment, name: success}}"
+      - &phases "phases=[{type: rdd, name: rl, steps: 12, problems: 64, allocator: 1, sampler: {settings: {max-tokens: 64}},
+          rewards: {extrinsic: {type: environment, name: success}, intrinsic: rdd, cells: {type: environment, name: cells}},
+          composer: {type: weighted-sum, weights: {extrinsic: 1, intrinsic: 1, cells: 0}},
+          objective: {policy: {kl-coefficient: 0}, value-learning-rate: 1e-2},
+          optimizer: {learning-rate: 5e-4, beta2: 0.95, schedule: {shape: constant, warm-up: 0}}}]"
+      - phases.rl.composer.weights.intrinsic=0
+  - name: rdd
+    recipe: ../maze.yaml
+    set: [*start, *task, *maze, *success, *phases]
+  - name: rnd
+    recipe: ../maze.yaml
+    set: [*start, *task, *maze, *success, *phases, "phases.rl.rewards.intrinsic={type: rdd, sigma: 0}"]

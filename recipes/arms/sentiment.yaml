@@ -21,6 +21,7 @@ arms:
     recipe: ../sentiment-raft.yaml
     set:
       - "phases[0]={type: ppo, problems: 32, epochs: 1, objective: {policy: {kl-coefficient: 0}},
+          advantage: {normalized-returns: false},
           sampler: {settings: {min-tokens: 16, max-tokens: 16}}, optimizer: {learning-rate: 5e-5}}"
       - *every
       - *steps

@@ -8,5 +8,5 @@ deviations: >-
   The references come from columns of the dataset; to follow the paper, fill them with samples of the SFT policy.
 command: ./waggle compare recipes/arms/par.yaml
 outcome: >-
-  It keeps more entropy than raw scores; its gain in gold reward is within the noise.
+  No gain in gold reward is shown, with two seeds that disagree.
 results: results/reward-modeling.md#policies-against-a-learned-reward
