@@ -52,6 +52,7 @@
             <configuration>
               <!-- Also under -Pquick, where it may be empty, so that its dependents resolve. -->
               <skip>false</skip>
+              <skipIfEmpty>false</skipIfEmpty>
               <includes>
                 <include>org/waggle/driver/cli/Said.class</include>
                 <include>org/waggle/driver/recipe/ShippedRecipe.class</include>
