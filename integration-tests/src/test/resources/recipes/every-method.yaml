@@ -76,7 +76,12 @@ unified-reward-think:
 
 multi-turn: &episodes
   recipe: {environment: counter}
-rdd: *episodes
+rdd:
+  <<: *episodes
+  # The first step has no bonus, and the counter pays all one-digit replies alike.
+  keys:
+    steps: 2
+    rewards: {extrinsic: alternating, intrinsic: rdd}
 oni:
   <<: *episodes
   # The second step calls the annotator.
