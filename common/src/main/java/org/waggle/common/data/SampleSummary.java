@@ -18,6 +18,7 @@ import java.util.TreeMap;
  * @param textHash 64-bit hash of its text
  * @param gradientNorm norm of its log-probability's gradient with respect to the LM head's weights; NaN unless the
  *     allocator {@link org.waggle.common.spi.Allocator#usesGradientNorms uses} it
+ * @param blank whether its text is empty or only whitespace
  */
 public record SampleSummary(
         int sample,
@@ -29,8 +30,24 @@ public record SampleSummary(
         double logp,
         StopReason stop,
         long textHash,
-        double gradientNorm)
+        double gradientNorm,
+        boolean blank)
         implements Serializable {
+    /** A summary of a completion that is not blank. */
+    public SampleSummary(
+            int sample,
+            double reward,
+            SortedMap<String, Double> channels,
+            int tokens,
+            int trainedTokens,
+            double meanEntropy,
+            double logp,
+            StopReason stop,
+            long textHash,
+            double gradientNorm) {
+        this(sample, reward, channels, tokens, trainedTokens, meanEntropy, logp, stop, textHash, gradientNorm, false);
+    }
+
     /** A summary without a gradient norm. */
     public SampleSummary(
             int sample,
@@ -60,6 +77,7 @@ public record SampleSummary(
                 completion.trace().logp(),
                 completion.stop(),
                 new Seed(0).at(completion.text()).bits(),
-                Double.parseDouble(completion.extra().getOrDefault(Completion.GRADIENT_NORM, "NaN")));
+                Double.parseDouble(completion.extra().getOrDefault(Completion.GRADIENT_NORM, "NaN")),
+                completion.text().isBlank());
     }
 }

@@ -4,11 +4,13 @@ import java.util.Comparator;
 import java.util.List;
 import org.waggle.common.data.Auto;
 import org.waggle.common.data.Choice;
+import org.waggle.common.data.Default;
 import org.waggle.common.data.Doc;
 import org.waggle.common.data.GroupSummary;
 import org.waggle.common.data.Pick;
 import org.waggle.common.data.SampleSummary;
 import org.waggle.common.failure.Check;
+import org.waggle.common.recipe.Later;
 import org.waggle.common.spi.GroupSelector;
 
 /**
@@ -18,7 +20,10 @@ import org.waggle.common.spi.GroupSelector;
 @Doc("Trains on each group's highest-reward completion; the first wins ties (RAFT).")
 public record BestOfGroup(
         @Auto(Choice.MIN_REWARD) @Doc("Minimum reward. Groups whose best completion scores less are skipped.")
-        double minReward)
+        double minReward,
+
+        @Later @Default("false") @Doc("Whether to ignore blank completions, and skip a group that has no others.")
+        boolean skipBlank)
         implements GroupSelector {
     private static final Comparator<SampleSummary> BEST =
             Comparator.comparingDouble(SampleSummary::reward).reversed().thenComparingInt(SampleSummary::sample);
@@ -35,6 +40,7 @@ public record BestOfGroup(
     @Override
     public List<Pick> select(GroupSummary group) {
         return group.samples().stream()
+                .filter(sample -> !(skipBlank && sample.blank()))
                 .min(BEST)
                 .filter(best -> best.reward() >= minReward)
                 .map(best -> Pick.of(group.id(), best.sample()))

@@ -220,7 +220,7 @@ final class ExampleComponents {
             new Uniform(),
             new UniformUnfiltered(),
             new DropZeroVariance(),
-            new BestOfGroup(0.5),
+            new BestOfGroup(0.5, false),
             new BestAndWorst(0.5),
             new AboveThreshold(0),
             new GroupMean(GroupMean.Deviation.NONE, 1e-4),

@@ -40,15 +40,15 @@ class SelectorsTest {
 
     @Test
     void theBestOfAGroupIsTheFirstOfEquals() {
-        assertThat(selected(new BestOfGroup(0), 0.2, 0.9, 0.9, 0.1)).containsExactly(1);
-        assertThat(selected(new BestOfGroup(-10), -1, -2)).containsExactly(0);
+        assertThat(selected(new BestOfGroup(0, false), 0.2, 0.9, 0.9, 0.1)).containsExactly(1);
+        assertThat(selected(new BestOfGroup(-10, false), -1, -2)).containsExactly(0);
     }
 
     @Test
     void aGroupWhoseBestIsTooBadIsSkipped() {
-        assertThat(selected(new BestOfGroup(1), 0.2, 0.9)).isEmpty();
-        assertThat(selected(new BestOfGroup(1), 0.2, 1)).containsExactly(1);
-        assertThat(selected(new BestOfGroup(0))).isEmpty();
+        assertThat(selected(new BestOfGroup(1, false), 0.2, 0.9)).isEmpty();
+        assertThat(selected(new BestOfGroup(1, false), 0.2, 1)).containsExactly(1);
+        assertThat(selected(new BestOfGroup(0, false))).isEmpty();
     }
 
     @Test
@@ -78,13 +78,13 @@ class SelectorsTest {
     @Test
     void everyGroupOfABatchIsLookedAt() {
         List<Pick> picks =
-                new BestOfGroup(0).select(List.of(Examples.summary(0, 1), Examples.summary(1, 0)), Examples.CONTEXT);
+                new BestOfGroup(0, false).select(List.of(Examples.summary(0, 1), Examples.summary(1, 0)), Examples.CONTEXT);
         assertThat(picks).extracting(pick -> pick.samples()[0]).containsExactly(1, 0);
     }
 
     @Test
     void limitsMustBeFinite() {
-        assertThatThrownBy(() -> new BestOfGroup(Double.NaN))
+        assertThatThrownBy(() -> new BestOfGroup(Double.NaN, false))
                 .hasMessage(
                         "Invalid min-reward: NaN (must be finite; anything below the lowest reward skips no group)");
         assertThatThrownBy(() -> new AboveThreshold(Double.NaN)).hasMessage("Invalid threshold: NaN (must be finite)");

@@ -7,5 +7,5 @@ keys:
   type: rl
   composer: directional
   advantage: none
-  selector: {type: best-of-group, min-reward: -1e300}
+  selector: {type: best-of-group, min-reward: -1e300, skip-blank: true}
   objective: {type: raft}

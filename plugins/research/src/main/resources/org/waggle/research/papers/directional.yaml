@@ -6,7 +6,7 @@ names: [directional, attribute-reward-model]
 summary: Trains one policy for all trade-offs between two rewards, which the prompt weights.
 deviations: >-
   The weights go into the last user message instead of the system message, and angles are whole degrees. It samples 8
-  completions per prompt and updates after every batch. Blank completions rank last, since they would win on brevity.
+  completions per prompt and updates after every batch. It skips blank completions, which would win on brevity.
 command: ./waggle train recipes/testbeds/directional.yaml
 outcome: >-
   The weight's sign switches a tiny policy between very short and very long completions, with no gradual trade-off. The
