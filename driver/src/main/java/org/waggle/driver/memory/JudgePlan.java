@@ -16,6 +16,7 @@ import org.waggle.common.recipe.TrainingSignal;
 import org.waggle.common.spi.Evaluator;
 import org.waggle.common.spi.Resources.Declared;
 import org.waggle.common.storage.Storage;
+import org.waggle.driver.hint.SharedHeads;
 import org.waggle.executor.inference.ComponentModels;
 import org.waggle.executor.inference.JudgeModel;
 import org.waggle.executor.inference.LoadedModel;
@@ -93,8 +94,8 @@ public record JudgePlan(Recipe recipe, Storage storage) {
     }
 
     /**
-     * Returns hints about the scoring models' files, and a hint for each model whose context length is shorter than its
-     * longest input.
+     * Returns hints about the scoring models' files and heads, and a hint for each model whose context length is
+     * shorter than its longest input.
      */
     public List<String> hints() {
         Stream<String> ofFiles = models(recipe).stream()
@@ -104,7 +105,17 @@ public record JudgePlan(Recipe recipe, Storage storage) {
         Stream<String> ofContexts = recipe.parts().stream()
                 .flatMap(part -> footprints(part).stream().filter(footprint -> !isTruncated(part, footprint)))
                 .flatMap(footprint -> footprint.contextHint().stream());
-        return Stream.concat(ofFiles, ofContexts).distinct().toList();
+        return Stream.of(ofFiles, ofContexts, SharedHeads.hint(recipe, this::hasSeveralHeads).stream())
+                .flatMap(hints -> hints)
+                .distinct()
+                .toList();
+    }
+
+    private boolean hasSeveralHeads(String source) {
+        return models(recipe).stream()
+                .map(LoadedModel::model)
+                .filter(judge -> judge.source().equals(source))
+                .anyMatch(judge -> base(judge).spec().text().values() > 1);
     }
 
     private boolean isTruncated(Recipe part, JudgeFootprint footprint) {

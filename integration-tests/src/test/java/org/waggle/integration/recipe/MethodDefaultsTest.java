@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import java.util.List;
 import java.util.Map;
+import org.apache.hadoop.conf.Configuration;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -13,7 +14,9 @@ import org.waggle.common.recipe.Recipe;
 import org.waggle.common.recipe.ReferenceRecipe;
 import org.waggle.common.recipe.resolve.RecipeReader;
 import org.waggle.common.recipe.yaml.RecipeWriter;
+import org.waggle.common.storage.Storage;
 import org.waggle.driver.hint.Hints;
+import org.waggle.driver.memory.JudgePlan;
 import org.waggle.driver.metrics.MetricsLine;
 import org.waggle.driver.phase.Reinforcement;
 import org.waggle.driver.phase.RewardHacking;
@@ -197,5 +200,36 @@ class MethodDefaultsTest {
         return phase.selector().select(List.of(tied.summary()), Examples.CONTEXT).stream()
                 .map(pick -> pick.samples()[0])
                 .toList();
+    }
+
+    @Test
+    void selectingByTheBaldOfSharedHeadsGetsAHint() {
+        String one = "{type: model, model: a}";
+        String ensemble = "{type: ensemble, members: [%s, %s]}".formatted(one, one);
+
+        assertThat(activeLearningHints(one))
+                .singleElement()
+                .asString()
+                .startsWith("phase active selects pairs by bald, but the heads of one reward model (a) score them");
+        assertThat(activeLearningHints(ensemble)).isEmpty();
+        assertThat(activeLearningHints(one, "rewards.earlier=" + ensemble)).isEmpty();
+        assertThat(activeLearningHints(one, "phases.active.task.sql=TABLE rollout_pairs"))
+                .isEmpty();
+    }
+
+    private static List<String> activeLearningHints(String reward, String... overrides) {
+        String text = """
+            models: {a: {type: random-llama}, policy: {type: random-llama}}
+            task: addition
+            rewards: {proxy: %s}
+            evaluators: {}
+            phases:
+              - {type: reward-model, model: a, steps: 1, objective: {heads: 8}}
+              - {type: score, model: policy, sampler: {settings: {max-tokens: 4}}}
+              - {type: active-reward-model, name: active, model: a, steps: 1}
+            """.formatted(reward);
+        Recipe recipe = new RecipeReader(ShippedRecipe.REGISTRY, new ShippedRecipe("arithmetic-grpo.yaml"))
+                .read("my.yaml", text, List.of(overrides));
+        return new JudgePlan(recipe, new Storage(new Configuration())).hints();
     }
 }
