@@ -14,7 +14,6 @@ import org.waggle.common.spi.Batch;
 import org.waggle.driver.plan.Step;
 import org.waggle.driver.stage.ScoreStage.Scored;
 import org.waggle.executor.advantage.CriticEstimator;
-import org.waggle.executor.advantage.GeneralizedAdvantage;
 import org.waggle.executor.gradient.CriticValues;
 
 /**
@@ -31,7 +30,7 @@ record Critics(Reinforcement phase, int nodes) {
      * they are then already centred.
      */
     Map<Integer, Float> initialBiases(Step step, Scored scored) {
-        if (phase.advantage() instanceof GeneralizedAdvantage gae && gae.normalizedReturns()) {
+        if (phase.advantage() instanceof CriticEstimator estimator && estimator.normalizedReturns()) {
             return Map.of();
         }
         Map<Integer, Float> biases = new TreeMap<>();

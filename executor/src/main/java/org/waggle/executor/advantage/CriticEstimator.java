@@ -9,6 +9,11 @@ public interface CriticEstimator extends AdvantageEstimator {
     /** Returns the value estimates, on the scale of {@link #returns}, [completions][tokens]. */
     float[][] values(ScoredGroup group);
 
+    /** Returns whether {@link #fittedTo} centres the returns, so that a new value head needs no initial bias. */
+    default boolean normalizedReturns() {
+        return false;
+    }
+
     /** Returns the value estimates of any estimator that uses a critic, [completions][tokens]. */
     static float[][] valuesOf(AdvantageEstimator estimator, ScoredGroup group) {
         return estimator instanceof CriticEstimator own ? own.values(group) : CriticValues.of(group);

@@ -12,6 +12,7 @@ import org.waggle.common.recipe.Later;
 import org.waggle.common.spi.AdvantageEstimator;
 import org.waggle.common.spi.Batch;
 import org.waggle.common.spi.StepContext;
+import org.waggle.executor.gradient.CriticValues;
 import org.waggle.executor.gradient.ReferenceLogRatios;
 
 /**
@@ -66,7 +67,7 @@ public record GeneralizedAdvantage(
         @Doc("Whether to centre the returns on each turn's batch mean and scale them to standard deviation 1, so that"
                 + " training does not depend on the scale of the rewards.")
         boolean normalizedReturns)
-        implements AdvantageEstimator {
+        implements CriticEstimator {
     private static final double EPSILON = 1e-8;
 
     /** Validates the settings. */
@@ -95,6 +96,11 @@ public record GeneralizedAdvantage(
     @Override
     public boolean usesCritic() {
         return true;
+    }
+
+    @Override
+    public float[][] values(ScoredGroup group) {
+        return CriticValues.of(group);
     }
 
     @Override
