@@ -6,14 +6,13 @@ import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import org.waggle.common.data.Chat;
 import org.waggle.common.data.Problem;
+import org.waggle.common.episode.Chats;
 import org.waggle.common.failure.RunException;
 import org.waggle.executor.tokenizer.ReservedExtra;
 import org.waggle.executor.tokenizer.UntrustedJson;
 
 /** Builds a problem's chat and stored completions as the JSON that chat templates take. */
 final class ChatJson {
-    private static final String MESSAGES = "messages";
-
     private ChatJson() {}
 
     /**
@@ -37,7 +36,7 @@ final class ChatJson {
 
     static ObjectNode userChat(String prompt) {
         ObjectNode chat = JsonNodeFactory.instance.objectNode();
-        chat.putArray(MESSAGES).add(message("user", prompt));
+        chat.putArray(Chats.MESSAGES).add(message("user", prompt));
         return chat;
     }
 
@@ -47,13 +46,13 @@ final class ChatJson {
 
     static ObjectNode parsed(Chat chat) {
         if (UntrustedJson.tree(chat.json(), "chat") instanceof ObjectNode object
-                && object.path(MESSAGES).isArray()) {
+                && object.path(Chats.MESSAGES).isArray()) {
             return object;
         }
         throw RunException.input("Invalid chat: %s (must be a JSON object with messages)", chat.json());
     }
 
     static boolean beginsWithSystem(ObjectNode chat) {
-        return chat.path(MESSAGES).path(0).path("role").asText().equals("system");
+        return chat.path(Chats.MESSAGES).path(0).path("role").asText().equals("system");
     }
 }

@@ -14,6 +14,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
+import org.waggle.common.episode.Chats;
 import org.waggle.common.failure.RunException;
 import org.waggle.common.recipe.ToolFormat;
 import org.waggle.executor.jinja.Template;
@@ -39,7 +40,6 @@ public final class ChatTemplate {
     private static final String DEFAULT = "default";
     private static final String TOOLS = "tools";
     private static final String FOR_TOOLS = "tool_use";
-    private static final String MESSAGES = "messages";
 
     /** Matches a test of whether a variable is defined, which marks it as optional. */
     private static final Pattern OPTIONAL = Pattern.compile("\\b(\\w{1,64}+) is (?:not )?(?:un)?defined");
@@ -129,7 +129,7 @@ public final class ChatTemplate {
     public String text(ObjectNode chat, Clock clock) {
         ObjectNode variables = defaults.deepCopy();
         variables.setAll(chat);
-        variables.set(MESSAGES, Messages.rendered(chat.path(MESSAGES)));
+        variables.set(Chats.MESSAGES, Messages.rendered(chat.path(Chats.MESSAGES)));
         return template(chat).render(variables, clock);
     }
 

@@ -30,7 +30,6 @@ record InlineTools(String arguments, String before, String between, String after
 
     private static final String ROLE = "role";
     private static final String CONTENT = "content";
-    private static final String MESSAGES = "messages";
 
     /** JSON with Python's spacing, which is what models have seen in training. */
     private static final Template JSON = Template.of("{{ value | tojson }}");
@@ -46,8 +45,8 @@ record InlineTools(String arguments, String before, String between, String after
      */
     ObjectNode rewriteCalls(ObjectNode chat) {
         ObjectNode rewritten = chat.deepCopy();
-        ArrayNode messages = rewritten.putArray(MESSAGES);
-        Messages.rendered(chat.path(MESSAGES)).forEach(message -> messages.add(withCalls((ObjectNode) message)));
+        ArrayNode messages = rewritten.putArray(Chats.MESSAGES);
+        Messages.rendered(chat.path(Chats.MESSAGES)).forEach(message -> messages.add(withCalls((ObjectNode) message)));
         return rewritten;
     }
 
@@ -55,7 +54,7 @@ record InlineTools(String arguments, String before, String between, String after
     ObjectNode rewrite(ObjectNode chat) {
         ObjectNode rewritten = withoutDefinitions(chat);
         if (!chat.path(OpenAiToolCalls.TOOLS).isEmpty()) {
-            append(system(rewritten.withArray(MESSAGES), ""), "\n\n", definitions(chat.path(OpenAiToolCalls.TOOLS)));
+            append(system(rewritten.withArray(Chats.MESSAGES), ""), "\n\n", definitions(chat.path(OpenAiToolCalls.TOOLS)));
         }
         return rewritten;
     }
@@ -64,7 +63,7 @@ record InlineTools(String arguments, String before, String between, String after
     ObjectNode rewriteWithoutSystemRole(ObjectNode chat) {
         ObjectNode rewritten = withoutDefinitions(chat);
         if (!chat.path(OpenAiToolCalls.TOOLS).isEmpty()
-                && rewritten.path(MESSAGES).path(0) instanceof ObjectNode first) {
+                && rewritten.path(Chats.MESSAGES).path(0) instanceof ObjectNode first) {
             first.put(CONTENT, definitions(chat.path(OpenAiToolCalls.TOOLS)) + "\n\n" + content(first));
         }
         return rewritten;
@@ -80,8 +79,8 @@ record InlineTools(String arguments, String before, String between, String after
     private ObjectNode withoutDefinitions(ObjectNode chat) {
         ObjectNode rewritten = chat.deepCopy();
         rewritten.remove(OpenAiToolCalls.TOOLS);
-        ArrayNode messages = rewritten.putArray(MESSAGES);
-        ArrayNode original = Messages.rendered(chat.path(MESSAGES));
+        ArrayNode messages = rewritten.putArray(Chats.MESSAGES);
+        ArrayNode original = Messages.rendered(chat.path(Chats.MESSAGES));
         List<String> results = new ArrayList<>();
         for (int i = 0; i < original.size(); i++) {
             ObjectNode message = (ObjectNode) original.get(i);

@@ -23,7 +23,6 @@ final class OpenAiToolCalls {
 
     private static final String FUNCTION = "function";
     private static final String LEGACY_CALL = "function_call";
-    private static final String MESSAGES = "messages";
     private static final ObjectReader JSON =
             new ObjectMapper().reader().with(DeserializationFeature.FAIL_ON_TRAILING_TOKENS);
 
@@ -37,7 +36,7 @@ final class OpenAiToolCalls {
      */
     static ObjectNode normalize(ObjectNode chat, Function<ObjectNode, String> render) {
         removeIfEmpty(chat, TOOLS);
-        for (JsonNode message : chat.path(MESSAGES)) {
+        for (JsonNode message : chat.path(Chats.MESSAGES)) {
             if (message instanceof ObjectNode object) {
                 removeIfEmpty(object, CALLS);
                 modernize(object);
@@ -101,7 +100,7 @@ final class OpenAiToolCalls {
     /** Returns the objects that hold the name and arguments of each call in a chat; not copies. */
     static List<ObjectNode> functions(ObjectNode chat) {
         List<ObjectNode> functions = new ArrayList<>();
-        for (JsonNode message : chat.path(MESSAGES)) {
+        for (JsonNode message : chat.path(Chats.MESSAGES)) {
             for (JsonNode call : message.path(CALLS)) {
                 if (Chats.function(call) instanceof ObjectNode function) {
                     functions.add(function);

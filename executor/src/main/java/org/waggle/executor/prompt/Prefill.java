@@ -4,6 +4,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import java.util.function.Function;
 import org.waggle.common.data.Chat;
+import org.waggle.common.episode.Chats;
 import org.waggle.common.failure.RunException;
 import org.waggle.executor.tokenizer.UntrustedJson;
 
@@ -44,6 +45,6 @@ public final class Prefill {
     }
 
     private static JsonNode last(JsonNode chat) {
-        return chat.path("messages").path(chat.path("messages").size() - 1);
+        return chat.path(Chats.MESSAGES).path(chat.path(Chats.MESSAGES).size() - 1);
     }
 }

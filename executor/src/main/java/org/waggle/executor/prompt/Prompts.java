@@ -16,6 +16,7 @@ import java.util.TreeMap;
 import java.util.function.IntPredicate;
 import java.util.stream.Stream;
 import org.waggle.common.data.Problem;
+import org.waggle.common.episode.Chats;
 import org.waggle.common.failure.RunException;
 import org.waggle.common.recipe.EncoderInput;
 import org.waggle.common.recipe.PromptRecipe;
@@ -37,7 +38,6 @@ public final class Prompts {
     /** Key in {@link Problem#extra} for the completion's messages as JSON, if they hold more than text. */
     public static final String REPLY = ReservedExtra.REPLY;
 
-    private static final String MESSAGES = "messages";
     private static final String GENERATION = "add_generation_prompt";
 
     private final Tokenizer tokenizer;
@@ -174,7 +174,7 @@ public final class Prompts {
         }
         ArrayNode completion = ChatJson.completion(problem, text);
         ObjectNode chat = chat(problem, completion);
-        int first = chat.path(MESSAGES).size() - completion.size();
+        int first = chat.path(Chats.MESSAGES).size() - completion.size();
         return trained(chat, message -> message >= first);
     }
 
@@ -199,7 +199,7 @@ public final class Prompts {
         }
         ArrayNode completion = ChatJson.completion(problem, text);
         ObjectNode chat = chat(problem, completion);
-        JsonNode messages = chat.path(MESSAGES);
+        JsonNode messages = chat.path(Chats.MESSAGES);
         int first = trains(problem, ReservedExtra.COMPLETION_ONLY) ? messages.size() - completion.size() : 0;
         return trained(chat, message -> message >= first && !Messages.isMasked(messages.get(message)));
     }
@@ -244,7 +244,7 @@ public final class Prompts {
      */
     public void validate(Problem problem) {
         for (ObjectNode chat : storedChats(problem)) {
-            Messages.validate(chat.path(MESSAGES));
+            Messages.validate(chat.path(Chats.MESSAGES));
             TemplateProbe.requireToolTurns(chat, this::render);
         }
     }
@@ -259,7 +259,7 @@ public final class Prompts {
         List<ObjectNode> chats = storedChats(problem);
         if (chats.stream().allMatch(chat -> chat.path(GENERATION).asBoolean())) {
             chats.forEach(
-                    chat -> chat.put(GENERATION, false).withArray(MESSAGES).add(ChatJson.message("assistant", "Yes")));
+                    chat -> chat.put(GENERATION, false).withArray(Chats.MESSAGES).add(ChatJson.message("assistant", "Yes")));
         }
         return omittedFrom(chats);
     }
@@ -352,14 +352,14 @@ public final class Prompts {
     private ObjectNode chat(Problem problem, ArrayNode completion) {
         ObjectNode chat =
                 problem.chat().isEmpty() ? ChatJson.userChat(problem.prompt()) : ChatJson.parsed(problem.chat());
-        withSettings(chat).withArray(MESSAGES).addAll(completion);
+        withSettings(chat).withArray(Chats.MESSAGES).addAll(completion);
         return usesTranscript() ? chat : OpenAiToolCalls.normalize(chat, this::render);
     }
 
     /** Adds the recipe's system message and template variables to a chat that lacks them, in place. */
     ObjectNode withSettings(ObjectNode chat) {
         settings.filter(recipe -> !recipe.system().isEmpty() && !ChatJson.beginsWithSystem(chat))
-                .ifPresent(recipe -> chat.withArray(MESSAGES).insert(0, ChatJson.message("system", recipe.system())));
+                .ifPresent(recipe -> chat.withArray(Chats.MESSAGES).insert(0, ChatJson.message("system", recipe.system())));
         variables.forEach(chat::putIfAbsent);
         chat.putIfAbsent(GENERATION, chat.booleanNode(true));
         return chat;

@@ -28,8 +28,8 @@ final class TemplateProbe {
 
     private TemplateProbe(ObjectNode original) {
         chat = original.deepCopy();
-        messages = Messages.rendered(chat.path("messages"));
-        chat.set("messages", messages);
+        messages = Messages.rendered(chat.path(Chats.MESSAGES));
+        chat.set(Chats.MESSAGES, messages);
     }
 
     /** Throws a {@link RunException} if the template omits a tool call or result. The calls must be valid. */

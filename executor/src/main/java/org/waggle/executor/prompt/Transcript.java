@@ -7,6 +7,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import org.waggle.common.data.Problem;
+import org.waggle.common.episode.Chats;
 import org.waggle.common.failure.RunException;
 
 /**
@@ -31,7 +32,7 @@ public final class Transcript {
     static String ofCompletion(JsonNode messages) {
         return messages.size() == 1
                 ? body(messages.path(0))
-                : ofChat(JSON.createObjectNode().set("messages", messages));
+                : ofChat(JSON.createObjectNode().set(Chats.MESSAGES, messages));
     }
 
     static String ofChat(JsonNode chat) {
@@ -41,7 +42,7 @@ public final class Transcript {
                 parts.add(capitalized(context) + ": " + chat.path(context));
             }
         }
-        JsonNode messages = chat.path("messages");
+        JsonNode messages = chat.path(Chats.MESSAGES);
         if (parts.isEmpty() && messages.size() == 1 && speaker(messages.path(0)).equals("User")) {
             return body(messages.path(0));
         }

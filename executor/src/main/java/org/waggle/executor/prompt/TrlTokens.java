@@ -7,6 +7,7 @@ import java.util.Arrays;
 import java.util.BitSet;
 import java.util.List;
 import java.util.stream.Stream;
+import org.waggle.common.episode.Chats;
 import org.waggle.common.failure.RunException;
 import org.waggle.executor.jinja.Template;
 import org.waggle.executor.tokenizer.MaskedTokens;
@@ -20,7 +21,6 @@ import org.waggle.executor.tokenizer.Tokenizer;
  * @param variables the row's tools and other template variables
  */
 public record TrlTokens(Prompts prompts, ObjectNode variables) {
-
     /**
      * Tokenizes a prompt with its completion, and marks all tokens as trained. EOS is appended to plain text that does
      * not end with EOS.
@@ -85,7 +85,7 @@ public record TrlTokens(Prompts prompts, ObjectNode variables) {
 
     private ObjectNode chat(boolean opensTurn, JsonNode... parts) {
         ObjectNode chat = variables.deepCopy().put("add_generation_prompt", opensTurn);
-        ArrayNode messages = chat.putArray("messages");
+        ArrayNode messages = chat.putArray(Chats.MESSAGES);
         Stream.of(parts).forEach(part -> part.forEach(messages::add));
         return prompts.withSettings(chat);
     }

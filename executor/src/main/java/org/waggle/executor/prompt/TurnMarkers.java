@@ -7,6 +7,7 @@ import java.util.function.Function;
 import java.util.regex.MatchResult;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
+import org.waggle.common.episode.Chats;
 import org.waggle.common.failure.RunException;
 
 /**
@@ -77,7 +78,7 @@ record TurnMarkers(
     private static String rendered(Function<ObjectNode, String> template, String... roles) {
         ObjectNode chat = JsonNodeFactory.instance.objectNode();
         for (String role : roles) {
-            chat.withArray("messages").addObject().put("role", role).put("content", PROBE);
+            chat.withArray(Chats.MESSAGES).addObject().put("role", role).put("content", PROBE);
         }
         try {
             return template.apply(chat.put("add_generation_prompt", roles[roles.length - 1].equals("user")));

@@ -10,6 +10,7 @@ import java.util.List;
 import java.util.function.Function;
 import java.util.function.IntPredicate;
 import java.util.stream.IntStream;
+import org.waggle.common.episode.Chats;
 import org.waggle.common.failure.RunException;
 import org.waggle.executor.tokenizer.Passage;
 import org.waggle.executor.tokenizer.Tokenizer;
@@ -24,7 +25,6 @@ import org.waggle.executor.tokenizer.Tokenizer;
  * @param chat the template input, ending with a completion
  */
 record Turns(Tokenizer tokenizer, Function<ObjectNode, String> template, ObjectNode chat) {
-    private static final String MESSAGES = "messages";
     private static final String GENERATION = "add_generation_prompt";
     private static final String CONTENT = "content";
     private static final int LONGEST_END = 100;
@@ -40,7 +40,7 @@ record Turns(Tokenizer tokenizer, Function<ObjectNode, String> template, ObjectN
      * @throws RunException if a message cannot be located in the rendered text
      */
     List<Passage> passages(IntPredicate trained) {
-        JsonNode messages = chat.path(MESSAGES);
+        JsonNode messages = chat.path(Chats.MESSAGES);
         String whole = upTo(messages.size(), false);
         List<Passage> passages = new ArrayList<>();
         int done = 0;
@@ -63,7 +63,7 @@ record Turns(Tokenizer tokenizer, Function<ObjectNode, String> template, ObjectN
      * were the final message, so it keeps its reasoning, as in TRL's training templates.
      */
     String marked(char mark) {
-        JsonNode messages = chat.path(MESSAGES);
+        JsonNode messages = chat.path(Chats.MESSAGES);
         String whole = upTo(messages.size(), false);
         StringBuilder text = new StringBuilder();
         int done = 0;
@@ -144,7 +144,7 @@ record Turns(Tokenizer tokenizer, Function<ObjectNode, String> template, ObjectN
      */
     private Turn rewritten(String whole, String before, String through, int message) {
         Turns other = new Turns(tokenizer, template, with(message, String.valueOf(unused(whole))));
-        String otherWhole = other.altered(chat.path(MESSAGES).size(), message);
+        String otherWhole = other.altered(chat.path(Chats.MESSAGES).size(), message);
         int begin = whole.startsWith(before)
                 ? before.length()
                 : withLeadingSpace(whole, commonPrefix(whole, otherWhole), before);
@@ -202,7 +202,7 @@ record Turns(Tokenizer tokenizer, Function<ObjectNode, String> template, ObjectN
      * earlier index if the message's content starts inside the generation prompt.
      */
     private int beginningOfLast(String whole, int begin) {
-        JsonNode messages = chat.path(MESSAGES);
+        JsonNode messages = chat.path(Chats.MESSAGES);
         // Whitespace is ignored: Qwen3.5's template changes it around reasoning.
         String content = withoutWhitespace(
                 messages.path(messages.size() - 1).path(CONTENT).asText());
@@ -234,7 +234,7 @@ record Turns(Tokenizer tokenizer, Function<ObjectNode, String> template, ObjectN
     /** Returns a copy of the conversation with one message replaced by the given assistant text. */
     private ObjectNode with(int message, String text) {
         ObjectNode other = chat.deepCopy();
-        ((ArrayNode) other.path(MESSAGES))
+        ((ArrayNode) other.path(Chats.MESSAGES))
                 .set(
                         message,
                         JsonNodeFactory.instance
@@ -274,9 +274,9 @@ record Turns(Tokenizer tokenizer, Function<ObjectNode, String> template, ObjectN
 
     private String upTo(int messages, boolean reply) {
         ObjectNode part = chat.deepCopy();
-        ArrayNode kept = part.putArray(MESSAGES);
+        ArrayNode kept = part.putArray(Chats.MESSAGES);
         for (int i = 0; i < messages; i++) {
-            kept.add(chat.path(MESSAGES).path(i));
+            kept.add(chat.path(Chats.MESSAGES).path(i));
         }
         return template.apply(part.put(GENERATION, reply));
     }

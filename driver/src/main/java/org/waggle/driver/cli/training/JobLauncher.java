@@ -19,7 +19,6 @@ import org.waggle.driver.compare.Arm;
 import org.waggle.driver.compare.ArmRunner;
 import org.waggle.driver.job.JobRun;
 import org.waggle.driver.metrics.MetricsLine;
-import org.waggle.driver.progress.ProgressDisplay.Surface;
 import org.waggle.driver.progress.RunConsole;
 import org.waggle.driver.resolve.LazySpark;
 import org.waggle.driver.run.ArmRuns;
@@ -76,7 +75,7 @@ final class JobLauncher implements Launcher<JobRecipe> {
 
     @Override
     public String run(JavaSparkContext context, JobRecipe recipe, RunFolder folder, StopSignal stop, Lease lease) {
-        new JobRun(context, recipe, folder, console(), stop).run(lease);
+        new JobRun(context, recipe, folder, RunConsole.standard(), stop).run(lease);
         return "";
     }
 
@@ -100,7 +99,7 @@ final class JobLauncher implements Launcher<JobRecipe> {
             return Optional.empty();
         });
         return context -> (arm, seed) -> target.run(
-                arm, seed, console(), JobRun.EVALUATIONS, folder -> runArm(context, recipe.apply(arm, seed), folder));
+                arm, seed, RunConsole.standard(), JobRun.EVALUATIONS, folder -> runArm(context, recipe.apply(arm, seed), folder));
     }
 
     private List<MetricsLine> runArm(JavaSparkContext context, JobRecipe recipe, RunFolder folder) {
@@ -110,16 +109,12 @@ final class JobLauncher implements Launcher<JobRecipe> {
             } else {
                 JobRun.prepare(context, recipe, folder.root(), recipes.write(recipe));
             }
-            return new JobRun(context, recipe, folder, console(), StopSignal.never()).run(lease);
+            return new JobRun(context, recipe, folder, RunConsole.standard(), StopSignal.never()).run(lease);
         }
     }
 
     private JobRecipe read(RecipeText text, List<String> changes) {
         return recipes.read(text.name(), text.text(), changes);
-    }
-
-    private static RunConsole console() {
-        return new RunConsole(System.out, Surface.detected());
     }
 
     /** A parsed job recipe. It is already resolved, because a job's defaults do not depend on the machine. */
