@@ -3,7 +3,9 @@ package org.waggle.driver.cli.training;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.function.Function;
 import org.waggle.common.recipe.DeferredRecipeError;
@@ -19,6 +21,7 @@ final class ComparisonInput {
     private final List<String> overrides;
     private final String text;
     private final ArmsFile file;
+    private final Map<Path, RecipeText> recipes = new HashMap<>();
 
     /** Reads an arms file. The overrides apply to all arms. */
     ComparisonInput(Path path, List<String> overrides) {
@@ -44,8 +47,9 @@ final class ComparisonInput {
                 .toList();
     }
 
+    /** Returns an arm's recipe as it was first read, so that editing the file does not change later runs. */
     RecipeText recipe(Arm arm) {
-        return new RecipeText(path(arm).toString(), RecipeOptions.text(path(arm)));
+        return recipes.computeIfAbsent(path(arm), at -> new RecipeText(at.toString(), RecipeOptions.text(at)));
     }
 
     List<String> overrides(Arm arm, long seed) {
