@@ -28,7 +28,6 @@ public final class Hints {
             new TruncatedObservations(),
             new EntropyCollapse(0.001, 0.9, 0.9),
             new GradientExplosion(10, 5),
-            new Overfitting(0.02),
             new SkippedRows(),
             new RewardZero(5));
 
@@ -36,17 +35,18 @@ public final class Hints {
     private final Map<Symptom, Integer> lastSeen = new HashMap<>();
 
     private final Map<String, PhaseRecipe> phases = new HashMap<>();
-    private final List<Hint> ofComponents;
+    private final List<Hint> ofRecipe;
 
     /**
      * Creates a watcher for a run with the given phases and components. Metrics from a phase that is not listed are
      * checked against all hints.
+     *
+     * @param best the metric of {@code checkpoints.best}; empty if there is none
      */
-    public Hints(List<PhaseRecipe> phases, List<ActivityReporter> components) {
-        ofComponents = components.stream()
-                .map(ActivityReporter::activity)
-                .distinct()
-                .<Hint>map(StaysZero::new)
+    public Hints(List<PhaseRecipe> phases, List<ActivityReporter> components, String best) {
+        Stream<Hint> ofComponents =
+                components.stream().map(ActivityReporter::activity).distinct().map(StaysZero::new);
+        ofRecipe = Stream.concat(Stream.of(new Overfitting(0.02, !best.isEmpty())), ofComponents)
                 .toList();
         phases.forEach(phase -> this.phases.put(phase.name(), phase));
     }
@@ -95,7 +95,7 @@ public final class Hints {
 
     private Stream<Hint> candidates(RecentMetrics recent) {
         Stream<Hint> differences = Stream.of(TrlDifference.values()).map(DiffersFromTrl::new);
-        return Stream.of(ofTools(recent), ALL.stream(), ofComponents.stream(), differences)
+        return Stream.of(ofTools(recent), ALL.stream(), ofRecipe.stream(), differences)
                 .flatMap(hints -> hints);
     }
 

@@ -11,8 +11,9 @@ import org.waggle.driver.metrics.NumberText;
  * then.
  *
  * @param rise the required increase of both losses, as a fraction of the lowest loss
+ * @param keepsBest whether the run already keeps its best checkpoint
  */
-record Overfitting(double rise) implements Hint {
+record Overfitting(double rise, boolean keepsBest) implements Hint {
     @Override
     public Optional<String> seenIn(RecentMetrics recent) {
         List<RecentMetrics.Validated> all = recent.validations();
@@ -27,9 +28,12 @@ record Overfitting(double rise) implements Hint {
         if (!hasRisen || last.trainingLoss() >= lowest.trainingLoss()) {
             return Optional.empty();
         }
+        String remedy = keepsBest
+                ? "train for fewer steps, add data, or use the best checkpoint, which this run keeps"
+                : "train for fewer steps, add data, or keep the best checkpoint with checkpoints.best: loss";
         return Optional.of(
-                "the validation loss has risen from %s at step %d to %s while the training loss fell: the model is overfitting; train for fewer steps, add data, or keep the best checkpoint with checkpoints.best: loss"
+                "the validation loss has risen from %s at step %d to %s while the training loss fell: the model is overfitting; %s"
                         .formatted(
-                                NumberText.fixed(lowest.loss(), 3), lowest.step(), NumberText.fixed(last.loss(), 3)));
+                                NumberText.fixed(lowest.loss(), 3), lowest.step(), NumberText.fixed(last.loss(), 3), remedy));
     }
 }

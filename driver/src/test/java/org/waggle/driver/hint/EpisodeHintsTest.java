@@ -31,7 +31,7 @@ class EpisodeHintsTest {
             Chats.withTools(GAME, List.of(Chats.toolSchema("add", "", "{}"), Chats.toolSchema("find", "", "{}")));
     private static final Observation SUM = Observation.result("add", "3");
 
-    private final Hints hints = new Hints(List.of(), List.of());
+    private final Hints hints = new Hints(List.of(), List.of(), "");
     private int step;
 
     private static Trajectory episode(Chat opening, End end, Observation... observations) {

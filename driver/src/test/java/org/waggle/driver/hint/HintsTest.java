@@ -29,7 +29,8 @@ class HintsTest {
 
     private final Hints hints = new Hints(
             List.of(),
-            List.of(() -> new Activity("kept", 1, "keep more"), () -> new Activity("queries", 2, "ask more")));
+            List.of(() -> new Activity("kept", 1, "keep more"), () -> new Activity("queries", 2, "ask more")),
+            "");
 
     @Test
     void aHealthyStepGivesNone() {
@@ -193,10 +194,23 @@ class HintsTest {
         assertThat(next(4, Map.of("loss", 1.0, "eval/loss", 1.2)))
                 .singleElement()
                 .asString()
-                .startsWith("the validation loss has risen from 1.000 at step 2 to 1.200");
+                .startsWith("the validation loss has risen from 1.000 at step 2 to 1.200")
+                .endsWith("checkpoints.best: loss");
         IntStream.range(5, 50)
                 .forEach(step -> assertThat(next(step, Map.of("loss", 1.0))).isEmpty());
         assertThat(next(50, Map.of("loss", 0.5, "eval/loss", 1.3))).isEmpty();
+    }
+
+    @Test
+    void aRunThatKeepsItsBestCheckpointIsNotToldToKeepIt() {
+        Hints keeping = new Hints(List.of(), List.of(), "loss");
+        List<String> all = new ArrayList<>();
+        for (int step = 1; step <= 3; step++) {
+            Map<String, Double> losses = Map.of("loss", 4.0 - step, "eval/loss", 1.0 + step);
+            all.addAll(keeping.next(new MetricsLine(step, "sft", "policy", step, losses, List.of())));
+        }
+
+        assertThat(all).singleElement().asString().endsWith("use the best checkpoint, which this run keeps");
     }
 
     @Test

@@ -165,7 +165,7 @@ class MethodDefaultsTest {
     void hintsFitTheMethod(String method, double equal, double selected, String expected) {
         MetricsLine line = new MetricsLine(
                 1, method, "policy", 0, Map.of("frac_reward_zero_std", equal, "selected_ratio", selected), List.of());
-        List<String> hints = new Hints(read(method).phases(), List.of()).next(line);
+        List<String> hints = new Hints(read(method).phases(), List.of(), "").next(line);
         assertThat(String.join("\n", hints).replaceAll(":.*", "")).isEqualTo(expected);
     }
 
@@ -174,7 +174,7 @@ class MethodDefaultsTest {
     void fixedLengthCompletionsGetNoTruncationHint(int minTokens, int hints) {
         Recipe recipe = read("{type: grpo, sampler: {settings: {min-tokens: %d, max-tokens: 8}}}".formatted(minTokens));
         MetricsLine line = new MetricsLine(1, "grpo", "policy", 0, Map.of("completions/clipped_ratio", 1.0), List.of());
-        assertThat(new Hints(recipe.phases(), List.of()).next(line)).hasSize(hints);
+        assertThat(new Hints(recipe.phases(), List.of(), "").next(line)).hasSize(hints);
     }
 
     @Test
