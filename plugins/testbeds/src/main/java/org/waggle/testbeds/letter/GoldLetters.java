@@ -1,6 +1,7 @@
 package org.waggle.testbeds.letter;
 
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import org.waggle.common.data.Completion;
@@ -62,6 +63,11 @@ public record GoldLetters() implements CompletionReward {
             throw RunException.input(
                     "Invalid pairs: '%s' of problem %s (must be pairs of letters, such as cd fg)", pairs, problem.id());
         }
-        return Set.of(pairs.split(" "));
+        List<String> listed = List.of(pairs.split(" "));
+        Set<String> distinct = Set.copyOf(listed);
+        if (distinct.size() < listed.size()) {
+            throw RunException.input("Invalid pairs: '%s' of problem %s (must not repeat a pair)", pairs, problem.id());
+        }
+        return distinct;
     }
 }

@@ -39,4 +39,11 @@ class GoldLettersTest {
                 .isInstanceOf(RunException.class)
                 .hasMessage("Invalid pairs: 'cdf' of problem p1 (must be pairs of letters, such as cd fg)");
     }
+
+    @Test
+    void aRepeatedPairIsRefused() {
+        assertThatThrownBy(() -> score("cd cd", "cd"))
+                .isInstanceOf(RunException.class)
+                .hasMessage("Invalid pairs: 'cd cd' of problem p1 (must not repeat a pair)");
+    }
 }
