@@ -4,8 +4,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import java.util.List;
+import java.util.Map;
 import org.junit.jupiter.api.Test;
+import org.waggle.common.data.GroupSummary;
 import org.waggle.common.data.Pick;
+import org.waggle.common.data.ScoredGroup;
 import org.waggle.common.spi.Selector;
 import org.waggle.executor.Examples;
 
@@ -88,5 +91,16 @@ class SelectorsTest {
                 .hasMessage(
                         "Invalid min-reward: NaN (must be finite; anything below the lowest reward skips no group)");
         assertThatThrownBy(() -> new AboveThreshold(Double.NaN)).hasMessage("Invalid threshold: NaN (must be finite)");
+    }
+
+    @Test
+    void blankCompletionsCanBeSkipped() {
+        assertThat(new BestOfGroup(0, true).select(tied("", " \n"))).isEmpty();
+        assertThat(new BestOfGroup(0, true).select(tied("", "a")).get(0).samples()).containsExactly(1);
+        assertThat(new BestOfGroup(0, false).select(tied("", "a")).get(0).samples()).containsExactly(0);
+    }
+
+    private static GroupSummary tied(String... texts) {
+        return new ScoredGroup(Examples.group(Examples.PROBLEM, texts), Map.of(), new double[texts.length]).summary();
     }
 }

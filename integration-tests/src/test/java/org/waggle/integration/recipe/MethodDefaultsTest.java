@@ -8,7 +8,6 @@ import org.apache.hadoop.conf.Configuration;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
-import org.waggle.common.data.ScoredGroup;
 import org.waggle.common.recipe.PhaseRecipe;
 import org.waggle.common.recipe.Recipe;
 import org.waggle.common.recipe.ReferenceRecipe;
@@ -21,7 +20,6 @@ import org.waggle.driver.metrics.MetricsLine;
 import org.waggle.driver.phase.Reinforcement;
 import org.waggle.driver.phase.RewardHacking;
 import org.waggle.driver.recipe.ShippedRecipe;
-import org.waggle.executor.Examples;
 import org.waggle.executor.advantage.GeneralizedAdvantage;
 import org.waggle.executor.objective.ActorCritic;
 import org.waggle.executor.objective.ClippedRatio;
@@ -186,20 +184,11 @@ class MethodDefaultsTest {
     @Test
     void directionalSkipsBlankCompletionsUnlessItsRunBeganWithThem() {
         Recipe recipe = read("directional");
-        assertThat(selected(recipe, "", " \n")).isEmpty();
-        assertThat(selected(recipe, "", "a")).containsExactly(1);
-
         String stored = new RecipeWriter(ShippedRecipe.REGISTRY).write(recipe).replaceAll(",?\\s*skip-blank: true", "");
         Recipe resumed = new RecipeReader(ShippedRecipe.REGISTRY).read("recipe.yaml", stored, List.of());
-        assertThat(selected(resumed, "", " \n")).containsExactly(0);
-    }
-
-    private static List<Integer> selected(Recipe recipe, String... texts) {
-        ScoredGroup tied = new ScoredGroup(Examples.group(Examples.PROBLEM, texts), Map.of(), new double[texts.length]);
-        Reinforcement phase = (Reinforcement) recipe.phases().get(0);
-        return phase.selector().select(List.of(tied.summary()), Examples.CONTEXT).stream()
-                .map(pick -> pick.samples()[0])
-                .toList();
+        assertThat(List.of(recipe, resumed))
+                .extracting(each -> ((Reinforcement) each.phases().get(0)).selector())
+                .containsExactly(new BestOfGroup(-1e300, true), new BestOfGroup(-1e300, false));
     }
 
     @Test
