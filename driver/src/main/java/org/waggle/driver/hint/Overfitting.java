@@ -34,6 +34,9 @@ record Overfitting(double rise, boolean keepsBest) implements Hint {
         return Optional.of(
                 "the validation loss has risen from %s at step %d to %s while the training loss fell: the model is overfitting; %s"
                         .formatted(
-                                NumberText.fixed(lowest.loss(), 3), lowest.step(), NumberText.fixed(last.loss(), 3), remedy));
+                                NumberText.fixed(lowest.loss(), 3),
+                                lowest.step(),
+                                NumberText.fixed(last.loss(), 3),
+                                remedy));
     }
 }

@@ -4,13 +4,13 @@ import java.util.List;
 import java.util.Optional;
 import java.util.function.Predicate;
 import java.util.regex.Pattern;
-import org.waggle.executor.task.DerivedTask;
 import org.waggle.common.recipe.PhaseRecipe;
 import org.waggle.common.recipe.Recipe;
 import org.waggle.common.recipe.TrainingSignal;
 import org.waggle.common.spi.Reward;
 import org.waggle.executor.reward.Ensemble;
 import org.waggle.executor.reward.model.ModelReward;
+import org.waggle.executor.task.DerivedTask;
 import org.waggle.executor.task.Query;
 
 /** Warns when a query reads {@code bald} from the heads of one reward model, which is a poor measure of uncertainty. */

@@ -90,7 +90,10 @@ final class RunJournal implements Journal {
         this.stop = instruments.stop();
         this.listener = instruments.listener();
         this.lines = new ArrayList<>(lines);
-        this.hints = new Hints(recipe.phases(), Components.find(recipe, ActivityReporter.class), recipe.checkpoints().best());
+        this.hints = new Hints(
+                recipe.phases(),
+                Components.find(recipe, ActivityReporter.class),
+                recipe.checkpoints().best());
         lines.forEach(hints::next);
     }
 

@@ -54,7 +54,10 @@ record InlineTools(String arguments, String before, String between, String after
     ObjectNode rewrite(ObjectNode chat) {
         ObjectNode rewritten = withoutDefinitions(chat);
         if (!chat.path(OpenAiToolCalls.TOOLS).isEmpty()) {
-            append(system(rewritten.withArray(Chats.MESSAGES), ""), "\n\n", definitions(chat.path(OpenAiToolCalls.TOOLS)));
+            append(
+                    system(rewritten.withArray(Chats.MESSAGES), ""),
+                    "\n\n",
+                    definitions(chat.path(OpenAiToolCalls.TOOLS)));
         }
         return rewritten;
     }

@@ -258,8 +258,8 @@ public final class Prompts {
     public List<String> omittedWhenCompleted(Problem problem) {
         List<ObjectNode> chats = storedChats(problem);
         if (chats.stream().allMatch(chat -> chat.path(GENERATION).asBoolean())) {
-            chats.forEach(
-                    chat -> chat.put(GENERATION, false).withArray(Chats.MESSAGES).add(ChatJson.message("assistant", "Yes")));
+            chats.forEach(chat ->
+                    chat.put(GENERATION, false).withArray(Chats.MESSAGES).add(ChatJson.message("assistant", "Yes")));
         }
         return omittedFrom(chats);
     }
@@ -359,7 +359,8 @@ public final class Prompts {
     /** Adds the recipe's system message and template variables to a chat that lacks them, in place. */
     ObjectNode withSettings(ObjectNode chat) {
         settings.filter(recipe -> !recipe.system().isEmpty() && !ChatJson.beginsWithSystem(chat))
-                .ifPresent(recipe -> chat.withArray(Chats.MESSAGES).insert(0, ChatJson.message("system", recipe.system())));
+                .ifPresent(recipe ->
+                        chat.withArray(Chats.MESSAGES).insert(0, ChatJson.message("system", recipe.system())));
         variables.forEach(chat::putIfAbsent);
         chat.putIfAbsent(GENERATION, chat.booleanNode(true));
         return chat;

@@ -80,8 +80,8 @@ class SelectorsTest {
 
     @Test
     void everyGroupOfABatchIsLookedAt() {
-        List<Pick> picks =
-                new BestOfGroup(0, false).select(List.of(Examples.summary(0, 1), Examples.summary(1, 0)), Examples.CONTEXT);
+        List<Pick> picks = new BestOfGroup(0, false)
+                .select(List.of(Examples.summary(0, 1), Examples.summary(1, 0)), Examples.CONTEXT);
         assertThat(picks).extracting(pick -> pick.samples()[0]).containsExactly(1, 0);
     }
 
@@ -96,8 +96,10 @@ class SelectorsTest {
     @Test
     void blankCompletionsCanBeSkipped() {
         assertThat(new BestOfGroup(0, true).select(tied("", " \n"))).isEmpty();
-        assertThat(new BestOfGroup(0, true).select(tied("", "a")).get(0).samples()).containsExactly(1);
-        assertThat(new BestOfGroup(0, false).select(tied("", "a")).get(0).samples()).containsExactly(0);
+        assertThat(new BestOfGroup(0, true).select(tied("", "a")).get(0).samples())
+                .containsExactly(1);
+        assertThat(new BestOfGroup(0, false).select(tied("", "a")).get(0).samples())
+                .containsExactly(0);
     }
 
     private static GroupSummary tied(String... texts) {

@@ -208,8 +208,8 @@ class MethodDefaultsTest {
 
     private static List<String> activeLearningHints(String reward, String... overrides) {
         String text = """
-            models: {a: {type: random-llama}, policy: {type: random-llama}}
-            task: addition
+            models: {a: &tiny {type: random-llama, alphabet: "0123456789+="}, policy: *tiny}
+            task: {type: addition, prompt: "{a}+{b}="}
             rewards: {proxy: %s}
             evaluators: {}
             phases:

@@ -99,7 +99,11 @@ final class JobLauncher implements Launcher<JobRecipe> {
             return Optional.empty();
         });
         return context -> (arm, seed) -> target.run(
-                arm, seed, RunConsole.standard(), JobRun.EVALUATIONS, folder -> runArm(context, recipe.apply(arm, seed), folder));
+                arm,
+                seed,
+                RunConsole.standard(),
+                JobRun.EVALUATIONS,
+                folder -> runArm(context, recipe.apply(arm, seed), folder));
     }
 
     private List<MetricsLine> runArm(JavaSparkContext context, JobRecipe recipe, RunFolder folder) {
