@@ -10,8 +10,18 @@ import com.sun.jna.Pointer;
 public final class ProcessEnd {
     private ProcessEnd() {}
 
-    /** Skips the exit handlers of all libraries loaded so far. Works only with glibc. */
+    /** Skips the exit handlers of all native libraries. Works only with glibc. */
     public static void withoutCleanUp() {
+        skipHandlersSoFar();
+        try {
+            // The newest handler runs first, and libtorch adds more as it builds its caches.
+            Runtime.getRuntime().addShutdownHook(new Thread(ProcessEnd::skipHandlersSoFar, "waggle-process-end"));
+        } catch (IllegalStateException e) {
+            // The JVM is already shutting down.
+        }
+    }
+
+    private static void skipHandlersSoFar() {
         try {
             NativeLibrary libc = NativeLibrary.getProcess();
             libc.getFunction("on_exit").invokeInt(new Object[] {libc.getFunction("_exit"), Pointer.NULL});
