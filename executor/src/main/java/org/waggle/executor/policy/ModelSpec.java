@@ -134,17 +134,21 @@ public record ModelSpec(
 
     /**
      * Describes the total size of models: "12 parameters", or with adapters "2 trainable parameters on a base of 12".
+     * Bases are not added up, because adapters can share one.
      */
     public static String size(List<ModelSpec> models) {
         long trainable = models.stream().mapToLong(ModelSpec::parameters).sum();
-        long frozen = models.stream()
+        List<String> bases = models.stream()
                 .filter(model -> model.adapter() instanceof Lora)
-                .flatMap(model -> model.shape().layout().parameters().stream())
-                .mapToLong(Parameter::size)
-                .sum();
-        return frozen == 0
+                .map(model -> model.shape().layout().parameters().stream()
+                        .mapToLong(Parameter::size)
+                        .sum())
+                .distinct()
+                .map(size -> "a base of %,d".formatted(size))
+                .toList();
+        return bases.isEmpty()
                 ? "%,d parameters".formatted(trainable)
-                : "%,d trainable parameters on a base of %,d".formatted(trainable, frozen);
+                : "%,d trainable parameters on %s".formatted(trainable, String.join(" and ", bases));
     }
 
     /** Whether it is an encoder without a classification head, which only training can add. */

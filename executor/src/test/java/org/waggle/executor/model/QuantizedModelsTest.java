@@ -65,7 +65,7 @@ class QuantizedModelsTest {
                 .spec();
 
         assertThat(spec.trained()).allMatch(parameter -> parameter.name().contains(".lora_"));
-        assertThat(ModelSpec.size(List.of(spec)))
+        assertThat(ModelSpec.size(List.of(spec, spec)))
                 .endsWith(" trainable parameters on a base of %,d"
                         .formatted(plain.spec().parameters()));
         assertThat(QuantizedModels.forEvaluation(plain, STORAGE)).isSameAs(plain);
