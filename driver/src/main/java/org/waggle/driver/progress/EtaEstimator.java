@@ -6,12 +6,13 @@ import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.Optional;
 
-/** Estimates the time left from the mean duration of the latest steps. */
+/** Estimates the time left from the mean duration of the current phase's latest steps. */
 final class EtaEstimator {
     private static final int WINDOW = 20;
 
     private final Deque<Instant> ends = new ArrayDeque<>();
     private int step;
+    private String phase = "";
 
     /**
      * Starts timing.
@@ -25,11 +26,13 @@ final class EtaEstimator {
     }
 
     /** Records the end of a step. Further calls for the same step, from other nodes, are ignored. */
-    void ended(int step, Instant now) {
+    void ended(int step, String phase, Instant now) {
         if (step > this.step) {
+            int timed = phase.equals(this.phase) ? WINDOW : 1;
             this.step = step;
+            this.phase = phase;
             ends.add(now);
-            if (ends.size() > WINDOW + 1) {
+            while (ends.size() > timed + 1) {
                 ends.removeFirst();
             }
         }

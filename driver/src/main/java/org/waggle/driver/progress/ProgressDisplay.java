@@ -66,7 +66,7 @@ public abstract sealed class ProgressDisplay implements AutoCloseable permits Ba
         validated = line.number(MetricsLine.VALIDATION_LOSS).isPresent()
                 ? Optional.of(line)
                 : validated.filter(earlier -> earlier.phase().equals(line.phase()));
-        eta.ended(line.step(), clock.instant());
+        eta.ended(line.step(), line.phase(), clock.instant());
         Optional<Duration> left = eta.left(totalSteps);
         draw(new StepView(line, totalSteps, Optional.ofNullable(accuracy), validated, left));
         // The step's line has room for one evaluator, which alone would read as the total of several rewards.

@@ -73,20 +73,30 @@ class ProgressTest {
     void paceIsTheMeanOfTheLatestSteps() {
         EtaEstimator eta = new EtaEstimator(0, Instant.EPOCH);
         assertThat(eta.left(10)).isEmpty();
-        eta.ended(1, Instant.ofEpochSecond(2));
-        eta.ended(2, Instant.ofEpochSecond(6));
-        eta.ended(2, Instant.ofEpochSecond(7));
+        eta.ended(1, "sft", Instant.ofEpochSecond(2));
+        eta.ended(2, "sft", Instant.ofEpochSecond(6));
+        eta.ended(2, "sft", Instant.ofEpochSecond(7));
 
         // 2 steps in 6 s, 8 to go
         assertThat(eta.left(10)).contains(Duration.ofSeconds(24));
     }
 
     @Test
+    void aNewPhaseSetsItsOwnPace() {
+        EtaEstimator eta = new EtaEstimator(0, Instant.EPOCH);
+        eta.ended(1, "sft", Instant.ofEpochSecond(1));
+        eta.ended(2, "sft", Instant.ofEpochSecond(2));
+        eta.ended(3, "grpo", Instant.ofEpochSecond(52));
+
+        assertThat(eta.left(5)).contains(Duration.ofSeconds(100));
+    }
+
+    @Test
     void paceForgetsWhatIsTwentyStepsOld() {
         EtaEstimator eta = new EtaEstimator(0, Instant.EPOCH);
-        eta.ended(1, Instant.ofEpochSecond(1000));
+        eta.ended(1, "sft", Instant.ofEpochSecond(1000));
         for (int step = 2; step <= 21; step++) {
-            eta.ended(step, Instant.ofEpochSecond(1000 + step));
+            eta.ended(step, "sft", Instant.ofEpochSecond(1000 + step));
         }
 
         // steps 2 to 21 took 21 s from the end of step 1; 20 to go
