@@ -22,6 +22,7 @@ public final class ComparisonReport {
                     + " checkpoints, but not startup.";
     private static final String UNEQUAL =
             " The runs used different numbers of samples, so their budgets are not equal.";
+    private static final String LATE = " The before column was measured after training on samples had begun.";
 
     private final Comparison comparison;
 
@@ -64,7 +65,11 @@ public final class ComparisonReport {
     }
 
     private String note() {
-        return comparison.samplesAreEqual() ? LEGEND : LEGEND + UNEQUAL;
+        boolean isLate = comparison.arms().stream()
+                .flatMap(arm -> arm.results().stream())
+                .anyMatch(run ->
+                        ComparisonTable.hasBefore(run) && run.curve().get(0).samples() > 0);
+        return LEGEND + (comparison.samplesAreEqual() ? "" : UNEQUAL) + (isLate ? LATE : "");
     }
 
     private Chart curves() {

@@ -62,7 +62,7 @@ record ComparisonTable(List<String> head, List<List<String>> rows) {
      * Returns whether a run has a starting value for the table's "before" column. A run that is evaluated only at its
      * end has none.
      */
-    private static boolean hasBefore(ArmResult run) {
+    static boolean hasBefore(ArmResult run) {
         return run.curve().size() > 1;
     }
 

@@ -100,6 +100,14 @@ class ComparisonTest {
     }
 
     @Test
+    void aFirstEvaluationDuringTrainingIsPointedOut() {
+        ArmResult late = new ArmResult("raft", 1, List.of(new Point(500, 0.4), new Point(2000, 0.5)), 1, List.of());
+
+        assertThat(new ComparisonReport(Comparison.of(FILE, List.of(RESULTS.get(0), late))).markdown())
+                .contains("The before column was measured after training on samples had begun.");
+    }
+
+    @Test
     void theMeanCurveIsLinearBetweenEvaluations() {
         ArmResult coarse = new ArmResult("grpo", 1, List.of(new Point(0, 0.4), new Point(200, 0.8)), 1, List.of());
         ArmResult fine = new ArmResult(
