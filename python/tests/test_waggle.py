@@ -131,6 +131,10 @@ def test_a_notebook_with_a_running_session_shows_lines_curves_and_samples(
     assert notebook.cells[4].outputs[-1].data["text/plain"] == "True"
 
 
+def test_the_session_uses_huge_pages(spark: SparkSession) -> None:
+    assert spark.sparkContext._jvm.System.getenv("GLIBC_TUNABLES") == os.environ.get("GLIBC_TUNABLES", "glibc.malloc.hugetlb=1")
+
+
 def test_the_command_line_works_from_any_folder(tmp_path: Path) -> None:
     command = Path(sys.executable).parent / "waggle"
     listed = subprocess.run([command, "methods"], cwd=tmp_path, capture_output=True, text=True, check=True)

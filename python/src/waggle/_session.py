@@ -12,7 +12,7 @@ from pyspark import SparkContext
 from pyspark.sql import SparkSession
 
 from waggle._jvm import add_to_driver, has_waggle, java
-from waggle.command import memory
+from waggle.command import memory, use_huge_pages
 from waggle.jars import HERE, jars
 
 
@@ -28,6 +28,7 @@ def session(**conf: object) -> SparkSession:
     is_new = SparkContext._active_spark_context is None
     os.environ.setdefault("PYSPARK_DRIVER_PYTHON", sys.executable)
     if is_new:
+        use_huge_pages()
         settings = _with_defaults(settings, extra)
     elif extra:
         add_to_driver(SparkContext._jvm, extra)

@@ -14,6 +14,11 @@ from waggle.versions import installed, spark_home
 _EXIT_RESOURCE = 4
 
 
+def use_huge_pages() -> None:
+    """Lets processes started from now on allocate huge pages, which spares libtorch most of its page faults."""
+    os.environ.setdefault("GLIBC_TUNABLES", "glibc.malloc.hugetlb=1")
+
+
 def main() -> None:
     """Replaces this process with the spark-submit of SPARK_HOME, or else of PySpark."""
     home = spark_home()
@@ -25,6 +30,7 @@ def main() -> None:
     arguments = sys.argv[1:]
     submit = [str(home / "bin" / "spark-submit"), "--driver-memory", memory(), "--jars", ",".join(natives)]
     command = [*submit, "--class", "org.waggle.driver.cli.Main", application, *arguments]
+    use_huge_pages()
     os.execve(command[0], command, _environment(home, arguments))
 
 
