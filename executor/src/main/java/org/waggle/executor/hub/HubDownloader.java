@@ -26,13 +26,19 @@ public record HubDownloader(HubEnvironment environment) {
     private static final String SCRIPT = """
             import sys
             sys.path = [entry for entry in sys.path if entry]
+            from contextlib import suppress
             try:
-                from huggingface_hub import snapshot_download
+                from huggingface_hub import hf_hub_download, model_info, snapshot_download, utils
             except ImportError:
                 sys.exit(%d)
             repository, revision, cache, *files = sys.argv[1:]
             try:
-                snapshot_download(repository, revision=revision, cache_dir=cache, allow_patterns=files)
+                with suppress(utils.LocalEntryNotFoundError):
+                    snapshot_download(repository, revision=revision, cache_dir=cache, allow_patterns=files)
+                # If a mirror has no tree listing, that call fails, or returns an incomplete snapshot.
+                names = [file.rfilename for file in model_info(repository, revision=revision).siblings or []]
+                for name in utils.filter_repo_objects(names, allow_patterns=files):
+                    hf_hub_download(repository, name, revision=revision, cache_dir=cache)
             except Exception as error:
                 sys.exit(f"Error: {type(error).__name__}: {error}")
             """.formatted(NOT_INSTALLED);
@@ -63,8 +69,12 @@ public record HubDownloader(HubEnvironment environment) {
 
     private List<List<String>> commands(HubId id) {
         String cache = environment.cache().root().toString();
-        Stream<List<String>> python = environment
-                .pythons()
+        // The script also copes with mirrors on which hf fails, so the Python of hf's environment comes before it.
+        Optional<String> besideHf = environment
+                .program("hf")
+                .flatMap(program -> environment.program(
+                        Path.of(program).resolveSibling("python3").toString()));
+        Stream<List<String>> python = Stream.concat(environment.pythons(), besideHf.stream())
                 .map(program -> List.of(program, "-c", SCRIPT, id.repository(), id.revisionOrMain(), cache));
         Optional<List<String>> hf = environment
                 .program("hf")
