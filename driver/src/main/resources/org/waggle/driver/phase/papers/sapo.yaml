@@ -8,8 +8,9 @@ deviations: >-
   External groups are scored lazily, and keep the EOS token that the released code drops. A node with nothing to train
   on skips the update.
 command: |-
-  ./waggle train recipes/arithmetic-grpo.yaml --run swarm-start --set phases.warm-up.steps=200 --set phases.grpo.steps=1
-  ./waggle compare recipes/arms/swarm.yaml
+  ./waggle train recipes/arithmetic-grpo.yaml --run swarm-rare-start --set task.demonstration-noise=0.97 --set phases.warm-up.steps=180 --set phases.grpo.steps=1
+  ./waggle compare recipes/arms/swarm-rare.yaml
 outcome: >-
-  Copies of one policy reach the same accuracy with fewer samples each, but not a higher one. Sharing hurts specialists.
-results: results/swarm.md#identical-policies
+  With rare rewards, the paper's measure more than doubles, mostly through the selection of external groups. Held-out
+  accuracy gains slightly, with fewer samples. Sharing hurts specialists.
+results: results/swarm.md#rare-rewards
