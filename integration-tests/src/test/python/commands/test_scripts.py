@@ -8,7 +8,7 @@ from pathlib import Path
 
 import pyspark
 
-from support.cli import ROOT, SPARK, from_jsonl, run
+from support.cli import ROOT, SPARK, from_jsonl, run, to_jsonl
 
 GPU_CHECK = "integration-tests/gpu/script.py"
 GPU_LAUNCHES = "integration-tests/gpu/launches.py"
@@ -17,8 +17,11 @@ GPU_MEMORY = "integration-tests/gpu/memory.py"
 GPU_DISCOVERY = "deploy/gpus.sh"
 SPARK_SUBMIT = "deploy/spark-submit.sh"
 REWARD_AGAINST_KL = "integration-tests/benchmarks/reward_against_kl.py"
+CUMULATIVE_REWARD = "integration-tests/benchmarks/cumulative_reward.py"
 SHOP = "recipes/data/shop/generate.py"
 NOT_RUN_HERE = {
+    "recipes/ifeval/generate.py": "python/tests/test_ifeval.py runs it",
+    "recipes/ifeval/score.py": "python/tests/test_ifeval.py runs it",
     "integration-tests/benchmarks/sentiment_export.py": "end_to_end/test_sentiment.py runs it",
     "integration-tests/benchmarks/sentiment_speed.py": "a timing that needs an idle machine",
     "deploy/wheel.sh": ".ci/run builds the package for python/tests with it",
@@ -47,6 +50,7 @@ def test_every_documented_script_is_accounted_for():
         GPU_DISCOVERY,
         SPARK_SUBMIT,
         REWARD_AGAINST_KL,
+        CUMULATIVE_REWARD,
         *NOT_RUN_HERE,
     }
 
@@ -156,6 +160,17 @@ def test_reward_against_kl_averages_over_seeds(tmp_path):
     table = run(sys.executable, ROOT / REWARD_AGAINST_KL, tmp_path, cwd=tmp_path)
 
     assert table.splitlines()[2:] == ["| raft | 5 | 0.60 ± 0.10 | 6.0 ± 1.0 | 60 ± 0 |"]
+
+
+def test_cumulative_reward_sums_over_nodes_and_rounds(tmp_path):
+    line = {"reward/mean": 0.25, "node/a/reward/mean": 0.5, "node/b/reward/mean": 0, "eval/held-out/pass@1": 0.125}
+    for arm, more in (("8-0", {}), ("4-4", {"exchange/training_reward": 0.5})):
+        (tmp_path / f"{arm}-seed-1").mkdir()
+        (tmp_path / f"{arm}-seed-1/metrics.jsonl").write_text(to_jsonl([line | more] * 3))
+
+    table = run(sys.executable, ROOT / CUMULATIVE_REWARD, tmp_path, cwd=tmp_path)
+
+    assert table.splitlines()[2:] == ["| 8-0 | 0.125 | 1.5 | 1.5 |", "| 4-4 | 0.125 | 1.5 | 3.0 |"]
 
 
 def test_spark_submit_trains_a_recipe(tmp_path):
