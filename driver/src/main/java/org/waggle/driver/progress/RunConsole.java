@@ -10,11 +10,6 @@ import org.waggle.driver.progress.ProgressDisplay.Surface;
  * @param surface whether the output supports a progress bar
  */
 public record RunConsole(PrintStream out, Surface surface) {
-    /** Returns the console of this process's standard output. */
-    public static RunConsole standard() {
-        return new RunConsole(System.out, Surface.detected());
-    }
-
     /** Prints a line. */
     public void info(String message) {
         out.println(message);

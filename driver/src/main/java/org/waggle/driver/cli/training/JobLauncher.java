@@ -19,7 +19,6 @@ import org.waggle.driver.compare.Arm;
 import org.waggle.driver.compare.ArmRunner;
 import org.waggle.driver.job.JobRun;
 import org.waggle.driver.metrics.MetricsLine;
-import org.waggle.driver.progress.RunConsole;
 import org.waggle.driver.resolve.LazySpark;
 import org.waggle.driver.run.ArmRuns;
 import org.waggle.driver.stage.StopSignal;
@@ -75,7 +74,7 @@ final class JobLauncher implements Launcher<JobRecipe> {
 
     @Override
     public String run(JavaSparkContext context, JobRecipe recipe, RunFolder folder, StopSignal stop, Lease lease) {
-        new JobRun(context, recipe, folder, RunConsole.standard(), stop).run(lease);
+        new JobRun(context, recipe, folder, Launcher.console(), stop).run(lease);
         return "";
     }
 
@@ -101,7 +100,7 @@ final class JobLauncher implements Launcher<JobRecipe> {
         return context -> (arm, seed) -> target.run(
                 arm,
                 seed,
-                RunConsole.standard(),
+                Launcher.console(),
                 JobRun.EVALUATIONS,
                 folder -> runArm(context, recipe.apply(arm, seed), folder));
     }
@@ -113,7 +112,7 @@ final class JobLauncher implements Launcher<JobRecipe> {
             } else {
                 JobRun.prepare(context, recipe, folder.root(), recipes.write(recipe));
             }
-            return new JobRun(context, recipe, folder, RunConsole.standard(), StopSignal.never()).run(lease);
+            return new JobRun(context, recipe, folder, Launcher.console(), StopSignal.never()).run(lease);
         }
     }
 

@@ -15,6 +15,8 @@ import org.waggle.driver.cli.option.RecipeText;
 import org.waggle.driver.cli.option.SparkOptions;
 import org.waggle.driver.compare.ArmRunner;
 import org.waggle.driver.memory.RunMemory;
+import org.waggle.driver.progress.ProgressDisplay.Surface;
+import org.waggle.driver.progress.RunConsole;
 import org.waggle.driver.resolve.LazySpark;
 import org.waggle.driver.run.ArmRuns;
 import org.waggle.driver.stage.StopSignal;
@@ -26,6 +28,11 @@ import org.waggle.driver.stage.StopSignal;
  * @param <R> the type of a resolved recipe
  */
 public sealed interface Launcher<R> permits TrainingLauncher, JobLauncher {
+    /** Returns the console of this process's standard output. */
+    static RunConsole console() {
+        return new RunConsole(System.out, Surface.detected());
+    }
+
     /**
      * Chooses the launcher for a command's recipes. A mix of training and job recipes gets the training launcher, which
      * rejects the jobs.

@@ -12,7 +12,6 @@ import org.waggle.common.storage.Storage;
 import org.waggle.driver.cli.option.RecipeOptions;
 import org.waggle.driver.cli.option.RecipeText;
 import org.waggle.driver.cli.option.SparkOptions;
-import org.waggle.driver.progress.RunConsole;
 import org.waggle.driver.resolve.LazySpark;
 import org.waggle.driver.series.RecipeTexts;
 import org.waggle.driver.series.Series;
@@ -97,7 +96,7 @@ public final class ScheduledCommand implements Callable<Integer> {
                     read,
                     new RecipeTexts(
                             file -> recipes.stored(new Storage(context.hadoopConfiguration()), file), recipes::write),
-                    RunConsole.standard());
+                    Launcher.console());
             SeriesResult outcome =
                     Termination.during(new StopSignal(runs::stop), grace, () -> next(context, runs, folder));
             notice.finished();

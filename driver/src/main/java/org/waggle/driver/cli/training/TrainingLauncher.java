@@ -19,7 +19,6 @@ import org.waggle.driver.cli.option.RecipeText;
 import org.waggle.driver.cli.option.SparkOptions;
 import org.waggle.driver.compare.ArmRunner;
 import org.waggle.driver.memory.RunMemory;
-import org.waggle.driver.progress.RunConsole;
 import org.waggle.driver.resolve.LazySpark;
 import org.waggle.driver.run.ArmRuns;
 import org.waggle.driver.run.LengthChange;
@@ -77,7 +76,7 @@ final class TrainingLauncher implements Launcher<Recipe> {
 
     @Override
     public String run(JavaSparkContext context, Recipe recipe, RunFolder folder, StopSignal stop, Lease lease) {
-        return new TrainingRun(context, recipe, folder, RunConsole.standard(), stop)
+        return new TrainingRun(context, recipe, folder, Launcher.console(), stop)
                 .run(lease)
                 .summary();
     }
@@ -99,7 +98,7 @@ final class TrainingLauncher implements Launcher<Recipe> {
         input.validate(arm -> arms.add(input, arm));
         return context -> {
             arms.keep();
-            return new ArmRuns(context, target, arms, recipes.writer(), RunConsole.standard());
+            return new ArmRuns(context, target, arms, recipes.writer(), Launcher.console());
         };
     }
 
