@@ -31,13 +31,13 @@ def read(file):
 
 
 def test_every_instruction_type_gets_demonstrations_and_the_splits_share_no_topic(script):
-    generate = script("generate")
-    drafts = [generate.Draft(topic, f"Describe {topic}.", SENTENCES) for topic in ("beekeeping", "composting")]
+    prepare = script("prepare")
+    drafts = [prepare.Draft(topic, f"Describe {topic}.", SENTENCES) for topic in ("beekeeping", "composting")]
 
     for validation, topic in ((False, "beekeeping"), (True, "composting")):
-        rows = list(islice(generate.examples(drafts, validation, Random(1)), 150))
+        rows = list(islice(prepare.examples(drafts, validation, Random(1)), 150))
 
-        assert {name for row in rows for name in row["instruction_id_list"]} == set(generate.WORDING["instructions"])
+        assert {name for row in rows for name in row["instruction_id_list"]} == set(prepare.WORDING["instructions"])
         assert all(f"Describe {topic}." in row["prompt"] for row in rows)
 
 
@@ -67,8 +67,8 @@ def test_generating_training_and_scoring(spark, script, tmp_path, monkeypatch, c
 
     monkeypatch.chdir(tmp_path)
     Path("recipes").symlink_to(ROOT / "recipes")
-    monkeypatch.setitem(script("generate").WORDING, "topics", ["beekeeping", "composting"])
-    main("generate", "data/ifeval", "--drafts", "5", "--rows", "40")
+    monkeypatch.setitem(script("prepare").WORDING, "topics", ["beekeeping", "composting"])
+    main("prepare", "data/ifeval", "--drafts", "5", "--rows", "40")
     leaked = read("data/ifeval/train.jsonl")[0]
     del leaked["completion"]
     Path("data/ifeval/input_data.jsonl").write_text(json.dumps(leaked))

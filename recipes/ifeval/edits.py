@@ -180,7 +180,7 @@ EDITS: dict[str, Edit] = {
     "detectable_format:title": rewrite(lambda draft: f"<<{draft.topic.title()}>>\n\n{draft.text}"),
     "detectable_content:postscript": postscript,
     "startend:end_checker": ending,
-    "combination:repeat_prompt": lambda draft, rng: {},  # Needs the finished prompt, so generate.py completes it.
+    "combination:repeat_prompt": lambda draft, rng: {},  # Needs the finished prompt, so prepare.py completes it.
     "startend:quotation": rewrite(lambda draft: f'"{draft.text}"'),
     "punctuation:no_comma": rewrite(lambda draft: draft.text.replace(",", "")),
     "change_case:english_capital": rewrite(lambda draft: draft.text.upper()),

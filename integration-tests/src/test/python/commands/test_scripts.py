@@ -20,7 +20,7 @@ REWARD_AGAINST_KL = "integration-tests/benchmarks/reward_against_kl.py"
 CUMULATIVE_REWARD = "integration-tests/benchmarks/cumulative_reward.py"
 SHOP = "recipes/data/shop/generate.py"
 NOT_RUN_HERE = {
-    "recipes/ifeval/generate.py": "python/tests/test_ifeval.py runs it",
+    "recipes/ifeval/prepare.py": "python/tests/test_ifeval.py runs it",
     "recipes/ifeval/score.py": "python/tests/test_ifeval.py runs it",
     "integration-tests/benchmarks/sentiment_export.py": "end_to_end/test_sentiment.py runs it",
     "integration-tests/benchmarks/sentiment_speed.py": "a timing that needs an idle machine",
