@@ -36,12 +36,13 @@ class Draft:
     def text(self, value: str) -> None:
         self.parts = [value]
 
-    def long_words(self) -> list[str]:
-        return re.findall(r"\b[a-z]{5,}\b", self.text)
-
     def restyle(self, count: int, style: Callable[[str], str]) -> None:
         """Applies a style to each of the first `count` words."""
         self.parts[0] = re.sub(r"[\w'-]+", lambda word: style(word[0]), self.parts[0], count=count)
+
+
+def long_words(text: str) -> list[str]:
+    return re.findall(r"\b[a-z]{5,}\b", text)
 
 
 def bound(count: int, rng: Random) -> tuple[str, int]:
@@ -51,7 +52,7 @@ def bound(count: int, rng: Random) -> tuple[str, int]:
 
 
 def keywords(draft: Draft, rng: Random) -> Arguments:
-    words = rng.sample(sorted({*WORDING["words"], *draft.long_words()}), 2)
+    words = rng.sample(sorted({*WORDING["words"], *long_words(draft.text)}), 2)
     draft.parts[0] = f"On {' and '.join(words)}: {draft.parts[0]}"
     return {"keywords": words}
 
@@ -126,7 +127,7 @@ def keyword_frequency(draft: Draft, rng: Random) -> Arguments:
 
 def forbidden_words(draft: Draft, rng: Random) -> Arguments:
     # The request's own words are the hard ones to avoid.
-    unused = [word for word in re.findall(r"\b[a-z]{5,}\b", draft.request) if word not in draft.text.lower()]
+    unused = [word for word in long_words(draft.request) if word not in draft.text.lower()]
     return {"forbidden_words": [*unused[-2:], *rng.sample(WORDING["words"], 2)][: rng.randint(2, 3)]}
 
 
