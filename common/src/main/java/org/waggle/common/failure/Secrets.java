@@ -24,6 +24,9 @@ public final class Secrets {
     private static final Pattern NAME =
             Pattern.compile("(?i)(?:.*[-_])?(?:headers|authorization|token|password|secret|credentials|key|apikey)");
 
+    /** Names that only look secret: a tokenizer's special tokens, and the key of a prompt. */
+    private static final Pattern PUBLIC_NAME = Pattern.compile("(?i)(?:eos|bos|pad|unk)[-_]token|prompt[-_]key");
+
     /**
      * Matches the credentials in a URL. Outside HTTP, a user name without a password is not a secret, as in
      * {@code abfss://container@account}.
@@ -53,7 +56,7 @@ public final class Secrets {
 
     /** Returns whether a setting of this name, such as {@code headers} or {@code api-key}, holds secrets. */
     public static boolean isSecretName(String name) {
-        return NAME.matcher(name).matches();
+        return NAME.matcher(name).matches() && !PUBLIC_NAME.matcher(name).matches();
     }
 
     /** Returns one URL, which may be malformed, without its credentials and query. */

@@ -10,6 +10,12 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 class SecretsTest {
+    @Test
+    void aTokenizersTokensAreNotSecrets() {
+        assertThat(List.of("eos-token", "pad_token", "prompt-key")).noneMatch(Secrets::isSecretName);
+        assertThat(List.of("hf-token", "token", "api-key")).allMatch(Secrets::isSecretName);
+    }
+
     @ParameterizedTest
     @CsvSource(delimiter = '|', quoteCharacter = '~', textBlock = """
             Cannot call https://bee:ho@ney@x.org/v1?key=honey: no connection | Cannot call https://x.org/v1: no connection
