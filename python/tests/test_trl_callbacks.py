@@ -2,6 +2,8 @@
 
 import math
 import signal
+import time
+from concurrent.futures import ThreadPoolExecutor
 from pathlib import Path
 
 import pytest
@@ -36,6 +38,24 @@ def logged(trainer, name):
     return {entry["step"]: entry[name] for entry in trainer.state.log_history if name in entry}
 
 
+@pytest.fixture
+def other_job(spark, tmp_path_factory):
+    """A job of the user's own, which runs throughout a test and must not be cancelled."""
+    end = tmp_path_factory.mktemp("other") / "end"
+
+    def wait(value):
+        while not end.exists():
+            time.sleep(0.1)
+        return value
+
+    with ThreadPoolExecutor(1) as pool:
+        job = pool.submit(spark.sparkContext.parallelize([7], 1).map(wait).collect)
+        yield
+        end.touch()
+        assert job.result() == [7]
+
+
+@pytest.mark.usefixtures("other_job")
 def test_history_has_each_step_once_after_an_error_an_interrupt_and_a_rollback(spark, tmp_path, capsys):
     cached = set(spark._jsc.getPersistentRDDs())
 

@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import functools
 import threading
+import uuid
 from collections.abc import Callable, Iterator, Sequence
 from contextlib import closing, contextmanager
 
@@ -35,6 +36,23 @@ def exclusive() -> Iterator[None]:
             yield
         finally:
             _THREAD.is_fitting = False
+
+
+class Stop:
+    """Stops one thread's work, without cancelling the session's other jobs."""
+
+    def __init__(self, spark: SparkSession) -> None:
+        self._context = spark._jsc
+        self._tag = f"waggle-{uuid.uuid4()}"
+        self._signal = java(spark).org.waggle.driver.stage.StopSignal.of(self._context, self._tag)
+
+    def for_this_thread(self) -> JavaObject:
+        """Returns the StopSignal, which from now on cancels the Spark jobs of the calling thread."""
+        self._context.addJobTag(self._tag)
+        return self._signal
+
+    def request(self) -> None:
+        self._signal.request()
 
 
 def resume(run: PathLike, *, num_train_epochs: float | None = None, max_steps: int | None = None) -> Model:
@@ -72,7 +90,7 @@ def train(
         follow: Steers the run from this thread. If it raises, the run stops with a checkpoint.
     """
     jvm = java(spark)
-    stop = jvm.org.waggle.driver.stage.StopSignal.of(spark._jsc)
+    stop = Stop(spark)
     channel = jvm.org.waggle.driver.table.StepChannel()
     storage = jvm.org.waggle.common.storage.Storage(spark._jsc.hadoopConfiguration())
     with translated():
@@ -80,7 +98,7 @@ def train(
 
     def logged(file: str) -> str:
         with closing(channel), closing(jvm.java.io.PrintStream(file, "UTF-8")) as out, translated():
-            return start(out, stop, channel)
+            return start(out, stop.for_this_thread(), channel)
 
     def interrupt() -> None:
         with closing(channel):

@@ -8,6 +8,7 @@ from concurrent.futures import ThreadPoolExecutor
 from pyspark.sql import DataFrame
 
 from waggle._jvm import java
+from waggle._training import Stop
 from waggle.errors import Error
 from waggle.estimator import Method
 from waggle.trl import _sampling
@@ -54,12 +55,12 @@ def evaluate(estimator: Method, dataset: DataFrame | None, *, run: str | None = 
         if table is None:
             raise Error("Missing value: eval_dataset")
         driver = java(spark).org.waggle.driver
-        stop = driver.stage.StopSignal.of(spark._jsc)
+        stop = Stop(spark)
         evaluation = driver.table.TableEvaluation(training, run)
         tokens = evaluation.trainedTokens(spark._jsparkSession)
         try:
             # On another thread, so that this one can receive KeyboardInterrupt.
-            means = dict(pool.submit(evaluation.of, table._jdf, stop).result())
+            means = dict(pool.submit(lambda: evaluation.of(table._jdf, stop.for_this_thread())).result())
         except KeyboardInterrupt:
             stop.request()
             raise

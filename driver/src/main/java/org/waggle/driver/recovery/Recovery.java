@@ -1,12 +1,9 @@
 package org.waggle.driver.recovery;
 
-import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.function.IntSupplier;
 import java.util.function.Supplier;
-import java.util.stream.Stream;
 import org.apache.spark.SparkConf;
-import org.apache.spark.SparkExecutorInfo;
 import org.apache.spark.api.java.JavaSparkContext;
 import org.waggle.common.failure.FailureKind;
 import org.waggle.common.failure.RunException;
@@ -29,8 +26,6 @@ public final class Recovery {
     private final IntSupplier checkpoint;
     private final IntSupplier lastStep;
     private final ExecutorLosses losses;
-    /** RDDs that the calling application had cached, which a rollback must keep. */
-    private final Set<Integer> foreign;
 
     private int before = -1;
     private int times;
@@ -56,7 +51,6 @@ public final class Recovery {
         this.run = run;
         this.checkpoint = checkpoint;
         this.lastStep = lastStep;
-        this.foreign = Set.copyOf(spark.getPersistentRDDs().keySet());
     }
 
     /**
@@ -67,14 +61,14 @@ public final class Recovery {
      */
     public <T> T run(Supplier<T> attempt) {
         spark.sc().addSparkListener(losses);
-        try {
-            return retry(attempt);
+        try (OwnJobs jobs = OwnJobs.open(spark)) {
+            return retry(attempt, jobs);
         } finally {
             spark.sc().removeSparkListener(losses);
         }
     }
 
-    private <T> T retry(Supplier<T> attempt) {
+    private <T> T retry(Supplier<T> attempt, OwnJobs jobs) {
         while (true) {
             try {
                 return attempt.get();
@@ -84,16 +78,16 @@ public final class Recovery {
                 if (sign.isEmpty()) {
                     throw e;
                 }
-                fallBack(e, sign);
+                fallBack(e, sign, jobs);
             }
         }
     }
 
-    private void fallBack(Exception failure, String sign) {
+    private void fallBack(Exception failure, String sign, OwnJobs jobs) {
         int step = checkpoint.getAsInt();
         times = step > before ? 1 : times + 1;
         before = step;
-        if (times > LIMIT || spark.sc().isStopped() || !isIdle()) {
+        if (times > LIMIT || spark.sc().isStopped() || !isIdle(jobs)) {
             throw LostState.explain(failure, sign, run);
         }
         losses.rolledBack();
@@ -110,21 +104,18 @@ public final class Recovery {
     }
 
     /**
-     * Cancels all jobs, releases the run's RDDs and returns whether all tasks ended in time. Old tasks must not write
+     * Cancels the run's jobs, releases its RDDs and returns whether its tasks ended in time. Old tasks must not write
      * while their steps are repeated.
      */
-    private boolean isIdle() {
-        spark.sc().cancelAllJobs();
-        spark.getPersistentRDDs().values().stream()
-                .filter(kept -> !foreign.contains(kept.id()))
-                .forEach(kept -> kept.unpersist(false));
+    private boolean isIdle(OwnJobs jobs) {
+        jobs.cancel();
         long end = System.nanoTime() + TimeUnit.SECONDS.toNanos(rpcTimeoutSeconds() + PATIENCE_SECONDS);
-        while (runningTasks() > 0 && System.nanoTime() < end) {
+        while (jobs.hasRunningTasks() && System.nanoTime() < end) {
             if (!paused()) {
                 return false;
             }
         }
-        return runningTasks() == 0;
+        return !jobs.hasRunningTasks();
     }
 
     /**
@@ -134,12 +125,6 @@ public final class Recovery {
     private long rpcTimeoutSeconds() {
         SparkConf conf = spark.getConf();
         return conf.getTimeAsSeconds("spark.rpc.askTimeout", conf.get("spark.network.timeout", "120s"));
-    }
-
-    private int runningTasks() {
-        return Stream.of(spark.sc().statusTracker().getExecutorInfos())
-                .mapToInt(SparkExecutorInfo::numRunningTasks)
-                .sum();
     }
 
     private static boolean paused() {

@@ -27,6 +27,11 @@ public final class StopSignal {
         return new StopSignal(spark.sc()::cancelAllJobs);
     }
 
+    /** Returns a signal that cancels only the jobs with a tag, for a session that also runs the user's own jobs. */
+    public static StopSignal of(JavaSparkContext spark, String jobTag) {
+        return new StopSignal(() -> spark.cancelJobsWithTag(jobTag));
+    }
+
     /** Returns a signal that cancels nothing, for callers that never request a stop. */
     public static StopSignal never() {
         return new StopSignal(() -> {});
