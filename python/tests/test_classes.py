@@ -16,7 +16,7 @@ from pyspark.sql import Row
 from waggle._messages import for_python
 from waggle._overrides import _with_step_size
 from waggle._rewards import channels
-from waggle._session import is_one_process, spark_key
+from waggle._session import spark_key
 from waggle._tables import data_frame, local_rows
 
 
@@ -188,13 +188,6 @@ def test_rewards_get_unique_names_and_a_hub_id_is_a_reward_model(tmp_path):
     rewards = channels([lambda **_: [], lambda **_: [], "math", "my/own.py", "org/rm-0.5B"], tmp_path)
     assert list(rewards) == ["lambda", "lambda-2", "math", "own", "rm-0-5B"]
     assert (rewards["own"], rewards["rm-0-5B"]) == ("my/own.py", {"type": "model", "model": "org/rm-0.5B"})
-
-
-def test_only_a_session_that_is_certainly_local_counts_as_one_process():
-    assert is_one_process({}, {})
-    assert is_one_process({"spark.master": "local[2]"}, {"SPARK_HOME": "/opt/spark"})
-    assert not is_one_process({}, {"SPARK_HOME": "/opt/spark"})
-    assert not is_one_process({"spark.master": "local-cluster[2,1,1024]"}, {})
 
 
 def test_spark_keys_keep_their_own_underscores():

@@ -52,12 +52,17 @@ def java(spark: SparkSession) -> JavaObject:
     return jvm
 
 
-def _prepare(spark: SparkSession, jvm: JavaObject, environment: dict[str, str]) -> None:
+def load_waggle(jvm: JavaObject) -> None:
+    """Makes Waggle's classes available to the driver."""
     versions.check()
     if not has_waggle(jvm):
         add_to_driver(jvm, jars())
         if not has_waggle(jvm):
             raise _cannot_attach(jars())
+
+
+def _prepare(spark: SparkSession, jvm: JavaObject, environment: dict[str, str]) -> None:
+    load_waggle(jvm)
     _add_to_executors(spark, _attached)
     translate_actions()
     jvm.java.lang.System.setProperty("waggle.command", "waggle")

@@ -5,13 +5,12 @@ from __future__ import annotations
 import os
 import re
 import sys
-from collections.abc import Mapping
-from pathlib import PurePath
 
-from pyspark import SparkContext
+from pyspark import SparkConf, SparkContext
 from pyspark.sql import SparkSession
 
-from waggle._jvm import add_to_driver, has_waggle, java
+from waggle._jvm import JavaObject, add_to_driver, has_waggle, java, load_waggle, translated
+from waggle._spark_conf import distinct_jars, spark_defaults
 from waggle.command import memory, use_huge_pages
 from waggle.jars import HERE, jars
 
@@ -29,7 +28,7 @@ def session(**conf: object) -> SparkSession:
     os.environ.setdefault("PYSPARK_DRIVER_PYTHON", sys.executable)
     if is_new:
         use_huge_pages()
-        settings = _with_defaults(settings, extra)
+        settings = _with_defaults(_with_launch_settings(settings, extra))
     elif extra:
         add_to_driver(SparkContext._jvm, extra)
     builder = SparkSession.builder
@@ -52,31 +51,34 @@ def spark_key(keyword: str) -> str:
     return keyword.replace("_", ".").replace(".catalog.spark.catalog", ".catalog.spark_catalog")
 
 
-def is_one_process(settings: Mapping[str, str], environment: Mapping[str, str]) -> bool:
-    """Returns whether a new session is certain to run in local mode, before Spark has read its own configuration."""
-    if "spark.master" in settings:
-        return settings["spark.master"].partition("[")[0] == "local"
-    return environment.keys().isdisjoint(
-        {"MASTER", "PYSPARK_GATEWAY_PORT", "PYSPARK_SUBMIT_ARGS", "SPARK_CONF_DIR", "SPARK_HOME"}
-    )
-
-
-def _with_defaults(settings: dict[str, str], extra: list[str]) -> dict[str, str]:
-    # Spark refuses two jars of one name, so the caller's copy of Waggle's wins.
-    all_jars = list({PurePath(jar).name: jar for jar in [*jars(), *extra]}.values())
+def _with_launch_settings(settings: dict[str, str], extra: list[str]) -> dict[str, str]:
+    """Adds the settings that must be known before the JVM starts."""
     if (jvm := SparkContext._jvm) is not None:
         # The JVM of a stopped session lives on, and spark.jars no longer reaches its class path.
-        add_to_driver(jvm, extra if has_waggle(jvm) else all_jars)
-    options = f'"-Dlog4j2.configurationFile={HERE / "log4j2.properties"}" {settings.get("spark.driver.extraJavaOptions", "")}'
+        add_to_driver(jvm, extra if has_waggle(jvm) else distinct_jars([*jars(), *extra]))
+    cluster = spark_defaults()
+    options = (cluster | settings).get("spark.driver.extraJavaOptions", "")
     return {
         "spark.app.name": "waggle",
         # Spark's progress bars and warnings would break up the lines of a run.
         "spark.ui.showConsoleProgress": "false",
         # Spark's default of 1 GB holds no model.
         "spark.driver.memory": memory(),
-        # After Ctrl-Z or a laptop's sleep, Spark would expire the only executor and later exit the JVM.
-        **({"spark.storage.blockManagerHeartbeatTimeoutMs": "365d"} if is_one_process(settings, os.environ) else {}),
         **settings,
-        "spark.driver.extraJavaOptions": options.strip(),
-        "spark.jars": ",".join(all_jars),
+        "spark.driver.extraJavaOptions": f'"-Dlog4j2.configurationFile={HERE / "log4j2.properties"}" {options}'.strip(),
+        "spark.jars": ",".join(distinct_jars([*jars(), *(extra or cluster.get("spark.jars", "").split(","))])),
     }
+
+
+def _with_defaults(settings: dict[str, str]) -> dict[str, str]:
+    """Starts the JVM, which knows the cluster's configuration, and adds Waggle's defaults for what that leaves unset."""
+    if "spark.remote" in settings or "SPARK_REMOTE" in os.environ:
+        return settings
+    SparkContext._ensure_initialized(conf=SparkConf().setAll(list(settings.items())))
+    jvm: JavaObject = SparkContext._jvm
+    load_waggle(jvm)
+    with translated():
+        defaults = jvm.org.waggle.driver.spark.SparkDefaults.forSharedSession(settings)
+    # spark-submit has expanded the globs, and added the jars of --jars and spark.jars.packages.
+    listed = f"{jvm.java.lang.System.getProperty('spark.jars', '')},{settings['spark.jars']}".split(",")
+    return {**defaults, **settings, "spark.jars": ",".join(distinct_jars(jar for jar in listed if "*" not in jar))}

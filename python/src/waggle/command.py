@@ -7,6 +7,7 @@ import re
 import sys
 from pathlib import Path
 
+from waggle._spark_conf import distinct_jars, spark_defaults
 from waggle.errors import Error
 from waggle.jars import HERE, jars_for
 from waggle.versions import installed, spark_home
@@ -28,7 +29,8 @@ def main() -> None:
         print(f"waggle: {error}", file=sys.stderr)
         sys.exit(_EXIT_RESOURCE)
     arguments = sys.argv[1:]
-    submit = [str(home / "bin" / "spark-submit"), "--driver-memory", memory(), "--jars", ",".join(natives)]
+    jars = distinct_jars([*spark_defaults().get("spark.jars", "").split(","), *natives])
+    submit = [str(home / "bin" / "spark-submit"), "--driver-memory", memory(), "--jars", ",".join(jars)]
     command = [*submit, "--class", "org.waggle.driver.cli.Main", application, *arguments]
     use_huge_pages()
     os.execve(command[0], command, _environment(home, arguments))
@@ -36,7 +38,7 @@ def main() -> None:
 
 def _environment(home: Path, arguments: list[str]) -> dict[str, str]:
     defaults = {"WAGGLE_PYTHON": sys.executable, "PYSPARK_DRIVER_PYTHON": sys.executable}
-    if _is_local(home, arguments):
+    if _is_local(arguments):
         defaults |= {"SPARK_LOCAL_IP": "127.0.0.1", "PYSPARK_PYTHON": sys.executable}
     # --driver-java-options would replace those of the cluster's spark-defaults.conf.
     options = f'"-Dlog4j2.configurationFile={HERE / "log4j2.properties"}" -Dwaggle.command=waggle'
@@ -44,18 +46,15 @@ def _environment(home: Path, arguments: list[str]) -> dict[str, str]:
         **defaults,
         **os.environ,
         "SPARK_HOME": str(home),
-        "SPARK_SUBMIT_OPTS": f"{options} {os.environ.get('SPARK_SUBMIT_OPTS', '')}",
+        "SPARK_SUBMIT_OPTS": f"{options} {os.environ.get('SPARK_SUBMIT_OPTS', '')} {os.environ.get('WAGGLE_JAVA_OPTS', '')}",
     }
 
 
-def _is_local(home: Path, arguments: list[str]) -> bool:
+def _is_local(arguments: list[str]) -> bool:
     """Returns whether all executors run on this machine."""
-    file = Path(os.environ.get("SPARK_CONF_DIR", home / "conf"), "spark-defaults.conf")
-    defaults = file.read_text(encoding="utf-8", errors="replace") if file.is_file() else ""
     line = " ".join(arguments)
     by_precedence = [
-        os.environ.get("MASTER", "local"),
-        *re.findall(r"(?m)^\s*spark\.master[\s=:]+(\S+)", defaults),
+        spark_defaults().get("spark.master", os.environ.get("MASTER", "local")),
         *re.findall(r"--master[ =](\S+)", line),
         *re.findall(r"--conf[ =]spark\.master=(\S+)", line),
     ]
@@ -63,5 +62,8 @@ def _is_local(home: Path, arguments: list[str]) -> bool:
 
 
 def memory() -> str:
-    """Returns the driver's heap size: half of the machine's memory, because libtorch allocates outside the heap."""
+    """Returns the driver's heap size: -Xmx of WAGGLE_JAVA_OPTS, or else half of the machine's memory."""
+    if sizes := re.findall(r"-Xmx(\w+)", os.environ.get("WAGGLE_JAVA_OPTS", "")):
+        return str(sizes[-1])
+    # libtorch allocates outside the heap.
     return f"{max(1, os.sysconf('SC_PAGE_SIZE') * os.sysconf('SC_PHYS_PAGES') // 2**21)}m"

@@ -8,7 +8,6 @@ import java.util.stream.Stream;
 import org.apache.spark.SparkConf;
 import org.apache.spark.SparkContext;
 import org.apache.spark.api.java.JavaSparkContext;
-import org.apache.spark.serializer.KryoSerializer;
 import org.apache.spark.sql.SparkSession;
 import org.waggle.common.failure.Check;
 import org.waggle.common.failure.FailureKind;
@@ -16,58 +15,8 @@ import org.waggle.common.failure.OneLine;
 import org.waggle.common.failure.RunException;
 import scala.Tuple2;
 
-/** Starts Spark with Waggle's defaults. Settings from {@code --conf} or spark-submit override them. */
+/** Starts Spark with {@link SparkDefaults}. Settings from {@code --conf} or spark-submit override them. */
 public final class SparkSessions {
-    private static final String PLAN_FIELDS = "spark.sql.debug.maxToStringFields";
-    private static final Map<String, String> DEFAULTS = Map.ofEntries(
-            Map.entry("spark.serializer", KryoSerializer.class.getName()),
-            // Wait briefly for the executor that holds a shard, and not at all for other locality levels.
-            Map.entry("spark.locality.wait", "0s"),
-            Map.entry("spark.locality.wait.process", "100ms"),
-            Map.entry("spark.shuffle.reduceLocality.enabled", "false"),
-            // Gradients and Arrow buffers are floats, which lz4 doesn't shrink.
-            Map.entry("spark.shuffle.compress", "false"),
-            Map.entry("spark.shuffle.spill.compress", "false"),
-            // Only diagnostic, and costs a pass over every gradient. Arrow batches have their own checksum.
-            Map.entry("spark.shuffle.checksum.enabled", "false"),
-            // Huge pages for libtorch's memory cut page faults to a tenth.
-            Map.entry("spark.executorEnv.GLIBC_TUNABLES", "glibc.malloc.hugetlb=1"),
-            // The same for the heap, where each update allocates a new state. Spark's JVMs ignore options they lack.
-            Map.entry("spark.executor.defaultJavaOptions", "-XX:+UseTransparentHugePages"),
-            // How long a fetch from a dead executor waits before it retries or tries another executor.
-            Map.entry("spark.shuffle.io.retryWait", "1s"),
-            Map.entry("spark.shuffle.io.maxRetries", "15"),
-            // Fetch larger blocks to disk, because fetching to memory puts three copies on the heap.
-            Map.entry("spark.network.maxRemoteBlockSizeFetchToMem", "64m"),
-            // Each write to a socket first copies this much of a block off the heap, however little the socket accepts.
-            Map.entry("spark.buffer.write.chunkSize", "256k"),
-            Map.entry("spark.speculation", "false"),
-            // On preemptible machines, a task can lose its executor more often than Spark's default allows.
-            Map.entry("spark.task.maxFailures", "8"),
-            // By default, failures count over the whole run, so a few a day would end a long run.
-            Map.entry("spark.executor.failuresValidityInterval", "1h"),
-            Map.entry("spark.executor.maxNumFailures", "100"),
-            // By default, an executor that found no peers would keep blocks unreplicated for a minute.
-            Map.entry("spark.storage.cachedPeersTtl", "1000"),
-            Map.entry("spark.scheduler.minRegisteredResourcesRatio", "1.0"),
-            Map.entry("spark.ui.showConsoleProgress", "false"),
-            Map.entry("spark.ui.enabled", "true"),
-            // Spark exits if the UI's port and this many after it are in use. The default is 16.
-            Map.entry("spark.port.maxRetries", "100"),
-            // A run has many steps of a few jobs each, so the UI's history would keep growing on the heap.
-            Map.entry("spark.ui.retainedJobs", "200"),
-            Map.entry("spark.ui.retainedStages", "400"),
-            Map.entry("spark.ui.retainedTasks", "2000"),
-            // Always list a table's folders on the driver. Executors would return types specific to each
-            // file system, which are not registered with Kryo.
-            Map.entry("spark.sql.sources.parallelPartitionDiscovery.threshold", Integer.toString(Integer.MAX_VALUE)),
-            // With a lower limit, Spark warns that it truncates the plan of a wide table.
-            Map.entry(PLAN_FIELDS, "1000"),
-            // The history server can drop old event log files, but not parts of a file.
-            Map.entry("spark.eventLog.rolling.maxFileSize", "32m"),
-            // As in Storage: Hadoop's cache may hand a run the file system that Spark has opened.
-            Map.entry("spark.hadoop.dfs.client.block.write.replace-datanode-on-failure.best-effort", "true"));
-
     private static final Pattern RESOURCE_REQUEST = Pattern.compile("spark\\.(\\w+\\.resource\\..*|task\\.cpus)");
     private static final String UI_PORT = "spark.ui.port";
     private static final int FIRST_PORT = 1024;
@@ -92,7 +41,7 @@ public final class SparkSessions {
         if (shared.isPresent()) {
             return new BorrowedContext(shared.get());
         }
-        DEFAULTS.forEach(conf::setIfMissing);
+        SparkDefaults.addForTraining(conf);
         KryoTypes.addTo(conf);
         return started(conf, () -> {
             JavaSparkContext context = new JavaSparkContext(conf);
@@ -166,7 +115,7 @@ public final class SparkSessions {
     public static SparkSession sql(String name, String master, Map<String, String> settings) {
         SparkConf conf = conf(name, master, settings);
         conf.setIfMissing("spark.ui.enabled", "false");
-        conf.setIfMissing(PLAN_FIELDS, "1000");
+        conf.setIfMissing(SparkDefaults.PLAN_FIELDS, "1000");
         KryoTypes.addTo(conf);
         return started(conf, () -> {
             SparkSession session = SparkSession.builder().config(conf).getOrCreate();
@@ -233,15 +182,8 @@ public final class SparkSessions {
         if (isOneProcess(conf)) {
             // Local mode assigns no GPUs, so tasks would wait forever. The process picks its GPU itself.
             conf.remove(TaskGpus.AMOUNT).remove(TaskGpus.TASK_AMOUNT);
-            // Otherwise a task that runs out of memory would kill the process, and the error be lost.
-            conf.setIfMissing("spark.executor.killOnFatalError.depth", "0");
-            // After Ctrl-Z or a laptop's sleep, Spark would expire the only executor and later exit the JVM.
-            conf.setIfMissing("spark.storage.blockManagerHeartbeatTimeoutMs", "365d");
         }
-        if (TaskGpus.each(conf) > 0) {
-            // Without this, tasks are assigned no GPU. A fraction lets several lanes share one.
-            conf.setIfMissing(TaskGpus.TASK_AMOUNT, "1");
-        }
+        SparkDefaults.forExecutors(conf).forEach(conf::setIfMissing);
         if (conf.get("spark.master").startsWith("local-cluster")) {
             conf.setIfMissing("spark.executor.extraClassPath", System.getProperty("java.class.path"));
         }

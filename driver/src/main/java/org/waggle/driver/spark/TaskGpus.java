@@ -15,7 +15,7 @@ public final class TaskGpus {
     public static final String AMOUNT = "spark.executor.resource.gpu.amount";
 
     /** The setting for the number of GPUs per task. */
-    static final String TASK_AMOUNT = "spark.task.resource.gpu.amount";
+    public static final String TASK_AMOUNT = "spark.task.resource.gpu.amount";
 
     /** The setting that holds the value of {@code --gpu}. */
     public static final String GPU_SETTING = "spark.waggle.gpu";

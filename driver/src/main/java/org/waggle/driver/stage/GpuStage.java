@@ -20,6 +20,10 @@ public final class GpuStage {
                 : TaskGpus.each(context.spark().getConf()) == 0) {
             return "";
         }
+        if (!oneProcess && !context.spark().getConf().contains(TaskGpus.TASK_AMOUNT)) {
+            return "hint: the executors have GPUs, but Spark assigns none to tasks; falling back to the CPU (start the session with %s=1)"
+                    .formatted(TaskGpus.TASK_AMOUNT);
+        }
         context.describe("GPU self-test");
         return context.spark()
                 .parallelize(List.of(0), 1)

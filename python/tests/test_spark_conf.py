@@ -1,0 +1,57 @@
+"""Waggle beside a cluster's own settings."""
+
+import random
+
+import pytest
+from waggle import command
+from waggle._session import _with_launch_settings
+from waggle._spark_conf import spark_defaults
+
+
+@pytest.fixture
+def defaults(spark, tmp_path, monkeypatch):
+    monkeypatch.setenv("SPARK_CONF_DIR", str(tmp_path))
+    return tmp_path / "spark-defaults.conf"
+
+
+def test_spark_defaults_are_read_as_spark_reads_them(spark, defaults):
+    draw = random.Random(0)
+    pieces = ["a", " ", ",", "=", "#", "é", "\\:", "\\\\", "\\\n  b"]
+    lines = [
+        draw.choice(["", "  ", "# "])
+        + f"spark.key{i}"
+        + draw.choice([" ", "=", " = ", "\t", ":"])
+        + "".join(draw.choices(pieces, k=i % 6))
+        for i in range(200)
+    ]
+    defaults.write_text("\n".join(lines), encoding="utf-8")
+    read = spark._jvm.org.apache.spark.util.Utils.getPropertiesFromFile(str(defaults))
+    expected = dict(line.split(" -> ") for line in read.mkString("\n").split("\n") if line.startswith("spark."))
+    assert spark_defaults() == expected
+
+
+def test_a_clusters_jars_and_java_options_are_kept(defaults, monkeypatch):
+    defaults.write_text("spark.jars /a/*.jar, /b/*.jar\nspark.driver.extraJavaOptions -Dproxy=p\n")
+    settings = _with_launch_settings({}, [])
+    assert settings["spark.jars"].endswith(".jar,/a/*.jar,/b/*.jar")
+    assert settings["spark.driver.extraJavaOptions"].endswith(" -Dproxy=p")
+
+    started = []
+    monkeypatch.setenv("WAGGLE_JAVA_OPTS", "-Xmx3g -Down=1")
+    monkeypatch.setattr("os.execve", lambda _, *call: started.extend(call))
+    command.main()
+    arguments, environment = started
+    assert "--driver-memory 3g --jars /a/*.jar,/b/*.jar,/" in " ".join(arguments)
+    assert environment["SPARK_SUBMIT_OPTS"].endswith(" -Down=1")
+
+
+def test_a_session_gets_the_defaults_that_leave_other_jobs_alone(spark):
+    conf = spark.sparkContext.getConf()
+    assert conf.get("spark.task.maxFailures") == "8"
+    assert conf.get("spark.storage.blockManagerHeartbeatTimeoutMs") == "365d"
+    assert not conf.contains("spark.shuffle.compress")
+
+    cluster = {"spark.master": "yarn", "spark.executor.resource.gpu.amount": "1", "spark.task.maxFailures": "2"}
+    added = spark._jvm.org.waggle.driver.spark.SparkDefaults.forSharedSession(cluster)
+    assert added["spark.task.resource.gpu.amount"] == "1"
+    assert not {"spark.task.maxFailures", "spark.storage.blockManagerHeartbeatTimeoutMs"} & set(added)
