@@ -21,6 +21,7 @@ import org.waggle.driver.dataset.snapshot.SnapshotTask;
 import org.waggle.driver.dataset.validation.DataRules;
 import org.waggle.driver.dataset.validation.RequiredColumns;
 import org.waggle.driver.dataset.validation.RowStatus;
+import org.waggle.driver.spark.HadoopSettings;
 import org.waggle.executor.policy.ModelSpec;
 import org.waggle.executor.task.DerivedTask;
 import org.waggle.executor.task.RowTask;
@@ -73,7 +74,7 @@ public final class Datasets {
         if (model != null) {
             DataRules.of(settings, ofRows, model).requirePreprocessing(task);
         }
-        SnapshotManifest manifest = SnapshotManifest.read(new Storage(spark.hadoopConfiguration()), folder)
+        SnapshotManifest manifest = SnapshotManifest.read(new Storage(HadoopSettings.of(spark)), folder)
                 .orElseGet(() -> written(new Snapshot(spark, settings, model, ofRows), folder));
         if (!manifest.hasTrainingExamples()) {
             throw RunException.input(
@@ -91,7 +92,7 @@ public final class Datasets {
                 task,
                 new SnapshotTask(
                         settings,
-                        new SerializableStorage(spark.hadoopConfiguration()),
+                        new SerializableStorage(HadoopSettings.of(spark)),
                         folder.toString(),
                         manifest.parts(),
                         manifest.absent().keySet(),
@@ -122,7 +123,7 @@ public final class Datasets {
     }
 
     private static SnapshotManifest written(Snapshot snapshot, Path folder) {
-        new Storage(snapshot.spark().hadoopConfiguration()).delete(folder);
+        new Storage(HadoopSettings.of(snapshot.spark())).delete(folder);
         return snapshot.write(folder);
     }
 

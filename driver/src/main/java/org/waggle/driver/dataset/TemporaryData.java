@@ -10,6 +10,7 @@ import org.waggle.common.failure.FailureKind;
 import org.waggle.common.failure.RunException;
 import org.waggle.common.storage.Storage;
 import org.waggle.driver.files.DriverFiles;
+import org.waggle.driver.spark.HadoopSettings;
 
 /** A temporary folder for data snapshots that belong to no run. The driver and all executors can read and write it. */
 public final class TemporaryData implements AutoCloseable {
@@ -24,7 +25,7 @@ public final class TemporaryData implements AutoCloseable {
      * system, or the driver's {@code java.io.tmpdir} if that file system is the local one.
      */
     public TemporaryData(JavaSparkContext spark) {
-        storage = new Storage(spark.hadoopConfiguration());
+        storage = new Storage(HadoopSettings.of(spark));
         String parent = spark.getConf().get(PARENT, "");
         location = new Path(
                 parent.isEmpty() ? defaultParent(storage) : storage.qualified(parent),

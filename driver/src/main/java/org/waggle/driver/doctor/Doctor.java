@@ -13,6 +13,7 @@ import org.waggle.driver.doctor.Machine.Round;
 import org.waggle.driver.memory.RunMemory;
 import org.waggle.driver.spark.EveryExecutor;
 import org.waggle.driver.spark.EveryExecutor.Answer;
+import org.waggle.driver.spark.HadoopSettings;
 
 /** Checks a cluster's setup, using diagnostics from the driver and every executor. */
 public final class Doctor {
@@ -28,7 +29,7 @@ public final class Doctor {
      */
     public static List<Finding> examine(
             JavaSparkContext spark, Path beside, Optional<Record> recipe, Optional<RunMemory> need) {
-        Storage storage = new Storage(spark.hadoopConfiguration());
+        Storage storage = new Storage(HadoopSettings.of(spark));
         Round round = Round.begun(storage, beside);
         try {
             Cluster cluster = inspectCluster(spark, storage, round, need);

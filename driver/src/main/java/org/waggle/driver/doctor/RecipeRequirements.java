@@ -11,6 +11,7 @@ import org.waggle.common.spi.Resources;
 import org.waggle.common.spi.Resources.Declared;
 import org.waggle.common.storage.Storage;
 import org.waggle.driver.files.ClusterResources;
+import org.waggle.driver.spark.HadoopSettings;
 import org.waggle.driver.stage.RunCode;
 import org.waggle.executor.python.PythonCode;
 import org.waggle.executor.python.PythonComponent;
@@ -42,7 +43,7 @@ record RecipeRequirements(JavaSparkContext spark, Record recipe) {
     }
 
     Stream<Probe> probes() {
-        Storage storage = new Storage(spark.hadoopConfiguration());
+        Storage storage = new Storage(HadoopSettings.of(spark));
         Stream<Probe> libraries = components(NativeDependency.Dependent.class)
                 .flatMap(component -> component.nativeDependencies(storage).stream())
                 .distinct()

@@ -19,6 +19,7 @@ import org.waggle.common.spi.Resources;
 import org.waggle.common.spi.Resources.Declared;
 import org.waggle.common.storage.FileBundle;
 import org.waggle.common.storage.Storage;
+import org.waggle.driver.spark.HadoopSettings;
 import org.waggle.executor.hub.HubId;
 import org.waggle.executor.model.Model;
 import org.waggle.executor.model.ModelSource;
@@ -192,6 +193,6 @@ public record ClusterResources(JavaSparkContext spark, Map<String, PythonCode> s
     }
 
     private Storage storage() {
-        return new Storage(spark.hadoopConfiguration());
+        return new Storage(HadoopSettings.of(spark));
     }
 }

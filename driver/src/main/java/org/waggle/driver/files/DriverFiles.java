@@ -10,6 +10,7 @@ import org.apache.hadoop.fs.Path;
 import org.apache.spark.api.java.JavaSparkContext;
 import org.apache.spark.sql.SparkSession;
 import org.waggle.common.storage.Storage;
+import org.waggle.driver.spark.HadoopSettings;
 
 /**
  * Gives executors access to the driver's local files, under {@code driver:} paths. Such a path ends with the session,
@@ -124,7 +125,7 @@ public record DriverFiles(JavaSparkContext spark) {
     }
 
     private Storage storage() {
-        return new Storage(spark.hadoopConfiguration());
+        return new Storage(HadoopSettings.of(spark));
     }
 
     /**

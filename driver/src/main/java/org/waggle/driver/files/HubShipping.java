@@ -12,6 +12,7 @@ import org.waggle.common.failure.FailureKind;
 import org.waggle.common.failure.OneLine;
 import org.waggle.common.failure.RunException;
 import org.waggle.common.storage.Storage;
+import org.waggle.driver.spark.HadoopSettings;
 import org.waggle.executor.hub.HubCache;
 import org.waggle.executor.hub.HubEnvironment;
 import org.waggle.executor.hub.HubId;
@@ -54,7 +55,7 @@ public final class HubShipping {
     }
 
     static synchronized void ship(JavaSparkContext spark, HubId id) {
-        HubModels models = new HubModels(new Storage(spark.hadoopConfiguration()));
+        HubModels models = new HubModels(new Storage(HadoopSettings.of(spark)));
         Path added = Path.of(SparkFiles.getRootDirectory());
         for (String file : models.files(id)) {
             String name = ShippedSnapshots.name(id, file);

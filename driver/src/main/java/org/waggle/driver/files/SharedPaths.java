@@ -8,6 +8,7 @@ import org.apache.spark.api.java.JavaSparkContext;
 import org.waggle.common.failure.RunException;
 import org.waggle.common.storage.Storage;
 import org.waggle.driver.spark.EveryExecutor;
+import org.waggle.driver.spark.HadoopSettings;
 
 /** Checks that executors see the driver's local paths. Other file systems are shared by nature. */
 public record SharedPaths(JavaSparkContext spark) {
@@ -22,7 +23,7 @@ public record SharedPaths(JavaSparkContext spark) {
      * @throws RunException if an executor does not share the folder, which is then removed if it is empty
      */
     public void requireSameFolder(Path folder, String what) {
-        Storage storage = new Storage(spark.hadoopConfiguration());
+        Storage storage = new Storage(HadoopSettings.of(spark));
         Path qualified = storage.fileSystem(folder).makeQualified(folder);
         storage.makeFolder(qualified);
         if (spark.isLocal() || !isLocal(qualified)) {
@@ -58,7 +59,7 @@ public record SharedPaths(JavaSparkContext spark) {
      * @throws RunException if it has not
      */
     public void requirePipelineMetadata(Path stage) {
-        Storage storage = new Storage(spark.hadoopConfiguration());
+        Storage storage = new Storage(HadoopSettings.of(spark));
         Path stages = storage.fileSystem(stage).makeQualified(stage).getParent();
         if (stages == null || !stages.getName().equals("stages")) {
             return;

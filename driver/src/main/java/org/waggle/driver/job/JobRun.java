@@ -27,6 +27,7 @@ import org.waggle.driver.recovery.ResumeHint;
 import org.waggle.driver.run.Reports;
 import org.waggle.driver.run.StoredCode;
 import org.waggle.driver.run.StoredPaths;
+import org.waggle.driver.spark.HadoopSettings;
 import org.waggle.driver.spark.SparkTasks;
 import org.waggle.driver.stage.StopSignal;
 import org.waggle.driver.store.RecordTable;
@@ -56,7 +57,7 @@ public final class JobRun {
         this.spark = spark;
         this.recipe = recipe;
         this.folder = folder;
-        this.storage = new Storage(spark.hadoopConfiguration());
+        this.storage = new Storage(HadoopSettings.of(spark));
         this.console = console;
         this.stop = stop;
     }
@@ -74,7 +75,7 @@ public final class JobRun {
 
     /** Creates the folder of a new run. The recipe is written last, so a failed start leaves no run behind. */
     public static void prepare(JavaSparkContext spark, JobRecipe recipe, Path root, String recipeYaml) {
-        Storage storage = new Storage(spark.hadoopConfiguration());
+        Storage storage = new Storage(HadoopSettings.of(spark));
         new ClusterResources(spark).prepare(recipe);
         RunFolder folder = RunFolder.create(storage, root);
         new StoredPaths(storage, folder).store(recipe);

@@ -8,6 +8,7 @@ import org.waggle.common.data.Group;
 import org.waggle.common.failure.RunException;
 import org.waggle.common.spi.Reward;
 import org.waggle.common.storage.Storage;
+import org.waggle.driver.spark.HadoopSettings;
 import org.waggle.driver.stage.RolloutStage;
 import org.waggle.driver.stage.RunContext;
 import org.waggle.executor.engine.Policy;
@@ -33,7 +34,7 @@ record InitialCritic(List<PrefixScores> scores) implements RolloutStage.Notes {
         if (channel.isEmpty()) {
             return Optional.empty();
         }
-        Storage storage = new Storage(context.spark().hadoopConfiguration());
+        Storage storage = new Storage(HadoopSettings.of(context.spark()));
         return Optional.of(new InitialCritic(context.each(node -> {
             Reward reward = context.nodeRecipes().get(node).rewards().get(channel);
             PrefixScores scores = new PrefixScores((ModelReward) Objects.requireNonNull(reward, channel));

@@ -20,6 +20,7 @@ import org.apache.spark.sql.expressions.Window;
 import org.waggle.common.failure.RunException;
 import org.waggle.common.storage.Storage;
 import org.waggle.driver.files.CountedParquet;
+import org.waggle.driver.spark.HadoopSettings;
 import org.waggle.driver.store.RolloutTable;
 import org.waggle.executor.policy.ModelSpec;
 import org.waggle.executor.policy.TokenizerCache;
@@ -67,7 +68,7 @@ public record RecordedSamples(String folder, long groups, double temperature) im
             throw RunException.input("%s", findError(rows));
         }
         SparkSession spark = rows.sparkSession();
-        Storage storage = new Storage(spark.sparkContext().hadoopConfiguration());
+        Storage storage = new Storage(HadoopSettings.of(spark));
         CountedParquet stored = new CountedParquet(storage, folder);
         if (storage.exists(new Path(folder, "_SUCCESS"))) {
             stored.requireIntact();

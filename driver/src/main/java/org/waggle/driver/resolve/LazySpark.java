@@ -11,6 +11,7 @@ import org.waggle.common.checkpoint.RunFolder;
 import org.waggle.common.storage.Storage;
 import org.waggle.driver.dataset.TemporaryData;
 import org.waggle.driver.dataset.tables.TableSnapshots;
+import org.waggle.driver.spark.HadoopSettings;
 
 /**
  * A Spark context and a temporary folder, each created on first use. Closing this stops Spark and deletes the folder.
@@ -68,7 +69,7 @@ public final class LazySpark implements AutoCloseable {
      */
     public TableSnapshots tables(Optional<RunFolder> run) {
         return context().isLocal()
-                ? inProcess(context().hadoopConfiguration(), run)
+                ? inProcess(HadoopSettings.of(context()), run)
                 : new TableSnapshots(context(), folder("tables"), run.map(RunFolder::tables), log);
     }
 

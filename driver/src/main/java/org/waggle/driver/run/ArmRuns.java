@@ -29,6 +29,7 @@ import org.waggle.driver.files.ClusterResources;
 import org.waggle.driver.metrics.MetricsLine;
 import org.waggle.driver.plan.Lengths;
 import org.waggle.driver.progress.RunConsole;
+import org.waggle.driver.spark.HadoopSettings;
 import org.waggle.driver.stage.StopSignal;
 import org.waggle.executor.model.RewardModels;
 
@@ -105,7 +106,7 @@ public final class ArmRuns implements ArmRunner {
         this.arms = arms;
         this.writer = writer;
         this.console = console;
-        this.storage = new Storage(spark.hadoopConfiguration());
+        this.storage = new Storage(HadoopSettings.of(spark));
     }
 
     /** Returns the name of an arm's run with the given seed: {@code ARM-seed-N}. */

@@ -21,6 +21,7 @@ import org.waggle.driver.memory.PlacedRun;
 import org.waggle.driver.memory.RunMemory;
 import org.waggle.driver.plan.Lengths;
 import org.waggle.driver.spark.GpuSize;
+import org.waggle.driver.spark.HadoopSettings;
 import org.waggle.driver.stage.EvaluationStage;
 import org.waggle.driver.stage.Measurement;
 import org.waggle.driver.stage.RunCode;
@@ -51,7 +52,7 @@ public final class Evaluation {
     /** Like {@link #run}, for the recipe's initial model. */
     public static SortedMap<String, Measurement> ofInitialModel(
             JavaSparkContext spark, Recipe recipe, RunFolder run, int step) {
-        Storage storage = new Storage(spark.hadoopConfiguration());
+        Storage storage = new Storage(HadoopSettings.of(spark));
         Model model = Models.ofNodes(new StoredPaths(storage, run).resolve(recipe), storage)
                 .get(0);
         return run(spark, recipe, model, Optional.of(run.data()), Optional.of(run), step);
@@ -86,7 +87,7 @@ public final class Evaluation {
             Optional<RunFolder> run,
             StopSignal stop) {
         Model model = subject.model();
-        Storage storage = new Storage(spark.hadoopConfiguration());
+        Storage storage = new Storage(HadoopSettings.of(spark));
         Map<String, PythonCode> code = run.map(folder -> new StoredCode(storage, folder).read(given))
                 .orElseGet(() -> StoredCode.originals(given));
         Recipe recipe = prepared(

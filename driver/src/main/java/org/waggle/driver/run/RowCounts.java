@@ -19,6 +19,7 @@ import org.waggle.driver.dataset.tables.TableSnapshots;
 import org.waggle.driver.dataset.validation.RequiredColumns;
 import org.waggle.driver.metrics.NumberText;
 import org.waggle.driver.plan.Lengths;
+import org.waggle.driver.spark.HadoopSettings;
 import org.waggle.executor.model.Models;
 import org.waggle.executor.policy.ModelSpec;
 import org.waggle.executor.task.DerivedTask;
@@ -85,7 +86,7 @@ public final class RowCounts {
         if (isQuery(phase)) {
             return List.of(phase.task());
         }
-        ModelSpec model = Models.ofRun(part, new Storage(spark.hadoopConfiguration()), folder)
+        ModelSpec model = Models.ofRun(part, new Storage(HadoopSettings.of(spark)), folder)
                 .get(0)
                 .spec();
         Recipe bound = new TableSnapshots(spark, folder.tables(), Optional.empty(), message -> {}).bind(part);

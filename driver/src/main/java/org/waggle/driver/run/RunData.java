@@ -11,6 +11,7 @@ import org.waggle.common.storage.Storage;
 import org.waggle.driver.dataset.Datasets;
 import org.waggle.driver.dataset.tables.TableSnapshots;
 import org.waggle.driver.dataset.validation.RequiredColumns;
+import org.waggle.driver.spark.HadoopSettings;
 import org.waggle.executor.model.Model;
 import org.waggle.executor.model.Models;
 import org.waggle.executor.policy.ModelSpec;
@@ -23,7 +24,7 @@ final class RunData {
 
     /** Returns the recipe bound to the run's snapshots, which are written if they are missing. */
     static Recipe opened(JavaSparkContext spark, Recipe recipe, RunFolder folder, Consumer<String> log) {
-        Storage storage = new Storage(spark.hadoopConfiguration());
+        Storage storage = new Storage(HadoopSettings.of(spark));
         List<Model> models = Models.ofRun(recipe, storage, folder);
         Recipe bound = new TableSnapshots(spark, folder.tables(), Optional.empty(), log).bind(recipe);
         Recipe opened = Datasets.opened(spark, bound, models.get(0).spec(), folder.data(), log);

@@ -11,6 +11,7 @@ import org.waggle.driver.memory.MemoryReport;
 import org.waggle.driver.memory.PlacedRun;
 import org.waggle.driver.memory.RunMemory;
 import org.waggle.driver.progress.RunConsole;
+import org.waggle.driver.spark.HadoopSettings;
 import org.waggle.driver.state.StateStorage;
 
 /**
@@ -26,7 +27,7 @@ record RunPlacement(Recipe recipe, Optional<PlacedRun> placed) {
      * @throws RunException if the weights do not fit the GPU
      */
     static RunPlacement of(JavaSparkContext spark, Recipe recipe, RunConsole console) {
-        Storage storage = new Storage(spark.hadoopConfiguration());
+        Storage storage = new Storage(HadoopSettings.of(spark));
         RunMemory memory;
         try {
             memory = RunMemory.of(recipe, storage);

@@ -13,6 +13,7 @@ import org.waggle.common.storage.Storage;
 import org.waggle.driver.files.ClusterResources;
 import org.waggle.driver.files.SharedPaths;
 import org.waggle.driver.plan.Lengths;
+import org.waggle.driver.spark.HadoopSettings;
 import org.waggle.executor.vllm.Publications;
 
 /** Prepares the executors for a run: its folders, and the files and models that its recipe declares. */
@@ -25,7 +26,7 @@ record RunResources(JavaSparkContext spark, RunFolder folder) {
      * @throws org.waggle.common.failure.RunException if an executor cannot read something that the remaining steps need
      */
     Recipe prepare(Recipe stored, Lengths lengths, int finished) {
-        Storage storage = new Storage(spark.hadoopConfiguration());
+        Storage storage = new Storage(HadoopSettings.of(spark));
         Recipe recipe = new StoredPaths(storage, folder).resolve(stored);
         requireFolders(recipe);
         List<PhaseRecipe> remaining = remaining(recipe.phases(), lengths, finished);
@@ -67,7 +68,7 @@ record RunResources(JavaSparkContext spark, RunFolder folder) {
         shared.requireSameFolder(folder.root(), "the run folder (--run)");
         if (recipe.rollouts() instanceof RolloutsRecipe.Vllm vllm) {
             shared.requireSameFolder(
-                    Publications.folderOf(vllm, new Storage(spark.hadoopConfiguration()), folder), "rollouts.folder");
+                    Publications.folderOf(vllm, new Storage(HadoopSettings.of(spark)), folder), "rollouts.folder");
         }
     }
 }

@@ -25,6 +25,7 @@ import org.waggle.driver.phase.EnvironmentCheck;
 import org.waggle.driver.phase.RunRules;
 import org.waggle.driver.plan.Lengths;
 import org.waggle.driver.spark.GpuSize;
+import org.waggle.driver.spark.HadoopSettings;
 import org.waggle.driver.spark.OnExecutor;
 import org.waggle.driver.stage.RunCode;
 import org.waggle.executor.inference.EpisodeRunner;
@@ -145,6 +146,6 @@ record RunSetup(JavaSparkContext spark, Recipe recipe, String yaml) {
     }
 
     private Storage storage() {
-        return new Storage(spark.hadoopConfiguration());
+        return new Storage(HadoopSettings.of(spark));
     }
 }

@@ -16,6 +16,7 @@ import org.waggle.common.storage.Json;
 import org.waggle.common.storage.SerializableStorage;
 import org.waggle.common.storage.Storage;
 import org.waggle.driver.plan.Step;
+import org.waggle.driver.spark.HadoopSettings;
 import org.waggle.driver.spark.Transfers;
 import org.waggle.driver.stage.RunContext;
 import org.waggle.executor.vllm.Publication;
@@ -70,7 +71,7 @@ record SamplingPolicy(RunContext context) {
 
     /** Copies a folder to {@code parent/name} in a task, since weights never pass through the driver. */
     private List<ChecksummedFile> copy(Path source, Path parent, String name) {
-        SerializableStorage files = new SerializableStorage(context.spark().hadoopConfiguration());
+        SerializableStorage files = new SerializableStorage(HadoopSettings.of(context.spark()));
         String from = source.toString();
         String to = parent.toString();
         return Transfers.collect(context.spark()

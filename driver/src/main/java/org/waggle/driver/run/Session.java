@@ -15,6 +15,7 @@ import org.waggle.driver.loop.Phases;
 import org.waggle.driver.phase.Exchange;
 import org.waggle.driver.phase.PhaseTasks;
 import org.waggle.driver.plan.ComponentStates;
+import org.waggle.driver.spark.HadoopSettings;
 import org.waggle.driver.spark.StageClock;
 import org.waggle.driver.spark.Transfers;
 import org.waggle.driver.stage.CheckpointStage;
@@ -81,7 +82,7 @@ record Session(
                 Replication.of(recipe.engine(), specs),
                 code,
                 Optional.empty());
-        Storage storage = new Storage(spark.hadoopConfiguration());
+        Storage storage = new Storage(HadoopSettings.of(spark));
         UpdateStage update = new UpdateStage(context);
         InitialStage initial = new InitialStage(context, update);
         return new Session(

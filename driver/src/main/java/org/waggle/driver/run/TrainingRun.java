@@ -46,6 +46,7 @@ import org.waggle.driver.recovery.ExecutorLosses;
 import org.waggle.driver.recovery.Recovery;
 import org.waggle.driver.recovery.ResumeHint;
 import org.waggle.driver.recovery.StateProtection;
+import org.waggle.driver.spark.HadoopSettings;
 import org.waggle.driver.stage.RunCode;
 import org.waggle.driver.stage.SampleStore;
 import org.waggle.driver.stage.StopSignal;
@@ -84,7 +85,7 @@ public final class TrainingRun {
         this.recipe = recipe;
         this.placement = new RunPlacement(recipe, Optional.empty());
         this.folder = folder;
-        this.storage = new Storage(spark.hadoopConfiguration());
+        this.storage = new Storage(HadoopSettings.of(spark));
         this.console = console;
         this.stop = stop;
         this.losses = new ExecutorLosses(spark.getConf(), InstantSource.system());

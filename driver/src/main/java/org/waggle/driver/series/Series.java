@@ -21,6 +21,7 @@ import org.waggle.driver.plan.Lengths;
 import org.waggle.driver.progress.RunConsole;
 import org.waggle.driver.run.Reports;
 import org.waggle.driver.run.TrainingRun;
+import org.waggle.driver.spark.HadoopSettings;
 import org.waggle.driver.stage.StopSignal;
 
 /**
@@ -48,7 +49,7 @@ public final class Series {
         this.recipe = recipe;
         this.texts = texts;
         this.console = console;
-        this.storage = new Storage(spark.hadoopConfiguration());
+        this.storage = new Storage(HadoopSettings.of(spark));
         this.training = StopSignal.of(spark);
     }
 

@@ -20,8 +20,12 @@ public final class SparkModelHost implements ModelHost {
     @Override
     public Storage storage() {
         SparkEnv env = SparkEnv.get();
-        return new Storage(
-                env == null ? new Configuration() : SparkHadoopUtil.get().newConfiguration(env.conf()));
+        if (env == null) {
+            return new Storage(new Configuration());
+        }
+        return new Storage(SparkSessions.running()
+                .map(HadoopSettings::of)
+                .orElseGet(() -> SparkHadoopUtil.get().newConfiguration(env.conf())));
     }
 
     @Override

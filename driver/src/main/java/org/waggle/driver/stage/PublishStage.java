@@ -16,6 +16,7 @@ import org.waggle.common.spi.Evaluator;
 import org.waggle.common.storage.SerializableStorage;
 import org.waggle.common.storage.Storage;
 import org.waggle.driver.spark.GatherRdd;
+import org.waggle.driver.spark.HadoopSettings;
 import org.waggle.driver.spark.Transfers;
 import org.waggle.driver.state.NodeModels;
 import org.waggle.driver.state.Policies;
@@ -59,7 +60,7 @@ public final class PublishStage {
         String name = publications.newName(policies.version());
         Writing writing = new Writing(
                 PolicyGather.of(context, policies),
-                new SerializableStorage(context.spark().hadoopConfiguration()),
+                new SerializableStorage(HadoopSettings.of(context.spark())),
                 publications.folder(name).toString(),
                 probePrompt());
         GatherRdd.Lanes oneTask = new GatherRdd.Lanes(1, 1, context.engine().shards());

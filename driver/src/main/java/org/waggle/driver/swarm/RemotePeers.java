@@ -21,6 +21,7 @@ import org.waggle.common.swarm.PeerFolder.Settled;
 import org.waggle.driver.phase.Exchange.Run;
 import org.waggle.driver.phase.NodeDecisions;
 import org.waggle.driver.phase.StepMetrics;
+import org.waggle.driver.spark.HadoopSettings;
 import org.waggle.driver.stage.RunContext;
 import org.waggle.driver.stage.ScoreStage.Scored;
 import org.waggle.driver.swarm.ExchangeStage.Report;
@@ -52,7 +53,7 @@ final class RemotePeers implements Peers {
      */
     static RemotePeers join(RunContext context, Meet meet, Run run) {
         Identity identity = Identity.in(Path.of(meet.identity()));
-        Storage storage = new Storage(context.spark().hadoopConfiguration());
+        Storage storage = new Storage(HadoopSettings.of(context.spark()));
         List<PeerFolder> folders = context.each(node -> PeerFolder.open(
                         storage,
                         meet,

@@ -21,6 +21,7 @@ import org.waggle.driver.dataset.source.DataOrigin;
 import org.waggle.driver.dataset.source.FileSchemaInference;
 import org.waggle.driver.dataset.source.FileSummary;
 import org.waggle.driver.dataset.source.Source;
+import org.waggle.driver.spark.HadoopSettings;
 import org.waggle.executor.task.BadRowAction;
 import org.waggle.executor.task.DataFormat;
 import org.waggle.executor.task.HeldOut;
@@ -40,7 +41,7 @@ public final class FileRows {
      * @throws RunException if there are no data files
      */
     public FileRows(SparkSession spark, String path) {
-        Storage storage = new Storage(spark.sparkContext().hadoopConfiguration());
+        Storage storage = new Storage(HadoopSettings.of(spark));
         this.spark = spark;
         this.path = path;
         this.inference = new FileSchemaInference(storage, path);
@@ -69,8 +70,7 @@ public final class FileRows {
     public Dataset<Row> json(String input) {
         RowTask task = task(input.isEmpty() ? inference.columns(format) : Map.of(RowTask.PROMPT, input));
         Source source = Source.open(spark, task, files, Source.Selection.ALL);
-        SerializableStorage hadoop =
-                new SerializableStorage(spark.sparkContext().hadoopConfiguration());
+        SerializableStorage hadoop = new SerializableStorage(HadoopSettings.of(spark));
         return source.rows()
                 .mapPartitions(new Decoding(source.decoder(), hadoop), Encoders.STRING())
                 .toDF();

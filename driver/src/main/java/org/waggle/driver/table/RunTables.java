@@ -16,6 +16,7 @@ import org.waggle.common.storage.Storage;
 import org.waggle.driver.files.DriverFiles;
 import org.waggle.driver.metrics.MetricsLine;
 import org.waggle.driver.run.Reports;
+import org.waggle.driver.spark.HadoopSettings;
 import org.waggle.driver.store.RolloutTable;
 import org.waggle.executor.model.RunFolders;
 import org.waggle.executor.task.Query;
@@ -36,7 +37,7 @@ public final class RunTables {
      */
     public RunTables(SparkSession spark, String run) {
         this.spark = spark;
-        this.storage = new Storage(spark.sparkContext().hadoopConfiguration());
+        this.storage = new Storage(HadoopSettings.of(spark));
         RunFolders runs = new RunFolders(storage);
         if (!runs.isRun(run)) {
             throw RunException.input(
@@ -48,7 +49,7 @@ public final class RunTables {
 
     /** Returns whether a run's path equals a folder or is inside it. */
     public static boolean isInside(SparkSession spark, String run, String folder) {
-        Storage storage = new Storage(spark.sparkContext().hadoopConfiguration());
+        Storage storage = new Storage(HadoopSettings.of(spark));
         return (storage.qualified(run) + "/").startsWith(storage.qualified(folder) + "/");
     }
 

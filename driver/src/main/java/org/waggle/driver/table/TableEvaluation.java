@@ -16,6 +16,7 @@ import org.waggle.driver.phase.StepMetrics;
 import org.waggle.driver.run.Evaluation;
 import org.waggle.driver.run.ModelLoss;
 import org.waggle.driver.run.Reports;
+import org.waggle.driver.spark.HadoopSettings;
 import org.waggle.driver.stage.StopSignal;
 import org.waggle.executor.inference.ModelLoader;
 import org.waggle.executor.model.Model;
@@ -42,7 +43,7 @@ public record TableEvaluation(
                 JavaSparkContext.fromSparkContext(table.sparkSession().sparkContext());
         return training.onTable(table, job -> {
             Recipe recipe = job.read(spark, TableTraining.components(), "evaluation");
-            Evaluation.Subject subject = subject(recipe, new Storage(spark.hadoopConfiguration()));
+            Evaluation.Subject subject = subject(recipe, new Storage(HadoopSettings.of(spark)));
             SortedMap<String, Double> means = new TreeMap<>();
             Evaluation.run(spark, recipe, subject, Optional.empty(), Optional.empty(), stop)
                     .forEach((name, measurement) -> means.put(name, measurement.mean()));
@@ -52,7 +53,7 @@ public record TableEvaluation(
 
     /** Returns the tokens that the model's run has trained on, which TRL logs with each evaluation; 0 without a run. */
     public double trainedTokens(SparkSession spark) {
-        RunFolders runs = new RunFolders(new Storage(spark.sparkContext().hadoopConfiguration()));
+        RunFolders runs = new RunFolders(new Storage(HadoopSettings.of(spark)));
         return model == null || !runs.isRun(model)
                 ? 0
                 : StepMetrics.tokensSoFar(Reports.lines(runs.storage(), runs.open(model)), new WeightedSums());

@@ -36,6 +36,7 @@ import org.waggle.driver.resolve.EnvironmentSpec;
 import org.waggle.driver.resolve.LazySpark;
 import org.waggle.driver.resolve.RunResolutionContext;
 import org.waggle.driver.resolve.SamplerSpec;
+import org.waggle.driver.spark.HadoopSettings;
 import org.waggle.driver.spark.Transfers;
 import org.waggle.driver.spark.Versions;
 import org.waggle.driver.table.RowsWithColumns.Layout;
@@ -104,7 +105,7 @@ public record TableModel(String key, InferenceModel model, long writtenMillis) {
     }
 
     private static Storage storage(SparkSession spark) {
-        return new Storage(spark.sparkContext().hadoopConfiguration());
+        return new Storage(HadoopSettings.of(spark));
     }
 
     /**
@@ -293,7 +294,7 @@ public record TableModel(String key, InferenceModel model, long writtenMillis) {
 
     private static EpisodeRunner runner(SparkContext context, String spec) {
         RunResolutionContext resolution =
-                new RunResolutionContext(new Storage(context.hadoopConfiguration()), context.getConf());
+                new RunResolutionContext(new Storage(HadoopSettings.of(context)), context.getConf());
         // Never closed: the session is the caller's, and the rows are computed later.
         LazySpark spark = new LazySpark(() -> JavaSparkContext.fromSparkContext(context), line -> {});
         try {

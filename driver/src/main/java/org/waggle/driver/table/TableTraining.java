@@ -34,6 +34,7 @@ import org.waggle.driver.run.LengthChange;
 import org.waggle.driver.run.Reports;
 import org.waggle.driver.run.StepListener;
 import org.waggle.driver.run.TrainingRun;
+import org.waggle.driver.spark.HadoopSettings;
 import org.waggle.driver.spark.Versions;
 import org.waggle.driver.stage.StopSignal;
 import org.waggle.executor.BuiltinPlugin;
@@ -58,18 +59,18 @@ public record TableTraining(String recipe, List<String> overrides, String run) {
      * holds a run.
      */
     public static String free(SparkSession spark, String run) {
-        Storage storage = new Storage(spark.sparkContext().hadoopConfiguration());
+        Storage storage = new Storage(HadoopSettings.of(spark));
         return Storage.shown(new RunFolder(storage.qualified(run)).free(storage).root());
     }
 
     /** Returns a model's path for use in a recipe. If {@code source} is a run, returns the path of its final model. */
     public static String model(SparkSession spark, String source) {
-        return new RunFolders(new Storage(spark.sparkContext().hadoopConfiguration())).forRecipe(source);
+        return new RunFolders(new Storage(HadoopSettings.of(spark))).forRecipe(source);
     }
 
     /** Returns a run's report so far as HTML; empty before its first step has ended. */
     public static String page(SparkSession spark, String run) {
-        Storage storage = new Storage(spark.sparkContext().hadoopConfiguration());
+        Storage storage = new Storage(HadoopSettings.of(spark));
         RunFolder folder = new RunFolder(storage.qualified(run));
         List<MetricsLine> lines = Reports.lines(storage, folder);
         return lines.isEmpty() ? "" : Reports.page(storage, folder, lines);
@@ -133,7 +134,7 @@ public record TableTraining(String recipe, List<String> overrides, String run) {
     /** Trains on the task that the overrides name, with a listener that sees each step. */
     public String train(SparkSession spark, PrintStream out, StopSignal stop, StepListener listener) {
         JavaSparkContext context = JavaSparkContext.fromSparkContext(spark.sparkContext());
-        Storage storage = new Storage(context.hadoopConfiguration());
+        Storage storage = new Storage(HadoopSettings.of(context));
         Path root = storage.qualified(run);
         RunFolder.requireUnused(storage, root);
         ComponentRegistry components = components();
@@ -150,7 +151,7 @@ public record TableTraining(String recipe, List<String> overrides, String run) {
 
     /** Resolves and validates the recipe. */
     Recipe read(JavaSparkContext context, ComponentRegistry components, String name) {
-        Storage storage = new Storage(context.hadoopConfiguration());
+        Storage storage = new Storage(HadoopSettings.of(context));
         RunResolutionContext resolution = new RunResolutionContext(
                 storage, context.getConf(), () -> Hardware.ofExecutor(context).gpu());
         return new RecipeReader(components, resolution)
@@ -181,7 +182,7 @@ public record TableTraining(String recipe, List<String> overrides, String run) {
             StepListener listener) {
         Versions.requireSupported();
         JavaSparkContext context = JavaSparkContext.fromSparkContext(spark.sparkContext());
-        Storage storage = new Storage(context.hadoopConfiguration());
+        Storage storage = new Storage(HadoopSettings.of(context));
         RunFolder folder = RunFolder.open(storage, storage.qualified(run));
         Recipe stored = new RecipeReader(components())
                 .resumed(folder.recipe().toString(), new RunFolders(storage).recipe(run), overrides);

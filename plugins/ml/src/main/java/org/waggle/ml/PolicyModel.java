@@ -18,6 +18,7 @@ import org.slf4j.LoggerFactory;
 import org.waggle.common.failure.RunException;
 import org.waggle.common.storage.Storage;
 import org.waggle.driver.resolve.SamplerSpec;
+import org.waggle.driver.spark.HadoopSettings;
 import org.waggle.driver.table.RowSampling;
 import org.waggle.driver.table.TableModel;
 import org.waggle.driver.table.TrainedColumns;
@@ -71,7 +72,7 @@ public final class PolicyModel extends SamplingParams implements DefaultParamsWr
             public PolicyModel load(String path) {
                 return super.load(path)
                         .withoutCode(path)
-                        .readFrom(new Storage(sc().hadoopConfiguration()), new Path(path));
+                        .readFrom(new Storage(HadoopSettings.of(sc())), new Path(path));
             }
         };
     }
@@ -89,7 +90,7 @@ public final class PolicyModel extends SamplingParams implements DefaultParamsWr
      * @throws org.waggle.common.failure.RunException if there is no such model
      */
     public static PolicyModel open(SparkSession spark, String path, String uid) {
-        Storage storage = new Storage(spark.sparkContext().hadoopConfiguration());
+        Storage storage = new Storage(HadoopSettings.of(spark));
         Path root = storage.qualified(path);
         if (storage.exists(new Path(root, "stages")) && storage.exists(new Path(root, "metadata"))) {
             throw RunException.input("Cannot load %s as a model: it is a pipeline (use PipelineModel.load)", path);
@@ -198,7 +199,7 @@ public final class PolicyModel extends SamplingParams implements DefaultParamsWr
     public PolicyModel setSource(String value) {
         if (IN_PIPELINE.matcher(value).find()
                 && SparkSession.getDefaultSession().isDefined()) {
-            backUp(new Storage(SparkSession.active().sparkContext().hadoopConfiguration()), value);
+            backUp(new Storage(HadoopSettings.of(SparkSession.active())), value);
         }
         set(source, value);
         return this;

@@ -12,6 +12,7 @@ import org.waggle.common.failure.RunException;
 import org.waggle.common.recipe.AdapterRecipe.Lora;
 import org.waggle.common.recipe.Quantization;
 import org.waggle.common.storage.Storage;
+import org.waggle.driver.spark.HadoopSettings;
 import org.waggle.driver.table.InferenceHints;
 import org.waggle.driver.table.RunTables;
 import org.waggle.driver.table.TableModel;
@@ -197,6 +198,6 @@ final class PolicyModelWriter extends MLWriter {
     }
 
     private Storage storage() {
-        return new Storage(sc().hadoopConfiguration());
+        return new Storage(HadoopSettings.of(sc()));
     }
 }

@@ -10,6 +10,7 @@ import org.waggle.common.storage.Storage;
 import org.waggle.driver.dataset.Datasets;
 import org.waggle.driver.dataset.validation.RequiredColumns;
 import org.waggle.driver.resolve.LazySpark;
+import org.waggle.driver.spark.HadoopSettings;
 import org.waggle.executor.policy.ModelSpec;
 import org.waggle.executor.task.DerivedTask;
 import org.waggle.executor.task.RowTask;
@@ -40,7 +41,7 @@ public record TaskFiles(LazySpark spark) {
         if (!(DerivedTask.source(task) instanceof RowTask)) {
             return task;
         }
-        Storage storage = new Storage(spark.context().hadoopConfiguration());
+        Storage storage = new Storage(HadoopSettings.of(spark.context()));
         Path folder = snapshot.filter(stored -> Datasets.areAt(storage, stored)).orElseGet(() -> spark.folder("task"));
         return Datasets.opened(spark.context(), task, model, required, folder, System.err::println);
     }

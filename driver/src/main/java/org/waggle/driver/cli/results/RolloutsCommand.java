@@ -10,6 +10,7 @@ import org.waggle.common.failure.RunException;
 import org.waggle.common.storage.Storage;
 import org.waggle.driver.cli.option.SparkOptions;
 import org.waggle.driver.files.DriverFiles;
+import org.waggle.driver.spark.HadoopSettings;
 import org.waggle.driver.spark.SparkSessions;
 import org.waggle.driver.store.OutputTable;
 import org.waggle.driver.store.RolloutTable;
@@ -84,7 +85,7 @@ public final class RolloutsCommand implements Callable<Integer> {
     private int show(SparkSession session, String table) {
         try {
             DriverFiles files = DriverFiles.of(session);
-            Storage storage = new Storage(session.sparkContext().hadoopConfiguration());
+            Storage storage = new Storage(HadoopSettings.of(session));
             Path root = new Path(table);
             session.sql(new RolloutTable(storage, files.readable(root)).query()).createOrReplaceTempView("rollouts");
             session.sql(RolloutPairs.SQL).createOrReplaceTempView("rollout_pairs");

@@ -17,6 +17,7 @@ import org.waggle.driver.cli.option.RecipeText;
 import org.waggle.driver.cli.option.SparkOptions;
 import org.waggle.driver.recovery.ResumeHint;
 import org.waggle.driver.resolve.LazySpark;
+import org.waggle.driver.spark.HadoopSettings;
 import org.waggle.driver.stage.StopSignal;
 
 /**
@@ -91,7 +92,7 @@ record RunLifecycle<R>(Launcher<R> launcher, SparkOptions spark, Duration grace)
                 JavaSparkContext context = cluster.context()) {
             StopSignal stop = launcher.stopSignal(context);
             String summary = Termination.during(stop, grace, () -> {
-                try (Lease lease = takeLease.apply(new Storage(context.hadoopConfiguration()), folder.lease())) {
+                try (Lease lease = takeLease.apply(new Storage(HadoopSettings.of(context)), folder.lease())) {
                     prepareFolder.accept(context);
                     return launcher.run(context, recipe, folder, stop, lease);
                 }

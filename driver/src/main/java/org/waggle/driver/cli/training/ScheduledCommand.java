@@ -16,6 +16,7 @@ import org.waggle.driver.resolve.LazySpark;
 import org.waggle.driver.series.RecipeTexts;
 import org.waggle.driver.series.Series;
 import org.waggle.driver.series.SeriesResult;
+import org.waggle.driver.spark.HadoopSettings;
 import org.waggle.driver.stage.StopSignal;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -95,7 +96,7 @@ public final class ScheduledCommand implements Callable<Integer> {
                     folder,
                     read,
                     new RecipeTexts(
-                            file -> recipes.stored(new Storage(context.hadoopConfiguration()), file), recipes::write),
+                            file -> recipes.stored(new Storage(HadoopSettings.of(context)), file), recipes::write),
                     Launcher.console());
             SeriesResult outcome =
                     Termination.during(new StopSignal(runs::stop), grace, () -> next(context, runs, folder));
@@ -106,7 +107,7 @@ public final class ScheduledCommand implements Callable<Integer> {
     }
 
     private static SeriesResult next(JavaSparkContext context, Series runs, SeriesFolder folder) {
-        try (Lease held = RunLifecycle.awaitLease(new Storage(context.hadoopConfiguration()), folder.lease())) {
+        try (Lease held = RunLifecycle.awaitLease(new Storage(HadoopSettings.of(context)), folder.lease())) {
             return runs.next(Instant.now(), held, RunLifecycle::awaitLease);
         }
     }

@@ -23,6 +23,7 @@ import org.waggle.driver.resolve.LazySpark;
 import org.waggle.driver.run.ArmRuns;
 import org.waggle.driver.run.LengthChange;
 import org.waggle.driver.run.TrainingRun;
+import org.waggle.driver.spark.HadoopSettings;
 import org.waggle.driver.stage.StopSignal;
 
 /** Launches recipes that train models. */
@@ -149,7 +150,7 @@ final class TrainingLauncher implements Launcher<Recipe> {
         @Override
         public void create(JavaSparkContext context, Recipe recipe, RunFolder folder) {
             TrainingRun.prepare(context, recipe, folder.root(), recipes.write(recipe));
-            new Storage(context.hadoopConfiguration())
+            new Storage(HadoopSettings.of(context))
                     .replace(folder.rawRecipe(), given.text().getBytes(StandardCharsets.UTF_8));
         }
     }

@@ -24,6 +24,7 @@ import org.apache.spark.sql.types.StructType;
 import org.waggle.common.failure.RunException;
 import org.waggle.common.storage.Storage;
 import org.waggle.driver.dataset.schema.SizeLimit;
+import org.waggle.driver.spark.HadoopSettings;
 
 /** Reads from Parquet metadata what Spark does not report. */
 public record ParquetFiles(SparkSession spark, List<FileStatus> files) {
@@ -122,6 +123,6 @@ public record ParquetFiles(SparkSession spark, List<FileStatus> files) {
     }
 
     private Storage storage() {
-        return new Storage(spark.sparkContext().hadoopConfiguration());
+        return new Storage(HadoopSettings.of(spark));
     }
 }

@@ -41,6 +41,7 @@ import org.waggle.driver.dataset.validation.RowStatus;
 import org.waggle.driver.dataset.validation.RowValidator;
 import org.waggle.driver.dataset.validation.ValidatedRows;
 import org.waggle.driver.files.CountedParquet;
+import org.waggle.driver.spark.HadoopSettings;
 import org.waggle.driver.spark.Transfers;
 import org.waggle.executor.policy.ModelSpec;
 import org.waggle.executor.task.Dataset;
@@ -169,7 +170,7 @@ public record Snapshot(
     }
 
     Storage storage() {
-        return new Storage(spark.hadoopConfiguration());
+        return new Storage(HadoopSettings.of(spark));
     }
 
     private DataOrigins origins() {
@@ -288,7 +289,7 @@ public record Snapshot(
     }
 
     private SerializableStorage hadoop() {
-        return new SerializableStorage(spark.hadoopConfiguration());
+        return new SerializableStorage(HadoopSettings.of(spark));
     }
 
     SparkSession session() {

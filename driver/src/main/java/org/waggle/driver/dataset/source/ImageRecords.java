@@ -18,6 +18,7 @@ import org.apache.spark.sql.SparkSession;
 import org.waggle.common.failure.RunException;
 import org.waggle.common.storage.Storage;
 import org.waggle.driver.dataset.reader.FileRecords;
+import org.waggle.driver.spark.HadoopSettings;
 import org.waggle.driver.spark.Transfers;
 import org.waggle.executor.model.ModelHost;
 import org.waggle.executor.task.Dataset;
@@ -36,7 +37,7 @@ record ImageRecords(String promptColumn) implements FlatMapFunction<List<ImageRo
     /** Returns the rows of the given files, which are in the dataset's folder or its held-out folder. */
     static org.apache.spark.sql.Dataset<Row> rows(SparkSession spark, Dataset settings, List<FileStatus> files) {
         JavaSparkContext context = JavaSparkContext.fromSparkContext(spark.sparkContext());
-        List<ImageRow> rows = listed(new Storage(context.hadoopConfiguration()), settings, files);
+        List<ImageRow> rows = listed(new Storage(HadoopSettings.of(context)), settings, files);
         int size = Math.min(MAX_TASK_ROWS, rows.size() / context.defaultParallelism() + 1);
         List<List<ImageRow>> tasks = IntStream.iterate(0, i -> i < rows.size(), i -> i + size)
                 .mapToObj(i -> List.copyOf(rows.subList(i, Math.min(rows.size(), i + size))))

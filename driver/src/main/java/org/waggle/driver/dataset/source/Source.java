@@ -39,6 +39,7 @@ import org.waggle.driver.dataset.schema.BadRow;
 import org.waggle.driver.dataset.schema.ColumnPath;
 import org.waggle.driver.files.DriverFiles;
 import org.waggle.driver.files.SharedPaths;
+import org.waggle.driver.spark.HadoopSettings;
 import org.waggle.executor.task.DataFormat;
 import org.waggle.executor.task.Dataset;
 import org.waggle.executor.task.RowTask;
@@ -125,10 +126,7 @@ public record Source(org.apache.spark.sql.Dataset<Row> rows, RowDecoder decoder,
                 spark.sessionState().conf().filesMaxPartitionBytes(),
                 spark.sparkContext().defaultParallelism());
         FileRecords records = new FileRecords(
-                settings.format(),
-                required(settings),
-                new SerializableStorage(spark.sparkContext().hadoopConfiguration()),
-                tasks);
+                settings.format(), required(settings), new SerializableStorage(HadoopSettings.of(spark)), tasks);
         return new Source(
                 spark.range(0, tasks.size(), 1, Math.max(tasks.size(), 1))
                         .mapPartitions(records, Encoders.row(FileRecords.SCHEMA)),

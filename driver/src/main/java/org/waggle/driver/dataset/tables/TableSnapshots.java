@@ -24,6 +24,7 @@ import org.waggle.common.storage.SqliteFiles;
 import org.waggle.common.storage.Storage;
 import org.waggle.driver.files.CountedParquet;
 import org.waggle.driver.files.DriverFiles;
+import org.waggle.driver.spark.HadoopSettings;
 
 /** Copies the tables and SQLite files of {@link TableReader}s, and binds the components to the copies. */
 public final class TableSnapshots {
@@ -44,7 +45,7 @@ public final class TableSnapshots {
      * @param log receives a line for each table
      */
     public TableSnapshots(JavaSparkContext spark, Path folder, Optional<Path> stored, Consumer<String> log) {
-        this(spark.hadoopConfiguration(), () -> folder, true, stored.map(new DriverFiles(spark)::readable), log);
+        this(HadoopSettings.of(spark), () -> folder, true, stored.map(new DriverFiles(spark)::readable), log);
     }
 
     private TableSnapshots(

@@ -27,6 +27,7 @@ import org.waggle.driver.dataset.source.DataOrigins;
 import org.waggle.driver.dataset.source.Source;
 import org.waggle.driver.dataset.validation.RequiredColumns;
 import org.waggle.driver.files.DriverFiles;
+import org.waggle.driver.spark.HadoopSettings;
 import org.waggle.executor.task.RowTask;
 
 /**
@@ -65,7 +66,7 @@ public record Curation(RowTask data, Criteria criteria, boolean flips, Path out)
      * @throws RunException if the output folder is not empty, a row is invalid, or no pair could be scored
      */
     public CurationSummary run(JavaSparkContext spark, int timeoutSeconds) {
-        Storage storage = new Storage(spark.hadoopConfiguration());
+        Storage storage = new Storage(HadoopSettings.of(spark));
         if (!storage.list(out).isEmpty()) {
             throw RunException.input(
                     "Cannot write to %s: it is not empty (remove it, or choose another --out)", Storage.shown(out));
@@ -75,7 +76,7 @@ public record Curation(RowTask data, Criteria criteria, boolean flips, Path out)
         try {
             Dataset<Row> scored = scored(spark, rewards).persist(StorageLevel.DISK_ONLY());
             try (DriverFiles.Writable folder = new DriverFiles(spark).writable(out)) {
-                CurationSummary summary = written(scored, new Storage(spark.hadoopConfiguration()), folder.path());
+                CurationSummary summary = written(scored, new Storage(HadoopSettings.of(spark)), folder.path());
                 storage.replace(new Path(out, SUMMARY), summary.json().getBytes(UTF_8));
                 return summary;
             } finally {
@@ -92,7 +93,7 @@ public record Curation(RowTask data, Criteria criteria, boolean flips, Path out)
      */
     private Dataset<Row> scored(JavaSparkContext spark, CurationRewards rewards) {
         SparkSession session = SparkSession.builder().getOrCreate();
-        Storage storage = new Storage(spark.hadoopConfiguration());
+        Storage storage = new Storage(HadoopSettings.of(spark));
         RequiredColumns required = RequiredColumns.of(data, rewards.channels());
         boolean isTyped = required.consumers().selection() == Source.Selection.ALL_TYPED;
         Source source = Source.open(
@@ -105,7 +106,7 @@ public record Curation(RowTask data, Criteria criteria, boolean flips, Path out)
                 source.decoder(),
                 required,
                 rewards.readConversations(),
-                new SerializableStorage(spark.hadoopConfiguration()));
+                new SerializableStorage(HadoopSettings.of(spark)));
         Dataset<Row> read = source.rows().mapPartitions(reader, Encoders.row(Rows.READ));
         return read.withColumn(POSITION, monotonically_increasing_id())
                 .repartitionByRange(

@@ -10,6 +10,7 @@ import org.waggle.common.recipe.PromptRecipe;
 import org.waggle.common.spi.Reward;
 import org.waggle.common.storage.Storage;
 import org.waggle.driver.files.ClusterResources;
+import org.waggle.driver.spark.HadoopSettings;
 import org.waggle.executor.inference.ComponentModels;
 import org.waggle.executor.model.Model;
 import org.waggle.executor.score.ScoreWorker;
@@ -27,7 +28,7 @@ record CurationRewards(List<ScoreWorker> workers, List<Model> models) {
      * @throws org.waggle.common.failure.RunException if one is missing or does not fit its reward
      */
     static CurationRewards of(Criteria criteria, JavaSparkContext spark, int timeoutSeconds) {
-        Storage storage = new Storage(spark.hadoopConfiguration());
+        Storage storage = new Storage(HadoopSettings.of(spark));
         List<Model> models = criteria.rewards().stream()
                 .flatMap(recipe -> new ComponentModels(recipe).validated(storage).stream())
                 .toList();
