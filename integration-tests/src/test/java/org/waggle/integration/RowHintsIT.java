@@ -107,6 +107,15 @@ class RowHintsIT {
     }
 
     @Test
+    void listsOfAnswersAndCompletionsAreReported() throws IOException {
+        String task = file("a.jsonl", "{'question':'Hi','answer':['Ho','Hey']}");
+        assertThat(shown(task, "sft, " + GRPO, "rewards.r=exact-match"))
+                .contains("hint: column 'answer' lists several answers", "with completion: answer.0");
+        assertThat(shown(file("b.jsonl", "{'instruction':'Hi','output':['Ho','No']}"), "sft"))
+                .contains("hint: the texts listed in column 'output' are trained as the lines of one completion");
+    }
+
+    @Test
     void aSecondEosTokenIsReported() throws IOException {
         String row = "{'prompt':'" + RENDERED + "','completion':'No<|im_end|>%s'}";
         assertThat(shown(file("a.jsonl", row.formatted("\\n")), "sft"))

@@ -65,25 +65,30 @@ public record Numeric(
 
     @Override
     public void validate(Problem problem) {
-        answer(problem);
+        AcceptedAnswers.of(problem.answer()).forEach(answer -> number(answer, problem));
     }
 
-    private static BigDecimal answer(Problem problem) {
-        return parse(problem.answer())
+    private static BigDecimal number(String answer, Problem problem) {
+        return parse(answer)
                 .orElseThrow(() -> RunException.input(
                         "Invalid answer: '%s' of problem %s (must be a decimal number: the reward numeric compares numbers)",
-                        problem.answer(), problem.id()));
+                        answer, problem.id()));
     }
 
     @Override
     public double score(Problem problem, Completion completion) {
-        BigDecimal answer = answer(problem);
         Optional<BigDecimal> guess = parse(reading == Reading.WHOLE ? completion.text() : last(completion.text()));
-        return guess.map(number -> score(number.subtract(answer).abs().doubleValue(), Math.abs(answer.doubleValue())))
-                .orElse(0.0);
+        return AcceptedAnswers.of(problem.answer()).stream()
+                .map(answer -> number(answer, problem))
+                .mapToDouble(
+                        answer -> guess.map(number -> score(number, answer)).orElse(0.0))
+                .max()
+                .orElseThrow();
     }
 
-    private double score(double distance, double size) {
+    private double score(BigDecimal guess, BigDecimal answer) {
+        double distance = guess.subtract(answer).abs().doubleValue();
+        double size = Math.abs(answer.doubleValue());
         if (distance <= tolerance) {
             return 1;
         }

@@ -24,6 +24,13 @@ enum RowHint {
             + " remove them, or give the column the feature Json())"),
     STRUCT_ARGUMENTS("tool call arguments are a struct, so all calls have the key order and number types of the table's"
             + " schema, as in %s (to keep those of each call, store the arguments as JSON text)"),
+    SEVERAL_ANSWERS("column '%s' lists several answers, and the rewards math, numeric and exact-match accept any one"
+            + " (to require all, join them into one text, or set exact-match's whole-list)"),
+    LIST_TRAINED("the list in column '%1$s' is trained as text, with its brackets and quotes (for its first item, set"
+            + " task.columns with completion: %1$s.0)"),
+    LIST_JOINED(
+            "the texts listed in column '%1$s' are trained as the lines of one completion (if they are alternatives,"
+                    + " set task.columns with completion: %1$s.0, or for pairs chosen: %1$s.0 and rejected: %1$s.1)"),
     TRAINED_ANYWAY("rows are trained as TRL trains them, despite this: %s"),
     REPEATED_EOS("a completion has whitespace after its final %s, so that token is appended and trained a second time,"
             + " as in TRL (remove the whitespace)");

@@ -17,6 +17,7 @@ import org.waggle.driver.dataset.schema.RowValues;
 import org.waggle.executor.policy.ModelSpec;
 import org.waggle.executor.policy.TokenizerCache;
 import org.waggle.executor.prompt.PromptInspection;
+import org.waggle.executor.reward.AcceptedAnswers;
 import org.waggle.executor.task.RowTask;
 import org.waggle.executor.task.Table;
 import org.waggle.executor.tokenizer.ReservedExtra;
@@ -57,7 +58,24 @@ record RowInspection(RowTask settings, RequiredColumns required, ModelSpec model
             found.remove(RowHint.TEXT_TEMPLATED);
             found.put(RowHint.MESSAGES_AS_TEXT, settings.columns().getOrDefault(RowTask.PROMPT, RowTask.PROMPT));
         }
+        inspectLists(problem, found);
         return found;
+    }
+
+    private void inspectLists(Problem problem, Map<RowHint, String> found) {
+        int answers = AcceptedAnswers.listed(problem.answer()).size();
+        String column = settings.columns().getOrDefault(RowTask.ANSWER, RowTask.ANSWER);
+        if (answers > 1 && !required.consumers().train().rewards().isEmpty()) {
+            found.put(RowHint.SEVERAL_ANSWERS, column);
+        }
+        if (answers > 0 && required.reply() && !problem.extra().containsKey(RowTask.COMPLETION)) {
+            found.put(RowHint.LIST_TRAINED, column);
+        }
+        if (required.reply()
+                && !settings.hasLabels()
+                && ReservedExtra.json(problem, ReservedExtra.STEPS).size() > 1) {
+            found.put(RowHint.LIST_JOINED, settings.columns().getOrDefault(RowTask.COMPLETION, RowTask.COMPLETION));
+        }
     }
 
     /**

@@ -6,6 +6,7 @@ import org.waggle.common.data.Completion;
 import org.waggle.common.data.Doc;
 import org.waggle.common.data.Problem;
 import org.waggle.common.spi.CompletionReward;
+import org.waggle.executor.reward.AcceptedAnswers;
 
 /**
  * Scores 1 if the completion's final answer is mathematically equivalent to the ground truth, else 0. Supports numbers,
@@ -25,12 +26,16 @@ public record MathAnswer() implements CompletionReward {
 
     @Override
     public double score(Problem problem, Completion completion) {
-        String reference = AnswerFinder.answering(problem.answerFor("math"));
         String answer = AnswerFinder.answering(completion.text());
-        boolean isRight = isVerbatim(reference, answer)
+        boolean isRight = AcceptedAnswers.of(problem.answerFor("math")).stream()
+                .anyMatch(reference -> matches(AnswerFinder.answering(reference), answer));
+        return isRight ? 1 : 0;
+    }
+
+    private static boolean matches(String reference, String answer) {
+        return isVerbatim(reference, answer)
                 || (!areTurned(reference, answer)
                         && Equivalence.agree(AnswerFinder.find(reference), AnswerFinder.find(answer)));
-        return isRight ? 1 : 0;
     }
 
     /**
