@@ -173,7 +173,7 @@ final class Completions {
      * Returns the number of messages in the longest common prefix that is followed by an assistant turn in both
      * conversations.
      */
-    private static int sharedLength(List<JsonNode> chosen, List<JsonNode> rejected) {
+    static int sharedLength(List<JsonNode> chosen, List<JsonNode> rejected) {
         int shared = 0;
         for (int i = 1;
                 i < Math.min(chosen.size(), rejected.size())

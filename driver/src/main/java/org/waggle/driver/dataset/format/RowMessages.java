@@ -32,7 +32,12 @@ public final class RowMessages {
 
     /** Returns a copy of the conversation in a column: at least one message, each with a role. */
     public static ArrayNode of(JsonNode row, String column) throws BadRow {
-        ArrayNode messages = list(RowValues.present(row, column), column);
+        return conversation(RowValues.present(row, column), column);
+    }
+
+    /** Like {@link #of}, for the value of the column. */
+    static ArrayNode conversation(JsonNode value, String column) throws BadRow {
+        ArrayNode messages = list(value, column);
         if (messages.isEmpty()) {
             throw new BadRow("column '%s' is empty", column);
         }

@@ -35,11 +35,14 @@ record Stepwise() implements DatasetFormat {
         // Text is parsed only beside a list of labels: an ordinary completion may be JSON too.
         JsonNode value =
                 RowValues.parsed(row.value(RowTask.LABEL)).isArray() ? RowValues.parsed(completion) : completion;
-        return value instanceof ArrayNode list
-                        && !list.isEmpty()
-                        && Json.elements(list).allMatch(JsonNode::isTextual)
-                        && !RowValues.parsed(list.get(0)).has(RowMessages.ROLE)
-                ? Optional.of(list)
-                : Optional.empty();
+        return areSteps(value) ? Optional.of((ArrayNode) value) : Optional.empty();
+    }
+
+    /** Returns whether a value is a non-empty list of texts other than messages as JSON. */
+    static boolean areSteps(JsonNode value) {
+        return value.isArray()
+                && !value.isEmpty()
+                && Json.elements(value).allMatch(JsonNode::isTextual)
+                && !RowValues.parsed(value.get(0)).has(RowMessages.ROLE);
     }
 }

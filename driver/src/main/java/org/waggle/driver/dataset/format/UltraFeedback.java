@@ -14,7 +14,7 @@ import org.waggle.executor.task.RowTask;
 
 /**
  * UltraFeedback. The binarized form repeats the chosen conversation in {@code messages}, for SFT. The original has a
- * list of rated {@code completions}, of which the best and the worst make the pair.
+ * list of rated {@code completions}, of which the best and the worst make the pair, unless the rows have one.
  */
 record UltraFeedback() implements DatasetFormat {
     private static final String RESPONSE = "response";
@@ -27,8 +27,11 @@ record UltraFeedback() implements DatasetFormat {
 
     @Override
     public void assign(Roles roles) {
+        boolean isBinarized =
+                roles.schema().hasValues(RowTask.CHOSEN) && roles.schema().hasValues(RowTask.REJECTED);
         roles.free("completions")
                 .filter(column -> roles.schema().sample(column).path(0).has(RESPONSE))
+                .filter(column -> !isBinarized)
                 .ifPresent(column -> {
                     roles.columns().put(RowTask.CHOSEN, column);
                     roles.columns().put(RowTask.REJECTED, column);

@@ -6,7 +6,10 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.cfg.JsonNodeFeature;
 import com.fasterxml.jackson.databind.json.JsonMapper;
+import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.MissingNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import com.fasterxml.jackson.databind.node.TextNode;
 import java.text.Normalizer;
 import java.util.Collection;
 import java.util.List;
@@ -98,6 +101,27 @@ public final class ColumnPath {
             rest = step.get().rest();
         }
         return value;
+    }
+
+    /**
+     * Replaces the value at a path, in place. JSON text on the way stays text.
+     *
+     * @param parent a row, or a list or object inside one, that has the path
+     */
+    public static void replace(JsonNode parent, String name, JsonNode value) throws BadRow {
+        Step step = (parent.isArray() ? item(name) : step(RowValues.names(parent), name)).orElseThrow();
+        JsonNode replacement = value;
+        if (!step.rest().isEmpty()) {
+            JsonNode child = value(parent, step.column());
+            JsonNode opened = opened(child);
+            replace(opened, step.rest(), value);
+            replacement = child.isTextual() ? new TextNode(opened.toString()) : opened;
+        }
+        if (parent instanceof ArrayNode list) {
+            list.set(Integer.parseInt(step.column()), replacement);
+        } else {
+            ((ObjectNode) parent).set(step.column(), replacement);
+        }
     }
 
     /** Returns the error for a path that the row lacks, listing what the row has instead. */

@@ -13,6 +13,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
@@ -80,6 +81,9 @@ class DatasetFormatsTest {
         {'chosen':'~~Human: q~~Assistant: a~~Human: r~~Assistant: that','rejected':'~~Human: q~~Assistant: a~~Human: r~~Assistant: this'} | hh-rlhf, implicit prompt | [U(q),A(a),U(r)] | {chosen=that, rejected=this}
         {'prompt':'~~Human: q~~Assistant:','chosen':' a','rejected':' b'} | hh-rlhf | [U(q)] | {chosen=a, rejected=b}
         {'prompt':'q','chosen':[U(q),A(a)],'rejected':[U(q),A(b)],'messages':[U(q),A(a)],'score_chosen':8} | UltraFeedback, conversational | [U(q)] | {chosen=a, completion=a, rejected=b}
+        {'chosen':'a','rejected':[S(s),U(q),A(b)],'messages':[S(s),U(q),A(a)]} | preference, conversational | [S(s),U(q)] | {chosen=a, completion=a, rejected=b}
+        {'prompt':'q','chosen':[U(q),A(a)],'rejected':[U(q),A(b)],'response':'a'} | preference, conversational | q | {chosen=a, completion=a, rejected=b}
+        {'prompt':'q','chosen':'a','rejected':'b','response':'c'} | preference | q | {chosen=a, completion=c, rejected=b}
         {'instruction':'q','completions':[{'response':'m','overall_score':5},{'response':'b','overall_score':2},{'response':'a','overall_score':9}]} | UltraFeedback | q | {chosen=a, rejected=b}
         """)
     void eachFormatIsRecognisedAndConverted(String text, String format, String prompt, String extra) throws Exception {
@@ -96,6 +100,29 @@ class DatasetFormatsTest {
                                 ? row("{'messages':" + prompt + "}").toString()
                                 : prompt);
         assertThat(problem.extra().toString().replace('\n', '~')).isEqualTo(extra);
+        if (problem.extra().containsKey("chosen")) {
+            assertFlips((ObjectNode) row, problem);
+        }
+    }
+
+    private static void assertFlips(ObjectNode row, Problem original) throws BadRow {
+        PairColumns pair = new PairColumns(roles(row));
+        pair.binarize(row);
+        pair.flip(row);
+        Map<String, String> expected = new TreeMap<>(original.extra());
+        expected.put("rejected", expected.put("chosen", expected.get("rejected")));
+        expected.replace("completion", expected.get("rejected"), expected.get("chosen"));
+        assertThat(roles(row)).isEqualTo(pair.roles());
+        assertThat(problem(row).id()).isEqualTo(original.id());
+        assertThat(problem(row).extra()).isEqualTo(expected);
+    }
+
+    @Test
+    void aNestedPairIsFlippedWhereItIs() throws Exception {
+        ObjectNode row = ((ObjectNode) row("{'Good':{'texts':['x','a']}}")).put("bad", "{\"text\":\"b\"}");
+        new PairColumns(Map.of("chosen", "good.texts.1", "rejected", "bad.text")).flip(row);
+        assertThat(row.get("Good")).isEqualTo(row("{'texts':['x','b']}"));
+        assertThat(row.get("bad").textValue()).isEqualTo("{\"text\":\"a\"}");
     }
 
     @ParameterizedTest

@@ -22,6 +22,7 @@ import org.waggle.common.failure.RunException;
 import org.waggle.common.storage.SerializableStorage;
 import org.waggle.common.storage.Storage;
 import org.waggle.curation.preference.CurationSummary.Count;
+import org.waggle.driver.dataset.format.PairColumns;
 import org.waggle.driver.dataset.reader.ReadFailure;
 import org.waggle.driver.dataset.source.DataOrigins;
 import org.waggle.driver.dataset.source.Source;
@@ -42,20 +43,11 @@ public record Curation(RowTask data, Criteria criteria, boolean flips, Path out)
     private static final String SUMMARY = "summary.json";
     private static final String POSITION = "position";
 
-    /** Validates that the data has pairs that can be flipped. */
+    /** Validates that the data has pairs. */
     public Curation {
         if (!data.hasPreferences()) {
             throw RunException.input(
                     "Cannot curate data %s: it has no preference pairs (columns chosen and rejected)", data.path());
-        }
-        List<String> sides = List.of(
-                data.columns().getOrDefault(RowTask.CHOSEN, ""), data.columns().getOrDefault(RowTask.REJECTED, ""));
-        if (flips
-                && (sides.get(0).equals(sides.get(1)) || String.join("", sides).contains("."))) {
-            throw RunException.input(
-                    "Cannot flip pairs of data %s: chosen and rejected are %s (must be two top-level columns; or set"
-                            + " --no-flip)",
-                    data.path(), sides);
         }
     }
 
@@ -118,7 +110,11 @@ public record Curation(RowTask data, Criteria criteria, boolean flips, Path out)
     private CurationSummary written(Dataset<Row> scored, Storage storage, Path folder) {
         Rule rule = rule(scored);
         PairWriter writer = new PairWriter(
-                rule, data.columns(), flips, folder.toString(), new SerializableStorage(storage.configuration()));
+                rule,
+                new PairColumns(data.columns()),
+                flips,
+                folder.toString(),
+                new SerializableStorage(storage.configuration()));
         storage.makeFolder(new Path(out, PairWriter.KEPT));
         storage.makeFolder(new Path(out, PairWriter.DROPPED));
         List<Count> counts = scored.mapPartitions(writer, Encoders.row(PairWriter.COUNTS)).collectAsList().stream()
@@ -169,7 +165,7 @@ public record Curation(RowTask data, Criteria criteria, boolean flips, Path out)
     }
 
     private Map<String, String> columns() {
-        Map<String, String> columns = new TreeMap<>(data.columns());
+        Map<String, String> columns = new TreeMap<>(new PairColumns(data.columns()).roles());
         if (criteria instanceof Criteria.Strength) {
             List.of(RowTask.PROBABILITY, RowTask.MARGIN)
                     .forEach(role -> columns.put(role, PairWriter.COLUMN + "." + role));

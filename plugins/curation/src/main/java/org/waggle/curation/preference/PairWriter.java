@@ -22,20 +22,17 @@ import org.apache.spark.sql.types.StructType;
 import org.waggle.common.storage.SerializableStorage;
 import org.waggle.common.storage.Storage;
 import org.waggle.curation.preference.Decision.Action;
+import org.waggle.driver.dataset.format.PairColumns;
 import org.waggle.driver.dataset.schema.BadRow;
-import org.waggle.driver.dataset.schema.ColumnPath;
-import org.waggle.driver.dataset.schema.RowValues;
-import org.waggle.executor.task.RowTask;
 
 /**
  * Decides on the {@link Rows#SCORED} rows of a partition, and writes each to its file of kept or of dropped rows, with
  * the decision in the column {@link #COLUMN}. A retried task replaces both files.
  *
- * @param columns the dataset's column of each role
  * @param flips whether a contradicted pair is flipped, and not dropped
  * @param folder the output folder
  */
-record PairWriter(Rule rule, Map<String, String> columns, boolean flips, String folder, SerializableStorage hadoop)
+record PairWriter(Rule rule, PairColumns columns, boolean flips, String folder, SerializableStorage hadoop)
         implements MapPartitionsFunction<Row, Row> {
     static final String COLUMN = "curation";
     static final String KEPT = "kept";
@@ -77,8 +74,8 @@ record PairWriter(Rule rule, Map<String, String> columns, boolean flips, String 
     private Decision write(Row scored, Writer kept, Writer dropped) throws IOException {
         Decision decision = decide(scored);
         ObjectNode row = Rows.parse(scored.getAs(Rows.COLUMNS));
-        if (decision.action() == Action.FLIPPED) {
-            flip(row);
+        if (scored.<Boolean>getAs(Rows.VALID)) {
+            relabel(row, decision);
         }
         ObjectNode audit =
                 row.putObject(COLUMN).put("action", decision.action().label()).put("reason", decision.reason());
@@ -105,18 +102,12 @@ record PairWriter(Rule rule, Map<String, String> columns, boolean flips, String 
         return flips ? decision : decision.withoutFlip();
     }
 
-    private void flip(ObjectNode row) {
-        String chosen = name(row, RowTask.CHOSEN);
-        String rejected = name(row, RowTask.REJECTED);
-        row.set(rejected, row.replace(chosen, row.get(rejected)));
-    }
-
-    /** Returns the name of a role's column as this row spells it, which may differ in case. */
-    private String name(ObjectNode row, String role) {
+    private void relabel(ObjectNode row, Decision decision) {
         try {
-            return ColumnPath.step(RowValues.names(row), columns.getOrDefault(role, role))
-                    .orElseThrow()
-                    .column();
+            columns.binarize(row);
+            if (decision.action() == Action.FLIPPED) {
+                columns.flip(row);
+            }
         } catch (BadRow e) {
             throw new IllegalStateException("A validated row is invalid", e);
         }
