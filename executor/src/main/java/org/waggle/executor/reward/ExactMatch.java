@@ -13,10 +13,10 @@ import org.waggle.common.spi.CompletionReward;
 public record ExactMatch(
         @Later
         @Default("false")
-        @Doc("Whether a ground truth that is a list of strings must be written whole. Otherwise any item also matches.")
-        boolean wholeList)
+        @Doc("Whether any item of a ground truth that is a list of strings matches, and not only the whole list.")
+        boolean anyListed)
         implements CompletionReward {
-    /** Accepts any of the {@link AcceptedAnswers}. */
+    /** Requires the whole ground truth. */
     public ExactMatch() {
         this(false);
     }
@@ -31,7 +31,7 @@ public record ExactMatch(
         String answer = problem.answerFor("exact-match").strip();
         String text = completion.text().strip();
         return text.equals(answer)
-                        || (!wholeList && AcceptedAnswers.listed(answer).contains(text))
+                        || (anyListed && AcceptedAnswers.listed(answer).contains(text))
                 ? 1
                 : 0;
     }

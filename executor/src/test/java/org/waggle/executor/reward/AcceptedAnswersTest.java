@@ -25,7 +25,7 @@ class AcceptedAnswersTest {
     @ParameterizedTest
     @ValueSource(strings = {"[\"12\",\"15\"]", " ['12', ' 15', '']"})
     void everyVerifierAcceptsAnyListedAnswer(String answer) {
-        for (Reward reward : List.of(new ExactMatch(), new MathAnswer(), NUMERIC)) {
+        for (Reward reward : List.of(new ExactMatch(true), new MathAnswer(), NUMERIC)) {
             assertThat(scores(reward, answer, "12", "15", "13", "")).containsExactly(1, 1, 0, 0);
         }
     }
@@ -44,10 +44,10 @@ class AcceptedAnswersTest {
     }
 
     @Test
-    void exactMatchCanRequireTheListItself() {
+    void exactMatchRequiresTheListItselfByDefault() {
         String list = "[\"ash\",\"oak\"]";
-        assertThat(scores(new ExactMatch(), list, list, "ash")).containsExactly(1, 1);
-        assertThat(scores(new ExactMatch(true), list, list, "ash")).containsExactly(1, 0);
+        assertThat(scores(new ExactMatch(), list, list, "ash")).containsExactly(1, 0);
+        assertThat(scores(new ExactMatch(true), list, list, "ash")).containsExactly(1, 1);
     }
 
     @Test

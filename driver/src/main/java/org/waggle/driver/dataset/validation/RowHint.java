@@ -24,8 +24,8 @@ enum RowHint {
             + " remove them, or give the column the feature Json())"),
     STRUCT_ARGUMENTS("tool call arguments are a struct, so all calls have the key order and number types of the table's"
             + " schema, as in %s (to keep those of each call, store the arguments as JSON text)"),
-    SEVERAL_ANSWERS("column '%s' lists several answers, and the rewards math, numeric and exact-match accept any one"
-            + " (to require all, join them into one text, or set exact-match's whole-list)"),
+    SEVERAL_ANSWERS("column '%s' lists several answers: math and numeric accept any one (to require all, join them into"
+            + " one text), but exact-match requires the list itself (for any one, set its any-listed: true)"),
     LIST_TRAINED("the list in column '%1$s' is trained as text, with its brackets and quotes (for its first item, set"
             + " task.columns with completion: %1$s.0)"),
     LIST_JOINED(
