@@ -91,15 +91,28 @@ def _continued(row: Row, tokenizer: PreTrainedTokenizerFast) -> list[object]:
     return _view([[(token, False) for token in ids]], tokenizer, row)
 
 
+@intended("omitted-tool-calls")
+def _with_tools_as_text(row: Row, name: str) -> Row:
+    """Returns a row as TRL needs it for Phi-4-mini, whose template reads neither `tools` nor `tool_calls`."""
+    if "tools" not in row or not name.startswith("phi4_mini"):
+        return row
+    question, reply, *rest = row["messages"]
+    tools, calls = (
+        json.dumps([each["function"] for each in listed], ensure_ascii=False) for listed in (row["tools"], reply["tool_calls"])
+    )
+    system = row_cases.message("system", "You are a helpful assistant with some tools.") | {"tools": tools}
+    return {"messages": [system, question, row_cases.message("assistant", f"<|tool_call|>{calls}<|/tool_call|>"), *rest]}
+
+
 def _compare(waggle: Waggle, row: Row, name: str, expected: Callable[..., list[object]] = _expected) -> None:
     tokenizer = tokenizer_of(name)
     try:
-        wanted = expected(row, tokenizer)
+        wanted = expected(_with_tools_as_text(row, name), tokenizer)
     except TemplateError:
         with pytest.raises(Py4JJavaError, match="Cannot render"):
             waggle.of_row(row)
         return
-    if "tools" in row and _omits_tool_use(row, tokenizer):
+    if "tools" in _with_tools_as_text(row, name) and _omits_tool_use(row, tokenizer):
         with intended("omitted-tool-calls"), pytest.raises(Py4JJavaError, match="chat template leaves it out"):
             waggle.of_row(row)
         return
@@ -112,7 +125,7 @@ def _compare_exactly(waggle: Waggle, row: Row, name: str) -> None:
     with intended("assistant-mask-of-rewritten-templates"):
         has_mask = "messages" in row and name not in ("llama3_1_v2", "mistral_v2", "qwen3_6_v2", "qwen3_8_v2")
     for template in (None, get_training_chat_template(tokenizer)) if has_mask else (None,):
-        wanted = shown(by_trl(row, tokenizer, template), tokenizer)
+        wanted = shown(by_trl(_with_tools_as_text(row, name), tokenizer, template), tokenizer)
         found = shown(waggle.as_trl(row, assistant_only=bool(template)), tokenizer)
         assert list(map(_undated, found)) == list(map(_undated, wanted)), (name, row)
 

@@ -45,10 +45,18 @@ record ToolDialect(CallSyntax syntax, Source source, UnaryOperator<ObjectNode> r
     }
 
     /**
-     * Returns whether a chat is rewritten for this dialect: in an episode, or if the recipe selects the Hermes or Llama
-     * 3 format. Otherwise the template gets the chat as transformers would pass it.
+     * Returns whether a chat is rewritten for the template's dialect: in an episode, if the recipe selects the Hermes or
+     * Llama 3 format, or if the chat has tools and the template expects calls in the assistant's text. Otherwise the
+     * template gets the chat as transformers would pass it.
      */
-    static boolean appliesTo(ObjectNode chat, ToolFormat format) {
-        return chat.has(EpisodeFormat.PARSES_CALLS) || format == ToolFormat.HERMES || format == ToolFormat.LLAMA3_JSON;
+    static boolean appliesTo(ObjectNode chat, ToolFormat format, ChatTemplate template) {
+        return chat.has(EpisodeFormat.PARSES_CALLS)
+                || format == ToolFormat.HERMES
+                || format == ToolFormat.LLAMA3_JSON
+                || (hasTools(chat) && template.dialect(format).source() == Source.TEMPLATE_WITHOUT_CALLS);
+    }
+
+    private static boolean hasTools(ObjectNode chat) {
+        return !chat.path(OpenAiToolCalls.TOOLS).isEmpty() || !OpenAiToolCalls.functions(chat).isEmpty();
     }
 }

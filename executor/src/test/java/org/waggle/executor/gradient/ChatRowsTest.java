@@ -155,6 +155,19 @@ class ChatRowsTest {
     }
 
     @Test
+    void aTemplateThatExpectsCallsAsTextGetsThemInItsModelsSyntax() {
+        Problem problem = problem(CALL + "," + RESULT, Map.of());
+        String granite = "<|start_of_role|>{{ tools | tojson }}" + PLAIN;
+        String phi = "{{ messages[0].tools }}<|/tool|>" + PLAIN;
+        String calls = "<|tool_call|>[{'name': 'lamp', 'arguments': {'on': 1}}]";
+
+        assertThat(sft(prompts(granite), problem, "Ok.")).isEqualTo(calls + "$Ok.$");
+        assertThat(sft(prompts(phi), problem, "Ok.")).isEqualTo(calls + "<|/tool_call|>$Ok.$");
+        assertThat(prompts(phi).text(problem(TURN, Map.of()))).startsWith("[{\"name\": \"lamp\"}]<|/tool|>");
+        assertThat(prompts(phi, ToolFormat.TEMPLATE_JSON).text(problem(TURN, Map.of()))).startsWith("<|/tool|>");
+    }
+
+    @Test
     void aToolFormatWritesToolsIntoTheMessages() {
         Problem problem = problem(String.join(",", CALL, RESULT, RESULT), Map.of());
         Prompts hermes = prompts(PLAIN, ToolFormat.HERMES);
