@@ -125,7 +125,7 @@ def test_denoising_loss_on_a_dataset_with_an_image_column(name, column, pipeline
 
 
 @pytest.mark.parametrize("name", ["sd1", "sd3"])
-def test_peft_opens_the_adapter_and_agrees_with_its_export(name, pipelines, waggle, tmp_path):
+def test_peft_and_diffusers_open_the_adapter_and_agree_with_its_export(name, pipelines, waggle, tmp_path):
     model = {"path": str(pipelines(name)), "adapter": {"type": "lora", "rank": 2, "targets": ["to_q", "to_v", "to_out.0"]}}
     run = train(waggle, tmp_path, model, {"type": "prompts", "prompts": [PROMPT], "held-out": 0}, flow_grpo(2))
     waggle("export", run, "--out", tmp_path / "exported")
@@ -137,6 +137,12 @@ def test_peft_opens_the_adapter_and_agrees_with_its_export(name, pipelines, wagg
     waggle("export", run, "--out", tmp_path / "alone", "--adapter-only")
     for file in ("adapter_config.json", "adapter_model.safetensors"):
         assert (tmp_path / "alone" / file).read_bytes() == (run / "checkpoints/step-000002/policy" / file).read_bytes()
+    loaded = Reference(pipelines(name))
+    loaded.pipeline.load_lora_weights(tmp_path / "alone")
+    loaded.pipeline.fuse_lora()
+    loaded.pipeline.unload_lora_weights()
+    assert relative_error(flat(loaded) - flat(initial), flat(adapted) - flat(initial)) < 2e-3
+
     waggle("export", run, "--out", tmp_path / "half", "--dtype", "float16")
     waggle("export", tmp_path / "half", "--out", tmp_path / "kept", "--dtype", "base")
     assert json.loads((tmp_path / "kept/text_encoder/config.json").read_text())["dtype"] == "float16"

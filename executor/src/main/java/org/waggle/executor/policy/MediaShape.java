@@ -30,6 +30,16 @@ public interface MediaShape extends ModelShape {
      */
     record Frozen(List<Parameter> parameters, InitialWeights weights) {}
 
+    /**
+     * The file from which the model's own library loads a LoRA adapter. It has no alpha, so the update is B A.
+     *
+     * @param prefix precedes the name of each adapted module
+     */
+    record LoraFile(String name, String prefix) {}
+
+    /** Returns the file that an exported adapter has in addition to PEFT's. */
+    LoraFile loraFile();
+
     /** Returns the media type of the model's outputs. */
     String mediaType();
 

@@ -42,7 +42,7 @@ public record ModelExport(Storage storage, Path folder, ExportDtype dtype, Conte
     public enum Contents {
         /** A complete model, with any adapter merged into its dequantized base. */
         MERGED,
-        /** The adapter in PEFT's format, which names its base. */
+        /** The adapter in PEFT's format, which names its base; for a media model also in its library's format. */
         ADAPTER_ONLY
     }
 
@@ -73,6 +73,7 @@ public record ModelExport(Storage storage, Path folder, ExportDtype dtype, Conte
             settings.accept(new SavedSettings(storage, folder));
             if (contents == Contents.ADAPTER_ONLY) {
                 writeFiles(ModelFolder.small(model.spec()));
+                PipelineLora.of(model).ifPresent(lora -> lora.write(storage, folder, trained));
                 writeAdapter(model, trained);
                 return Optional.empty();
             }

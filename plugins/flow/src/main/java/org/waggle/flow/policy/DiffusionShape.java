@@ -53,6 +53,12 @@ public record DiffusionShape(Pipeline pipeline, double guidance, String negative
     }
 
     @Override
+    public LoraFile loraFile() {
+        String component = weightsFile().substring(0, weightsFile().indexOf('/') + 1);
+        return new LoraFile("pytorch_lora_weights.safetensors", component.replace('/', '.'));
+    }
+
+    @Override
     public SortedMap<String, Frozen> frozen() {
         SortedMap<String, Frozen> frozen = new TreeMap<>();
         pipeline.frozen()
