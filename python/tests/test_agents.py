@@ -154,6 +154,10 @@ def test_mistakes_stop_the_run_with_one_message(spark, policy, tmp_path):
         dropping.fit(QUESTIONS, tmp_path / "a")
     with pytest.raises(waggle.Error, match=r"(?s)failed: AttributeError.*\nTraceback .*\n +return f\"Day "):
         waggle.Grpo(model=policy, environment_factory=Shop, **SMALL).fit([{"day": 1}], tmp_path / "b")
+    rows = [{"day": datetime.date(2026, 1, day), "environment": "shpo" if day == 17 else "shop"} for day in range(1, 31)]
+    with pytest.raises(waggle.Error, match="the row's environment is 'shpo'"):
+        waggle.Grpo(model=policy, environment_factory={"shop": Shop}, **SMALL).fit(rows, tmp_path / "c")
+    assert not (tmp_path / "c/recipe.yaml").exists()
     with pytest.raises(TypeError, match="Invalid environment_factory: a Shop"):
         waggle.Grpo(environment_factory=Shop())
 

@@ -77,7 +77,7 @@ public final class DataCheck implements AutoCloseable {
             RunRules.of(model).validatePythonRewards(part);
             if (EnvironmentCheck.appliesTo(part)) {
                 new EnvironmentCheck(part, environment.orElseThrow(), model)
-                        .hints()
+                        .beforeNewRun()
                         .forEach(hint -> log.accept("hint: " + hint));
             }
             for (PhaseRecipe phase : part.phases()) {

@@ -5,6 +5,9 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
+import org.waggle.executor.environment.PythonEnvironment;
+import org.waggle.driver.dataset.snapshot.SnapshotTask;
+import org.waggle.common.recipe.FailedReward;
 import org.waggle.common.data.Chat;
 import org.waggle.common.data.Problem;
 import org.waggle.common.data.SamplingSettings;
@@ -88,6 +91,22 @@ public record EnvironmentCheck(Recipe recipe, Guarded<Environment> environment, 
                                 : "Invalid name of the reward environment: %s (the environment returns %s)"
                                         .formatted(name, String.join(", ", known)))
                         .map(message -> new DeferredRecipeError("rewards", message)));
+    }
+
+    /**
+     * As {@link #hints}, and also opens the dataset's rows that seem to select an unknown environment, unless failed
+     * episodes are dropped.
+     *
+     * @throws RunException if an episode cannot be opened
+     */
+    public List<String> beforeNewRun() {
+        List<String> hints = hints();
+        if (recipe.failedRewards() == FailedReward.STOP && recipe.task() instanceof SnapshotTask task) {
+            Seed seed = new Seed(recipe.seed());
+            PythonEnvironment.withUnknownFactory(environment.component(), task.problems())
+                    .forEach(row -> Openings.of(environment, row, seed.at("check"), 0));
+        }
+        return hints;
     }
 
     /**

@@ -127,7 +127,7 @@ record RunSetup(JavaSparkContext spark, Recipe recipe, String yaml) {
             try (RunCode code = new RunCode(spark, recipe, StoredCode.originals(recipe))) {
                 EpisodeRunner runner = EpisodeRunner.of(EnvironmentRecipe.of(recipe), code.environment(part));
                 ModelSpec model = Models.ofNodes(part, storage).get(0).spec();
-                OnExecutor.run(spark, new EnvironmentCheck(part, runner.environment(), model)::hints);
+                OnExecutor.run(spark, new EnvironmentCheck(part, runner.environment(), model)::beforeNewRun);
             }
         });
     }

@@ -4,6 +4,10 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.stream.IntStream;
+import java.util.HashSet;
+import java.util.stream.Stream;
+import com.fasterxml.jackson.databind.JsonNode;
+import org.waggle.executor.tokenizer.ReservedExtra;
 import org.waggle.common.data.Completion;
 import org.waggle.common.data.Group;
 import org.waggle.common.data.Problem;
@@ -31,6 +35,8 @@ import org.waggle.executor.reward.external.TrlReward;
 record BoundEnvironment(
         PythonEnvironment spec, WorkerProgram program, Map<String, Reward> rewards, Set<String> optionalColumns)
         implements Environment {
+    private static final String FACTORY_COLUMN = "environment";
+
     @Override
     public void prepare() {
         boolean hasReward = pool().prepare().path("has_reward").asBoolean();
@@ -47,6 +53,19 @@ record BoundEnvironment(
         boolean keepsLists = Components.find(rewards, TrlCall.class).stream()
                 .anyMatch(call -> call.reward().messages() == TrlReward.Messages.TRL);
         return PythonEpisode.open(pool(), problem, group, sample, !liveRewards().isEmpty(), new ToolNotes(keepsLists));
+    }
+
+    List<Problem> withUnknownFactory(Stream<Problem> problems) {
+        Set<String> seen = new HashSet<>();
+        pool().prepare().path("factories").forEach(name -> seen.add(name.asText()));
+        return seen.isEmpty() ? List.of() : problems.filter(problem -> seen.add(factoryName(problem))).toList();
+    }
+
+    /** Reads the column {@code environment} from the same sources as the worker, in the same order. */
+    private static String factoryName(Problem problem) {
+        JsonNode typed = ReservedExtra.json(problem, ReservedExtra.ROW).path("values");
+        JsonNode columns = typed.has(FACTORY_COLUMN) ? typed : ReservedExtra.json(problem, ReservedExtra.COLUMNS);
+        return columns.path(FACTORY_COLUMN).asText(problem.extra().getOrDefault(FACTORY_COLUMN, ""));
     }
 
     private WorkerPool pool() {

@@ -3,6 +3,8 @@ package org.waggle.executor.environment;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import java.util.Map;
 import java.util.Set;
+import java.util.List;
+import java.util.stream.Stream;
 import org.waggle.common.data.Problem;
 import org.waggle.common.data.Seed;
 import org.waggle.common.spi.Environment;
@@ -54,6 +56,15 @@ public sealed interface PythonEnvironment extends Environment, PythonComponent p
         return environment instanceof BoundEnvironment bound
                 ? new BoundEnvironment(bound.spec(), bound.program(), rewards, optionalColumns)
                 : environment;
+    }
+
+    /**
+     * Returns the first problem for each value of the column {@code environment} whose text names no factory. Problems
+     * are read only if the environment has a dict of Python factories.
+     */
+    static List<Problem> withUnknownFactory(Environment environment, Stream<Problem> problems) {
+        Environment bound = environment instanceof PythonEnvironment own ? own.bind(WorkerProgram.ofFile(own)) : environment;
+ return bound instanceof BoundEnvironment python ? python.withUnknownFactory(problems) : List.of();
     }
 
     @Override

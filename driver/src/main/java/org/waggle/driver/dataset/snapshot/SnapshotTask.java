@@ -4,6 +4,8 @@ import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.UUID;
+import java.util.stream.Stream;
+import java.util.stream.LongStream;
 import org.apache.hadoop.fs.Path;
 import org.waggle.common.data.LabelledReply;
 import org.waggle.common.data.Preference;
@@ -75,6 +77,14 @@ public record SnapshotTask(
             left -= part.rows();
         }
         throw new IllegalArgumentException("Invalid problem index: %d (must be < %d)".formatted(index, size(split)));
+    }
+
+    /** Lazily reads the problems of both splits in their stored order, which reads each file once. */
+    public Stream<Problem> problems() {
+        return Stream.of(Split.values())
+                .flatMap(split -> of(split).stream())
+                .flatMap(part -> LongStream.range(0, part.rows()).mapToObj(row -> read(part, row)))
+                .map(sourceColumns::completed);
     }
 
     private long trainingRow(Seed seed, long index) {

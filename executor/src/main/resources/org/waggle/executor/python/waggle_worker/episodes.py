@@ -83,7 +83,9 @@ class Episodes:
             slot.release()
         self.definitions[request["environment"]] = definition
         blocking = sorted({name for environment in environments for name in environment.blocking})
-        return {"has_reward": any(environment.has_reward for environment in environments), "blocking": blocking, **usage()}
+        has_reward = any(environment.has_reward for environment in environments)
+        names = [str(name) for name in definition.factories if definition.is_routed]
+        return {"has_reward": has_reward, "blocking": blocking, "factories": names, **usage()}
 
     def job(self, request: dict[str, Any]) -> tuple[EpisodeThread, Callable[[], dict[str, Any]]]:
         """Returns the thread and the call that serve an open, step, finish or lend request."""
