@@ -1,13 +1,12 @@
 package org.waggle.executor.environment;
 
+import com.fasterxml.jackson.databind.JsonNode;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.stream.IntStream;
-import java.util.HashSet;
 import java.util.stream.Stream;
-import com.fasterxml.jackson.databind.JsonNode;
-import org.waggle.executor.tokenizer.ReservedExtra;
 import org.waggle.common.data.Completion;
 import org.waggle.common.data.Group;
 import org.waggle.common.data.Problem;
@@ -24,6 +23,7 @@ import org.waggle.executor.python.ToolNotes;
 import org.waggle.executor.python.WorkerProgram;
 import org.waggle.executor.reward.external.TrlCall;
 import org.waggle.executor.reward.external.TrlReward;
+import org.waggle.executor.tokenizer.ReservedExtra;
 
 /**
  * A Python environment with its code. Environment instances never leave their worker processes, so reward functions
@@ -58,7 +58,9 @@ record BoundEnvironment(
     List<Problem> withUnknownFactory(Stream<Problem> problems) {
         Set<String> seen = new HashSet<>();
         pool().prepare().path("factories").forEach(name -> seen.add(name.asText()));
-        return seen.isEmpty() ? List.of() : problems.filter(problem -> seen.add(factoryName(problem))).toList();
+        return seen.isEmpty()
+                ? List.of()
+                : problems.filter(problem -> seen.add(factoryName(problem))).toList();
     }
 
     /** Reads the column {@code environment} from the same sources as the worker, in the same order. */

@@ -1,9 +1,9 @@
 package org.waggle.executor.environment;
 
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import java.util.List;
 import java.util.Map;
 import java.util.Set;
-import java.util.List;
 import java.util.stream.Stream;
 import org.waggle.common.data.Problem;
 import org.waggle.common.data.Seed;
@@ -63,8 +63,9 @@ public sealed interface PythonEnvironment extends Environment, PythonComponent p
      * are read only if the environment has a dict of Python factories.
      */
     static List<Problem> withUnknownFactory(Environment environment, Stream<Problem> problems) {
-        Environment bound = environment instanceof PythonEnvironment own ? own.bind(WorkerProgram.ofFile(own)) : environment;
- return bound instanceof BoundEnvironment python ? python.withUnknownFactory(problems) : List.of();
+        Environment bound =
+                environment instanceof PythonEnvironment own ? own.bind(WorkerProgram.ofFile(own)) : environment;
+        return bound instanceof BoundEnvironment python ? python.withUnknownFactory(problems) : List.of();
     }
 
     @Override

@@ -332,7 +332,9 @@ public final class Prompts {
     }
 
     private ObjectNode withTools(ObjectNode chat) {
-        return ToolDialect.appliesTo(chat, toolFormat(), template()) ? dialect().rewrite().apply(chat) : chat;
+        return ToolDialect.appliesTo(chat, toolFormat(), template())
+                ? dialect().rewrite().apply(chat)
+                : chat;
     }
 
     /** Returns the format of tool definitions and tool calls in an episode. */

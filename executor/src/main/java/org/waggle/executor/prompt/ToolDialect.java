@@ -45,8 +45,8 @@ record ToolDialect(CallSyntax syntax, Source source, UnaryOperator<ObjectNode> r
     }
 
     /**
-     * Returns whether a chat is rewritten for the template's dialect: in an episode, if the recipe selects the Hermes or
-     * Llama 3 format, or if the chat has tools and the template expects calls in the assistant's text. Otherwise the
+     * Returns whether a chat is rewritten for the template's dialect: in an episode, if the recipe selects the Hermes
+     * or Llama 3 format, or if the chat has tools and the template expects calls in the assistant's text. Otherwise the
      * template gets the chat as transformers would pass it.
      */
     static boolean appliesTo(ObjectNode chat, ToolFormat format, ChatTemplate template) {
@@ -57,6 +57,7 @@ record ToolDialect(CallSyntax syntax, Source source, UnaryOperator<ObjectNode> r
     }
 
     private static boolean hasTools(ObjectNode chat) {
-        return !chat.path(OpenAiToolCalls.TOOLS).isEmpty() || !OpenAiToolCalls.functions(chat).isEmpty();
+        return !chat.path(OpenAiToolCalls.TOOLS).isEmpty()
+                || !OpenAiToolCalls.functions(chat).isEmpty();
     }
 }

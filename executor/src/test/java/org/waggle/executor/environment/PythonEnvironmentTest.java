@@ -275,10 +275,13 @@ class PythonEnvironmentTest {
                 .isEqualTo(new Outcome(List.of(Observation.user("b")), Map.of("reward", 3.0), true, false));
         assertThatThrownBy(() -> environment.open(routed("other"), GROUP, 0))
                 .hasMessageEndingWith("the row's environment is 'other', but must be one of ['new', 'old']");
-        Problem typed = new Problem("t", "Play", "", Map.of(ReservedExtra.ROW, "{\"values\":{\"environment\":\"odl\"}}"));
+        Problem typed =
+                new Problem("t", "Play", "", Map.of(ReservedExtra.ROW, "{\"values\":{\"environment\":\"odl\"}}"));
         Problem unnamed = new Problem("u", "Play", "", Map.of());
-        Stream<Problem> rows = Stream.of(routed("new"), routed("other"), routed("old"), routed("other"), typed, unnamed);
-        assertThat(PythonEnvironment.withUnknownFactory(environment, rows)).containsExactly(routed("other"), typed, unnamed);
+        Stream<Problem> rows =
+                Stream.of(routed("new"), routed("other"), routed("old"), routed("other"), typed, unnamed);
+        assertThat(PythonEnvironment.withUnknownFactory(environment, rows))
+                .containsExactly(routed("other"), typed, unnamed);
     }
 
     private static Problem routed(String name) {

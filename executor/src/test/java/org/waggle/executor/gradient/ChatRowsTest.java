@@ -164,7 +164,8 @@ class ChatRowsTest {
         assertThat(sft(prompts(granite), problem, "Ok.")).isEqualTo(calls + "$Ok.$");
         assertThat(sft(prompts(phi), problem, "Ok.")).isEqualTo(calls + "<|/tool_call|>$Ok.$");
         assertThat(prompts(phi).text(problem(TURN, Map.of()))).startsWith("[{\"name\": \"lamp\"}]<|/tool|>");
-        assertThat(prompts(phi, ToolFormat.TEMPLATE_JSON).text(problem(TURN, Map.of()))).startsWith("<|/tool|>");
+        assertThat(prompts(phi, ToolFormat.TEMPLATE_JSON).text(problem(TURN, Map.of())))
+                .startsWith("<|/tool|>");
     }
 
     @Test

@@ -25,15 +25,19 @@ record PipelineLora(Model model, Lora lora, LoraFile file) {
         }
         return model.spec()
                 .modality()
-                .select(text -> Optional.empty(), media -> Optional.of(new PipelineLora(model, lora, media.loraFile())));
+                .select(
+                        text -> Optional.empty(),
+                        media -> Optional.of(new PipelineLora(model, lora, media.loraFile())));
     }
 
     void write(Storage storage, Path folder, TensorDtypes dtypes) {
         AdapterLayout layout = AdapterLayout.of(model.spec().shape(), lora);
         List<Parameter> parameters = layout.parameters();
-        List<TensorSpec> tensors = dtypes.tensors(parameters).stream().map(this::renamed).toList();
+        List<TensorSpec> tensors =
+                dtypes.tensors(parameters).stream().map(this::renamed).toList();
         WeightStream values = new WeightStream(model.weights(), parameters);
-        try (WeightFilesWriter writer = WeightFilesWriter.create(storage, folder, file.name(), tensors, Long.MAX_VALUE)) {
+        try (WeightFilesWriter writer =
+                WeightFilesWriter.create(storage, folder, file.name(), tensors, Long.MAX_VALUE)) {
             for (AdapterLayout.Target target : layout.targets()) {
                 values.copy(dtypes.tensor(target.a()), writer);
                 float[] b = values.next(target.b().size());
