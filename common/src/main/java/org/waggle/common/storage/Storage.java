@@ -1,5 +1,6 @@
 package org.waggle.common.storage;
 
+import org.apache.hadoop.fs.FSError;
 import java.io.FileNotFoundException;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -362,7 +363,7 @@ public final class Storage {
             return work.run();
         } catch (FileNotFoundException e) {
             throw new RunException(FailureKind.INPUT, "Cannot read %s: there is no such file".formatted(path), e);
-        } catch (IOException e) {
+        } catch (IOException | FSError e) {
             throw new RunException(FailureKind.RESOURCE, "Cannot read %s: %s".formatted(path, reason(e)), e);
         }
     }
@@ -371,12 +372,16 @@ public final class Storage {
     public static <T> T writing(Path path, Work<T> work) {
         try {
             return work.run();
-        } catch (IOException e) {
+        } catch (IOException | FSError e) {
             throw new RunException(FailureKind.RESOURCE, "Cannot write %s: %s".formatted(path, reason(e)), e);
         }
     }
 
-    private static String reason(Exception e) {
+    private static String reason(Throwable e) {
+        // Hadoop's local file system reports a full or failing disk as an Error.
+        if (e instanceof FSError && e.getCause() != null) {
+ return reason(e.getCause());
+}
         String message = e.getMessage();
         return message == null
                 ? e.getClass().getSimpleName()

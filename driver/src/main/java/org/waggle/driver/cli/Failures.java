@@ -79,8 +79,7 @@ final class Failures implements IExecutionExceptionHandler, IParameterExceptionH
             }
             root = cause;
         }
-        return FullDisk.explain(failure)
-                .or(() -> ClusterFailures.explain(failure))
+        return ClusterFailures.explain(failure)
                 .orElse(unexpected(failure, root));
     }
 

@@ -24,6 +24,10 @@ public final class ClusterFailures {
      * driver.
      */
     public static Optional<RunException> explain(Throwable failure) {
+        return FullDisk.explain(failure).or(() -> misconfigured(failure));
+    }
+
+    private static Optional<RunException> misconfigured(Throwable failure) {
         return find(MISSING, failure)
                 .filter(file -> new File(file).exists())
                 .map(file -> "Cannot read %s: it exists only on the driver (%s)".formatted(file, SharedPaths.REMEDY))

@@ -1,4 +1,4 @@
-package org.waggle.driver.cli;
+package org.waggle.driver.files;
 
 import java.util.List;
 import java.util.Optional;
