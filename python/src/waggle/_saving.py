@@ -24,7 +24,8 @@ class ParamsReader(DefaultParamsReader[Any]):
     def load(self, path: str) -> Any:
         spark = self.sparkSession
         with translated():
-            return super().load(_driver_files(spark).readable(_path(spark, path)).toString())
+            readable = _driver_files(spark).readable(_path(spark, path))
+            return super().load(java(spark).org.waggle.common.storage.LiteralPaths.glob(readable))
 
 
 def _driver_files(spark: SparkSession) -> JavaObject:

@@ -1,5 +1,6 @@
 package org.waggle.common.checkpoint;
 
+import org.waggle.common.storage.LiteralPaths;
 import java.nio.charset.StandardCharsets;
 import java.util.function.Predicate;
 import org.apache.hadoop.fs.FileStatus;
@@ -101,7 +102,7 @@ public record RunFolder(Path root) {
     public RunFolder free(Storage storage) {
         RunFolder free = this;
         for (int number = 2; storage.exists(free.recipe()); number++) {
-            free = new RunFolder(root.suffix("-" + number));
+            free = new RunFolder(LiteralPaths.withSuffix(root, "-" + number));
         }
         return free;
     }

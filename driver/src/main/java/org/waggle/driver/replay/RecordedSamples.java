@@ -8,6 +8,7 @@ import static org.apache.spark.sql.functions.row_number;
 import static org.apache.spark.sql.functions.size;
 import static org.apache.spark.sql.functions.struct;
 
+import org.apache.spark.sql.execution.datasources.DataSource;
 import java.io.Serializable;
 import java.util.Arrays;
 import java.util.List;
@@ -76,7 +77,7 @@ public record RecordedSamples(String folder, long groups, double temperature) im
             storage.delete(folder);
             stored.write(numbered(rows.where("NOT isnan(reward)")));
         }
-        Dataset<Row> kept = spark.read().parquet(folder.toString());
+        Dataset<Row> kept = spark.read().option(DataSource.GLOB_PATHS_KEY(), "false").parquet(folder.toString());
         if (kept.isEmpty()) {
             throw RunException.input("Cannot train on recorded completions: the query returns no row with a reward");
         }

@@ -2,6 +2,7 @@ package org.waggle.driver.replay;
 
 import static org.apache.spark.sql.functions.col;
 
+import org.apache.spark.sql.execution.datasources.DataSource;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
@@ -41,7 +42,7 @@ public record RecordedStage(RunContext context, RecordedSamples samples) {
         JavaRDD<Row> rows = SparkSession.builder()
                 .getOrCreate()
                 .read()
-                .parquet(samples.folder())
+                .option(DataSource.GLOB_PATHS_KEY(), "false").parquet(samples.folder())
                 .where(col(RecordedSamples.PLACE).isInCollection(wanted.keySet()))
                 .toJavaRDD();
         JavaRDD<ArrowBatch> shuffled = Transfers.byPartition(

@@ -1,5 +1,6 @@
 package org.waggle.driver.store;
 
+import org.waggle.common.storage.LiteralPaths;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Collectors;
@@ -87,7 +88,7 @@ public record RolloutTable(Storage storage, Path root) {
                 .map(column -> "`%s`".formatted(column.getName()))
                 .collect(Collectors.joining(", "));
         return "SELECT %s, CAST(step AS INT) AS step FROM parquet.`%s`"
-                .formatted(columns, root.toString().replace("`", "``"));
+                .formatted(columns, LiteralPaths.glob(root).replace("`", "``"));
     }
 
     /** Returns a query for an empty table with the rollouts schema. */

@@ -1,5 +1,6 @@
 package org.waggle.ml;
 
+import org.waggle.common.storage.LiteralPaths;
 import org.apache.hadoop.fs.Path;
 import org.apache.spark.ml.util.DefaultParamsReader;
 import org.waggle.driver.files.DriverFiles;
@@ -9,6 +10,6 @@ class ParamsReader<T> extends DefaultParamsReader<T> {
     @Override
     public T load(String path) {
         Path metadata = DriverFiles.of(sparkSession()).readable(new Path(path, "metadata"));
-        return super.load(metadata.getParent().toString());
+        return super.load(LiteralPaths.glob(metadata.getParent()));
     }
 }

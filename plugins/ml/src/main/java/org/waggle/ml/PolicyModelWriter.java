@@ -1,5 +1,6 @@
 package org.waggle.ml;
 
+import org.waggle.common.storage.LiteralPaths;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.util.Locale;
@@ -115,8 +116,8 @@ final class PolicyModelWriter extends MLWriter {
      */
     private void replace(Storage storage, Path target) throws IOException {
         UUID id = UUID.randomUUID();
-        Path fresh = target.suffix(".new-" + id);
-        Path old = target.suffix(".old-" + id);
+        Path fresh = LiteralPaths.withSuffix(target, ".new-" + id);
+        Path old = LiteralPaths.withSuffix(target, ".old-" + id);
         try {
             saveImpl(fresh.toString());
             rename(storage, target, old);

@@ -1,5 +1,6 @@
 package org.waggle.driver.dataset.snapshot;
 
+import org.apache.spark.sql.execution.datasources.DataSource;
 import java.util.List;
 import org.apache.hadoop.fs.Path;
 import org.apache.spark.api.java.function.MapFunction;
@@ -31,7 +32,7 @@ record PreviousHeldOut(int buckets) implements MapFunction<Row, Row> {
     /** Reads the problems in the given files. */
     static org.apache.spark.sql.Dataset<Row> rows(SparkSession spark, List<String> files, int buckets) {
         return spark.read()
-                .option("globPaths", "false")
+                .option(DataSource.GLOB_PATHS_KEY(), "false")
                 .parquet(files.toArray(String[]::new))
                 .map(new PreviousHeldOut(buckets), Encoders.row(ValidatedRows.SCHEMA));
     }

@@ -3,6 +3,7 @@ package org.waggle.driver.dataset.source;
 import static org.apache.spark.sql.functions.col;
 import static org.apache.spark.sql.functions.lit;
 
+import org.apache.spark.sql.execution.datasources.DataSource;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.LinkedHashSet;
@@ -211,7 +212,7 @@ public record Source(org.apache.spark.sql.Dataset<Row> rows, RowDecoder decoder,
     private static DataFrameReader reader(SparkSession spark) {
         // Accept pandas' nanosecond timestamps, which may appear even in unused columns.
         spark.conf().set("spark.sql.legacy.parquet.nanosAsLong", "true");
-        return spark.read().option("globPaths", "false");
+        return spark.read().option(DataSource.GLOB_PATHS_KEY(), "false");
     }
 
     /** Returns the top-level fields that contain the columns named in the recipe. */

@@ -1,5 +1,6 @@
 package org.waggle.driver.dataset.tables;
 
+import org.apache.spark.sql.execution.datasources.DataSource;
 import java.nio.charset.StandardCharsets;
 import java.sql.Timestamp;
 import java.time.Instant;
@@ -53,7 +54,7 @@ public final class ReferenceCheck {
     public ReferenceCheck(TableSnapshots tables) {
         for (Snapshot table : tables.parquetTables()) {
             spark.read()
-                    .parquet(table.files().toArray(String[]::new))
+                    .option(DataSource.GLOB_PATHS_KEY(), "false").parquet(table.files().toArray(String[]::new))
                     .createOrReplaceTempView(
                             TableCopy.quoted(table.name().get(table.name().size() - 1)));
         }

@@ -1,5 +1,6 @@
 package org.waggle.driver.dataset.tables;
 
+import org.waggle.common.storage.LiteralPaths;
 import java.io.InputStream;
 import java.io.OutputStream;
 import java.util.Map;
@@ -49,7 +50,7 @@ record SqliteSource(Storage storage, String text) {
      * transactions.
      */
     private Path complete(Path file) {
-        if (storage.length(file.suffix("-wal")) > 0) {
+        if (storage.length(LiteralPaths.withSuffix(file, "-wal")) > 0) {
             throw RunException.input(
                     "Cannot read %s: it has changes in its -wal file (close the programs that use it, or run: sqlite3"
                             + " %<s 'PRAGMA wal_checkpoint(TRUNCATE)')",

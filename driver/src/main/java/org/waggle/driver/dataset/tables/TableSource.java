@@ -1,5 +1,6 @@
 package org.waggle.driver.dataset.tables;
 
+import org.waggle.common.storage.LiteralPaths;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
@@ -61,7 +62,7 @@ record TableSource(String text) {
                                 + " one SQLite file; a folder of SQLite files belongs under databases)",
                         text));
         String format = format(first).orElseThrow();
-        String readable = DriverFiles.of(spark).readable(path).toString();
+        String readable = LiteralPaths.glob(DriverFiles.of(spark).readable(path));
         return switch (format) {
             case "csv", "tsv" ->
                 new CsvTable(spark, readable, CsvOptions.of(storage, first, format.equals("csv") ? "," : "\t")).rows();
