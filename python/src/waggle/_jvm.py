@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import functools
 import os
 import sys
 from collections.abc import Iterator, Sequence
@@ -20,7 +21,7 @@ JavaObject = Any
 
 # The jars that were added to a running JVM. Each later SparkContext must ship them too.
 _attached: list[str] = []
-# The context, environment and jars that the JVM was last prepared for.
+# The context, environment, working folder and jars that the JVM was last prepared for.
 _prepared: list[object] = []
 
 
@@ -44,12 +45,29 @@ def java(spark: SparkSession) -> JavaObject:
     # The tracker wandb attaches to a run that the script has opened.
     run = getattr(sys.modules.get("wandb"), "run", None)
     tracked = {} if run is None else {"WANDB_MODE": "disabled"} if run.disabled else {"WAGGLE_WANDB_RUN": run.id}
-    environment = {**os.environ, **tracked, "WAGGLE_PYTHON": sys.executable}
+    environment = {**_launcher_variables(jvm), **os.environ, **tracked, "WAGGLE_PYTHON": sys.executable}
+    try:
+        folder = os.getcwd()
+    except FileNotFoundError:
+        folder = ""
     # Preparing takes over a hundred calls into the JVM.
-    if _prepared != [spark.sparkContext, environment, *_attached]:
-        _prepare(spark, jvm, environment)
-        _prepared[:] = [spark.sparkContext, environment, *_attached]
+    if _prepared != [spark.sparkContext, environment, folder, *_attached]:
+        _prepare(spark, jvm, environment, folder)
+        _prepared[:] = [spark.sparkContext, environment, folder, *_attached]
     return jvm
+
+
+def hadoop_settings(spark: SparkSession) -> JavaObject:
+    """Returns Hadoop's Configuration, with the session's settings."""
+    return getattr(java(spark), "org.waggle.driver.spark.HadoopSettings").of(spark._jsparkSession)
+
+
+@functools.lru_cache(maxsize=1)
+def _launcher_variables(jvm: JavaObject) -> dict[str, str]:
+    """Returns the environment variables that only the JVM has, such as those of spark-env.sh."""
+    variables = jvm.java.lang.System.getenv()
+    names = jvm.java.lang.String.join("=", variables.keySet()).split("=")
+    return {name: value for name in names if name not in os.environ and (value := variables.get(name)) is not None}
 
 
 def load_waggle(jvm: JavaObject) -> None:
@@ -61,12 +79,12 @@ def load_waggle(jvm: JavaObject) -> None:
             raise _cannot_attach(jars())
 
 
-def _prepare(spark: SparkSession, jvm: JavaObject, environment: dict[str, str]) -> None:
+def _prepare(spark: SparkSession, jvm: JavaObject, environment: dict[str, str], folder: str) -> None:
     load_waggle(jvm)
     _add_to_executors(spark, _attached)
     translate_actions()
     jvm.java.lang.System.setProperty("waggle.command", "waggle")
-    jvm.org.waggle.executor.hub.HubEnvironment.use(environment)
+    jvm.org.waggle.common.storage.UserEnvironment.use(environment, folder)
 
 
 def has_waggle(jvm: JavaObject) -> bool:

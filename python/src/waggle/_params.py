@@ -10,6 +10,7 @@ from typing import Any, cast
 from pyspark.ml.param import Param, Params
 from pyspark.sql import Row, SparkSession
 
+from waggle._jvm import hadoop_settings
 from waggle.errors import Error
 
 PathLike = str | os.PathLike[str]
@@ -55,9 +56,9 @@ def absolute(spark: SparkSession, path: PathLike) -> str:
     URIs stay as they are, and so do all paths where the default file system is not the local one.
     """
     text = os.fspath(path)
-    if not text or re.match(r"/|[A-Za-z][A-Za-z0-9+.-]*:", text):
+    if not text or re.match(r"/|[A-Za-z][A-Za-z0-9+.-]*:/|file:", text):
         return text
-    is_local = spark._jsc.hadoopConfiguration().get("fs.defaultFS", "file:").startswith("file:")
+    is_local = hadoop_settings(spark).get("fs.defaultFS", "file:").startswith("file:")
     return os.path.abspath(text) if is_local else text
 
 

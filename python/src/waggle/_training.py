@@ -10,7 +10,7 @@ from contextlib import closing, contextmanager
 
 from pyspark.sql import SparkSession
 
-from waggle._jvm import JavaObject, java, translated
+from waggle._jvm import JavaObject, hadoop_settings, java, translated
 from waggle._messages import KEYWORD
 from waggle._params import PathLike, absolute
 from waggle._steps import Steps
@@ -92,7 +92,7 @@ def train(
     jvm = java(spark)
     stop = Stop(spark)
     channel = jvm.org.waggle.driver.table.StepChannel()
-    storage = jvm.org.waggle.common.storage.Storage(spark._jsc.hadoopConfiguration())
+    storage = jvm.org.waggle.common.storage.Storage(hadoop_settings(spark))
     with translated():
         written = storage.qualified(folder)
 

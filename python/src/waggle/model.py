@@ -18,7 +18,7 @@ from pyspark.sql import DataFrame, SparkSession
 from waggle import _model_paths
 from waggle._environments import Environment, Factory, Tools, checked_factory, checked_keys, checked_tools, with_prompts
 from waggle._files import table_or_files
-from waggle._jvm import JavaObject, is_running, java, translated
+from waggle._jvm import JavaObject, hadoop_settings, is_running, java, translated
 from waggle._params import ArgumentError, AssignableParams, PathLike, param
 from waggle._search import Sampler, reward_spec, sampler_spec
 from waggle._tables import any_session
@@ -275,7 +275,7 @@ class Model(ml.Model, AssignableParams, JavaMLWritable, MLReadable["Model"]):
         if self._trained_run is None:
             return ""
         waggle = java(spark).org.waggle
-        runs = waggle.executor.model.RunFolders(waggle.common.storage.Storage(spark._jsc.hadoopConfiguration()))
+        runs = waggle.executor.model.RunFolders(waggle.common.storage.Storage(hadoop_settings(spark)))
         return self._trained_run if waggle.driver.resolve.EnvironmentSpec.typeOfRun(runs, self._trained_run).isPresent() else ""
 
     def _keep_environment(self, spark: SparkSession, doomed: str) -> None:

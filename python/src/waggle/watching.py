@@ -44,9 +44,10 @@ def watched(
     Yields:
         A version of ask that shows the progress while it waits, and raises the training's error.
     """
-    screen: Screen = Cell(page) if in_notebook() else Terminal()
     reached = ""
-    with tempfile.NamedTemporaryFile("r", encoding="utf-8") as lines, _plain_interrupts(), ThreadPoolExecutor(2) as pool:
+    with tempfile.NamedTemporaryFile("r", encoding="utf-8") as lines, _plain_interrupts(), ThreadPoolExecutor(3) as pool:
+        # Py4J logs stack traces if an interrupt arrives during a call on this thread.
+        screen: Screen = Cell(lambda: pool.submit(page).result()) if in_notebook() else Terminal()
 
         def result(work: Future[str]) -> str:
             while True:

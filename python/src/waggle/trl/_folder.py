@@ -14,7 +14,7 @@ from typing import Any
 
 from pyspark.sql import SparkSession
 
-from waggle._jvm import JavaObject, java, translated
+from waggle._jvm import JavaObject, hadoop_settings, java, translated
 from waggle._params import PathLike, absolute
 from waggle._tables import any_session
 from waggle.errors import Error
@@ -23,7 +23,7 @@ from waggle.errors import Error
 def storage() -> JavaObject:
     """Returns the JVM's access to files, and starts a session if there is none."""
     spark = any_session()
-    return _storage_class(spark)(spark._jsc.hadoopConfiguration())
+    return _storage_class(spark)(hadoop_settings(spark))
 
 
 @functools.lru_cache(maxsize=1)

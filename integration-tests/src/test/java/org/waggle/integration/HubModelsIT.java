@@ -17,6 +17,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
+import org.waggle.common.storage.UserEnvironment;
 import org.waggle.driver.table.TableModel;
 import org.waggle.executor.hub.HubEnvironment;
 import org.waggle.ml.PolicyModel;
@@ -48,7 +49,7 @@ class HubModelsIT {
 
     @AfterEach
     void restoreTheEnvironment() {
-        HubEnvironment.use(System.getenv());
+        UserEnvironment.use(System.getenv(), "");
     }
 
     @Test
@@ -102,7 +103,7 @@ class HubModelsIT {
     }
 
     private void cacheModels() throws IOException {
-        HubEnvironment.use(Map.of("HF_HUB_CACHE", folder.resolve("hub cache").toString(), "HF_HUB_OFFLINE", "1"));
+        UserEnvironment.use(Map.of("HF_HUB_CACHE", folder.resolve("hub cache").toString(), "HF_HUB_OFFLINE", "1"), "");
         cache("policy", "llama-tied", OLD);
         cache("judge", "qwen2", OLD);
     }

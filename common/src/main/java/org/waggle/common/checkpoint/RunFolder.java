@@ -1,12 +1,12 @@
 package org.waggle.common.checkpoint;
 
-import org.waggle.common.storage.LiteralPaths;
 import java.nio.charset.StandardCharsets;
 import java.util.function.Predicate;
 import org.apache.hadoop.fs.FileStatus;
 import org.apache.hadoop.fs.Path;
 import org.waggle.common.failure.FailureKind;
 import org.waggle.common.failure.RunException;
+import org.waggle.common.storage.LiteralPaths;
 import org.waggle.common.storage.Storage;
 
 /**

@@ -6,6 +6,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.function.Function;
+import org.waggle.common.storage.UserEnvironment;
 
 /** Finds and replaces the files and models that components declare with {@link Resource}, however deeply wrapped. */
 public final class Resources {
@@ -40,13 +41,13 @@ public final class Resources {
          * {@code /tmp}, do not count, since each machine has its own.
          */
         public boolean isLocalFile() {
-            File file = new File(value);
+            File file = UserEnvironment.current().file(value);
             if (kind != Resource.Kind.COMMAND) {
-                return file.exists();
+                return !value.isEmpty() && file.exists();
             }
             return file.isFile()
                     ? value.contains("/") || (value.contains(".") && !isProgram())
-                    : file.isDirectory() && value.contains("/") && !file.isAbsolute();
+                    : file.isDirectory() && value.contains("/") && !new File(value).isAbsolute();
         }
     }
 

@@ -14,6 +14,7 @@ import org.waggle.common.failure.RunException;
 import org.waggle.common.spi.Resource;
 import org.waggle.common.spi.Resources.Declared;
 import org.waggle.common.storage.FileBundle;
+import org.waggle.common.storage.UserEnvironment;
 import org.waggle.executor.python.PythonCode;
 
 /** Sends declared files through Spark's file server, which also serves executors that join later. */
@@ -43,7 +44,7 @@ final class FileShipping {
         if (file.kind() == Resource.Kind.PYTHON || value.endsWith(".py")) {
             return PythonCode.read(value).files(value);
         }
-        Path path = Path.of(value).toAbsolutePath().normalize();
+        Path path = UserEnvironment.current().file(value).toPath().normalize();
         return new FileBundle(
                 value,
                 path,

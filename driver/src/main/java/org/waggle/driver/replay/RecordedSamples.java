@@ -8,7 +8,6 @@ import static org.apache.spark.sql.functions.row_number;
 import static org.apache.spark.sql.functions.size;
 import static org.apache.spark.sql.functions.struct;
 
-import org.apache.spark.sql.execution.datasources.DataSource;
 import java.io.Serializable;
 import java.util.Arrays;
 import java.util.List;
@@ -17,6 +16,7 @@ import org.apache.hadoop.fs.Path;
 import org.apache.spark.sql.Dataset;
 import org.apache.spark.sql.Row;
 import org.apache.spark.sql.SparkSession;
+import org.apache.spark.sql.execution.datasources.DataSource;
 import org.apache.spark.sql.expressions.Window;
 import org.waggle.common.failure.RunException;
 import org.waggle.common.storage.Storage;

@@ -2,7 +2,6 @@ package org.waggle.driver.replay;
 
 import static org.apache.spark.sql.functions.col;
 
-import org.apache.spark.sql.execution.datasources.DataSource;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
@@ -11,6 +10,7 @@ import java.util.TreeMap;
 import org.apache.spark.api.java.JavaRDD;
 import org.apache.spark.sql.Row;
 import org.apache.spark.sql.SparkSession;
+import org.apache.spark.sql.execution.datasources.DataSource;
 import org.waggle.common.arrow.ArrowBatch;
 import org.waggle.common.arrow.ScoredGroupCodec;
 import org.waggle.common.data.GroupId;

@@ -15,6 +15,7 @@ import org.waggle.common.spi.Resources;
 import org.waggle.common.spi.Resources.Declared;
 import org.waggle.common.storage.Json;
 import org.waggle.common.storage.Storage;
+import org.waggle.common.storage.UserEnvironment;
 import org.waggle.driver.files.ClusterResources;
 import org.waggle.executor.model.ModelSource;
 
@@ -28,7 +29,7 @@ public record StoredPaths(Storage storage, RunFolder folder) {
         Map<String, String> paths = new TreeMap<>();
         Resources.of(recipe).stream()
                 .filter(declared -> !declared.value().matches("(?s)([A-Za-z][\\w+.-]*:)?/.*") && isLocal(declared))
-                .forEach(declared -> paths.put(declared.value(), absolute(declared.value())));
+                .forEach(declared -> paths.put(declared.value(), absolute(declared.kind(), declared.value())));
         if (paths.isEmpty()) {
             storage.delete(folder.paths());
         } else {
@@ -63,7 +64,7 @@ public record StoredPaths(Storage storage, RunFolder folder) {
                                 || declared.kind() == Resource.Kind.TABLE
                                 || ClusterResources.namesModelOf(root, declared)
                         ? declared.value()
-                        : original(paths, declared.value()));
+                        : original(paths, declared.kind(), declared.value()));
     }
 
     /**
@@ -71,12 +72,12 @@ public record StoredPaths(Storage storage, RunFolder folder) {
      * Otherwise returns {@code value}.
      */
     String original(String value) {
-        return original(read(), value);
+        return original(read(), Resource.Kind.PYTHON, value);
     }
 
-    private String original(JsonNode paths, String value) {
+    private String original(JsonNode paths, Resource.Kind kind, String value) {
         String stored = paths.path(value).asText();
-        return !stored.isEmpty() && !stored.equals(absolute(value)) && exists(stored) ? stored : value;
+        return !stored.isEmpty() && !stored.equals(absolute(kind, value)) && exists(stored) ? stored : value;
     }
 
     /**
@@ -88,8 +89,12 @@ public record StoredPaths(Storage storage, RunFolder folder) {
                 || ModelSource.existing(storage, path).isPresent();
     }
 
-    private static String absolute(String value) {
-        return new File(value).getAbsolutePath();
+    /** Hadoop resolves its paths against the JVM's working folder, which does not follow Python's. */
+    private static String absolute(Resource.Kind kind, String value) {
+        return switch (kind) {
+            case FILE, COMMAND, PYTHON -> UserEnvironment.current().file(value).getPath();
+            case MODEL, DATA, SHARED, DRIVER, TABLE -> new File(value).getAbsolutePath();
+        };
     }
 
     private JsonNode read() {

@@ -14,12 +14,15 @@ import org.waggle.common.recipe.NodeRecipe;
 import org.waggle.common.recipe.Recipe;
 import org.waggle.common.spi.Environment;
 import org.waggle.common.spi.Reward;
+import org.waggle.common.storage.UserEnvironment;
 import org.waggle.driver.plan.Schedule;
 import org.waggle.driver.plan.Step;
 import org.waggle.executor.environment.PythonEnvironment;
 import org.waggle.executor.python.PythonCode;
 import org.waggle.executor.python.PythonComponent;
 import org.waggle.executor.python.WorkerProgram;
+import org.waggle.executor.reward.external.BoundPythonReward;
+import org.waggle.executor.reward.external.PythonReward;
 import org.waggle.executor.reward.external.TrainerState;
 import org.waggle.executor.reward.external.TrlReward;
 
@@ -68,6 +71,7 @@ public final class RunCode implements AutoCloseable {
         SortedMap<String, Reward> bound = new TreeMap<>(rewards);
         bound.replaceAll((name, reward) ->
                 (Reward) Components.replace(reward, TrlReward.class, trl -> trl.bind(program(trl), state.get())));
+        bound.replaceAll((name, reward) -> (Reward) Components.replace(reward, PythonReward.class, python -> new BoundPythonReward(python, run)));
         return bound;
     }
 
@@ -80,7 +84,7 @@ public final class RunCode implements AutoCloseable {
     /** Returns the Python interpreter that a component names, else PySpark's; empty for the default. */
     public static String interpreter(PythonComponent component, SparkConf conf) {
         return component.executable().isBlank()
-                ? conf.get("spark.pyspark.python", System.getenv().getOrDefault("PYSPARK_PYTHON", ""))
+                ? conf.get("spark.pyspark.python", UserEnvironment.current().variables().getOrDefault("PYSPARK_PYTHON", ""))
                 : component.executable();
     }
 

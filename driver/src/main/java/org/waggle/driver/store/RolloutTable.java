@@ -1,6 +1,5 @@
 package org.waggle.driver.store;
 
-import org.waggle.common.storage.LiteralPaths;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Collectors;
@@ -10,6 +9,7 @@ import org.apache.parquet.schema.MessageType;
 import org.apache.parquet.schema.MessageTypeParser;
 import org.apache.parquet.schema.PrimitiveType.PrimitiveTypeName;
 import org.apache.parquet.schema.Type;
+import org.waggle.common.storage.LiteralPaths;
 import org.waggle.common.storage.Storage;
 
 /**

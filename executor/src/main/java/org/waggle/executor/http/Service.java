@@ -23,6 +23,7 @@ import org.waggle.common.failure.FailureKind;
 import org.waggle.common.failure.OneLine;
 import org.waggle.common.failure.RunException;
 import org.waggle.common.failure.Secrets;
+import org.waggle.common.storage.UserEnvironment;
 
 /**
  * An HTTP endpoint that takes JSON by POST. In the URL and in header values, {@code ${NAME}} stands for an environment
@@ -157,7 +158,7 @@ public record Service(String url, Map<String, String> headers, int timeoutSecond
                         .forEach(parameter -> secrets.add(parameter.substring(parameter.indexOf('=') + 1))));
         VARIABLE.matcher(url + headers.values())
                 .results()
-                .forEach(variable -> secrets.add(System.getenv().getOrDefault(variable.group(1), "")));
+                .forEach(variable -> secrets.add(UserEnvironment.current().variables().getOrDefault(variable.group(1), "")));
         return Secrets.mask(text, secrets);
     }
 
@@ -188,7 +189,7 @@ public record Service(String url, Map<String, String> headers, int timeoutSecond
     }
 
     private String environment(String variable, String usedIn) {
-        String value = System.getenv(variable);
+        String value = UserEnvironment.current().variables().get(variable);
         if (value == null) {
             throw new RunException(
                     FailureKind.RESOURCE,

@@ -8,6 +8,7 @@ import java.util.Optional;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
+import org.waggle.common.storage.UserEnvironment;
 
 /**
  * The environment variables for the driver's Python clients, such as {@code huggingface_hub}. Not a record, which would
@@ -15,7 +16,6 @@ import java.util.stream.Stream;
  */
 public final class HubEnvironment {
     private static final Pattern VARIABLE = Pattern.compile("\\$\\{?(\\w+)}?");
-    private static volatile HubEnvironment current = new HubEnvironment(System.getenv());
 
     private static volatile Map<String, String> sparkSettings = Map.of();
 
@@ -25,14 +25,9 @@ public final class HubEnvironment {
         this.variables = Map.copyOf(variables);
     }
 
-    /** Returns the environment of this process, or the one last passed to {@link #use}. */
+    /** Returns the variables of the current {@link UserEnvironment}. */
     public static HubEnvironment current() {
-        return current;
-    }
-
-    /** Replaces the environment. Python calls this, because a notebook sets variables after its JVM has started. */
-    public static void use(Map<String, String> variables) {
-        current = new HubEnvironment(variables);
+        return new HubEnvironment(UserEnvironment.current().variables());
     }
 
     /** Sets the Spark settings of the command line, which override spark-submit's system properties. */

@@ -31,6 +31,7 @@ import org.waggle.common.failure.RunException;
 import org.waggle.common.storage.FileBundle;
 import org.waggle.common.storage.Json;
 import org.waggle.common.storage.ReceivedFiles;
+import org.waggle.common.storage.UserEnvironment;
 
 /**
  * The user's Python code as a run stores it and executors receive it. Nothing here runs or unpickles it.
@@ -52,7 +53,7 @@ public record PythonCode(byte[] archive) implements Serializable {
      * @throws RunException if it is missing or damaged
      */
     public static PythonCode read(String file) {
-        Path path = Path.of(file).toAbsolutePath().normalize();
+        Path path = UserEnvironment.current().file(file).toPath().normalize();
         try {
             byte[] content = Files.readAllBytes(path);
             if (file.endsWith(".zip")) {
@@ -156,7 +157,7 @@ public record PythonCode(byte[] archive) implements Serializable {
      */
     public FileBundle files(String file) throws IOException {
         JsonNode manifest = manifest();
-        Path workingFolder = Path.of("").toAbsolutePath();
+        Path workingFolder = UserEnvironment.current().file("").toPath();
         PythonData data = new PythonData(workingFolder);
         for (String name : entries().keySet()) {
             Optional<Path> source = roots(manifest).stream()

@@ -7,6 +7,7 @@ import java.util.Map;
 import java.util.UUID;
 import java.util.stream.Stream;
 import org.waggle.common.spi.ResourceFiles;
+import org.waggle.common.storage.UserEnvironment;
 
 /**
  * Code that has a worker process in each JVM, shared by all of its functions. Episodes may start further ones.
@@ -35,13 +36,17 @@ public record WorkerProgram(String run, String file, String executable, CodeSour
     }
 
     /**
-     * Returns a program for code that the driver has read outside a run. Equal code shares a worker. After a long idle
+     * Returns a program for code that the driver has read outside a run. Equal versions share a worker. After a long idle
      * time, that worker is stopped when another run starts its own.
      */
     public static WorkerProgram of(PythonComponent component, PythonCode code) {
-        String version = UUID.nameUUIDFromBytes(code.archive()).toString();
         String file = component.file();
-        return new WorkerProgram(version, "", component.executable(), () -> code.located(file));
+        return new WorkerProgram(version(code), "", component.executable(), () -> code.located(file));
+    }
+
+    /** Identifies code and the environment that it would start in. Outside a run, this stands for the run. */
+    public static String version(PythonCode code) {
+        return UUID.nameUUIDFromBytes(code.archive()) + "/" + UserEnvironment.current().fingerprint();
     }
 
     /** Stops this JVM's workers of a run. */
@@ -86,13 +91,13 @@ public record WorkerProgram(String run, String file, String executable, CodeSour
     }
 
     private ProcessBuilder interpreter(PythonCode fetched) {
-        String python = Stream.of(executable, System.getenv().getOrDefault("PYSPARK_PYTHON", ""))
+        String python = Stream.of(executable, UserEnvironment.current().variables().getOrDefault("PYSPARK_PYTHON", ""))
                 .filter(name -> !name.isBlank())
                 .findFirst()
                 .or(fetched::driverPython)
                 .orElse("python3");
         // As for Spark's own Python workers: output goes to the executor's log, and sets have one order everywhere.
-        ProcessBuilder builder = new ProcessBuilder(python).redirectError(ProcessBuilder.Redirect.INHERIT);
+        ProcessBuilder builder = UserEnvironment.current().process(python).redirectError(ProcessBuilder.Redirect.INHERIT);
         builder.environment().putIfAbsent("PYTHONHASHSEED", "0");
         return builder;
     }

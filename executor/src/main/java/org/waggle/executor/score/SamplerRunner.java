@@ -17,6 +17,7 @@ import org.waggle.common.spi.Reward;
 import org.waggle.common.spi.Sampler;
 import org.waggle.executor.guard.Guarded;
 import org.waggle.executor.policy.OpenPolicy;
+import org.waggle.executor.reward.external.PythonReward;
 import org.waggle.executor.reward.external.TrlReward;
 import org.waggle.executor.rollout.GroupSampling;
 import org.waggle.executor.rollout.SingleTurns;
@@ -51,11 +52,12 @@ public record SamplerRunner(Sampler sampler, @Nullable ScoreWorker scorer) imple
     }
 
     /**
-     * Returns a copy in which the code of the TRL rewards is already read, so that executors need not read their files.
+     * Returns a copy whose Python rewards use their code as it is now. Executors need not read the files of TRL rewards.
      */
     public SamplerRunner withCode() {
         SortedMap<String, Reward> bound = new TreeMap<>(channels());
         bound.replaceAll((name, reward) -> (Reward) Components.replace(reward, TrlReward.class, TrlReward::withCode));
+ bound.replaceAll((name, reward) -> (Reward) Components.replace(reward, PythonReward.class, PythonReward::withCurrentCode));
         return with(new Parts(sampler, bound));
     }
 

@@ -19,6 +19,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.waggle.common.storage.Storage;
+import org.waggle.common.storage.UserEnvironment;
 import org.waggle.common.weights.WeightFiles;
 import org.waggle.executor.hub.HubCache;
 import org.waggle.executor.hub.HubEnvironment;
@@ -62,7 +63,7 @@ class ModelSourceTest {
 
     @AfterEach
     void restoreTheEnvironment() {
-        HubEnvironment.use(System.getenv());
+        UserEnvironment.use(System.getenv(), "");
     }
 
     @Test
@@ -287,6 +288,6 @@ class ModelSourceTest {
 
     private void set(String name, String value) {
         environment.put(name, value);
-        HubEnvironment.use(environment);
+        UserEnvironment.use(environment, "");
     }
 }

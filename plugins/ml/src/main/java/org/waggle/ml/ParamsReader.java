@@ -1,8 +1,8 @@
 package org.waggle.ml;
 
-import org.waggle.common.storage.LiteralPaths;
 import org.apache.hadoop.fs.Path;
 import org.apache.spark.ml.util.DefaultParamsReader;
+import org.waggle.common.storage.LiteralPaths;
 import org.waggle.driver.files.DriverFiles;
 
 /** Loads Params, even from a folder that only the driver can access. Spark's own reader runs in a task. */

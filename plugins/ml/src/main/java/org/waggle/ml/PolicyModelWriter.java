@@ -1,6 +1,5 @@
 package org.waggle.ml;
 
-import org.waggle.common.storage.LiteralPaths;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.util.Locale;
@@ -12,6 +11,7 @@ import org.waggle.common.checkpoint.RunFolder;
 import org.waggle.common.failure.RunException;
 import org.waggle.common.recipe.AdapterRecipe.Lora;
 import org.waggle.common.recipe.Quantization;
+import org.waggle.common.storage.LiteralPaths;
 import org.waggle.common.storage.Storage;
 import org.waggle.driver.spark.HadoopSettings;
 import org.waggle.driver.table.InferenceHints;

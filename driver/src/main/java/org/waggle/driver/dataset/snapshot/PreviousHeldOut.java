@@ -1,12 +1,12 @@
 package org.waggle.driver.dataset.snapshot;
 
-import org.apache.spark.sql.execution.datasources.DataSource;
 import java.util.List;
 import org.apache.hadoop.fs.Path;
 import org.apache.spark.api.java.function.MapFunction;
 import org.apache.spark.sql.Encoders;
 import org.apache.spark.sql.Row;
 import org.apache.spark.sql.SparkSession;
+import org.apache.spark.sql.execution.datasources.DataSource;
 import org.waggle.common.data.Chat;
 import org.waggle.common.data.Problem;
 import org.waggle.common.data.Split;

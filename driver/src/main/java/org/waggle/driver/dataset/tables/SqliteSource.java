@@ -1,12 +1,12 @@
 package org.waggle.driver.dataset.tables;
 
-import org.waggle.common.storage.LiteralPaths;
 import java.io.InputStream;
 import java.io.OutputStream;
 import java.util.Map;
 import java.util.SortedMap;
 import org.apache.hadoop.fs.Path;
 import org.waggle.common.failure.RunException;
+import org.waggle.common.storage.LiteralPaths;
 import org.waggle.common.storage.SqliteFiles;
 import org.waggle.common.storage.Storage;
 

@@ -1,6 +1,5 @@
 package org.waggle.driver.dataset.tables;
 
-import org.waggle.common.storage.LiteralPaths;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
@@ -14,6 +13,7 @@ import org.apache.spark.sql.Dataset;
 import org.apache.spark.sql.Row;
 import org.apache.spark.sql.SparkSession;
 import org.waggle.common.failure.RunException;
+import org.waggle.common.storage.LiteralPaths;
 import org.waggle.common.storage.Storage;
 import org.waggle.driver.dataset.reader.CsvOptions;
 import org.waggle.driver.dataset.reader.LongLines;

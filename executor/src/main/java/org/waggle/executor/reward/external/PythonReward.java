@@ -16,11 +16,14 @@ import org.waggle.common.spi.Resource;
 import org.waggle.common.spi.ResourceFiles;
 import org.waggle.common.spi.Reward;
 import org.waggle.common.spi.StepContext;
+import org.waggle.common.storage.UserEnvironment;
 import org.waggle.executor.python.LocalImports;
 import org.waggle.executor.python.PythonCalls;
+import org.waggle.executor.python.PythonCode;
 import org.waggle.executor.python.PythonImports;
 import org.waggle.executor.python.PythonProcess;
 import org.waggle.executor.python.WorkerMessages;
+import org.waggle.executor.python.WorkerProgram;
 
 /**
  * A reward function in a Python file. Each executor runs it in a subprocess, which starts on first use and restarts
@@ -69,22 +72,36 @@ public record PythonReward(
         return true;
     }
 
+    /**
+     * Returns the reward for use outside a run, with a worker for the file as it is now. A file that only executors have
+     * keeps one worker.
+     */
+    public Reward withCurrentCode() {
+        return UserEnvironment.current().file(file).isFile()
+                ? new BoundPythonReward(this, WorkerProgram.version(PythonCode.read(file)))
+                : this;
+    }
+
     @Override
     public Scores score(Group group, StepContext context) {
+        return score("", group, context);
+    }
+
+    Scores score(String run, Group group, StepContext context) {
         ObjectNode request = JsonNodeFactory.instance.objectNode();
         request.put("convention", "python")
                 .put("function", function)
                 .put("has_outputs", RewardRequest.hasOutputs(group));
         request.set("text", RewardRequest.of(group, context.optionalColumns()));
         request.set("typed", RewardRequest.typed(group));
-        return WorkerMessages.scores(toString(), call(request));
+        return WorkerMessages.scores(toString(), call(run, request));
     }
 
     @Override
     public void requireOutputs() {
         WorkerMessages.checked(
                 toString(),
-                call(JsonNodeFactory.instance
+                call("", JsonNodeFactory.instance
                         .objectNode()
                         .put("convention", "require-outputs")
                         .put("function", function)));
@@ -99,7 +116,7 @@ public record PythonReward(
         Path path = ResourceFiles.locate(file).toAbsolutePath().normalize();
         return PythonProcess.start(
                 toString(),
-                new ProcessBuilder(executable),
+                UserEnvironment.current().process(executable),
                 Map.of(
                         "file",
                         path.toString(),
@@ -107,8 +124,8 @@ public record PythonReward(
                         LocalImports.rootOf(path).toString()));
     }
 
-    private String call(ObjectNode request) {
-        return PythonCalls.of("", this).call(toString(), this::start, request.toString(), timeoutSeconds);
+    private String call(String run, ObjectNode request) {
+        return PythonCalls.of(run, this).call(toString(), this::start, request.toString(), timeoutSeconds);
     }
 
     @Override

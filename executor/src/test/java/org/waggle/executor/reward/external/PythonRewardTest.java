@@ -84,6 +84,16 @@ class PythonRewardTest {
     }
 
     @Test
+    void anEditedFileGetsANewWorkerOutsideARun() throws IOException {
+        PythonReward reward = written("edited.py", "");
+        for (int value : new int[] {1, 20}) {
+            Files.writeString(Path.of(reward.file()), "def reward(completions): return [%d]".formatted(value));
+
+            assertThat(reward.withCurrentCode().score(Examples.group(PROBLEM, "x"), Examples.CONTEXT).values()).containsExactly(value);
+        }
+    }
+
+    @Test
     void theDefaultFunctionIsRewardOrElseTheOneNamedAfterTheFile() throws IOException {
         String source = "def brief(completions): return [1]\ndef both(completions): return [2]\n";
 

@@ -16,6 +16,7 @@ import java.util.function.Consumer;
 import org.waggle.common.failure.FailureKind;
 import org.waggle.common.failure.OneLine;
 import org.waggle.common.failure.RunException;
+import org.waggle.common.storage.UserEnvironment;
 import org.waggle.executor.guard.Background;
 import org.waggle.executor.http.Service;
 
@@ -81,7 +82,7 @@ final class ServerProcess implements AutoCloseable {
 
     private static Process launch(List<String> command) {
         try {
-            return new ProcessBuilder(command).start();
+            return UserEnvironment.current().process(command.toArray(String[]::new)).start();
         } catch (IOException e) {
             throw new RunException(
                     FailureKind.RESOURCE,

@@ -11,6 +11,7 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.waggle.common.failure.RunException;
 import org.waggle.common.failure.Secrets;
+import org.waggle.common.storage.UserEnvironment;
 
 /** A JDBC URL with its {@code ${NAME}} references resolved. Messages show only its scheme. */
 final class JdbcUrl {
@@ -27,7 +28,7 @@ final class JdbcUrl {
     }
 
     private String value(String variable) {
-        String value = System.getenv(variable);
+        String value = UserEnvironment.current().variables().get(variable);
         if (value == null) {
             throw RunException.input(
                     "Missing value: environment variable %s of the JDBC url (set it on the driver and the executors)",

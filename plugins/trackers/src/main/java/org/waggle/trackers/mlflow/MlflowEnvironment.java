@@ -11,6 +11,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import org.waggle.common.failure.RunException;
 import org.waggle.common.failure.Secrets;
+import org.waggle.common.storage.UserEnvironment;
 
 /** The environment variables that MLflow's own client reads. The recipe's keys take precedence. */
 record MlflowEnvironment(Map<String, String> variables) {
@@ -29,7 +30,7 @@ record MlflowEnvironment(Map<String, String> variables) {
             "MLFLOW_TRACKING_AUTH");
 
     static MlflowEnvironment ofThisProcess() {
-        return new MlflowEnvironment(System.getenv());
+        return new MlflowEnvironment(UserEnvironment.current().variables());
     }
 
     String uri(Mlflow settings) {

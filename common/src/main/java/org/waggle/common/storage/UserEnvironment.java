@@ -1,0 +1,66 @@
+package org.waggle.common.storage;
+
+import java.io.File;
+import java.util.Map;
+import java.util.Objects;
+import java.util.TreeMap;
+
+/**
+ * The environment variables and the working folder of the user's program. A notebook changes both after its JVM has
+ * started, so Python keeps the driver's up to date. Elsewhere they are the JVM's own. Not a record, which would print
+ * secrets.
+ */
+public final class UserEnvironment {
+    private static volatile UserEnvironment current = new UserEnvironment(System.getenv(), "");
+
+    private final Map<String, String> variables;
+    private final File folder;
+
+    private UserEnvironment(Map<String, String> variables, String folder) {
+        this.variables = Map.copyOf(variables);
+        this.folder = new File(folder).getAbsoluteFile();
+    }
+
+    /** Returns the environment of this process, or the one last passed to {@link #use}. */
+    public static UserEnvironment current() {
+        return current;
+    }
+
+    /**
+     * Replaces the environment.
+     *
+     * @param folder the working folder; empty for the JVM's
+     */
+    public static void use(Map<String, String> variables, String folder) {
+        current = new UserEnvironment(variables, folder);
+    }
+
+    /** Returns all variables. */
+    public Map<String, String> variables() {
+        return variables;
+    }
+
+    /** Resolves a local path against the working folder. */
+    public File file(String path) {
+        return new File(path).isAbsolute() ? new File(path) : new File(folder, path);
+    }
+
+    /** Returns a builder for a child process with these variables, in the working folder unless that was deleted. */
+    public ProcessBuilder process(String... command) {
+        ProcessBuilder builder = new ProcessBuilder(command).directory(folder.isDirectory() ? folder : null);
+        Map<String, String> inherited = builder.environment();
+        inherited.keySet().retainAll(variables.keySet());
+        variables.forEach((name, value) -> {
+            // An untouched variable keeps its bytes, even if the JVM's charset cannot decode them.
+            if (!value.equals(inherited.get(name))) {
+                inherited.put(name, value);
+            }
+        });
+        return builder;
+    }
+
+    /** Returns a hash of the variables and the folder, to notice that a child process is out of date. */
+    public int fingerprint() {
+        return Objects.hash(new TreeMap<>(variables).toString(), folder);
+    }
+}
