@@ -35,7 +35,6 @@ class FullDiskIT {
 
         Waggle.Outcome outcome = train(disk, 400, "train", runs.recipe(), "--run", disk + "/run");
 
-        // A task meets it as an error of the stream, which doesn't say which file; the driver says which.
         assertThat(told(outcome)).startsWith("waggle: Cannot ").contains("No space left on device");
         assertGoesOn(folder.resolve("disk.kept/run"));
     }

@@ -19,7 +19,6 @@ import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
 import org.waggle.common.storage.UserEnvironment;
 import org.waggle.driver.table.TableModel;
-import org.waggle.executor.hub.HubEnvironment;
 import org.waggle.ml.PolicyModel;
 
 /** Hub ids as policy, adapter base and LLM judge, from a cache that only the driver's environment names. */

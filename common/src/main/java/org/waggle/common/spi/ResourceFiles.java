@@ -12,7 +12,8 @@ public final class ResourceFiles {
     /**
      * Returns where this process reads a declared file or folder: at the path as written if that exists here, else at
      * the driver's absolute path, else in the copy that the driver has sent. If there is none, returns the path as
-     * written. A relative path follows Python's {@code os.chdir}. It lists a folder, so call it once and not for each completion.
+     * written. A relative path follows Python's {@code os.chdir}. It lists a folder, so call it once and not for each
+     * completion.
      *
      * @param value the key's value
      * @throws org.waggle.common.failure.RunException if the copy cannot be unpacked
@@ -22,9 +23,9 @@ public final class ResourceFiles {
     }
 
     private static Path local(String value) {
- Path written = Path.of(value);
- Path resolved = UserEnvironment.current().file(value).toPath();
- return resolved.equals(written.toAbsolutePath()) ? written : resolved;
+        Path written = Path.of(value);
+        Path resolved = UserEnvironment.current().file(value).toPath();
+        return resolved.equals(written.toAbsolutePath()) ? written : resolved;
     }
 
     /**

@@ -9,11 +9,15 @@ public final class LiteralPaths {
 
     /** Appends to a path's last name. {@link Path#suffix} fails if that name has a colon. */
     public static Path withSuffix(Path path, String suffix) {
-        return new Path(path.toUri().getScheme(), path.toUri().getAuthority(), path.toUri().getPath() + suffix);
+        return new Path(
+                path.toUri().getScheme(),
+                path.toUri().getAuthority(),
+                path.toUri().getPath() + suffix);
     }
 
     /**
-     * Returns the glob that matches only this path, for Spark's readers.
+     * Returns the glob that matches only this path, for Spark's readers. Their option to turn globbing off reads some
+     * files twice.
      *
      * @throws RunException if it has both glob characters and a colon, on which Hadoop's matching fails
      */

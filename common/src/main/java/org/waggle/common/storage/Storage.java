@@ -380,8 +380,8 @@ public final class Storage {
     private static String reason(Throwable e) {
         // Hadoop's local file system reports a full or failing disk as an Error.
         if (e instanceof FSError && e.getCause() != null) {
- return reason(e.getCause());
-}
+            return reason(e.getCause());
+        }
         String message = e.getMessage();
         return message == null
                 ? e.getClass().getSimpleName()

@@ -15,10 +15,11 @@ class LocalDiskErrorsTest {
         Constructor<FSError> constructor = FSError.class.getDeclaredConstructor(Throwable.class);
         constructor.setAccessible(true);
         FSError full = constructor.newInstance(new IOException("No space left on device"));
+        Storage.Work<Path> write = () -> {
+            throw full;
+        };
 
-        assertThatThrownBy(() -> Storage.writing(new Path("/model"), () -> {
-                    throw full;
-                }))
+        assertThatThrownBy(() -> Storage.writing(new Path("/model"), write))
                 .isInstanceOf(RunException.class)
                 .hasMessage("Cannot write /model: No space left on device");
     }

@@ -79,8 +79,7 @@ final class Failures implements IExecutionExceptionHandler, IParameterExceptionH
             }
             root = cause;
         }
-        return ClusterFailures.explain(failure)
-                .orElse(unexpected(failure, root));
+        return ClusterFailures.explain(failure).orElse(unexpected(failure, root));
     }
 
     private static RunException unexpected(Throwable failure, Throwable root) {

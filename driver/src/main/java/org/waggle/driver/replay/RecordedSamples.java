@@ -16,9 +16,9 @@ import org.apache.hadoop.fs.Path;
 import org.apache.spark.sql.Dataset;
 import org.apache.spark.sql.Row;
 import org.apache.spark.sql.SparkSession;
-import org.apache.spark.sql.execution.datasources.DataSource;
 import org.apache.spark.sql.expressions.Window;
 import org.waggle.common.failure.RunException;
+import org.waggle.common.storage.LiteralPaths;
 import org.waggle.common.storage.Storage;
 import org.waggle.driver.files.CountedParquet;
 import org.waggle.driver.spark.HadoopSettings;
@@ -77,7 +77,7 @@ public record RecordedSamples(String folder, long groups, double temperature) im
             storage.delete(folder);
             stored.write(numbered(rows.where("NOT isnan(reward)")));
         }
-        Dataset<Row> kept = spark.read().option(DataSource.GLOB_PATHS_KEY(), "false").parquet(folder.toString());
+        Dataset<Row> kept = spark.read().parquet(LiteralPaths.glob(folder));
         if (kept.isEmpty()) {
             throw RunException.input("Cannot train on recorded completions: the query returns no row with a reward");
         }

@@ -7,14 +7,15 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import org.apache.hadoop.fs.Path;
 import org.apache.spark.api.java.JavaRDD;
 import org.apache.spark.sql.Row;
 import org.apache.spark.sql.SparkSession;
-import org.apache.spark.sql.execution.datasources.DataSource;
 import org.waggle.common.arrow.ArrowBatch;
 import org.waggle.common.arrow.ScoredGroupCodec;
 import org.waggle.common.data.GroupId;
 import org.waggle.common.data.ScoredGroup;
+import org.waggle.common.storage.LiteralPaths;
 import org.waggle.driver.spark.Transfers;
 import org.waggle.driver.stage.Batches;
 import org.waggle.driver.stage.RunContext;
@@ -42,7 +43,7 @@ public record RecordedStage(RunContext context, RecordedSamples samples) {
         JavaRDD<Row> rows = SparkSession.builder()
                 .getOrCreate()
                 .read()
-                .option(DataSource.GLOB_PATHS_KEY(), "false").parquet(samples.folder())
+                .parquet(LiteralPaths.glob(new Path(samples.folder())))
                 .where(col(RecordedSamples.PLACE).isInCollection(wanted.keySet()))
                 .toJavaRDD();
         JavaRDD<ArrowBatch> shuffled = Transfers.byPartition(

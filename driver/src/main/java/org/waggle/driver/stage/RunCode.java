@@ -71,7 +71,8 @@ public final class RunCode implements AutoCloseable {
         SortedMap<String, Reward> bound = new TreeMap<>(rewards);
         bound.replaceAll((name, reward) ->
                 (Reward) Components.replace(reward, TrlReward.class, trl -> trl.bind(program(trl), state.get())));
-        bound.replaceAll((name, reward) -> (Reward) Components.replace(reward, PythonReward.class, python -> new BoundPythonReward(python, run)));
+        bound.replaceAll((name, reward) ->
+                (Reward) Components.replace(reward, PythonReward.class, python -> new BoundPythonReward(python, run)));
         return bound;
     }
 
@@ -84,7 +85,9 @@ public final class RunCode implements AutoCloseable {
     /** Returns the Python interpreter that a component names, else PySpark's; empty for the default. */
     public static String interpreter(PythonComponent component, SparkConf conf) {
         return component.executable().isBlank()
-                ? conf.get("spark.pyspark.python", UserEnvironment.current().variables().getOrDefault("PYSPARK_PYTHON", ""))
+                ? conf.get(
+                        "spark.pyspark.python",
+                        UserEnvironment.current().variables().getOrDefault("PYSPARK_PYTHON", ""))
                 : component.executable();
     }
 

@@ -158,7 +158,8 @@ public record Service(String url, Map<String, String> headers, int timeoutSecond
                         .forEach(parameter -> secrets.add(parameter.substring(parameter.indexOf('=') + 1))));
         VARIABLE.matcher(url + headers.values())
                 .results()
-                .forEach(variable -> secrets.add(UserEnvironment.current().variables().getOrDefault(variable.group(1), "")));
+                .forEach(variable ->
+                        secrets.add(UserEnvironment.current().variables().getOrDefault(variable.group(1), "")));
         return Secrets.mask(text, secrets);
     }
 

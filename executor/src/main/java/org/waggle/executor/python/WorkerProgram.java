@@ -36,8 +36,8 @@ public record WorkerProgram(String run, String file, String executable, CodeSour
     }
 
     /**
-     * Returns a program for code that the driver has read outside a run. Equal versions share a worker. After a long idle
-     * time, that worker is stopped when another run starts its own.
+     * Returns a program for code that the driver has read outside a run. Equal versions share a worker. After a long
+     * idle time, that worker is stopped when another run starts its own.
      */
     public static WorkerProgram of(PythonComponent component, PythonCode code) {
         String file = component.file();
@@ -46,7 +46,8 @@ public record WorkerProgram(String run, String file, String executable, CodeSour
 
     /** Identifies code and the environment that it would start in. Outside a run, this stands for the run. */
     public static String version(PythonCode code) {
-        return UUID.nameUUIDFromBytes(code.archive()) + "/" + UserEnvironment.current().fingerprint();
+        return UUID.nameUUIDFromBytes(code.archive()) + "/"
+                + UserEnvironment.current().fingerprint();
     }
 
     /** Stops this JVM's workers of a run. */
@@ -91,13 +92,15 @@ public record WorkerProgram(String run, String file, String executable, CodeSour
     }
 
     private ProcessBuilder interpreter(PythonCode fetched) {
-        String python = Stream.of(executable, UserEnvironment.current().variables().getOrDefault("PYSPARK_PYTHON", ""))
+        String python = Stream.of(
+                        executable, UserEnvironment.current().variables().getOrDefault("PYSPARK_PYTHON", ""))
                 .filter(name -> !name.isBlank())
                 .findFirst()
                 .or(fetched::driverPython)
                 .orElse("python3");
         // As for Spark's own Python workers: output goes to the executor's log, and sets have one order everywhere.
-        ProcessBuilder builder = UserEnvironment.current().process(python).redirectError(ProcessBuilder.Redirect.INHERIT);
+        ProcessBuilder builder =
+                UserEnvironment.current().process(python).redirectError(ProcessBuilder.Redirect.INHERIT);
         builder.environment().putIfAbsent("PYTHONHASHSEED", "0");
         return builder;
     }

@@ -52,12 +52,14 @@ public record SamplerRunner(Sampler sampler, @Nullable ScoreWorker scorer) imple
     }
 
     /**
-     * Returns a copy whose Python rewards use their code as it is now. Executors need not read the files of TRL rewards.
+     * Returns a copy whose Python rewards use their code as it is now. Executors need not read the files of TRL
+     * rewards.
      */
     public SamplerRunner withCode() {
         SortedMap<String, Reward> bound = new TreeMap<>(channels());
         bound.replaceAll((name, reward) -> (Reward) Components.replace(reward, TrlReward.class, TrlReward::withCode));
- bound.replaceAll((name, reward) -> (Reward) Components.replace(reward, PythonReward.class, PythonReward::withCurrentCode));
+        bound.replaceAll((name, reward) ->
+                (Reward) Components.replace(reward, PythonReward.class, PythonReward::withCurrentCode));
         return with(new Parts(sampler, bound));
     }
 

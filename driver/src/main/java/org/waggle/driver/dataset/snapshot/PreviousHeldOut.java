@@ -6,10 +6,10 @@ import org.apache.spark.api.java.function.MapFunction;
 import org.apache.spark.sql.Encoders;
 import org.apache.spark.sql.Row;
 import org.apache.spark.sql.SparkSession;
-import org.apache.spark.sql.execution.datasources.DataSource;
 import org.waggle.common.data.Chat;
 import org.waggle.common.data.Problem;
 import org.waggle.common.data.Split;
+import org.waggle.common.storage.LiteralPaths;
 import org.waggle.common.storage.Storage;
 import org.waggle.driver.dataset.validation.ExtraText;
 import org.waggle.driver.dataset.validation.ValidatedRows;
@@ -32,8 +32,7 @@ record PreviousHeldOut(int buckets) implements MapFunction<Row, Row> {
     /** Reads the problems in the given files. */
     static org.apache.spark.sql.Dataset<Row> rows(SparkSession spark, List<String> files, int buckets) {
         return spark.read()
-                .option(DataSource.GLOB_PATHS_KEY(), "false")
-                .parquet(files.toArray(String[]::new))
+                .parquet(files.stream().map(Path::new).map(LiteralPaths::glob).toArray(String[]::new))
                 .map(new PreviousHeldOut(buckets), Encoders.row(ValidatedRows.SCHEMA));
     }
 

@@ -19,11 +19,11 @@ import org.apache.spark.sql.DataFrameReader;
 import org.apache.spark.sql.Encoders;
 import org.apache.spark.sql.Row;
 import org.apache.spark.sql.SparkSession;
-import org.apache.spark.sql.execution.datasources.DataSource;
 import org.apache.spark.sql.types.DataTypes;
 import org.apache.spark.sql.types.StructField;
 import org.apache.spark.sql.types.StructType;
 import org.waggle.common.failure.RunException;
+import org.waggle.common.storage.LiteralPaths;
 import org.waggle.common.storage.SerializableStorage;
 import org.waggle.common.storage.Storage;
 import org.waggle.driver.dataset.reader.ColumnDecoder;
@@ -142,7 +142,7 @@ public record Source(org.apache.spark.sql.Dataset<Row> rows, RowDecoder decoder,
     private static org.apache.spark.sql.Dataset<Row> parquet(SparkSession spark, List<FileStatus> files) {
         files.forEach(file -> requireNoColon(file.getPath()));
         String[] paths = DriverFiles.of(spark).readable(files).stream()
-                .map(file -> file.getPath().toString())
+                .map(file -> LiteralPaths.glob(file.getPath()))
                 .toArray(String[]::new);
         try {
             return reader(spark).option("mergeSchema", paths.length > 1).parquet(paths);
@@ -208,11 +208,10 @@ public record Source(org.apache.spark.sql.Dataset<Row> rows, RowDecoder decoder,
         return new Encoded(columns, decoder);
     }
 
-    /** Returns a reader with globbing off, because the paths are already expanded and may contain literal brackets. */
     private static DataFrameReader reader(SparkSession spark) {
         // Accept pandas' nanosecond timestamps, which may appear even in unused columns.
         spark.conf().set("spark.sql.legacy.parquet.nanosAsLong", "true");
-        return spark.read().option(DataSource.GLOB_PATHS_KEY(), "false");
+        return spark.read();
     }
 
     /** Returns the top-level fields that contain the columns named in the recipe. */

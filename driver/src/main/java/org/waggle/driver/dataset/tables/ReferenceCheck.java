@@ -20,7 +20,6 @@ import org.apache.hadoop.fs.Path;
 import org.apache.spark.sql.Row;
 import org.apache.spark.sql.RowFactory;
 import org.apache.spark.sql.SparkSession;
-import org.apache.spark.sql.execution.datasources.DataSource;
 import org.apache.spark.sql.types.ArrayType;
 import org.apache.spark.sql.types.DataType;
 import org.apache.spark.sql.types.MapType;
@@ -40,6 +39,7 @@ import org.waggle.common.spi.TableReader.OwnSchemas;
 import org.waggle.common.spi.TableReader.ReferenceQueries;
 import org.waggle.common.spi.TableReader.Snapshot;
 import org.waggle.common.spi.Task;
+import org.waggle.common.storage.LiteralPaths;
 import org.waggle.common.storage.Storage;
 import org.waggle.driver.dataset.reader.ReadFailure;
 
@@ -54,7 +54,10 @@ public final class ReferenceCheck {
     public ReferenceCheck(TableSnapshots tables) {
         for (Snapshot table : tables.parquetTables()) {
             spark.read()
-                    .option(DataSource.GLOB_PATHS_KEY(), "false").parquet(table.files().toArray(String[]::new))
+                    .parquet(table.files().stream()
+                            .map(Path::new)
+                            .map(LiteralPaths::glob)
+                            .toArray(String[]::new))
                     .createOrReplaceTempView(
                             TableCopy.quoted(table.name().get(table.name().size() - 1)));
         }

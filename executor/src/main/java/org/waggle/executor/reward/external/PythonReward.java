@@ -73,8 +73,8 @@ public record PythonReward(
     }
 
     /**
-     * Returns the reward for use outside a run, with a worker for the file as it is now. A file that only executors have
-     * keeps one worker.
+     * Returns the reward for use outside a run, with a worker for the file as it is now. A file that only executors
+     * have keeps one worker.
      */
     public Reward withCurrentCode() {
         return UserEnvironment.current().file(file).isFile()
@@ -101,10 +101,12 @@ public record PythonReward(
     public void requireOutputs() {
         WorkerMessages.checked(
                 toString(),
-                call("", JsonNodeFactory.instance
-                        .objectNode()
-                        .put("convention", "require-outputs")
-                        .put("function", function)));
+                call(
+                        "",
+                        JsonNodeFactory.instance
+                                .objectNode()
+                                .put("convention", "require-outputs")
+                                .put("function", function)));
     }
 
     /** Loads the function without calling it; see {@link PythonImports}. */

@@ -89,7 +89,10 @@ class PythonRewardTest {
         for (int value : new int[] {1, 20}) {
             Files.writeString(Path.of(reward.file()), "def reward(completions): return [%d]".formatted(value));
 
-            assertThat(reward.withCurrentCode().score(Examples.group(PROBLEM, "x"), Examples.CONTEXT).values()).containsExactly(value);
+            assertThat(reward.withCurrentCode()
+                            .score(Examples.group(PROBLEM, "x"), Examples.CONTEXT)
+                            .values())
+                    .containsExactly(value);
         }
     }
 

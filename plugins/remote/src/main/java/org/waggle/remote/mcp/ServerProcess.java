@@ -82,7 +82,9 @@ final class ServerProcess implements AutoCloseable {
 
     private static Process launch(List<String> command) {
         try {
-            return UserEnvironment.current().process(command.toArray(String[]::new)).start();
+            return UserEnvironment.current()
+                    .process(command.toArray(String[]::new))
+                    .start();
         } catch (IOException e) {
             throw new RunException(
                     FailureKind.RESOURCE,
