@@ -8,6 +8,7 @@ Needs Linux and an idle machine: other load slows TRL's threads far more than Wa
 import argparse
 import json
 import os
+import runpy
 import statistics
 import subprocess
 import sys
@@ -17,7 +18,6 @@ from pathlib import Path
 from typing import NamedTuple
 
 import psutil
-from huggingface_hub import snapshot_download
 
 HERE = Path(__file__).resolve().parent
 ROOT = HERE.parents[1]
@@ -79,9 +79,9 @@ def measure(command: list[str | Path], metrics: Path, environment: dict[str, str
 
 
 def model_folder(model: str) -> Path:
-    return Path(
-        model if Path(model).is_dir() else snapshot_download(model, allow_patterns=["*.json", "*.jinja", "*.safetensors"])
-    )
+    # The benchmark runs from a checkout, where the package need not be installed.
+    download = runpy.run_path(str(ROOT / "python/src/waggle/_download.py"))["download"]
+    return Path(model if Path(model).is_dir() else download(model, ["*.json", "*.jinja", "*.safetensors"]))
 
 
 def parse_arguments() -> argparse.Namespace:

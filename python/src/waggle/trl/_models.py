@@ -15,8 +15,9 @@ from importlib import import_module
 from pathlib import Path
 from typing import Any
 
-from huggingface_hub import snapshot_download, try_to_load_from_cache
+from huggingface_hub import try_to_load_from_cache
 
+from waggle._download import download
 from waggle._params import may_be_hub_id
 from waggle.errors import Error
 from waggle.trl._changes import base_tensors, changed_settings, changed_weights, is_same_tokenizer
@@ -198,10 +199,9 @@ def _is_own_tokenizer(tokenizer: Any, name: str) -> bool:
 
 
 def _download(name: str) -> Path:
-    repository, revision = _with_revision(name)
     try:
-        return Path(snapshot_download(repository, revision=revision, allow_patterns=_WEIGHT_FILES + _SETTINGS_FILES))
-    except (OSError, ValueError) as error:
+        return Path(download(name, _WEIGHT_FILES + _SETTINGS_FILES))
+    except OSError as error:
         raise Error(
             f"Cannot read {name}: with processing_class, the model must be a local folder or a Hub id ({error})"
         ) from None

@@ -8,8 +8,7 @@ import warnings
 from pathlib import Path
 from typing import Any
 
-from huggingface_hub import snapshot_download
-
+from waggle._download import download
 from waggle.trl._plan import Plan
 
 _FIELD = "chat_template_path"
@@ -65,7 +64,4 @@ def _rules(folder: Path) -> Any:
 
 
 def _folder(name: str) -> Path:
-    if os.path.isdir(name):
-        return Path(name)
-    repository, _, revision = name.partition("@")
-    return Path(snapshot_download(repository, revision=revision or None, allow_patterns=[_TEMPLATE, _CONFIG, _RULES]))
+    return Path(name if os.path.isdir(name) else download(name, [_TEMPLATE, _CONFIG, _RULES]))

@@ -10,6 +10,7 @@ import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
+import org.waggle.common.architecture.Script;
 import org.waggle.common.failure.FailureKind;
 import org.waggle.common.failure.OneLine;
 import org.waggle.common.failure.RunException;
@@ -23,25 +24,7 @@ public record HubDownloader(HubEnvironment environment) {
     private static final int NOT_INSTALLED = 99;
     private static final int STARTUP_SECONDS = 20;
     private static final Pattern ERROR = Pattern.compile("(?m)^[\\w.]*(?:Error|Exception|Timeout): +(\\S.*)");
-    private static final String SCRIPT = """
-            import sys
-            sys.path = [entry for entry in sys.path if entry]
-            from contextlib import suppress
-            try:
-                from huggingface_hub import hf_hub_download, model_info, snapshot_download, utils
-            except ImportError:
-                sys.exit(%d)
-            repository, revision, cache, *files = sys.argv[1:]
-            try:
-                with suppress(utils.LocalEntryNotFoundError):
-                    snapshot_download(repository, revision=revision, cache_dir=cache, allow_patterns=files)
-                # If a mirror has no tree listing, that call fails, or returns an incomplete snapshot.
-                names = [file.rfilename for file in model_info(repository, revision=revision).siblings or []]
-                for name in utils.filter_repo_objects(names, allow_patterns=files):
-                    hf_hub_download(repository, name, revision=revision, cache_dir=cache)
-            except Exception as error:
-                sys.exit(f"Error: {type(error).__name__}: {error}")
-            """.formatted(NOT_INSTALLED);
+    private static final String SCRIPT = Script.of(HubDownloader.class, "hub_download.py").source();
 
     /**
      * Downloads the given files from a Hub repository, skipping any that the repository lacks.
@@ -75,7 +58,7 @@ public record HubDownloader(HubEnvironment environment) {
                 .flatMap(program -> environment.program(
                         Path.of(program).resolveSibling("python3").toString()));
         Stream<List<String>> python = Stream.concat(environment.pythons(), besideHf.stream())
-                .map(program -> List.of(program, "-c", SCRIPT, id.repository(), id.revisionOrMain(), cache));
+                .map(program -> List.of(program, "-c", SCRIPT, id.toString(), cache));
         Optional<List<String>> hf = environment
                 .program("hf")
                 .map(program -> List.of(

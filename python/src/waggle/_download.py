@@ -1,0 +1,1 @@
+../../../executor/src/main/resources/org/waggle/executor/hub/hub_download.py
