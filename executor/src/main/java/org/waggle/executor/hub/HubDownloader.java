@@ -24,7 +24,8 @@ public record HubDownloader(HubEnvironment environment) {
     private static final int NOT_INSTALLED = 99;
     private static final int STARTUP_SECONDS = 20;
     private static final Pattern ERROR = Pattern.compile("(?m)^[\\w.]*(?:Error|Exception|Timeout): +(\\S.*)");
-    private static final String SCRIPT = Script.of(HubDownloader.class, "hub_download.py").source();
+    private static final String SCRIPT =
+            Script.of(HubDownloader.class, "hub_download.py").source();
 
     /**
      * Downloads the given files from a Hub repository, skipping any that the repository lacks.

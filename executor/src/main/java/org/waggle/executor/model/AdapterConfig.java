@@ -7,9 +7,11 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.function.Predicate;
 import java.util.stream.Stream;
 import java.util.stream.StreamSupport;
 import org.waggle.common.failure.RunException;
@@ -48,7 +50,6 @@ public record AdapterConfig(JsonNode root, String path) {
             "lora_bias",
             "bias",
             "layer_replication",
-            "layers_to_transform",
             "trainable_token_indices",
             "alora_invocation_tokens",
             "arrow_config",
@@ -63,6 +64,7 @@ public record AdapterConfig(JsonNode root, String path) {
             "target_modules",
             "exclude_modules",
             "layers_pattern",
+            "layers_to_transform",
             "use_rslora",
             "inference_mode",
             "init_lora_weights",
@@ -92,9 +94,6 @@ public record AdapterConfig(JsonNode root, String path) {
     private static final Set<String> HEADS = Set.of("score", "classifier", "pre_classifier", "pooler");
 
     private static final String PARAMETERS = "target_parameters";
-
-    /** The pattern with which PEFT doubles rank and alpha for the fused gate and up projections of experts. */
-    private static final String FUSED = ".*\\.gate_up_proj";
 
     private static final String UNKNOWN = "off: this option is not implemented; " + MERGE;
 
@@ -132,13 +131,17 @@ public record AdapterConfig(JsonNode root, String path) {
         return root.path("revision").asText("");
     }
 
-    /** Returns which stacked mixture-of-experts weights the adapter targets, and their LoRA ranks. */
-    FusedExperts experts() {
+    /** Returns the settings of single modules. */
+    AdapterModules modules() {
+        return new AdapterModules(root, path);
+    }
+
+    /** Returns how the adapter's matrices are stored in the tensors with these names. */
+    AdapterTensors tensors(Set<String> stored) {
         Set<String> stacks = new TreeSet<>();
         names(PARAMETERS).forEach(name -> stacks.add(name.substring(name.lastIndexOf('.') + 1)));
-        stacks.retainAll(Set.of(FusedExperts.GATE_UP, FusedExperts.DOWN));
-        int rank = root.path("r").intValue();
-        return new FusedExperts(stacks, rank, isDoubled() ? 2 * rank : rank);
+        stacks.retainAll(Set.of(AdapterTensors.GATE_UP, AdapterTensors.DOWN));
+        return new AdapterTensors(new StoredTensors(stored, Optional.empty()), stacks, modules());
     }
 
     /**
@@ -152,12 +155,8 @@ public record AdapterConfig(JsonNode root, String path) {
         ofBase.findError("targets", targets).ifPresent(message -> {
             throw RunException.input("Cannot read %s: %s", path, message);
         });
-        int factor = isDoubled() ? 2 : 1;
-        int rank = factor * root.path("r").intValue();
-        double alpha = factor * root.path("lora_alpha").doubleValue();
         try {
-            // Rank-stabilized LoRA (arXiv:2312.03732) divides by the root of the rank.
-            return new Lora(rank, root.path("use_rslora").asBoolean() ? alpha * Math.sqrt(rank) : alpha, targets);
+            return new Lora(modules().largestRank(), modules().alpha(), targets);
         } catch (IllegalArgumentException e) {
             throw RunException.input("Cannot read %s: %s", path, String.valueOf(e.getMessage()));
         }
@@ -173,22 +172,14 @@ public record AdapterConfig(JsonNode root, String path) {
                                 && names(key).stream()
                                         .allMatch(
                                                 name -> name.matches("(.*\\.)?(gate\\.weight|gate_up_proj|down_proj)"));
-                    case "rank_pattern", "alpha_pattern" -> value.size() == 1 && isDoubled();
+                    case AdapterModules.RANKS -> isMapOf(value, rank -> rank.isInt() && rank.intValue() > 0);
+                    case AdapterModules.ALPHAS -> isMapOf(value, JsonNode::isNumber);
                     default -> !UNSUPPORTED.contains(key) && isHarmless(key, value);
                 };
     }
 
-    /**
-     * Returns whether the experts' fused gate and up projections have twice the rank of the other modules, at the same
-     * LoRA scale.
-     */
-    private boolean isDoubled() {
-        return names(PARAMETERS).stream().anyMatch(name -> name.endsWith(FusedExperts.GATE_UP))
-                && root.path("rank_pattern").path(FUSED).intValue()
-                        == 2 * root.path("r").intValue()
-                && root.path("alpha_pattern").path(FUSED).doubleValue()
-                        == 2 * root.path("lora_alpha").doubleValue()
-                && !root.path("use_rslora").asBoolean();
+    private static boolean isMapOf(JsonNode map, Predicate<JsonNode> isValid) {
+        return map.isObject() && StreamSupport.stream(map.spliterator(), false).allMatch(isValid);
     }
 
     private List<String> names(String key) {

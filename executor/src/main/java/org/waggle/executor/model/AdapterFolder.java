@@ -19,7 +19,6 @@ import org.waggle.executor.engine.ModelShape;
 import org.waggle.executor.engine.ParameterLayout.Parameter;
 import org.waggle.executor.engine.config.ClassifierConfig;
 import org.waggle.executor.hub.HubId;
-import org.waggle.executor.policy.InitialWeights;
 import org.waggle.executor.policy.ModelSpec;
 import org.waggle.executor.policy.TokenizerCache;
 import org.waggle.executor.prompt.ChatTemplate;
@@ -55,12 +54,11 @@ record AdapterFolder(Storage storage, Path folder, String baseRevision) {
         ModelShape shape = base.spec().shape();
         requireWeights();
         LoraTargets targets = LoraTargets.of(shape);
-        Set<String> tensors = adapter.experts()
-                .unstacked(
-                        MultimodalNames.ofAdapter(tensors(), shape),
-                        targets.modules().stream()
-                                .flatMap(module ->
-                                        Stream.of(A, B).map(matrix -> AdapterLayout.PREFIX + module + matrix)));
+        AdapterTensors stored = adapter.tensors(tensors());
+        Set<String> tensors = stored.unstacked(
+                MultimodalNames.ofAdapter(tensorsBeyond(base), shape),
+                targets.modules().stream()
+                        .flatMap(module -> Stream.of(A, B).map(matrix -> AdapterLayout.PREFIX + module + matrix)));
         Lora lora = adapter.lora(targets, adapted(tensors));
         OwnTokenizer tokenizer = new OwnTokenizer(folder, own(), base.spec().files()).within(shape);
         ModelSpec spec = base.spec()
@@ -68,17 +66,13 @@ record AdapterFolder(Storage storage, Path folder, String baseRevision) {
                         lora,
                         AdapterConfig.beside(
                                 tokenizer.files(), lora, place, base.spec().modality()));
-        requireTargetsAlone(tensors, spec.trained());
+        requireTargetsAlone(tensors, spec.trained(), adapter.modules());
         TokenizerCache.prompts(spec);
         Model model = new Model(
                 spec,
-                stored(adapter.experts(), spec.trained()),
+                stored.weights(new ModelFolder(storage, folder), spec.trained()),
                 base.weights(),
-                Stream.of(
-                                base.hints().stream(),
-                                tokenizer.hints().stream(),
-                                unusedWeightsHint(adapter).stream(),
-                                MultimodalNames.adapterHint(tensors(), shape).stream())
+                Stream.of(base.hints().stream(), tokenizer.hints().stream(), hints(adapter, spec))
                         .flatMap(hints -> hints)
                         .toList());
         return QuantizedModels.of(
@@ -102,14 +96,22 @@ record AdapterFolder(Storage storage, Path folder, String baseRevision) {
         return ClassifierHead.withPooler(base, name -> tensors.contains(AdapterLayout.PREFIX + name));
     }
 
-    private InitialWeights stored(FusedExperts experts, List<Parameter> trained) {
-        ModelFolder own = new ModelFolder(storage, folder);
-        return experts.parameters().isEmpty()
-                ? own.stored(
-                        WeightFiles.ADAPTER,
-                        new StoredTensors(tensors(), Optional.empty()).renamed(trained),
-                        AdapterConfig.FILE)
-                : experts.weights(own, trained);
+    private Stream<String> hints(AdapterConfig adapter, ModelSpec spec) {
+        Set<String> tensors = tensors();
+        return Stream.of(
+                        unusedWeightsHint(adapter),
+                        MultimodalNames.adapterHint(tensors, spec.shape()),
+                        adapter.tensors(tensors).hint(spec.trained()))
+                .flatMap(Optional::stream);
+    }
+
+    /** Returns the adapter's tensors, without those that repeat the base model's. */
+    private Set<String> tensorsBeyond(Model base) {
+        try (WeightFiles files = WeightFiles.open(storage, weights())) {
+            Set<String> names = new TreeSet<>(files.names());
+            names.removeAll(BaseCopies.in(files, base));
+            return names;
+        }
     }
 
     /** Returns the number of outputs of the adapter's classification head; 0 for a language model's adapter. */
@@ -240,11 +242,12 @@ record AdapterFolder(Storage storage, Path folder, String baseRevision) {
      * Rejects missing and extra tensors. Extra ones would be silently ignored: biases, a head, or the full embeddings
      * that PEFT saves after tokens are added.
      */
-    private void requireTargetsAlone(Set<String> tensors, List<Parameter> parameters) {
+    private void requireTargetsAlone(Set<String> tensors, List<Parameter> parameters, AdapterModules modules) {
         Set<String> further = new TreeSet<>(tensors);
         Set<String> missing = new TreeSet<>();
         for (Parameter parameter : parameters) {
-            if (!further.remove(parameter.name())) {
+            if (!further.remove(parameter.name())
+                    && (parameter.isValueHead() || !modules.omits(AdapterTensors.module(parameter.name())))) {
                 missing.add(parameter.name());
             }
         }
@@ -259,7 +262,7 @@ record AdapterFolder(Storage storage, Path folder, String baseRevision) {
         if (!tensors.isEmpty()) {
             throw RunException.input(
                     "Cannot read %s: %s %s%s (must contain exactly the LoRA A and B matrices of its target"
-                            + " modules in every layer; %s)",
+                            + " modules; %s)",
                     weights(),
                     what,
                     tensors.iterator().next(),

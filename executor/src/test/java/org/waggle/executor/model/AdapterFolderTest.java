@@ -65,7 +65,7 @@ class AdapterFolderTest {
                 "kasa_config | {\"beta\": 0.0001, \"gamma\": 0.001}",
                 "monteclora_config | {\"num_samples\": 8}",
                 "arrow_config | {\"top_k\": 3}",
-                "rank_pattern | {\"q_proj\": 8}",
+                "rank_pattern | {\"q_proj\": 0}",
                 "modules_to_save | [\"lm_head\"]",
                 "trainable_token_indices | [0]",
                 "bias | \"lora_only\"",
@@ -130,7 +130,7 @@ class AdapterFolderTest {
                 .isInstanceOf(RunException.class)
                 .hasMessageContaining("adapter_model.safetensors: it has " + tensor)
                 .hasMessageContaining(
-                        "(must contain exactly the LoRA A and B matrices of its target modules in every layer; merge it");
+                        "(must contain exactly the LoRA A and B matrices of its target modules; merge it");
     }
 
     @Test

@@ -4,6 +4,7 @@ import java.io.Serializable;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.regex.Matcher;
@@ -12,21 +13,22 @@ import java.util.stream.Stream;
 import org.apache.hadoop.fs.Path;
 import org.waggle.common.architecture.Weight.Role;
 import org.waggle.common.weights.WeightFiles;
+import org.waggle.executor.engine.AdapterLayout;
 import org.waggle.executor.engine.ParameterLayout.Parameter;
 import org.waggle.executor.policy.InitialWeights;
 
 /**
- * Splits an adapter that PEFT trained on the stacked experts of transformers 5 into LoRA matrices A and B per expert.
+ * Reads PEFT's tensors as LoRA matrices A and B of one rank and scale, in every layer.
  *
- * <p>For E experts and rank r, PEFT stores A as [E, r, inputs] and B as [outputs, r, E], flattened to matrices. The
- * gate and up projections share their A, and usually have twice the rank of the other modules at the same scale. The
- * other modules' matrices are then padded with zeros, which leaves B A unchanged.
+ * <p>A smaller rank is padded with zeros, and a module without an adapter is all zeros. That leaves B A unchanged, and
+ * the zeros get no gradient. A module's own scale is multiplied into its B.
  *
- * @param parameters which of {@code gate_up_proj} and {@code down_proj} are adapted; empty for a plain adapter
- * @param rank rank of all modules except {@code gate_up_proj}
- * @param gateUpRank rank of {@code gate_up_proj}
+ * <p>For the E stacked experts of transformers 5 and rank r, PEFT stores A as [E, r, inputs] and B as [outputs, r, E],
+ * flattened to matrices. The gate and up projections share their A.
+ *
+ * @param parameters which of {@code gate_up_proj} and {@code down_proj} are adapted; empty without stacked experts
  */
-record FusedExperts(Set<String> parameters, int rank, int gateUpRank) {
+record AdapterTensors(StoredTensors file, Set<String> parameters, AdapterModules modules) {
     static final String GATE_UP = "gate_up_proj";
     static final String DOWN = "down_proj";
 
@@ -57,6 +59,10 @@ record FusedExperts(Set<String> parameters, int rank, int gateUpRank) {
 
     /** Returns the adapter's weights, after validating the shapes of its tensors. */
     InitialWeights weights(ModelFolder folder, List<Parameter> trained) {
+        List<Parameter> present = present(trained);
+        if (present.isEmpty() || (parameters.isEmpty() && modules.isUniform() && present.size() == trained.size())) {
+            return folder.stored(WeightFiles.ADAPTER, file.renamed(trained), AdapterConfig.FILE);
+        }
         int experts = trained.stream()
                 .map(parameter -> EXPERT.matcher(parameter.name()))
                 .filter(Matcher::matches)
@@ -64,9 +70,40 @@ record FusedExperts(Set<String> parameters, int rank, int gateUpRank) {
                 .max()
                 .orElse(1);
         List<Slice> slices =
-                trained.stream().map(parameter -> slice(parameter, experts)).toList();
+                present.stream().map(parameter -> slice(parameter, experts)).toList();
         List<Parameter> stored = slices.stream().map(Slice::source).distinct().toList();
         return new Sliced(folder.stored(WeightFiles.ADAPTER, stored, AdapterConfig.FILE), slices);
+    }
+
+    /** Returns a hint if further training would differ from PEFT's. */
+    Optional<String> hint(List<Parameter> trained) {
+        return present(trained).stream()
+                .map(Parameter::name)
+                .filter(name -> name.endsWith(AdapterFolder.B))
+                .map(this::patternName)
+                .filter(module -> modules.relativeScale(module) != 1)
+                .findFirst()
+                .map(module ->
+                        "%s has a LoRA scale of its own, which is multiplied into its B; the outputs equal PEFT's, but further training uses the adapter's default scale"
+                                .formatted(module));
+    }
+
+    /** Returns the full name of the module that a LoRA matrix adapts. */
+    static String module(String matrix) {
+        return matrix.substring(AdapterLayout.PREFIX.length()).replaceFirst("\\.lora_[AB]\\.weight$", "");
+    }
+
+    private List<Parameter> present(List<Parameter> trained) {
+        return file.renamed(trained).stream()
+                .filter(parameter -> file.names().contains(storedName(parameter.name())))
+                .toList();
+    }
+
+    /** Returns the name by which PEFT looks up the rank and alpha of a matrix. */
+    private String patternName(String matrix) {
+        Matcher expert = EXPERT.matcher(matrix);
+        boolean isStacked = expert.matches() && !storedName(matrix).equals(matrix);
+        return module(isStacked ? expert.group(1) + "." + (isDown(expert) ? DOWN : GATE_UP) : matrix);
     }
 
     private Slice slice(Parameter target, int experts) {
@@ -76,19 +113,32 @@ record FusedExperts(Set<String> parameters, int rank, int gateUpRank) {
         int count = isStacked ? experts : 1;
         int index = isStacked ? Integer.parseInt(expert.group(2)) : 0;
         boolean isFused = isStacked && !isDown(expert);
-        int stored = isFused ? gateUpRank : rank;
-        int rows = target.shape().get(0);
-        int columns = target.shape().get(1);
+        String module = patternName(target.name());
+        int stored = modules.rank(module);
+        int rows = target.rows();
+        int columns = width(target);
         if (name.endsWith(AdapterFolder.A)) {
             return new Slice(
-                    target, matrix(name, count * stored, columns), index * stored * columns, 1, stored, columns);
+                    target, matrix(name, count * stored, columns), index * stored * columns, 1, stored, columns, 1);
         }
         if (name.endsWith(AdapterFolder.B)) {
             int firstRow = isFused && expert.group(3).equals("up") ? rows : 0;
             Parameter source = matrix(name, isFused ? 2 * rows : rows, stored * count);
-            return new Slice(target, source, firstRow * stored * count + index, count, rows, stored);
+            return new Slice(
+                    target,
+                    source,
+                    firstRow * stored * count + index,
+                    count,
+                    rows,
+                    stored,
+                    modules.relativeScale(module));
         }
-        return new Slice(target, target, 0, 1, rows, columns);
+        return new Slice(target, target, 0, 1, rows, columns, 1);
+    }
+
+    /** Returns the length of a row, which is 1 in a head's bias. */
+    private static int width(Parameter parameter) {
+        return Math.toIntExact(parameter.size() / parameter.rows());
     }
 
     private static boolean isDown(Matcher expert) {
@@ -101,14 +151,14 @@ record FusedExperts(Set<String> parameters, int rank, int gateUpRank) {
 
     /**
      * Locates a LoRA matrix in a stored tensor. The target's upper left [rows, columns] block is every
-     * {@code stride}-th value of the source, from index {@code first}; the rest is zero.
+     * {@code stride}-th value of the source, from index {@code first}, times {@code scale}; the rest is zero.
      */
-    private record Slice(Parameter target, Parameter source, int first, int stride, int rows, int columns)
+    private record Slice(Parameter target, Parameter source, int first, int stride, int rows, int columns, float scale)
             implements Serializable {
         float value(float[] stored, long index) {
-            int row = (int) (index / target.shape().get(1));
-            int column = (int) (index % target.shape().get(1));
-            return row < rows && column < columns ? stored[first + (row * columns + column) * stride] : 0;
+            int row = (int) (index / width(target));
+            int column = (int) (index % width(target));
+            return row < rows && column < columns ? scale * stored[first + (row * columns + column) * stride] : 0;
         }
     }
 
