@@ -8,6 +8,7 @@ from typing import Any
 from waggle._params import may_be_hub_id
 from waggle.errors import Error
 from waggle.estimator import Method
+from waggle.trl import _adapters
 from waggle.trl._changes import base_tensors, changed_weights
 from waggle.trl._fields import honored, without_effect
 from waggle.trl._models import origin
@@ -33,11 +34,6 @@ def is_name(model: Any) -> bool:
     return isinstance(model, str | os.PathLike)
 
 
-def is_peft(model: Any) -> bool:
-    """Returns whether a model is a PeftModel."""
-    return hasattr(model, "get_base_model")
-
-
 def translate(plan: Plan) -> None:
     """Sets the precision, the quantization and the adapter."""
     model = plan.given.get("model", "")
@@ -49,9 +45,11 @@ def translate(plan: Plan) -> None:
     _convert(plan, "quantization_config", "quantization", quantization(plan))
     lora = plan.given.get("peft_config")
     _convert(plan, "peft_config", "lora", _LORA_DEFAULTS | lora if isinstance(lora, dict) else lora)
-    if is_peft(model) and "peft_config" in plan.given:
+    if _adapters.has_adapter(model) and "peft_config" in plan.given:
         plan.refuse("peft_config", "the model has an adapter already; remove it, or pass model.merge_and_unload()")
-    if is_peft(model) and "ref_model" in plan.given:
+    # TRL copies only a PeftModel's adapter for the reference. For any other object, it loads the base again.
+    reloads_base = getattr(plan.args, "beta", 0) and not _adapters.is_peft(model)
+    if _adapters.has_adapter(model) and ("ref_model" in plan.given or reloads_base):
         plan.settings["phases[0].reference"] = "base"
 
 
@@ -115,7 +113,7 @@ def _convert(plan: Plan, argument: str, keyword: str, value: Any) -> None:
 
 
 def _has_same_weights(model: Any, reference: Any) -> bool:
-    both = (model.get_base_model() if is_peft(model) else model, reference)
+    both = (_adapters.base(model), reference)
     names, objects = [os.fspath(one) for one in both if is_name(one)], [one for one in both if not is_name(one)]
     if not objects:
         return origin(names[0]) == origin(names[1])

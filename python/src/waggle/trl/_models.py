@@ -20,12 +20,12 @@ from huggingface_hub import try_to_load_from_cache
 from waggle._download import download
 from waggle._params import may_be_hub_id
 from waggle.errors import Error
+from waggle.trl import _adapters
 from waggle.trl._changes import base_tensors, changed_settings, changed_weights, is_same_tokenizer
 
-_ADAPTER_CONFIG = "adapter_config.json"
 _COPY = "from-memory-"
 _WEIGHT_FILES = ["model*.safetensors", "adapter_model.safetensors"]
-_SETTINGS_FILES = ["config.json", "generation_config.json", _ADAPTER_CONFIG, "model.safetensors.index.json", "waggle_*"]
+_SETTINGS_FILES = ["config.json", "generation_config.json", _adapters.CONFIG, "model.safetensors.index.json", "waggle_*"]
 # An adapter brings its own head and tokenizer, and is trained without dropout, so it fits a base that differs in these.
 _HEADS = ("score.", "classifier.")
 _ADAPTER_KEYS = re.compile(r"[a-z]+_token_id|id2label|label2id|problem_type|pretraining_tp|.*(dropout|pdrop).*")
@@ -71,8 +71,8 @@ def source(model: Any, processing_class: Any, scratch: str) -> Source:
     if isinstance(model, str | os.PathLike):
         return _of_name(os.fspath(model), tokenizer, Path(scratch))
     model = getattr(model, "_orig_mod", model)  # torch.compile's wrapper
-    if hasattr(model, "get_base_model"):
-        return _of_peft_model(model, tokenizer, Path(scratch))
+    if _adapters.has_adapter(model):
+        return _of_adapted(model, tokenizer, Path(scratch))
     if any(".lora_" in name for name in getattr(model, "state_dict", dict)()):
         raise Error(
             "Invalid model: it has LoRA layers but is no PeftModel (pass the result of get_peft_model, or the adapter's folder)"
@@ -82,15 +82,13 @@ def source(model: Any, processing_class: Any, scratch: str) -> Source:
 
 def rebase(folder: str | Path, base: str) -> None:
     """Makes the adapter in a folder name another base: a folder, or a Hub id with an optional @revision."""
-    file = Path(folder, _ADAPTER_CONFIG)
     name, revision = _with_revision(base)
-    config = json.loads(file.read_bytes()) | {"base_model_name_or_path": name, "revision": revision}
-    file.write_text(json.dumps(config, indent=2) + "\n")
+    _adapters.configure(Path(folder), base_model_name_or_path=name, revision=revision)
 
 
 def changed_base(folder: Path) -> str | None:
     """Returns the base that the adapter in a folder names, if that is a copy which `source` saved."""
-    base = json.loads((folder / _ADAPTER_CONFIG).read_bytes())["base_model_name_or_path"] or ""
+    base = json.loads((folder / _adapters.CONFIG).read_bytes())["base_model_name_or_path"] or ""
     return base if Path(base).name.startswith(_COPY) else None
 
 
@@ -104,7 +102,7 @@ def _of_name(name: str, tokenizer: Any, scratch: Path) -> Source:
         tokenizer.save_pretrained(copy)
 
     path = _saved(scratch, write, f"the tokenizer differs from that of {name}")
-    return Source(path, name, original=None if (folder / _ADAPTER_CONFIG).exists() else name)
+    return Source(path, name, original=None if (folder / _adapters.CONFIG).exists() else name)
 
 
 def _of_object(model: Any, tokenizer: Any, scratch: Path) -> Source:
@@ -136,22 +134,19 @@ def _of_object(model: Any, tokenizer: Any, scratch: Path) -> Source:
     return replace(loaded, path=path, original=original if is_same_base else None)
 
 
-def _of_peft_model(model: Any, tokenizer: Any, scratch: Path) -> Source:
-    active, *others = model.active_adapters
-    config = model.peft_config[active]
-    if config.peft_type != "LORA" or others or model.get_model_status().merged_adapters:
-        raise Error("Invalid model: a PeftModel must have one active LoRA adapter, unmerged (or pass model.merge_and_unload())")
-    base = _of_object(model.get_base_model(), tokenizer, scratch)
-    unfrozen = [name for name, tensor in base_tensors(model.get_base_model()).items() if tensor.requires_grad]
+def _of_adapted(model: Any, tokenizer: Any, scratch: Path) -> Source:
+    config, inner = _adapters.trainable_config(model), _adapters.base(model)
+    base = _of_object(inner, tokenizer, scratch)
+    unfrozen = [name for name, tensor in base_tensors(inner).items() if tensor.requires_grad]
     if unfrozen:
         raise Error(f"Invalid model: {unfrozen[0]} is trainable beside the adapter (freeze it, or train without LoRA)")
 
     def write(copy: Path) -> None:
         with tempfile.TemporaryDirectory(dir=scratch) as saved:
-            model.save_pretrained(saved, selected_adapters=[active], save_embedding_layers=False)
-            _copy_model(Path(saved, "" if active == "default" else active), copy)
+            _copy_model(_adapters.save(model, Path(saved)), copy)
         rebase(copy, base.path)
 
+    (active,) = _adapters.active(model)
     frozen = tuple(name for name in base.frozen if ".lora_" in name and f".{active}." in name)
     return replace(base, path=_saved(scratch, write, "the adapter is in memory"), adapter=config, frozen=frozen)
 

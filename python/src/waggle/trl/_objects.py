@@ -7,7 +7,7 @@ from importlib import import_module
 from pathlib import Path
 from typing import Any
 
-from waggle.trl import _loading
+from waggle.trl import _adapters, _loading
 from waggle.trl._plan import Plan
 
 
@@ -61,10 +61,9 @@ def updated(model: Any, export: Path) -> Any:
         inner.load_state_dict(trained.state_dict())
         inner.config.get_text_config().pad_token_id = trained.config.get_text_config().pad_token_id
         return model
-    peft = import_module("peft")
-    if not _loading.is_peft(model):
-        return peft.PeftModel.from_pretrained(model, str(export), is_trainable=True)
-    peft.set_peft_model_state_dict(model, peft.load_peft_weights(str(export)), model.active_adapters[0])
+    if not _adapters.has_adapter(model):
+        return import_module("peft").PeftModel.from_pretrained(model, str(export), is_trainable=True)
+    _adapters.load(model, export)
     return model
 
 

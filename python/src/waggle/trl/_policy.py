@@ -18,7 +18,7 @@ from typing import Any
 from waggle._params import PathLike
 from waggle.errors import Error
 from waggle.model import Model
-from waggle.trl import _loading, _models, _objects
+from waggle.trl import _adapters, _loading, _models, _objects
 from waggle.trl._folder import Folder
 from waggle.trl._plan import Plan
 
@@ -43,6 +43,7 @@ class Policy:
         self._object: Any = None
         # The trained model's tokenizer and Waggle's settings, which an object does not save.
         self._files: dict[str, bytes] = {}
+        self._changed_base: str | None = None
 
     @property
     def name(self) -> str:
@@ -52,7 +53,7 @@ class Policy:
     @property
     def is_adapter(self) -> bool:
         """Whether an adapter is trained, rather than all weights."""
-        return "peft_config" in self.plan.given or _loading.is_peft(self.plan.given["model"])
+        return "peft_config" in self.plan.given or _adapters.has_adapter(self.plan.given["model"])
 
     def current(self, scratch: str) -> _models.Source:
         """Returns the files of the model as it is now. Their `adapter` is set if training is to continue one."""
@@ -118,6 +119,7 @@ class Policy:
                 _objects.update_tokenizer(self.tokenizer, export)
             if model is not None:
                 self._object = _objects.updated(model, export)
+                self._changed_base = _models.changed_base(export) if self.is_adapter else None
                 small = (file for file in export.iterdir() if file.is_file() and not _matches(file.name, _FULL + _ADAPTER))
                 self._files = {file.name: file.read_bytes() for file in small}
 
@@ -126,13 +128,14 @@ class Policy:
         if self.is_adapter and self.starts_from(target):
             raise Error(f"Cannot save the adapter to {target}: that folder holds its base model (choose another)")
         with target.adding() as local:
+            weights = local
             if checkpoint:
                 self._export((checkpoint / "policy").uri, local)
             elif self._object is None and self.trained:
                 self._export(self.trained.path, local)
             else:
-                self._save_object(local)
-            if self.is_adapter and (base := _models.changed_base(local)):
+                weights = self._save_object(local)
+            if self.is_adapter and (base := _models.changed_base(weights)):
                 warnings.warn(
                     f"The adapter works only with the changed base model in {base}, which is not saved or pushed with it"
                     " (keep that folder, or save trainer.model.merge_and_unload())",
@@ -151,8 +154,8 @@ class Policy:
         """Returns whether the given model was read from a folder."""
         return bool(self.name) and Folder.at(self.name) == folder
 
-    def _save_object(self, local: Path) -> None:
-        """The script may have edited the object since training, such as its generation_config."""
+    def _save_object(self, local: Path) -> Path:
+        """Returns the folder of the weights. The script may have edited the object since training."""
         if self.source and not self.trained:
             raise Error("Cannot save the model: training ended before its first checkpoint (call train again)")
         if isinstance(model := self.load(), _WithoutTorch):
@@ -161,6 +164,13 @@ class Policy:
             (local / name).write_bytes(content)
         model.save_pretrained(str(local))
         self.load_tokenizer().save_pretrained(local)
+        if not _adapters.has_adapter(model):
+            return local
+        adapter = _adapters.saved_in(model, local)
+        # PEFT names the folder that the base was loaded from, whatever has been merged into it since.
+        if self._changed_base and not _adapters.splits_base(model):
+            _models.rebase(adapter, self._changed_base)
+        return adapter
 
     def _export(self, path: str, local: Path) -> None:
         dtype = _loading.dtype(self.plan).replace("auto", "base")

@@ -115,6 +115,7 @@ def test_what_files_cannot_express_is_refused(tmp_path):
         (merged, "one active LoRA adapter, unmerged"),
         (get_peft_model(load(), IA3Config()), "one active LoRA adapter"),
         (get_peft_model(load(), LoraConfig()).get_base_model(), "LoRA layers but is no PeftModel"),
+        (get_peft_model(load(), LoraConfig(alpha_pattern={"q_proj": 2})), "has a rank_pattern or alpha_pattern"),
         (load().to("meta"), "offloaded or not loaded"),
         (Doubled(), "must be a Hub id"),
     ]:

@@ -1,0 +1,85 @@
+"""Reads and writes the LoRA adapter of a model object: a PeftModel, or a transformers model after add_adapter."""
+
+from __future__ import annotations
+
+import copy
+import json
+from importlib import import_module
+from pathlib import Path
+from typing import Any
+
+from waggle.errors import Error
+
+CONFIG = "adapter_config.json"
+_SPLITTING_INITS = ("pissa", "olora", "corda", "astra", "loftq", "lora_ga")
+
+
+def is_peft(model: Any) -> bool:
+    """Returns whether a model is a PeftModel."""
+    return hasattr(model, "get_base_model")
+
+
+def has_adapter(model: Any) -> bool:
+    """Returns whether a model is an object with an adapter."""
+    return is_peft(model) or getattr(model, "_hf_peft_config_loaded", False)
+
+
+def base(model: Any) -> Any:
+    """Returns the transformers model, which keeps its LoRA layers but saves as a full model."""
+    inner = model.get_base_model() if is_peft(model) else model
+    if has_adapter(inner):
+        inner = copy.copy(inner)
+        inner._hf_peft_config_loaded = False
+    return inner
+
+
+def active(model: Any) -> list[str]:
+    """Returns the names of the active adapters."""
+    return list(model.active_adapters if is_peft(model) else model.active_adapters())
+
+
+def trainable_config(model: Any) -> Any:
+    """Returns the active adapter's configuration. Raises Error if the engine cannot train it as PEFT would."""
+    name, *others = active(model)
+    config = model.peft_config[name]
+    if config.peft_type != "LORA" or others or import_module("peft").get_model_status(model).merged_adapters:
+        raise Error("Invalid model: it must have one active LoRA adapter, unmerged (or pass model.merge_and_unload())")
+    # PEFT itself adds this pattern for the fused projections of experts.
+    if {*(config.rank_pattern or ()), *(config.alpha_pattern or ())} - {r".*\.gate_up_proj"}:
+        raise Error("Invalid model: its adapter has a rank_pattern or alpha_pattern (use one r and lora_alpha for all modules)")
+    return config
+
+
+def splits_base(model: Any) -> bool:
+    """Returns whether the initialization moved part of the base's weights into the adapter, which PEFT repeats on loading."""
+    return str(model.peft_config[active(model)[0]].init_lora_weights).lower().startswith(_SPLITTING_INITS)
+
+
+def saved_in(model: Any, folder: Path) -> Path:
+    """Returns where save_pretrained(folder) puts the active adapter."""
+    name = active(model)[0]
+    return folder / name if is_peft(model) and name != "default" else folder
+
+
+def save(model: Any, folder: Path) -> Path:
+    """Saves the active adapter for the base as it is in memory, and returns its folder."""
+    options = {"selected_adapters": active(model), "save_embedding_layers": False} if is_peft(model) else {}
+    model.save_pretrained(str(folder), **options)
+    saved = saved_in(model, folder)
+    if splits_base(model):
+        configure(saved, init_lora_weights=True)
+    return saved
+
+
+def load(model: Any, folder: Path) -> None:
+    """Replaces the active adapter's weights with those in a folder."""
+    peft = import_module("peft")
+    prefix = "" if is_peft(model) else "base_model.model."
+    weights = {name.removeprefix(prefix): tensor for name, tensor in peft.load_peft_weights(str(folder)).items()}
+    peft.set_peft_model_state_dict(model, weights, active(model)[0])
+
+
+def configure(folder: Path, **values: object) -> None:
+    """Sets keys in the configuration of a saved adapter."""
+    file = folder / CONFIG
+    file.write_text(json.dumps(json.loads(file.read_bytes()) | values, indent=2) + "\n")
