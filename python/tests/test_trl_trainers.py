@@ -2,6 +2,7 @@
 
 import json
 import shutil
+import warnings
 from pathlib import Path
 
 import pytest
@@ -118,3 +119,6 @@ def test_the_best_checkpoint_exists_when_none_was_due_and_names_a_changed_base(t
     assert trainer.state.best_model_checkpoint == str(tmp_path / "checkpoint-1")
     assert (tmp_path / "checkpoint-1/adapter_model.safetensors").is_file()
     assert [entry["epoch"] for entry in trainer.state.log_history[:2]] == [0.75, 1]
+    with warnings.catch_warnings(), pytest.raises(UserWarning, match="training again resets AdamW's moments"):
+        warnings.filterwarnings("error", "Unlike in TRL")
+        trainer.train()

@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import dataclasses
 import inspect
+import warnings
 from collections.abc import Callable, Mapping
 from pathlib import PurePath
 from typing import Any
@@ -129,6 +130,12 @@ class Trainer(Outputs):
             raise Error(
                 "Cannot train again: the reference model would change (raise num_train_epochs or max_steps and pass"
                 " resume_from_checkpoint=True, or create another trainer)"
+            )
+        if self._policy.trained is not None:
+            warnings.warn(
+                "Unlike in TRL, training again resets AdamW's moments (to keep them, raise num_train_epochs or max_steps and"
+                " pass resume_from_checkpoint=True)",
+                stacklevel=3,
             )
         source = self._policy.current(self._scratch)
         _omitted.warn(plan, source.path)
