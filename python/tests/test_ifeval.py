@@ -47,6 +47,19 @@ def test_stubs_and_loops_are_not_substantial(script):
     assert script("rewards").substantial([text, "", "<<Bees>> P.S. Honey.", text * 2]) == [1, 0, 0, 0]
 
 
+def test_the_checkers_skip_nothing_and_repeat_their_verdict(script):
+    def score(answer, name, **arguments):
+        return script("rewards").check("Write.", answer, [name], [arguments]).partial_strict
+
+    with pytest.raises(ValueError, match="no instruction type detectable_format:titel"):
+        score("Hi", "detectable_format:titel")
+    assert score("a, b</think>Hi", "punctuation:no_comma") == 0
+    paragraph = {"num_paragraphs": 1.0, "nth_paragraph": 1.0, "first_word": "bees", "num_words": float("nan")}
+    assert score("Bees fly.", "length_constraints:nth_paragraph_first_word", **paragraph) == 1
+    symbol = {"letter": "#", "let_frequency": 1, "let_relation": "at least"}
+    assert len({score("abcdefghijklm", "keywords:letter_frequency", **symbol) for _ in range(20)}) == 1
+
+
 def test_accuracies_count_prompts_and_instructions(script):
     both = {"prompt": "", "instruction_id_list": ["punctuation:no_comma", "detectable_format:title"], "kwargs": [{}, {}]}
     # The Hub's copy of IFEval fills in the arguments of other types with null.

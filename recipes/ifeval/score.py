@@ -5,7 +5,6 @@ Prints IFEval's four accuracies and their mean in percent, and the length and re
 
 import argparse
 import json
-import random
 from pathlib import Path
 from statistics import fmean, median
 from typing import Any
@@ -16,8 +15,6 @@ from rewards import MAX_REPETITION, check, repetition, words
 
 def summary(rows: list[dict[str, Any]]) -> dict[str, float]:
     """Returns the figures for rows in IFEval's format that also have a `response`."""
-    # The checker for letter counts replaces a character that is no letter with a random one.
-    random.seed(0)
     scores = [check(row["prompt"], row["response"], row["instruction_id_list"], row["kwargs"]) for row in rows]
     instructions = [len(row["instruction_id_list"]) for row in rows]
     accuracies = {
