@@ -92,6 +92,16 @@ def test_what_cannot_be_done_is_one_message(sums: DataFrame, model: waggle.Model
     assert not (tmp_path / "none").exists()
 
 
+def test_a_swarm_trains_with_sparks_default_locality_wait(spark: SparkSession, sums: DataFrame, tmp_path: Path) -> None:
+    def varied(completions, **_):
+        return [float(sum(map(ord, text))) for text in completions]
+
+    assert not spark.sparkContext.getConf().contains("spark.locality.wait")
+    swarm = short() | {"nodes": {"a": {}, "b": {}}, "exchange": "share"}
+    model = waggle.Grpo(model=SMALL, reward=varied, steps=1, problems=4, settings=swarm).fit(sums, str(tmp_path / "swarm"))
+    assert model.metrics.first()["exchange/filled"] == 1
+
+
 def test_an_interrupted_run_stops_and_the_session_lives(spark: SparkSession, sums: DataFrame, tmp_path: Path) -> None:
     trainer = waggle.Grpo(model=SMALL, reward="exact-match", steps=100_000, problems=4, settings=short())
     metrics = tmp_path / "long" / "metrics.jsonl"

@@ -98,11 +98,12 @@ public final class GatherRdd<T, R> extends RDD<R> {
 
     /**
      * Returns a nonexistent host as the preferred location, so that a lane can run anywhere. Otherwise Spark would
-     * queue all lanes on the executor with the first weight shard.
+     * queue all lanes on the executor with the first weight shard. Local mode gets no preference: it has no timer to
+     * end a locality wait, so a stage of both lanes and cached partitions would hang.
      */
     @Override
     public scala.collection.immutable.Seq<String> getPreferredLocations(Partition split) {
-        return SparkTypes.seq(List.of(NOWHERE));
+        return SparkTypes.seq(sparkContext().isLocal() ? List.<String>of() : List.of(NOWHERE));
     }
 
     private Partition lane(int index) {
