@@ -5,6 +5,7 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.regex.Pattern;
 import org.waggle.common.data.Completion;
 import org.waggle.common.data.Default;
 import org.waggle.common.data.Doc;
@@ -48,6 +49,7 @@ public record ToolCalls(
         boolean think)
         implements Reward {
     private static final List<String> TAGS = List.of(SyntheticCall.TAG, "response");
+    private static final Pattern BETWEEN_CALLS = Pattern.compile("</%1$s>\\s*+<%1$s>".formatted(SyntheticCall.TAG));
 
     /** Validates the format weights. */
     public ToolCalls {
@@ -76,12 +78,21 @@ public record ToolCalls(
         String answer = problem.answerFor("tool-calls");
         List<SyntheticCall> right = right(problem, answer);
         FormatTags form = new FormatTags(tags(answer, right));
+        boolean needsOneBlock = answer.contains("<" + SyntheticCall.TAG + ">")
+                && !BETWEEN_CALLS.matcher(answer).find();
         return Scores.of(group.completions().stream()
                 .mapToDouble(reply -> {
-                    double formed = form.score(problem, reply);
+                    double formed = form.score(problem, needsOneBlock ? reply : inOneBlock(reply));
                     return right.isEmpty() ? formed : share * formed + (1 - share) * credit(reply, right);
                 })
                 .toArray());
+    }
+
+    /** Joins adjacent blocks of calls, since chat templates such as Qwen's give each parallel call its own tags. */
+    private static Completion inOneBlock(Completion reply) {
+        String text = BETWEEN_CALLS.matcher(reply.text()).replaceAll("\n");
+        return new Completion(
+                reply.sample(), reply.tokens(), text, reply.trace(), reply.stop(), reply.origin(), reply.extra());
     }
 
     private double credit(Completion reply, List<SyntheticCall> right) {

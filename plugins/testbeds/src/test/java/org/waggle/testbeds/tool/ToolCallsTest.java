@@ -96,6 +96,15 @@ class ToolCallsTest {
     }
 
     @Test
+    void parallelCallsMayHaveTheirOwnTagsUnlessTheAnswerHasOneBlock() {
+        String separate = tagged(A) + "\n" + tagged(C);
+        assertThat(score(FORM, "[" + A + "," + C + "]", separate)).isEqualTo(1);
+        assertThat(score(FORM, separate, separate)).isEqualTo(1);
+        assertThat(score(FORM, separate, tagged(A) + " and " + tagged(C))).isZero();
+        assertThat(score(FORM, tagged(A, C), separate)).isZero();
+    }
+
+    @Test
     void withoutACallToMakeTheFormDecides() {
         assertThat(score(CALLS, "<response>No.</response>", "<response>I can't.</response>"))
                 .isEqualTo(1);
