@@ -240,12 +240,14 @@ public final class Prompts {
     /**
      * Validates a problem's conversation and the completions stored with it.
      *
-     * @throws RunException if a weight or tool call is malformed, or the chat template omits a tool call or result
+     * @throws RunException if a weight or tool call is malformed, or the chat template omits a tool call, a result or
+     *     the messages of a nonstandard role
      */
     public void validate(Problem problem) {
         for (ObjectNode chat : storedChats(problem)) {
             Messages.validate(chat.path(Chats.MESSAGES));
             TemplateProbe.requireToolTurns(chat, this::render);
+            TemplateProbe.requireKnownRoles(chat, this::render);
         }
     }
 

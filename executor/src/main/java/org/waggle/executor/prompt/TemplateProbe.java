@@ -3,9 +3,11 @@ package org.waggle.executor.prompt;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.function.Function;
 import java.util.regex.Pattern;
 import org.waggle.common.episode.Chats;
@@ -19,6 +21,7 @@ final class TemplateProbe {
     private static final Pattern MARKER = Pattern.compile("waggleprobe\\d++x");
     private static final String CONTENT = "content";
     private static final String REASONING = "reasoning_content";
+    private static final Set<String> ROLES = Set.of("system", "user", "assistant", "tool");
     private static final String REMEDY =
             "set the model's prompts.tool-format to hermes or llama3-json, or use a template with tool support";
 
@@ -52,6 +55,34 @@ final class TemplateProbe {
     }
 
     /**
+     * Throws a {@link RunException} if the template ignores the messages of a nonstandard role. A template may read
+     * such a message as a switch without printing it, so any change of the rendered text counts.
+     */
+    static void requireKnownRoles(ObjectNode chat, Function<ObjectNode, String> render) {
+        Set<String> seen = new HashSet<>(ROLES);
+        for (JsonNode message : chat.path(Chats.MESSAGES)) {
+            String role = message.path(Chats.ROLE).asText();
+            if (!message.path(CONTENT).asText("").isBlank() && seen.add(role) && ignores(role, chat, render)) {
+                throw RunException.input(
+                        "Cannot render the role '%s': the model's chat template leaves its messages out (rename it to"
+                                + " system, user, assistant or tool)",
+                        role);
+            }
+        }
+    }
+
+    private static boolean ignores(String role, ObjectNode chat, Function<ObjectNode, String> render) {
+        TemplateProbe probe = new TemplateProbe(chat);
+        String original = render.apply(probe.chat.deepCopy());
+        for (JsonNode message : probe.messages) {
+            if (message.path(Chats.ROLE).asText().equals(role)) {
+                ((ObjectNode) message).put(CONTENT, probe.marker(role));
+            }
+        }
+        return render.apply(probe.chat).equals(original);
+    }
+
+    /**
      * Describes each part of a conversation that the chat template omits. Checks system messages, tool definitions, the
      * text that accompanies tool calls, and the last message's reasoning.
      */
@@ -59,6 +90,8 @@ final class TemplateProbe {
         TemplateProbe probe = new TemplateProbe(chat);
         if (Chats.function(probe.chat.path(OpenAiToolCalls.TOOLS).path(0)) instanceof ObjectNode tool) {
             tool.put(OpenAiToolCalls.NAME, probe.marker("the tool definitions (%s)".formatted(REMEDY)));
+        } else {
+            probe.messages.forEach(message -> probe.markDefinitions((ObjectNode) message));
         }
         if (probe.messages.path(probe.messages.size() - 1) instanceof ObjectNode last
                 && !last.path(REASONING).asText().isBlank()) {
@@ -78,6 +111,17 @@ final class TemplateProbe {
             }
         }
         return probe.omitted(render);
+    }
+
+    /** Marks the tools that a message defines, as a list for GLM-4's template or as text for Phi-4-mini's. */
+    private void markDefinitions(ObjectNode message) {
+        String part = "the tool definitions inside a message (move them to the column tools)";
+        JsonNode tools = message.path(Chats.TOOLS);
+        if (Chats.function(tools.path(0)) instanceof ObjectNode tool) {
+            tool.put(OpenAiToolCalls.NAME, marker(part));
+        } else if (tools.asText().contains(OpenAiToolCalls.NAME)) {
+            message.put(Chats.TOOLS, marker(part));
+        }
     }
 
     private void markTools(ObjectNode message, int number) {

@@ -138,6 +138,32 @@ class ChatRowsTest {
     }
 
     @Test
+    void aNonstandardRoleMustAffectTheRenderedText() {
+        Problem problem = problem("{'role':'observation','content':'lit'}", Map.of());
+        String omitting = PLAIN.replace("in messages", "in messages if m.role != 'observation'");
+
+        assertThat(sft(prompts(PLAIN), problem, "Ok.")).isEqualTo("Ok.$");
+        assertThat(sft(prompts("{{ 'on' if messages[2].content == 'lit' }}" + omitting), problem, "Ok."))
+                .isEqualTo("Ok.$");
+        assertThatThrownBy(() -> prompts(omitting).validate(problem))
+                .hasMessageStartingWith("Cannot render the role 'observation': the model's chat template leaves");
+    }
+
+    @Test
+    void omittedDefinitionsInsideAMessageAreReported() {
+        for (String tools : List.of("[{'function':{'name':'lamp'}}]", "'[{\\'name\\':\\'lamp\\'}]'")) {
+            String chat = "{'messages':[{'role':'system','content':'','tools':%s},{'role':'user','content':'Do.'}]}"
+                    .formatted(tools);
+            Problem problem = new Problem("id", "Do.", new Chat(chat.replace('\'', '"')), "", Map.of());
+
+            assertThat(prompts(TOOLS).omitted(problem))
+                    .containsExactly("the tool definitions inside a message (move them to the column tools)");
+            assertThat(prompts("{{ messages[0].tools }}" + PLAIN).omitted(problem))
+                    .isEmpty();
+        }
+    }
+
+    @Test
     void omittedDefinitionsAndReasoningAreReported() {
         Problem problem =
                 problem(TURN, Map.of(ReservedExtra.REPLY, "{'role':'assistant','content':'Ok.','thinking':'Hm.'}"));

@@ -3,6 +3,10 @@ package org.waggle.driver.dataset.format;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import java.util.List;
+import java.util.Map;
+import java.util.function.Predicate;
+import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import org.waggle.common.storage.Json;
 import org.waggle.driver.dataset.schema.BadRow;
@@ -13,6 +17,17 @@ import org.waggle.executor.task.RowTask;
  * are interpreted when a conversation is tokenized.
  */
 record OpenAiChat() implements DatasetFormat {
+    /** Other names of the standard roles. Names that some templates need, such as GLM's observation, are not here. */
+    private static final Map<String, String> ROLES =
+            Map.of("developer", RowMessages.SYSTEM, "human", RowMessages.USER, "gpt", RowMessages.ASSISTANT);
+
+    /** The keys with which other trainers' datasets exclude a turn from the loss. */
+    private static final List<String> LOSS_FLAGS =
+            List.of("loss", "loss_mask", "step_loss_mask", "train", "training", "trainable");
+
+    private static final Predicate<String> OFF =
+            Pattern.compile("(?i)false|0(\\.0+)?").asMatchPredicate();
+
     @Override
     public String name() {
         return "language modeling (OpenAI messages)";
@@ -24,12 +39,17 @@ record OpenAiChat() implements DatasetFormat {
     }
 
     /**
-     * Adapts a message for chat templates, in place: the role {@code developer} becomes {@code system}, and a list of
-     * text parts becomes a string. Rejects parts that are not text.
+     * Adapts a message for chat templates, in place: its role gets the standard name, a loss flag that is false or 0
+     * becomes {@code weight: 0}, and a list of text parts becomes a string. Rejects parts that are not text.
      */
     static void convert(ObjectNode message, String column) throws BadRow {
-        if (message.path(RowMessages.ROLE).asText().equals("developer")) {
-            message.put(RowMessages.ROLE, RowMessages.SYSTEM);
+        String role = message.path(RowMessages.ROLE).asText();
+        message.put(RowMessages.ROLE, ROLES.getOrDefault(role, role));
+        if (RowMessages.is(message, RowMessages.ASSISTANT)
+                && !message.hasNonNull(RowMessages.WEIGHT)
+                && LOSS_FLAGS.stream()
+                        .anyMatch(flag -> OFF.test(message.path(flag).asText()))) {
+            message.put(RowMessages.WEIGHT, 0);
         }
         if (!(message.path(RowMessages.CONTENT) instanceof ArrayNode parts)) {
             return;

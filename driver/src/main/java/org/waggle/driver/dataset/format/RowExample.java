@@ -110,6 +110,7 @@ final class RowExample {
     /** Reads a preference pair whose prompt is the common prefix of the chosen and rejected completions. */
     void readImplicit(boolean hasTemplate) throws BadRow {
         if (ImplicitPrompt.areTexts(row) && !(hasTemplate && completions.parseTranscripts())) {
+            refuseNestedConversations();
             ImplicitPrompt shared =
                     ImplicitPrompt.of(row.json(), row.column(RowTask.CHOSEN), row.column(RowTask.REJECTED));
             prompt = List.of(RowMessages.message(RowMessages.USER, shared.text()));
@@ -118,6 +119,23 @@ final class RowExample {
             return;
         }
         setConversation(completions.removeSharedPrompt());
+    }
+
+    /** Rejects a pair of JSON objects that hold conversations, which would otherwise be split in mid-JSON. */
+    private void refuseNestedConversations() throws BadRow {
+        JsonNode side = RowValues.parsed(row.value(RowTask.CHOSEN));
+        String chosen = row.column(RowTask.CHOSEN);
+        for (String key : RowValues.names(side)) {
+            if (RowMessages.isConversation(side.path(key))) {
+                throw new BadRow(
+                        "column '%1$s' is JSON with a conversation inside (set task.columns to"
+                                + " {chosen: %1$s.%3$s, rejected: %2$s.%3$s%4$s})",
+                        chosen,
+                        row.column(RowTask.REJECTED),
+                        key,
+                        side.hasNonNull(RowTask.TOOLS) ? ", tools: " + chosen + ".tools" : "");
+            }
+        }
     }
 
     private void setConversation(List<JsonNode> messages) {

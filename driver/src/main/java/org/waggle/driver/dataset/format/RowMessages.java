@@ -18,6 +18,7 @@ import org.waggle.executor.task.RowTask;
 public final class RowMessages {
     static final String ROLE = "role";
     static final String CONTENT = "content";
+    static final String WEIGHT = "weight";
     static final String SYSTEM = "system";
     static final String USER = "user";
     static final String ASSISTANT = "assistant";

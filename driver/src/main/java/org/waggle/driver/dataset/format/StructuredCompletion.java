@@ -13,7 +13,6 @@ import org.waggle.executor.tokenizer.ReservedExtra;
 
 /** Preserves the parts of a completion other than its text: reasoning, tool calls, a weight, or several turns. */
 final class StructuredCompletion {
-    private static final String WEIGHT = "weight";
     private static final Set<String> TEXT = Set.of(RowMessages.ROLE, RowMessages.CONTENT);
     private static final Set<String> OUTPUTS =
             Set.of("reasoning_content", "thinking", "reasoning", "tool_calls", "function_call");
@@ -58,12 +57,12 @@ final class StructuredCompletion {
             extra.put(
                     KEYS.get(role),
                     JsonNodeFactory.instance.arrayNode().addAll(messages).toString());
-        } else if (hasMoreThanText(first) || first.hasNonNull(WEIGHT)) {
+        } else if (hasMoreThanText(first) || first.hasNonNull(RowMessages.WEIGHT)) {
             ObjectNode kept = JsonNodeFactory.instance.objectNode();
             first.properties().stream()
                     .filter(field -> TEXT.contains(field.getKey())
                             || ((OUTPUTS.contains(field.getKey())
-                                            || field.getKey().equals(WEIGHT))
+                                            || field.getKey().equals(RowMessages.WEIGHT))
                                     && !RowValues.isEmpty(field.getValue())))
                     .forEach(field -> kept.set(field.getKey(), field.getValue()));
             extra.put(KEYS.get(role), kept.toString());

@@ -59,6 +59,7 @@ class DatasetFormatsTest {
         {'prompt':[S(s),U(q)]} | prompt-only, conversational | [S(s),U(q)] | {}
         {'messages':[S(s),U(q),A(a),U(r),A(b),U(thanks)]} | language modeling (OpenAI messages), conversational | [S(s),U(q),A(a),U(r)] | {completion=b}
         {'messages':[{'role':'developer','content':[{'type':'text','text':'s'}]},U(q),A(a)]} | language modeling (OpenAI messages), conversational | [S(s),U(q)] | {completion=a}
+        {'prompt':[{'role':'human','content':'q'}],'completion':{'role':'gpt','content':'a'}} | prompt-completion, conversational | [U(q)] | {completion=a}
         {'input':'q','output':7} | prompt-completion | q | {completion=7}
         {'system_prompt':'s','question':'q','response':'a'} | prompt-completion | [S(s),U(q)] | {completion=a, system=s}
         {'prompt':[U(q),A(a),U(r)],'completion':[A(b)]} | prompt-completion, conversational | [U(q),A(a),U(r)] | {completion=b}
@@ -199,6 +200,38 @@ class DatasetFormatsTest {
                 .contains("\"weight\":0");
     }
 
+    @ParameterizedTest
+    @ValueSource(strings = {"loss", "loss_mask", "step_loss_mask", "train", "training", "trainable"})
+    void aLossFlagThatIsOffMasksItsTurn(String flag) throws Exception {
+        Set<String> off = Set.of("false", "0", "0.0");
+        for (String value : List.of("false", "0", "0.0", "true", "1", "0.5", "null")) {
+            String turn = "{'from':'gpt','value':'a','%s':%s}".formatted(flag, value);
+            Problem problem = problem(row("{'messages':[U(q),%1$s,U(r),%1$s]}".formatted(turn)));
+
+            assertThat(List.of(problem.chat().json(), problem.extra().toString()))
+                    .as(value)
+                    .allMatch(text -> text.contains("\"weight\":0") == off.contains(value));
+        }
+    }
+
+    @Test
+    void conversationsInsideJsonTextAreRefusedWithTheColumnsThatReadThem() throws Exception {
+        ObjectNode row = JsonNodeFactory.instance
+                .objectNode()
+                .put(
+                        "chosen",
+                        row("{'messages':[U(q),A(a)],'tools':[{'name':'f'}]}").toString())
+                .put("rejected", row("{'messages':[U(q),A(b)]}").toString());
+        assertThat(catchThrowableOfType(BadRow.class, () -> problem(row)).reason())
+                .endsWith("{chosen: chosen.messages, rejected: rejected.messages, tools: chosen.tools})");
+
+        Map<String, String> advised =
+                Map.of("chosen", "chosen.messages", "rejected", "rejected.messages", "tools", "chosen.tools");
+        Problem problem = new RowProblem(Settings.of(advised), true, true).of(row);
+        assertThat(row(problem.chat().json())).isEqualTo(row("{'messages':[U(q)],'tools':[{'name':'f'}]}"));
+        assertThat(problem.extra()).containsEntry("chosen", "a").containsEntry("rejected", "b");
+    }
+
     @Test
     void withoutATemplateTheSystemMessagePrecedesThePrompt() throws Exception {
         JsonNode row = row("{'system':'s','prompt':'q'}");
@@ -247,7 +280,8 @@ class DatasetFormatsTest {
                         .split(" "));
         List<JsonNode> values =
                 row("[null,'',' ','x','x y',1,true,[],{},[null],['a','b'],[[1,2]],[{}],U(q),A(a),[U(q)],[A(a)],[S(s),A(a)],"
-                                + "[U(q),A(a)],[U(q),A(b),U(r)],[{'role':'user'}],[{'from':'gpt'}],[{'response':'a'}],'Human: q~~Assistant: a']")
+                                + "[U(q),A(a)],[U(q),A(b),U(r)],[{'role':'user'}],[{'from':'gpt'}],"
+                                + "[{'role':'human','content':'q'},{'role':'gpt','loss':0}],{'messages':[U(q),A(a)]},[{'response':'a'}],'Human: q~~Assistant: a']")
                         .valueStream()
                         .toList();
         int problems = 0;
@@ -265,7 +299,7 @@ class DatasetFormatsTest {
             } catch (BadRow e) {
                 assertThat(e.reason()).isNotBlank();
             } catch (RunException e) {
-                assertThat(e).hasMessageStartingWith("Cannot infer which column");
+                assertThat(e).hasMessageMatching("Cannot infer which column.*|Invalid column .* answer_from_1.*");
             }
             assertThat(row).isEqualTo(before);
         }
