@@ -195,6 +195,11 @@ def trl_suffix(model: Model, variables: Json, messages: list[Json]) -> list[int]
     return GRPOTrainer._get_tool_suffix_ids(trainer, messages)
 
 
+def stripped(call: Json) -> Json:
+    name, arguments = call["function"]["name"], call["function"]["arguments"]
+    return Call(name, {key: value.strip() if isinstance(value, str) else value for key, value in arguments.items()}).message()
+
+
 def compare_turn(model: Model, played: Played, turn: Turn, tools: list[Json]) -> None:
     prefix, prompt = list(played.tokens), played.text()
     sampled = written(model, turn, prompt)
@@ -209,6 +214,9 @@ def compare_turn(model: Model, played: Played, turn: Turn, tools: list[Json]) ->
         with intended("lenient-tool-calls"):
             assert calls == [Call("find", {"e": "a </tool_call> b"}).message()], case
     else:
+        if "<function=" in TEMPLATES[model.name]:
+            with intended("xml-argument-whitespace"):
+                calls = [call and stripped(call) for call in calls]
         assert typed(calls) == typed(expected.get("tool_calls", [])), case
         split = played.java.plain(played.java.split(prompt[-20:], text))
         assert split["reasoning"] == expected.get("reasoning_content", "").removesuffix(model.end), case

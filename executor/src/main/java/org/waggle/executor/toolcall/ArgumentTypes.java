@@ -172,7 +172,7 @@ public record ArgumentTypes(JsonNode tools) {
     }
 
     /** Strips as Python does, which also counts no-break spaces as whitespace. */
-    static String strip(String text) {
+    private static String strip(String text) {
         IntPredicate isSpace = next -> Character.isWhitespace(next) || Character.isSpaceChar(next) || next == 0x85;
         int begin = 0;
         int end = text.length();

@@ -8,7 +8,8 @@ import java.util.regex.Pattern;
 
 /**
  * {@code <tool_call><function=NAME><parameter=KEY>VALUE</parameter></function></tool_call>}, as Qwen3.5 and Qwen3-Coder
- * write calls. Values are raw text, and lose their surrounding whitespace, as in TRL.
+ * write calls. Values are raw text, and lose only the newline that the template puts on each side. Nothing is escaped,
+ * so {@code </parameter>} ends a value only before another parameter or the end of the call.
  */
 record XmlCalls() implements CallSyntax {
     private static final String FORM =
@@ -18,7 +19,9 @@ record XmlCalls() implements CallSyntax {
     private static final Pattern FUNCTION = Pattern.compile("\\s*+<function=([^\\n<>]++)>");
     private static final Pattern PART =
             Pattern.compile("<parameter=([^\\n<>]++)>|</function>(?:\\s*+</tool_call>)?|</tool_call>");
-    private static final Pattern END_OF_VALUE = Pattern.compile("(</parameter>)|</function>\\s*+</tool_call>");
+    private static final Pattern END_OF_VALUE = Pattern.compile(
+            "(</parameter>)(?=\\s*+<(?:parameter=|/function>|/tool_call>))|</function>\\s*+</tool_call>");
+    private static final Pattern OUTER_NEWLINES = Pattern.compile("\\A\\n|\\n\\z");
 
     @Override
     public Pattern opening() {
@@ -50,7 +53,11 @@ record XmlCalls() implements CallSyntax {
             if (value.group(1) == null) {
                 return CallBlock.malformed(FORM, value.end());
             }
-            arguments.put(part.group(1), ArgumentTypes.strip(text.substring(part.end(), value.start())));
+            arguments.put(
+                    part.group(1),
+                    OUTER_NEWLINES
+                            .matcher(text.substring(part.end(), value.start()))
+                            .replaceAll(""));
         }
         return CallBlock.malformed(FORM, text.length());
     }

@@ -27,6 +27,7 @@ class TurnParserTest {
     private static final JsonNode TOOLS = tools("{\"type\": \"integer\"}");
     private static final List<String> PIECES = List.of(("<tool_call>~</tool_call>~" + CALL
                     + "~\"~'~\\~\\u00~\n~{~}~[~]~(~)~\"name\"~:~=~,~;~é😀~ ~f~1~<think>~</think>~[THINK]~<function=f>"
+                    + "~</parameter> f"
                     + "~<parameter=a>~</function>~[TOOL_CALLS]~[ARGS]~[CALL_ID]~<|tool_call|>~<|python_tag|>~f.call("
                     + "~<function_calls>~</function_calls>~<start_function_call>call:f{a:~<end_function_call>~{\"name\"")
             .split("~", -1));
@@ -214,7 +215,7 @@ class TurnParserTest {
         assertThat(writers).containsOnlyKeys(CallSyntax.all());
         for (int i = 0; i < 1000; i++) {
             // The XML syntax cannot quote the end of a call.
-            String text = randomText(new Seed(i)).replace("</function>", "").strip();
+            String text = randomText(new Seed(i)).replace("</function>", "");
             ToolCall call = new ToolCall("echo", Json.line(Map.of("a", text)));
             writers.forEach((syntax, writer) -> assertThat(parse(syntax, writer.apply(text) + writer.apply(text)))
                     .as("%s in %s", text, syntax)
