@@ -39,7 +39,7 @@ class WorkerPoolTest {
     private static final String RUN = "worker-pool-test";
     private static final Problem PROBLEM = new Problem("p", "Go", "", Map.of());
     private static final String TOOLS = """
-        import asyncio, contextlib, dataclasses, enum, io, os, pathlib, signal, sqlite3, threading, time
+        import asyncio, contextlib, dataclasses, dataclasses, enum, io, os, pathlib, signal, sqlite3, threading, time
         here = pathlib.Path(__file__).parent
         arrived = []
 
@@ -74,7 +74,10 @@ class WorkerPoolTest {
         class Mood(enum.Enum):
             GOOD = 1
 
+        @dataclasses.dataclass
         class Notes:
+            cart: list = None
+
             def reset(self, **row):
                 self.mood, self.database = Mood.GOOD, sqlite3.connect(":memory:")
                 self.cart = self.alias = [1, 2, 3]
@@ -97,6 +100,7 @@ class WorkerPoolTest {
                 assert isinstance(each, Notes) and type(each).__name__ == "Notes" and each.mood is Mood.GOOD
                 assert not hasattr(each, "missing") and "mood" in vars(each)
                 assert each.cart.pop() == 3 and each.cart == [1, 2] and each.alias == [1, 2]
+                assert dataclasses.asdict(each) == {"cart": [1, 2]} and not dataclasses.is_dataclass(each.database)
                 each.bonus = 100
             return [each._total() + each.bonus + sum(n for n, in each.database.execute("SELECT n FROM notes"))
                     for each in environments]

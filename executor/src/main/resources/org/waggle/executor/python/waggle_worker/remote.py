@@ -50,8 +50,14 @@ class Link:
         # By an object's number and an attribute's name: the copy, and its pickle when it last equaled the original.
         self.copies: dict[tuple[int, str], tuple[Any, str]] = {}
 
+    def proxy(self, number: int, type_name: str = "Proxy") -> Any:
+        """Returns the proxy of an object. It has a type of its own, because `dataclasses` inspects the type."""
+        proxy = type(type_name, (Proxy,), {"__slots__": ()})(self, number)
+        type(proxy).__dataclass_fields__ = DataclassFields(proxy)
+        return proxy
+
     def send(self, operation: str, arguments: tuple[Any, ...], keywords: dict[str, Any]) -> Any:
-        value, failure = loads(self.ask(dumps((operation, arguments, keywords), self)), lambda number: Proxy(self, number))
+        value, failure = loads(self.ask(dumps((operation, arguments, keywords), self)), self.proxy)
         if failure is not None:
             raise failure
         return value
@@ -108,6 +114,16 @@ class Proxy:
         return applied(self, "getattr", "__class__")
 
 
+class DataclassFields:
+    """Reads a proxy's fields from this worker's copy of its class, since `dataclasses` compares their kinds by identity."""
+
+    def __init__(self, proxy: Proxy) -> None:
+        self.proxy = proxy
+
+    def __get__(self, instance: object, owner: type | None = None) -> Any:
+        return self.proxy.__class__.__dataclass_fields__
+
+
 def applied(proxy: Proxy, operation: str, /, *arguments: Any, **keywords: Any) -> Any:
     link: Link = proxy._waggle_link  # type: ignore[attr-defined]
     if operation == "getattr":
@@ -129,7 +145,7 @@ for _operation in OPERATIONS:
 
 def proxy_of(name: str, ask: Ask) -> Any:
     """Returns the proxy of an instance, whose type has the name of the instance's class."""
-    return type(name, (Proxy,), {"__slots__": ()})(Link(ask), 0)
+    return Link(ask).proxy(0, name)
 
 
 class Loan:
