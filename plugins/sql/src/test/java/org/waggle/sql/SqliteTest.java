@@ -62,6 +62,7 @@ class SqliteTest {
             PRAGMA journal_mode = WAL;
             CREATE TABLE singer(id INTEGER PRIMARY KEY, name TEXT, country, born DATE);
             CREATE TABLE "set"("Song Name" varchar(9), singer INT REFERENCES singer(id));
+            CREATE TABLE tour(a, b, FOREIGN KEY(b, a) REFERENCES singer(name, born));
             INSERT INTO singer VALUES (1, 'Ada', 'France', '1990-01-02'), (2, CAST(x'42ff6f' AS TEXT), 'Norway', '')
             """);
         write(
@@ -102,10 +103,11 @@ class SqliteTest {
                                 .open(problem(id, ""), new Seed(1), 0)
                                 .opening())
                         .map(chat -> Chats.tree(chat).at("/messages/0/content").asText()))
-                .containsExactly(
-                        "Write SQL.\n\"set\"(\"Song Name\" varchar(9), singer INT REFERENCES singer(id))\n"
-                                + "singer(id INTEGER, name TEXT, country, born DATE, PRIMARY KEY(id))",
-                        "Write SQL.\nold(cannot be queried)\npet(name)");
+                .containsExactly("""
+                    Write SQL.
+                    "set"("Song Name" varchar(9), singer INT REFERENCES singer(id))
+                    singer(id INTEGER, name TEXT, country, born DATE, PRIMARY KEY(id))
+                    tour(a, b, FOREIGN KEY(b, a) REFERENCES singer(name, born))""", "Write SQL.\nold(cannot be queried)\npet(name)");
         assertThat(new SqlResult(List.of(), List.of(), "", Engine.DUCKDB, 0, false, SqlLimits.DEFAULT)
                         .bind(List.of(), environment)
                         .score(

@@ -5,6 +5,7 @@ import java.sql.PreparedStatement;
 import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.util.ArrayList;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Objects;
 import java.util.stream.Collectors;
@@ -23,7 +24,7 @@ record SqliteSchemas(Connection connection) {
 
     private static final String PRIMARY_KEY = "SELECT name FROM pragma_table_info(?2, ?1) WHERE pk > 0 ORDER BY pk";
     private static final String FOREIGN_KEYS =
-            "SELECT \"from\", \"table\", \"to\" FROM pragma_foreign_key_list(?2, ?1)";
+            "SELECT \"from\", \"table\", \"to\", id FROM pragma_foreign_key_list(?2, ?1) ORDER BY id, seq";
 
     /**
      * Returns a line such as {@code orders(id INTEGER, buyer INT REFERENCES people(id), PRIMARY KEY(id))} for each
@@ -49,26 +50,52 @@ record SqliteSchemas(Connection connection) {
             // A view of a dropped table, or a virtual table of an absent extension. The others remain usable.
             return "cannot be queried";
         }
-        List<List<String>> foreignKeys = rows(FOREIGN_KEYS, table);
+        List<ForeignKey> foreignKeys = foreignKeys(table);
         List<String> parts = new ArrayList<>();
         for (List<String> column : columns) {
             parts.add((shown(column.get(0)) + " " + column.get(1)).strip() + references(column.get(0), foreignKeys));
         }
         List<String> key =
-                rows(PRIMARY_KEY, table).stream().map(row -> shown(row.get(0))).toList();
+                rows(PRIMARY_KEY, table).stream().map(row -> row.get(0)).toList();
         if (!key.isEmpty()) {
-            parts.add("PRIMARY KEY(" + String.join(", ", key) + ")");
+            parts.add("PRIMARY KEY" + listed(key));
         }
+        foreignKeys.stream()
+                .filter(foreign -> foreign.columns().size() > 1)
+                .forEach(foreign -> parts.add("FOREIGN KEY" + listed(foreign.columns()) + foreign.references()));
         return String.join(", ", parts);
     }
 
-    private static String references(String column, List<List<String>> foreignKeys) {
-        return foreignKeys.stream()
-                .filter(key -> key.get(0).equalsIgnoreCase(column))
-                .map(key -> " REFERENCES " + shown(key.get(1))
-                        + (key.get(2).isEmpty() ? "" : "(" + shown(key.get(2)) + ")"))
+    /** A foreign key's columns and its REFERENCES clause. */
+    private record ForeignKey(List<String> columns, String references) {
+        /** Combines a key's rows of {@code FOREIGN_KEYS}. They have no target columns if it refers to a primary key. */
+        static ForeignKey of(List<List<String>> rows) {
+            List<String> targets = rows.stream().map(row -> row.get(2)).toList();
+            return new ForeignKey(
+                    rows.stream().map(row -> row.get(0)).toList(),
+                    " REFERENCES " + shown(rows.get(0).get(1)) + (targets.contains("") ? "" : listed(targets)));
+        }
+    }
+
+    private List<ForeignKey> foreignKeys(List<String> table) throws SQLException {
+        return rows(FOREIGN_KEYS, table).stream()
+                .collect(Collectors.groupingBy(row -> row.get(3), LinkedHashMap::new, Collectors.toList()))
+                .values()
+                .stream()
+                .map(ForeignKey::of)
                 .distinct()
+                .toList();
+    }
+
+    private static String references(String column, List<ForeignKey> foreignKeys) {
+        return foreignKeys.stream()
+                .filter(key -> key.columns().size() == 1 && key.columns().get(0).equalsIgnoreCase(column))
+                .map(ForeignKey::references)
                 .collect(Collectors.joining());
+    }
+
+    private static String listed(List<String> names) {
+        return names.stream().map(SqliteSchemas::shown).collect(Collectors.joining(", ", "(", ")"));
     }
 
     private static String shown(String name) {
