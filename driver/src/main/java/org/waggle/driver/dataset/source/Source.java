@@ -145,11 +145,11 @@ public record Source(org.apache.spark.sql.Dataset<Row> rows, RowDecoder decoder,
                 .map(file -> LiteralPaths.glob(file.getPath()))
                 .toArray(String[]::new);
         try {
-            return reader(spark).option("mergeSchema", paths.length > 1).parquet(paths);
+            return parquetReader(spark).option("mergeSchema", paths.length > 1).parquet(paths);
         } catch (Exception e) {
             // Types may conflict in a column that has no role; a conflict in another one fails when it is read.
             if (ReadFailure.condition(e).startsWith("CANNOT_MERGE")) {
-                return reader(spark).parquet(paths);
+                return parquetReader(spark).parquet(paths);
             }
             throw e;
         }
@@ -208,8 +208,8 @@ public record Source(org.apache.spark.sql.Dataset<Row> rows, RowDecoder decoder,
         return new Encoded(columns, decoder);
     }
 
-    private static DataFrameReader reader(SparkSession spark) {
-        // Accept pandas' nanosecond timestamps, which may appear even in unused columns.
+    /** Returns a reader that takes nanosecond timestamps as integers. Spark refuses them even in unused columns. */
+    public static DataFrameReader parquetReader(SparkSession spark) {
         spark.conf().set("spark.sql.legacy.parquet.nanosAsLong", "true");
         return spark.read();
     }

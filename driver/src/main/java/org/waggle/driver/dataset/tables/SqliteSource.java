@@ -1,5 +1,6 @@
 package org.waggle.driver.dataset.tables;
 
+import java.io.File;
 import java.io.InputStream;
 import java.io.OutputStream;
 import java.util.Map;
@@ -50,13 +51,24 @@ record SqliteSource(Storage storage, String text) {
      * transactions.
      */
     private Path complete(Path file) {
-        if (storage.length(LiteralPaths.withSuffix(file, "-wal")) > 0) {
+        if (storage.length(LiteralPaths.withSuffix(linkTarget(file), "-wal")) > 0) {
             throw RunException.input(
                     "Cannot read %s: it has changes in its -wal file (close the programs that use it, or run: sqlite3"
                             + " %<s 'PRAGMA wal_checkpoint(TRUNCATE)')",
                     Storage.shown(file));
         }
         return file;
+    }
+
+    /** Follows local symbolic links, since SQLite keeps the -wal file beside their target. */
+    private static Path linkTarget(Path file) {
+        return "file".equals(file.toUri().getScheme())
+                ? Storage.reading(
+                        file,
+                        () -> new Path(new File(file.toUri().getPath())
+                                .getCanonicalFile()
+                                .toURI()))
+                : file;
     }
 
     /** Copies files into a folder, as {@code NAME.sqlite}. */

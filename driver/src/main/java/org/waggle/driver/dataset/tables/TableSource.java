@@ -70,6 +70,8 @@ record TableSource(String text) {
                 dataFiles(storage, path).forEach(file -> requireShortLines(storage, file));
                 yield reader.json(readable);
             }
+            case "parquet" ->
+                new ParquetTable(storage, readable, dataFiles(storage, path).toList()).rows(spark);
             default -> reader.format(format).load(readable);
         };
     }
