@@ -78,17 +78,28 @@ def unknown_keywords(
     return ArgumentError("\n  ".join([f"Unknown keywords of {owner}:", *map(described, keywords)]))
 
 
+def quantization_keys(config: Any) -> dict[str, Any]:
+    """Returns the keys of a transformers quantization config or of a dict; empty for any other value."""
+    keys = config.to_dict() if hasattr(config, "to_dict") else config
+    return dict(keys) if isinstance(keys, Mapping) else {}
+
+
+def skipped_modules(config: Any) -> set[str]:
+    """Returns the modules that a quantization config leaves out, other than heads, which "nf4" never quantizes."""
+    return set(quantization_keys(config).get("llm_int8_skip_modules") or ()) - {"lm_head", "score", "classifier", "pre_classifier"}
+
+
 def quantization(value: Any) -> str:
     """Converts a transformers.BitsAndBytesConfig, or a dict with its names, to "nf4". A name stays."""
     if isinstance(value, str):
         return value
-    keys = value.to_dict() if hasattr(value, "to_dict") else value
-    if not (isinstance(keys, Mapping) and keys.get("load_in_4bit") and keys.get("bnb_4bit_quant_type") == "nf4"):
+    keys = quantization_keys(value)
+    if not (keys.get("load_in_4bit") and keys.get("bnb_4bit_quant_type") == "nf4"):
         raise ArgumentError(
             f'Invalid quantization: a {type(value).__name__} (must be "nf4", "none", or a BitsAndBytesConfig with'
             ' load_in_4bit=True and bnb_4bit_quant_type="nf4")'
         )
-    if set(keys.get("llm_int8_skip_modules") or ()) - {"lm_head"}:
+    if skipped_modules(value):
         raise ArgumentError(
             "Unsupported quantization option: llm_int8_skip_modules (quantize the model with transformers, and train the"
             " folder that save_pretrained writes)"

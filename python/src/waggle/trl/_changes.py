@@ -11,6 +11,8 @@ from importlib import import_module
 from pathlib import Path
 from typing import Any
 
+from waggle._trl import skipped_modules
+
 # How a model is loaded and run in PyTorch, which says nothing about what it computes.
 _RUNTIME_KEYS = {"architectures", "dtype", "quantization_config", "torch_dtype", "transformers_version", "use_cache"}
 
@@ -74,6 +76,10 @@ def changed_settings(model: Any, folder: Path) -> list[str]:
     for config in configs:
         own, stored = _settings(config.to_dict()), _settings(type(config).from_pretrained(folder).to_dict())
         changed |= {key for key in own | stored if own.get(key) != stored.get(key)}
+    # The engine learns which layers to leave unquantized only from a folder that is stored that way.
+    is_stored_quantized = "quantization_config" in json.loads((folder / "config.json").read_bytes())
+    if skipped_modules(getattr(model.config, "quantization_config", None)) and not is_stored_quantized:
+        changed.add("llm_int8_skip_modules")
     return sorted(changed)
 
 

@@ -3,9 +3,11 @@
 from __future__ import annotations
 
 import os
+from importlib.util import find_spec
 from typing import Any
 
 from waggle._params import may_be_hub_id
+from waggle._trl import quantization_keys, skipped_modules
 from waggle.errors import Error
 from waggle.estimator import Method
 from waggle.trl import _adapters
@@ -42,7 +44,10 @@ def translate(plan: Plan) -> None:
         return
     _check_keys(plan)
     plan.keywords["bf16"] = bool(plan.args.bf16) or dtype(plan) == "bfloat16"
-    _convert(plan, "quantization_config", "quantization", quantization(plan))
+    quantized = quantization(plan)
+    if is_partly_quantized(plan):
+        quantized = quantization_keys(quantized) | {"llm_int8_skip_modules": None, "bnb_4bit_use_double_quant": False}
+    _convert(plan, "quantization_config", "quantization", quantized)
     lora = plan.given.get("peft_config")
     _convert(plan, "peft_config", "lora", _LORA_DEFAULTS | lora if isinstance(lora, dict) else lora)
     if _adapters.has_adapter(model) and "peft_config" in plan.given:
@@ -72,6 +77,11 @@ def quantization(plan: Plan) -> Any:
     if is_name(model):
         return plan.given.get("quantization_config") or _keys(plan).get("quantization_config")
     return getattr(model.config, "quantization_config", None)
+
+
+def is_partly_quantized(plan: Plan) -> bool:
+    """Returns whether the config skips modules. bitsandbytes then quantizes the model, and the engine reads the result."""
+    return bool(skipped_modules(quantization(plan))) and find_spec("bitsandbytes") is not None
 
 
 def with_revision(plan: Plan, name: str) -> str:

@@ -10,6 +10,7 @@ import shutil
 import tempfile
 from collections.abc import Callable
 from contextlib import suppress
+from copy import copy as shallow_copy
 from dataclasses import dataclass, replace
 from importlib import import_module
 from pathlib import Path
@@ -126,7 +127,10 @@ def _of_object(model: Any, tokenizer: Any, scratch: Path) -> Source:
         raise Error("Missing value: processing_class (the model was not loaded from a folder or Hub id with a tokenizer)")
 
     def write(copy: Path) -> None:
-        model.save_pretrained(copy, state_dict={key: tensor.data for key, tensor in base_tensors(model).items()})
+        # With a quantizer, transformers ignores state_dict and would save PEFT's layers too.
+        plain = shallow_copy(model)
+        plain.hf_quantizer = None
+        plain.save_pretrained(copy, state_dict={key: tensor.data for key, tensor in base_tensors(model).items()})
         tokenizer.save_pretrained(copy)
 
     path = _saved(scratch, write, f"the model in memory differs from {name or 'any files'} in {(weights + settings)[0]}")

@@ -99,6 +99,19 @@ def test_a_peft_model_keeps_its_adapter_and_base(name, shift, tmp_path):
     assert found.frozen == ()
 
 
+@pytest.mark.parametrize(("skipped", "shift"), [(None, 0.5), (["lm_head", "down_proj"], 0)])
+def test_an_nf4_base_is_saved_without_its_adapter(skipped, shift, tmp_path):
+    nf4 = BitsAndBytesConfig(load_in_4bit=True, bnb_4bit_quant_type="nf4", llm_int8_skip_modules=skipped)
+    base = load(dtype=torch.float32, quantization_config=nf4)
+    base.model.norm.weight.data += shift
+    model = get_peft_model(base, LoraConfig(init_lora_weights=False, task_type="CAUSAL_LM"))
+
+    loaded = AutoPeftModelForCausalLM.from_pretrained(source(model, None, tmp_path).path, dtype=torch.float32)
+
+    assert source(load(loaded.name_or_path), None, tmp_path).path == loaded.name_or_path
+    assert loaded.train()(IDS).logits.equal(model.train()(IDS).logits)
+
+
 def test_what_files_cannot_express_is_refused(tmp_path):
     class Doubled(torch.nn.Module):
         def forward(self, x):
