@@ -41,7 +41,9 @@ def test_checkpoints_resume_and_a_rerun_loses_nothing(tmp_path):
     with pytest.raises(waggle.Error, match="seed was 42, and is now 1"):
         trainer(seed=1).train(resume_from_checkpoint=True)
     second = trainer()
-    assert second.train(resume_from_checkpoint=tmp_path / "checkpoint-2").global_step == 3
+    second.train_dataset = TEXTS[1:]
+    with pytest.warns(UserWarning, match="train_dataset is not the one that .* started with"):
+        assert second.train(resume_from_checkpoint=tmp_path / "checkpoint-2").global_step == 3
     second.save_model()
     assert (tmp_path / "model.safetensors").read_bytes() == weights
 
@@ -51,6 +53,20 @@ def test_checkpoints_resume_and_a_rerun_loses_nothing(tmp_path):
     assert [file.name for file in tmp_path.glob("*.safetensors")] == ["adapter_model.safetensors"]
     assert next(tmp_path.glob("replaced-*/model.safetensors")).read_bytes() == weights
     assert sorted(folder.name for folder in tmp_path.glob("run*")) == ["run", "run-2", "run-3"]
+
+
+@pytest.mark.filterwarnings("error:.*_dataset is not the one")
+def test_a_moved_output_dir_resumes_through_a_link(tmp_path):
+    old, new, tokenizer = tmp_path / "old", tmp_path / "new", AutoTokenizer.from_pretrained(BASE)
+    tokenizer.chat_template = "{{ messages[0].content }}"
+    SFTTrainer(BASE, SFTConfig(old, **FAST), train_dataset=TEXTS, processing_class=tokenizer).train()
+    old.rename(new)
+    trainer = SFTTrainer(BASE, SFTConfig(new, **FAST | {"max_steps": 2}), train_dataset=TEXTS[::-1])
+
+    with pytest.raises(waggle.Error, match=f"output_dir has moved.* from {old}/inputs .* a link to {new}/inputs"):
+        trainer.train(resume_from_checkpoint=True)
+    old.symlink_to(new)
+    assert trainer.train(resume_from_checkpoint=True).global_step == 2
 
 
 def test_a_model_object_is_trained_in_place(tmp_path):

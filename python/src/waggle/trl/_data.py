@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import hashlib
 import json
 from collections.abc import Callable, Mapping
 from dataclasses import dataclass
@@ -10,6 +11,7 @@ from typing import Any
 from pyspark.sql import Column, DataFrame, functions
 
 from waggle._environments import with_empty_prompts
+from waggle._images import with_encoded_images
 from waggle._tables import data_frame, is_distributed, local_rows
 from waggle.errors import Error
 from waggle.trl import _columns, _templates
@@ -145,6 +147,14 @@ def prepare(
         return Data(train, None, settings | {"task.held-out": 0})
     held_out = read("eval_dataset", eval_dataset)
     return Data(train, ordered(held_out, functions.monotonically_increasing_id()), settings)
+
+
+def digest(dataset: Any) -> str | None:
+    """Returns a hash of the rows, whatever their order. A Spark DataFrame has none, as it would be computed once more."""
+    if dataset is None or is_distributed(dataset):
+        return None
+    rows = (repr(sorted(row.items(), key=lambda item: str(item[0]))) for row in local_rows(with_encoded_images(dataset)))
+    return hashlib.sha256(b"".join(sorted(hashlib.sha256(row.encode()).digest() for row in rows))).hexdigest()
 
 
 def _table(name: str, dataset: Any, formatting_func: FormattingFunc | None) -> DataFrame:

@@ -4,16 +4,21 @@ from __future__ import annotations
 
 import json
 import re
+import warnings
+from pathlib import Path
 from typing import Any
 
 from waggle._jvm import java, translated
 from waggle._params import PathLike, plain
 from waggle._tables import any_session
 from waggle.errors import Error
+from waggle.trl._data import digest
 from waggle.trl._folder import Folder, storage
 from waggle.trl._models import Source
 from waggle.trl._plan import Plan
 
+# In an output_dir: the copies of model objects.
+INPUTS = "inputs"
 # In a checkpoint-N: the run and the step that it was exported from.
 _ORIGIN = "run.json"
 # In a run folder, which may hold only hidden files before its run starts.
@@ -37,13 +42,32 @@ def create(output: Folder, plan: Plan, start: Source) -> Folder:
     """Returns the folder of a new run, and records what resuming it needs."""
     run = _next(output)
     model = {"path": start.path, "name": start.name, "original": start.original, "adapter": start.adapter and True}
-    run.write(_SETTINGS, {"model": model, "settings": _settings(plan)})
+    data = {name: digest(plan.given.get(name)) for name in ("train_dataset", "eval_dataset")}
+    run.write(_SETTINGS, {"model": model, "data": data, "settings": _settings(plan)})
     return run
 
 
 def source(run: Folder) -> Source:
-    """Returns the model that a run started from."""
-    return Source(**run.read(_SETTINGS)["model"])
+    """Returns the model that a run started from. Raises Error if that was a copy in an output_dir that has moved since."""
+    start = Source(**run.read(_SETTINGS)["model"])
+    path, inputs = Path(start.path), run.parent / INPUTS
+    if not path.exists() and path.name in inputs.names():
+        raise Error(
+            f"Cannot resume {run}: its output_dir has moved, and the run reads its initial model from {path.parent}"
+            f" (move it back, or make that path a link to {inputs})"
+        )
+    return start
+
+
+def warn_of_other_data(run: Folder, plan: Plan) -> None:
+    """Warns of each dataset that differs from the run's. It is no error, so that a script with an unseeded split resumes."""
+    for name, stored in run.read(_SETTINGS).get("data", {}).items():
+        if stored != digest(plan.given.get(name)):
+            warnings.warn(
+                f"{name} is not the one that {run} started with. Unlike in TRL, it is ignored, and the run continues on its"
+                " stored rows (to use it, pass the checkpoint as model instead of resuming)",
+                stacklevel=4,
+            )
 
 
 def register(export: Folder, run: Folder, step: int) -> None:

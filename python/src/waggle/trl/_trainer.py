@@ -147,6 +147,7 @@ class Trainer(Outputs):
     def _resuming(self, plan: Plan, start: bool | PathLike) -> tuple[Flow, Callable[[], Model]]:
         run, step = _runs.find(self._output, start)
         overrides = _runs.overrides(run, plan)
+        _runs.warn_of_other_data(run, plan)
         self._policy.source, self._run = _runs.source(run), _runs.continued(self._output, run, step)
         print(f"hint: resuming with the model, data and reward functions that {run} stored")
         flow = self._flow()
@@ -180,7 +181,7 @@ class Trainer(Outputs):
     @property
     def _scratch(self) -> str:
         """Where changed model objects are saved. transformers writes only local folders."""
-        return str(self._output / "inputs") if self._output.is_local else "waggle-inputs"
+        return str(self._output / _runs.INPUTS) if self._output.is_local else "waggle-inputs"
 
     def _translate(self, eval_dataset: Any) -> Plan:
         # Scripts assign to fields after creating a config.
