@@ -86,7 +86,12 @@ def quantization_keys(config: Any) -> dict[str, Any]:
 
 def skipped_modules(config: Any) -> set[str]:
     """Returns the modules that a quantization config leaves out, other than heads, which "nf4" never quantizes."""
-    return set(quantization_keys(config).get("llm_int8_skip_modules") or ()) - {"lm_head", "score", "classifier", "pre_classifier"}
+    return set(quantization_keys(config).get("llm_int8_skip_modules") or ()) - {
+        "lm_head",
+        "score",
+        "classifier",
+        "pre_classifier",
+    }
 
 
 def quantization(value: Any) -> str:
