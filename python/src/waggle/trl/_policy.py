@@ -19,6 +19,7 @@ from waggle._params import PathLike
 from waggle.errors import Error
 from waggle.model import Model
 from waggle.trl import _adapters, _loading, _models, _objects
+from waggle.trl._changes import restore_nf4_layout
 from waggle.trl._folder import Folder
 from waggle.trl._plan import Plan
 
@@ -120,6 +121,7 @@ class Policy:
             if is_changed:
                 _objects.update_tokenizer(self.tokenizer, export)
             if model is not None:
+                restore_nf4_layout(model)
                 self._object = _objects.updated(model, export)
                 self._changed_base = _models.changed_base(export) if self.is_adapter else None
                 small = (file for file in export.iterdir() if file.is_file() and not _matches(file.name, _FULL + _ADAPTER))
@@ -164,6 +166,7 @@ class Policy:
             raise Error("Cannot save the model: it has not been trained (call train first)")
         for name, content in self._files.items():
             (local / name).write_bytes(content)
+        restore_nf4_layout(model)
         model.save_pretrained(str(local))
         self.load_tokenizer().save_pretrained(local)
         if not _adapters.has_adapter(model):

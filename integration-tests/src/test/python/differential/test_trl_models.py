@@ -4,6 +4,7 @@ import shutil
 
 import pytest
 import torch
+from bitsandbytes.functional import _convert_weight_packed_for_cpu, dequantize_4bit
 from peft import AutoPeftModelForCausalLM, IA3Config, LoraConfig, get_peft_model, prepare_model_for_kbit_training
 from transformers import AutoModelForCausalLM, AutoModelForSequenceClassification, AutoTokenizer, BitsAndBytesConfig
 from waggle import Error
@@ -110,6 +111,20 @@ def test_an_nf4_base_is_saved_without_its_adapter(skipped, shift, tmp_path):
 
     assert source(load(loaded.name_or_path), None, tmp_path).path == loaded.name_or_path
     assert loaded.train()(IDS).logits.equal(model.train()(IDS).logits)
+
+
+def test_an_nf4_model_keeps_its_weights_after_inference_on_a_cpu(tmp_path):
+    config = load().config
+    config.intermediate_size = 128
+    AutoModelForCausalLM.from_config(config, dtype=torch.bfloat16).save_pretrained(tmp_path / "wide")
+    model = load(tmp_path / "wide", quantization_config=BitsAndBytesConfig(load_in_4bit=True, bnb_4bit_quant_type="nf4"))
+    weight = model.model.layers[0].mlp.down_proj.weight
+    before = dequantize_4bit(weight.data, weight.quant_state)
+    # A forward pass does this, but only on CPUs with AVX-512 BF16.
+    weight.data, _ = _convert_weight_packed_for_cpu(weight.data, weight.quant_state)
+
+    assert source(model, None, tmp_path).path == str(tmp_path / "wide")
+    assert dequantize_4bit(weight.data, weight.quant_state).equal(before)
 
 
 def test_what_files_cannot_express_is_refused(tmp_path):
