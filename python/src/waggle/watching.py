@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import html
 import importlib
+import os
 import signal
 import sys
 import tempfile
@@ -17,6 +18,7 @@ from typing import Any, Protocol
 from waggle._messages import for_python
 
 LINES = 12
+_GRACE_SECONDS = 20
 
 
 class Screen(Protocol):
@@ -45,7 +47,12 @@ def watched(
         A version of ask that shows the progress while it waits, and raises the training's error.
     """
     reached = ""
-    with tempfile.NamedTemporaryFile("r", encoding="utf-8") as lines, _plain_interrupts(), ThreadPoolExecutor(3) as pool:
+    with (
+        _delayed_termination(),
+        tempfile.NamedTemporaryFile("r", encoding="utf-8") as lines,
+        _plain_interrupts(),
+        ThreadPoolExecutor(3) as pool,
+    ):
         # Py4J logs stack traces if an interrupt arrives during a call on this thread.
         screen: Screen = Cell(lambda: pool.submit(page).result()) if in_notebook() else Terminal()
 
@@ -88,6 +95,30 @@ def _plain_interrupts() -> Iterator[None]:
         yield
     finally:
         signal.signal(signal.SIGINT, handler)
+
+
+@contextmanager
+def _delayed_termination() -> Iterator[None]:
+    """Lets the body unwind, and so save a checkpoint, before SIGTERM ends Python. A script's own handler is left alone."""
+    if threading.current_thread() is not threading.main_thread() or signal.getsignal(signal.SIGTERM) != signal.SIG_DFL:
+        yield
+        return
+    deadline = threading.Timer(_GRACE_SECONDS, os.kill, (os.getpid(), signal.SIGTERM))
+    deadline.daemon = True
+
+    def unwind(number: int, _frame: object) -> None:
+        signal.signal(number, signal.SIG_DFL)
+        deadline.start()
+        raise SystemExit(128 + number)
+
+    signal.signal(signal.SIGTERM, unwind)
+    try:
+        yield
+    finally:
+        signal.signal(signal.SIGTERM, signal.SIG_DFL)
+        if deadline.is_alive():
+            # A notebook's kernel would catch SystemExit and live on.
+            signal.raise_signal(signal.SIGTERM)
 
 
 class Terminal:

@@ -37,6 +37,7 @@ import org.waggle.driver.run.TrainingRun;
 import org.waggle.driver.spark.HadoopSettings;
 import org.waggle.driver.spark.Versions;
 import org.waggle.driver.stage.StopSignal;
+import org.waggle.driver.stage.Termination;
 import org.waggle.executor.BuiltinPlugin;
 import org.waggle.executor.model.RunFolders;
 
@@ -143,10 +144,9 @@ public record TableTraining(String recipe, List<String> overrides, String run) {
             new MemoryCheck(PlacedRun.on(context, RunMemory.of(read, storage))).requireHeap();
         }
         RunFolder folder = TrainingRun.prepare(context, read, root, new RecipeWriter(components).write(read));
-        return new TrainingRun(context, read, folder, new RunConsole(out, Surface.LOG), stop)
-                .steeredBy(listener)
-                .run()
-                .summary();
+        TrainingRun training =
+                new TrainingRun(context, read, folder, new RunConsole(out, Surface.LOG), stop).steeredBy(listener);
+        return Termination.delayedFor(stop, training::run).summary();
     }
 
     /** Resolves and validates the recipe. */
@@ -188,10 +188,9 @@ public record TableTraining(String recipe, List<String> overrides, String run) {
                 .resumed(folder.recipe().toString(), new RunFolders(storage).recipe(run), overrides);
         try (Lease lease = Lease.acquire(storage, folder.lease())) {
             new LengthChange(storage, folder, components()).store(stored);
-            return new TrainingRun(context, stored, folder, new RunConsole(out, Surface.LOG), stop)
-                    .steeredBy(listener)
-                    .run(lease)
-                    .summary();
+            TrainingRun training = new TrainingRun(context, stored, folder, new RunConsole(out, Surface.LOG), stop)
+                    .steeredBy(listener);
+            return Termination.delayedFor(stop, () -> training.run(lease)).summary();
         }
     }
 

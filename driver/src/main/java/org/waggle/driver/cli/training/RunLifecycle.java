@@ -1,5 +1,6 @@
 package org.waggle.driver.cli.training;
 
+import org.waggle.driver.stage.Termination;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.TimeUnit;

@@ -1,5 +1,6 @@
 package org.waggle.driver.cli.training;
 
+import org.waggle.driver.stage.Termination;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.concurrent.Callable;

@@ -1,0 +1,34 @@
+package org.waggle.driver.stage;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.junit.jupiter.api.Assertions.assertDoesNotThrow;
+
+import java.time.Duration;
+import java.util.concurrent.BlockingQueue;
+import java.util.concurrent.LinkedBlockingQueue;
+import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.Test;
+
+class TerminationTest {
+    private final BlockingQueue<String> events = new LinkedBlockingQueue<>();
+
+    @Test
+    void sigtermStopsTheWorkAndExitsOnlyAfterItHasSaved() {
+        StopSignal signal = new StopSignal(() -> events.add("stop"));
+        ProcessBuilder kill = new ProcessBuilder(
+                "sh", "-c", "kill -TERM " + ProcessHandle.current().pid());
+
+        new Termination(signal, Duration.ofHours(1), () -> events.add("exit")).around(() -> {
+            assertThat(assertDoesNotThrow(() -> kill.start().waitFor())).isZero();
+            assertThat(next()).isEqualTo("stop");
+            return events.add("save");
+        });
+
+        assertThat(next()).isEqualTo("save");
+        assertThat(next()).isEqualTo("exit");
+    }
+
+    private String next() {
+        return assertDoesNotThrow(() -> events.poll(1, TimeUnit.MINUTES));
+    }
+}
