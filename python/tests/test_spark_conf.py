@@ -3,7 +3,8 @@
 import random
 
 import pytest
-from waggle import command
+from pyspark import SparkContext
+from waggle import command, versions
 from waggle._session import _with_launch_settings
 from waggle._spark_conf import spark_defaults
 
@@ -43,6 +44,30 @@ def test_a_clusters_jars_and_java_options_are_kept(defaults, monkeypatch):
     arguments, environment = started
     assert "--driver-memory 3g --jars /a/*.jar,/b/*.jar,/" in " ".join(arguments)
     assert environment["SPARK_SUBMIT_OPTS"].endswith(" -Down=1")
+
+
+def test_a_clusters_driver_memory_and_application_name_are_kept(defaults, monkeypatch):
+    monkeypatch.delenv("WAGGLE_JAVA_OPTS", raising=False)
+    monkeypatch.setenv("SPARK_DRIVER_MEMORY", "5g")
+    assert command.memory() == "5g"
+
+    defaults.write_text("spark.driver.memory 1500m\nspark.app.name site\n")
+    assert spark_defaults().items() <= _with_launch_settings({}, []).items()
+    assert _with_launch_settings({"spark.driver.memory": "2g"}, [])["spark.driver.memory"] == "2g"
+
+    monkeypatch.setenv("PYSPARK_GATEWAY_PORT", "1")
+    assert not spark_defaults().keys() & _with_launch_settings({}, []).keys()
+
+
+def test_a_submitted_script_needs_no_spark_distribution(spark, tmp_path, monkeypatch):
+    """As in a YARN container, where Python has yet to connect to the JVM that started it."""
+    gateway = SparkContext._gateway.gateway_parameters
+    monkeypatch.setenv("PYSPARK_GATEWAY_PORT", str(gateway.port))
+    monkeypatch.setenv("PYSPARK_GATEWAY_SECRET", gateway.auth_token)
+    monkeypatch.setenv("SPARK_HOME", str(tmp_path))
+    monkeypatch.setattr(SparkContext, "_gateway", None)
+    monkeypatch.setattr(SparkContext, "_jvm", None)
+    assert versions.check().spark == spark.version
 
 
 def test_a_session_gets_the_defaults_that_leave_other_jobs_alone(spark):

@@ -13,6 +13,7 @@ from waggle._jvm import JavaObject, add_to_driver, has_waggle, java, load_waggle
 from waggle._spark_conf import distinct_jars, spark_defaults
 from waggle.command import memory, use_huge_pages
 from waggle.jars import HERE, jars
+from waggle.versions import is_submitted
 
 
 def session(**conf: object) -> SparkSession:
@@ -58,12 +59,16 @@ def _with_launch_settings(settings: dict[str, str], extra: list[str]) -> dict[st
         add_to_driver(jvm, extra if has_waggle(jvm) else distinct_jars([*jars(), *extra]))
     cluster = spark_defaults()
     options = (cluster | settings).get("spark.driver.extraJavaOptions", "")
-    return {
-        "spark.app.name": "waggle",
+    defaults = {
+        "spark.app.name": cluster.get("spark.app.name", "waggle"),
         # Spark's progress bars and warnings would break up the lines of a run.
         "spark.ui.showConsoleProgress": "false",
         # Spark's default of 1 GB holds no model.
         "spark.driver.memory": memory(),
+    }
+    return {
+        # Under spark-submit, the application already has its name and its heap.
+        **({} if is_submitted() else defaults),
         **settings,
         "spark.driver.extraJavaOptions": f'"-Dlog4j2.configurationFile={HERE / "log4j2.properties"}" {options}'.strip(),
         "spark.jars": ",".join(distinct_jars([*jars(), *(extra or cluster.get("spark.jars", "").split(","))])),

@@ -62,8 +62,10 @@ def _is_local(arguments: list[str]) -> bool:
 
 
 def memory() -> str:
-    """Returns the driver's heap size: -Xmx of WAGGLE_JAVA_OPTS, or else half of the machine's memory."""
+    """Returns the driver's heap size: -Xmx of WAGGLE_JAVA_OPTS, else Spark's setting, else half of the machine's memory."""
     if sizes := re.findall(r"-Xmx(\w+)", os.environ.get("WAGGLE_JAVA_OPTS", "")):
         return str(sizes[-1])
+    if configured := spark_defaults().get("spark.driver.memory") or os.environ.get("SPARK_DRIVER_MEMORY"):
+        return configured
     # libtorch allocates outside the heap.
     return f"{max(1, os.sysconf('SC_PAGE_SIZE') * os.sysconf('SC_PHYS_PAGES') // 2**21)}m"

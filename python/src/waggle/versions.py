@@ -38,8 +38,16 @@ class Versions:
         return self.spark.startswith("3.5.")
 
 
+def is_submitted() -> bool:
+    """Returns whether spark-submit started this Python, so that the JVM is already running."""
+    return "PYSPARK_GATEWAY_PORT" in os.environ
+
+
 def check() -> Versions:
     """Returns the versions of PySpark's JVM, running or yet to start. Raises Error if they are unsupported."""
+    if is_submitted():
+        # Only the JVM can tell: a YARN container has pyspark.zip, but no distribution around it.
+        pyspark.SparkContext._ensure_initialized()
     jvm = pyspark.SparkContext._jvm
     if jvm is not None:
         return Versions(
