@@ -6,7 +6,7 @@
 #       | shuf --random-source=README.md | split -l 2500 --additional-suffix=.jsonl - night-; mv night-aa.jsonl sums/
 #   ./waggle scheduled recipes/arithmetic-nightly.yaml      # exit code 0: promoted
 #   ./waggle scheduled recipes/arithmetic-nightly.yaml      # exit code 99: no new data
-#   mv night-ab.jsonl sums/; touch sums/night-ab.jsonl      # add data for the next run
+#   mv night-ab.jsonl sums/                                 # add data for the next run
 #
 # To train once on all files: ./waggle train recipes/arithmetic-nightly.yaml
 models: {policy: {type: random-llama, alphabet: "0123456789+=", max-positions: 32}}

@@ -8,7 +8,7 @@ import org.waggle.common.spi.Component;
 /** Selects the data that is new since an earlier run of a series. */
 public sealed interface NewDataRecipe extends Component {
     /** Selects files by modification time. */
-    @Doc("Reads files modified after the newest file already consumed. A modified file is read again in full.")
+    @Doc("Reads files that no earlier run has consumed. A modified or renamed file is read again in full.")
     record Modified(
             @Default("5")
             @Doc("Minimum file age in minutes. Younger files may be incomplete and are left for the next run.")
@@ -21,7 +21,7 @@ public sealed interface NewDataRecipe extends Component {
     }
 
     /** Selects files by partition folder. */
-    @Doc("Reads partitions, such as date=2026-01-31, after the last one consumed. Values are compared as strings.")
+    @Doc("Reads partitions, such as date=2026-01-31, that no earlier run has consumed. Values sort as strings.")
     record Partition(
             @Doc("Partition column, such as date.") String name,
 

@@ -1,5 +1,6 @@
 package org.waggle.driver.dataset.incremental;
 
+import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Comparator;
@@ -8,9 +9,12 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.function.Predicate;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.apache.hadoop.fs.FileStatus;
 import org.apache.hadoop.fs.Path;
+import org.apache.hadoop.io.MD5Hash;
 import org.waggle.common.failure.RunException;
 import org.waggle.common.recipe.NewDataRecipe;
 import org.waggle.common.recipe.NewDataRecipe.Modified;
@@ -44,42 +48,63 @@ record NewFiles(NewDataRecipe rule, Instant now) {
 
     private Taken modified(Modified rule, Optional<Watermark> watermark, List<FileStatus> all) {
         long settled = now.minus(Duration.ofMinutes(rule.settleMinutes())).toEpochMilli();
-        long until = watermark.map(it -> Long.parseLong(it.value())).orElse(Long.MIN_VALUE);
-        List<FileStatus> files = all.stream()
-                .filter(file -> file.getModificationTime() <= settled)
-                .filter(file -> file.getModificationTime() > until
-                        || (file.getModificationTime() == until
-                                && !watermark.orElseThrow().files().contains(name(file))))
-                .toList();
+        Predicate<FileStatus> isNew =
+                file -> watermark.map(it -> isNew(file, it)).orElse(true);
+        Predicate<FileStatus> isSettled = file -> file.getModificationTime() <= settled;
+        List<FileStatus> files = all.stream().filter(isSettled.and(isNew)).toList();
         return new Taken(
-                files, files.isEmpty() ? kept(watermark, String.valueOf(Long.MIN_VALUE)) : latest(files, watermark));
+                files,
+                files.isEmpty()
+                        ? kept(watermark, String.valueOf(Long.MIN_VALUE))
+                        : latest(all.stream()
+                                .filter(isSettled.or(isNew.negate()))
+                                .toList()));
     }
 
-    private Watermark latest(List<FileStatus> files, Optional<Watermark> before) {
-        long time =
-                files.stream().mapToLong(FileStatus::getModificationTime).max().orElseThrow();
-        TreeSet<String> names = files.stream()
-                .filter(file -> file.getModificationTime() == time)
-                .map(NewFiles::name)
-                .collect(Collectors.toCollection(TreeSet::new));
-        before.filter(it -> it.value().equals(String.valueOf(time))).ifPresent(it -> names.addAll(it.files()));
-        return new Watermark(by(), String.valueOf(time), names);
+    private static boolean isNew(FileStatus file, Watermark watermark) {
+        long until = Long.parseLong(watermark.value());
+        return file.getModificationTime() > until
+                || (file.getModificationTime() == until && !watermark.files().contains(name(file)))
+                || watermark.lacks(fingerprint(file));
+    }
+
+    /** Identifies a file. The folder and the milliseconds are left out, as moving a dataset may change them. */
+    private static String fingerprint(FileStatus file) {
+        String identity = file.getPath().getName() + "/" + file.getLen() + "/" + file.getModificationTime() / 1000;
+        return Long.toHexString(
+                MD5Hash.digest(identity.getBytes(StandardCharsets.UTF_8)).halfDigest());
+    }
+
+    private Watermark latest(List<FileStatus> consumed) {
+        long time = consumed.stream()
+                .mapToLong(FileStatus::getModificationTime)
+                .max()
+                .orElseThrow();
+        return new Watermark(
+                by(),
+                String.valueOf(time),
+                sorted(consumed.stream()
+                        .filter(file -> file.getModificationTime() == time)
+                        .map(NewFiles::name)),
+                sorted(consumed.stream().map(NewFiles::fingerprint)));
+    }
+
+    private static TreeSet<String> sorted(Stream<String> values) {
+        return values.collect(Collectors.toCollection(TreeSet::new));
     }
 
     private Taken partition(Partition rule, Optional<Watermark> watermark, List<FileStatus> all) {
         Map<FileStatus, String> values = new TreeMap<>(Comparator.comparing(NewFiles::name));
         all.forEach(file -> values.put(file, value(rule.name(), file)));
         String newest = values.values().stream().max(Comparator.naturalOrder()).orElse("");
-        String until = watermark.map(Watermark::value).orElse("");
+        Watermark before = kept(watermark, "");
+        Predicate<String> isNew = value -> value.compareTo(before.value()) > 0 || before.lacks(value);
+        Predicate<String> isComplete = value -> !rule.leaveNewest() || !value.equals(newest);
         List<FileStatus> files = values.keySet().stream()
-                .filter(file -> at(values, file).compareTo(until) > 0)
-                .filter(file -> !rule.leaveNewest() || !at(values, file).equals(newest))
+                .filter(file -> isComplete.and(isNew).test(at(values, file)))
                 .toList();
-        Watermark after = files.stream()
-                .map(file -> at(values, file))
-                .max(Comparator.naturalOrder())
-                .map(value -> new Watermark(by(), value, new TreeSet<>()))
-                .orElseGet(() -> kept(watermark, ""));
+        TreeSet<String> consumed = sorted(values.values().stream().filter(isComplete.or(isNew.negate())));
+        Watermark after = files.isEmpty() ? before : new Watermark(by(), consumed.last(), new TreeSet<>(), consumed);
         return new Taken(files, after);
     }
 

@@ -4,6 +4,7 @@ import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.DeserializationFeature;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
+import com.fasterxml.jackson.databind.node.ObjectNode;
 import java.io.IOException;
 import java.util.Optional;
 import java.util.SortedSet;
@@ -19,8 +20,10 @@ import org.waggle.common.storage.Storage;
  * @param by {@code modified}, {@code partition NAME} or {@code column NAME}
  * @param value the latest modification time consumed, in epoch milliseconds, or the last partition or column value
  * @param files the consumed files with exactly that modification time; empty for partitions and columns
+ * @param consumed the fingerprints of the consumed files, or the consumed partitions, that still exist. They tell late
+ *     arrivals from old data. Empty for columns, and in the watermarks of earlier releases
  */
-public record Watermark(String by, String value, SortedSet<String> files) {
+public record Watermark(String by, String value, SortedSet<String> files, SortedSet<String> consumed) {
     /** The watermark's key in a checkpoint manifest's state. Only runs of a series have it. */
     public static final String KEY = "watermark";
 
@@ -28,9 +31,20 @@ public record Watermark(String by, String value, SortedSet<String> files) {
     private static final ObjectMapper JSON =
             new ObjectMapper().enable(DeserializationFeature.FAIL_ON_MISSING_CREATOR_PROPERTIES);
 
-    /** Copies the files. */
+    /** Copies the sets. */
     public Watermark {
         files = new TreeSet<>(files);
+        consumed = new TreeSet<>(consumed);
+    }
+
+    /** Creates a watermark for which everything before {@code value} counts as consumed. */
+    public Watermark(String by, String value, SortedSet<String> files) {
+        this(by, value, files, new TreeSet<>());
+    }
+
+    /** Returns whether a file's fingerprint or a partition is known not to have been consumed. */
+    boolean lacks(String key) {
+        return !consumed.isEmpty() && !consumed.contains(key);
     }
 
     /** Returns the JSON stored in checkpoint manifests. */
@@ -47,7 +61,9 @@ public record Watermark(String by, String value, SortedSet<String> files) {
     public static Watermark parse(JsonNode json, String where) {
         try {
             if (json.isObject()) {
-                return JSON.treeToValue(json, Watermark.class);
+                ObjectNode complete = json.deepCopy();
+                complete.putIfAbsent("consumed", JSON.createArrayNode());
+                return JSON.treeToValue(complete, Watermark.class);
             }
         } catch (JsonProcessingException e) {
             throw damaged(where);

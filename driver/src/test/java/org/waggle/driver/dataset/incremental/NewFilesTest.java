@@ -3,8 +3,11 @@ package org.waggle.driver.dataset.incremental;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import com.fasterxml.jackson.databind.ObjectMapper;
+import java.io.IOException;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.TreeSet;
@@ -60,6 +63,44 @@ class NewFilesTest {
     }
 
     @Test
+    void everyFileIsTakenOnceInWhateverOrderTheyArrive() {
+        for (NewDataRecipe rule : List.of(new Modified(0), new Partition("day", false))) {
+            for (int stride = 1; stride < 13; stride++) {
+                List<FileStatus> present = new ArrayList<>();
+                Optional<Watermark> stored = Optional.empty();
+                for (int night = 1; night < 13; night++) {
+                    int day = night * stride % 13;
+                    FileStatus arrived = file("day=" + day + "/part-" + day, Duration.ofDays(day / 2));
+                    present.add(arrived);
+                    // A retention policy keeps the last five.
+                    List<FileStatus> kept = present.subList(Math.max(0, night - 5), night);
+
+                    NewFiles.Taken taken = new NewFiles(rule, NOW).since(stored, kept);
+
+                    assertThat(taken.files()).containsExactly(arrived);
+                    assertThat(taken.watermark().consumed()).hasSameSizeAs(kept);
+                    stored = Optional.of(Watermark.parse(taken.watermark().json(), "a run"));
+                }
+            }
+        }
+    }
+
+    @Test
+    void filesBeforeTheWatermarkOfAnEarlierReleaseStayConsumed() throws IOException {
+        FileStatus old = file("a", Duration.ofHours(3));
+        FileStatus added = file("b", Duration.ofHours(1));
+        String json =
+                "{\"by\": \"modified\", \"value\": \"%d\", \"files\": []}".formatted(old.getModificationTime() + 1);
+        Watermark stored = Watermark.parse(new ObjectMapper().readTree(json), "a run");
+
+        NewFiles.Taken taken = take(new Modified(0), Optional.of(stored), old, added);
+
+        assertThat(names(taken)).containsExactly("b");
+        assertThat(names(take(new Modified(0), Optional.of(taken.watermark()), old, added)))
+                .isEmpty();
+    }
+
+    @Test
     void whatMayStillBeWrittenIsLeft() {
         FileStatus young = file("a", Duration.ofMinutes(9));
         FileStatus settled = file("b", Duration.ofMinutes(10));
@@ -92,7 +133,9 @@ class NewFilesTest {
 
         NewFiles.Taken taken = take(rule, Optional.of(watermark), first, second);
 
-        assertThat(watermark).isEqualTo(new Watermark("partition date", "2026-01-01", new TreeSet<>()));
+        assertThat(watermark)
+                .isEqualTo(new Watermark(
+                        "partition date", "2026-01-01", new TreeSet<>(), new TreeSet<>(List.of("2026-01-01"))));
         assertThat(names(taken)).containsExactly("y");
         assertThat(names(take(rule, Optional.of(taken.watermark()), first, second)))
                 .isEmpty();
