@@ -37,7 +37,7 @@ def error_response(failure: BaseException) -> dict[str, Any]:
     if frames:
         summary += f" ({os.path.basename(frames[-1].filename)} line {frames[-1].lineno})"
     if isinstance(failure, ModuleNotFoundError):
-        summary += f"; install it for {sys.executable} on every executor"
+        summary += f"; install it for {sys.executable} on every executor, or name another Python in the key executable"
     if is_not_added(failure):
         summary += "; add it to this session with addFile, addArchive or --files"
     if not frames and not isinstance(failure, SyntaxError):
