@@ -2,6 +2,7 @@ package org.waggle.common.storage;
 
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.DeserializationFeature;
+import com.fasterxml.jackson.databind.JsonMappingException;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.PropertyNamingStrategies;
@@ -57,8 +58,12 @@ public final class Json {
         return StreamSupport.stream(node.spliterator(), false);
     }
 
-    /** Converts a node to a record, all of whose fields are required. */
+    /** Converts a node to a record, all of whose fields are required. Rejects null and an empty document. */
     public static <T> T as(JsonNode node, Class<T> type) throws JsonProcessingException {
-        return MAPPER.treeToValue(node, type);
+        T value = MAPPER.treeToValue(node, type);
+        if (value == null) {
+            throw new JsonMappingException(null, "it is empty");
+        }
+        return value;
     }
 }

@@ -2,6 +2,7 @@ package org.waggle.common.storage;
 
 import java.io.FileNotFoundException;
 import java.io.IOException;
+import java.io.OutputStream;
 import java.nio.file.Files;
 import java.nio.file.StandardOpenOption;
 import java.util.ArrayList;
@@ -271,7 +272,15 @@ public final class Storage {
         FileSystem files = fileSystem(path);
         if (files instanceof RawLocalFileSystem local) {
             // Hadoop checks and then renames, so two writers could win.
-            Files.write(local.pathToFile(path).toPath(), bytes, StandardOpenOption.CREATE_NEW);
+            java.nio.file.Path file = local.pathToFile(path).toPath();
+            OutputStream out = Files.newOutputStream(file, StandardOpenOption.CREATE_NEW);
+            try (out) {
+                out.write(bytes);
+            } catch (IOException e) {
+                // A full disk still takes the empty file, which would keep all later writers out.
+                Files.deleteIfExists(file);
+                throw e;
+            }
         } else if (renamesAtomically(path)) {
             Path temporary = temporary(path);
             try {

@@ -7,6 +7,7 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.ExecutorService;
@@ -88,6 +89,22 @@ class LeaseTest {
 
         try (Lease lease = Lease.acquire(storage, folder)) {
             assertThat(lease.epoch()).isEqualTo(2);
+        }
+    }
+
+    @Test
+    void aLeaseFileThatWasCutOffExpiresLikeAnyOther() throws IOException {
+        byte[] whole = Json.page(LeaseHolder.current());
+        for (int length : List.of(0, 1, whole.length - 1)) {
+            storage.delete(folder);
+            storage.replace(new Path(folder, "epoch-000001"), Arrays.copyOf(whole, length));
+            assertThatThrownBy(() -> Lease.acquire(storage, folder)).hasMessageContaining("an unknown machine");
+
+            age("epoch-000001", 61_000);
+
+            try (Lease lease = Lease.acquire(storage, folder)) {
+                assertThat(lease.epoch()).isEqualTo(2);
+            }
         }
     }
 

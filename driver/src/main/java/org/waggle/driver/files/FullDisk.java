@@ -16,11 +16,31 @@ final class FullDisk {
 
     private FullDisk() {}
 
-    /** Returns an error with a remedy, if a full disk caused the failure. */
+    /**
+     * Returns an error if a full disk caused the failure: Waggle's own, which names the file, or one about Spark's
+     * disk.
+     */
     static Optional<RunException> explain(Throwable failure) {
-        return Stream.iterate(failure, cause -> cause != null, Throwable::getCause)
+        return causes(failure)
+                .filter(cause -> cause instanceof RunException && hasSign(String.valueOf(cause.getMessage())))
+                .map(RunException.class::cast)
+                .filter(own -> own.kind() == FailureKind.RESOURCE)
+                .findFirst()
+                .or(() -> ofSpark(failure));
+    }
+
+    private static Stream<Throwable> causes(Throwable failure) {
+        return Stream.iterate(failure, cause -> cause != null, Throwable::getCause);
+    }
+
+    private static boolean hasSign(String text) {
+        return SIGNS.stream().anyMatch(text::contains);
+    }
+
+    private static Optional<RunException> ofSpark(Throwable failure) {
+        return causes(failure)
                 .flatMap(cause -> String.valueOf(cause.getMessage()).lines())
-                .filter(line -> SIGNS.stream().anyMatch(line::contains))
+                .filter(FullDisk::hasSign)
                 .findFirst()
                 .map(line -> new RunException(
                         FailureKind.RESOURCE,

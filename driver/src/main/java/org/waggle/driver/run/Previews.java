@@ -4,7 +4,6 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import java.io.IOException;
 import java.util.List;
-import java.util.Optional;
 import java.util.stream.Stream;
 import org.apache.hadoop.fs.FileStatus;
 import org.apache.hadoop.fs.Path;
@@ -108,7 +107,7 @@ record Previews(Recipe recipe, RunContext context, Storage storage, RunFolder fo
                     Stream.of("episode", "output").forEach(key -> keys.putIfAbsent(key, keys.textNode("")));
                 }
             }
-            return Optional.ofNullable(Json.as(stored, Preview.class)).orElseThrow(IOException::new);
+            return Json.as(stored, Preview.class);
         } catch (IOException e) {
             throw RunException.input("Cannot read %s: it is corrupt (delete it; only the report uses it)", file);
         }

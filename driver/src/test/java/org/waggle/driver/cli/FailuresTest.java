@@ -9,6 +9,7 @@ import org.junit.jupiter.api.Test;
 import org.waggle.common.failure.Check;
 import org.waggle.common.failure.FailureKind;
 import org.waggle.common.failure.RunException;
+import org.waggle.driver.dataset.reader.ReadFailure;
 
 class FailuresTest {
     private final StringWriter err = new StringWriter();
@@ -52,6 +53,14 @@ class FailuresTest {
         assertThat(err.toString())
                 .startsWith("waggle: Cannot continue: a disk is full, Lost task 0.7: java.io.IOException: No space"
                         + " left on device (free some space,");
+    }
+
+    @Test
+    void aFullRunFolderIsNotBlamedOnSparksDiskWhileDataAreCopied() {
+        RunException known = new RunException(FailureKind.RESOURCE, "Cannot write /a: No space left on device");
+
+        assertThat(ReadFailure.of("data", new IllegalStateException("Job aborted: " + known, known)))
+                .isSameAs(known);
     }
 
     @Test

@@ -1,6 +1,5 @@
 package org.waggle.driver.cli.training;
 
-import org.waggle.driver.stage.Termination;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
@@ -20,6 +19,7 @@ import org.waggle.driver.recovery.ResumeHint;
 import org.waggle.driver.resolve.LazySpark;
 import org.waggle.driver.spark.HadoopSettings;
 import org.waggle.driver.stage.StopSignal;
+import org.waggle.driver.stage.Termination;
 
 /**
  * Starts and resumes training runs and jobs: chooses the folder, starts Spark, holds the lease and handles SIGTERM.

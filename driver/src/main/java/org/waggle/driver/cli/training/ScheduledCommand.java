@@ -1,6 +1,5 @@
 package org.waggle.driver.cli.training;
 
-import org.waggle.driver.stage.Termination;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.concurrent.Callable;
@@ -19,6 +18,7 @@ import org.waggle.driver.series.Series;
 import org.waggle.driver.series.SeriesResult;
 import org.waggle.driver.spark.HadoopSettings;
 import org.waggle.driver.stage.StopSignal;
+import org.waggle.driver.stage.Termination;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
