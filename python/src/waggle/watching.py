@@ -103,11 +103,12 @@ def _delayed_termination() -> Iterator[None]:
     if threading.current_thread() is not threading.main_thread() or signal.getsignal(signal.SIGTERM) != signal.SIG_DFL:
         yield
         return
-    deadline = threading.Timer(_GRACE_SECONDS, os.kill, (os.getpid(), signal.SIGTERM))
+    deadline = threading.Timer(_GRACE_SECONDS, os._exit, (128 + signal.SIGTERM,))
     deadline.daemon = True
 
     def unwind(number: int, _frame: object) -> None:
-        signal.signal(number, signal.SIG_DFL)
+        # Launchers such as timeout send it twice: to the process, and to its group.
+        signal.signal(number, signal.SIG_IGN)
         deadline.start()
         raise SystemExit(128 + number)
 
