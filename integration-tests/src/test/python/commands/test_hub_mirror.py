@@ -14,7 +14,7 @@ from support.cli import LAUNCHER, ROOT, run
 
 COMMIT = "a" * 40
 FILES = {file.name: file.read_bytes() for file in (ROOT / "driver/src/test/resources/reward-models/base").iterdir()}
-INFO = {"id": "acme/tiny", "sha": COMMIT, "siblings": [{"rfilename": name} for name in [*FILES, "unneeded.onnx"]]}
+INFO = {"id": "acme/tiny", "sha": "b" * 40, "siblings": [{"rfilename": name} for name in [*FILES, "unneeded.onnx"]]}
 
 
 class Mirror(BaseHTTPRequestHandler):

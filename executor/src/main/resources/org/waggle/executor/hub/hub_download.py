@@ -19,13 +19,12 @@ def download(name: str, files: "list[str]", cache: "str | None" = None, *, allow
         allow_offline: Whether to return what is cached if the Hub cannot list the files.
 
     Raises:
-        OSError: If the download fails.
+        OSError: If the download fails; FileNotFoundError if it leaves no folder.
     """
     from contextlib import suppress
     from pathlib import Path
 
     import huggingface_hub as hub
-    from huggingface_hub.file_download import repo_folder_name
     from huggingface_hub.utils import filter_repo_objects  # type: ignore[attr-defined]
 
     repository, _, revision = name.partition("@")
@@ -37,13 +36,15 @@ def download(name: str, files: "list[str]", cache: "str | None" = None, *, allow
         # If a mirror has no tree listing, that call fails, or returns an incomplete snapshot.
         info = hub.model_info(repository, revision=revision)
         for file in filter_repo_objects([file.rfilename for file in info.siblings or []], allow_patterns=files):
-            hub.hf_hub_download(repository, file, revision=revision, cache_dir=cache)
+            # A mirror's listing may name another commit than its files do.
+            folder = str(Path(hub.hf_hub_download(repository, file, revision=revision, cache_dir=cache)).parents[file.count("/")])
     except Exception as error:  # The client's HTTP library, and so its errors, depend on its version.
         if allow_offline and folder and info is None:
             return folder
         raise OSError(f"{type(error).__name__}: {error}") from error
-    root = Path(cache or hub.constants.HF_HUB_CACHE, repo_folder_name(repo_id=repository, repo_type="model"))
-    return str(root / "snapshots" / str(info.sha))
+    if folder is None:
+        raise FileNotFoundError(f"{name} has none of the files {', '.join(files)}")
+    return folder
 
 
 if __name__ == "__main__":
@@ -52,5 +53,7 @@ if __name__ == "__main__":
         download(sys.argv[1], sys.argv[3:], sys.argv[2], allow_offline=False)
     except ImportError:
         sys.exit(_NOT_INSTALLED)
+    except FileNotFoundError:
+        pass  # HubDownloader's caller knows which files are optional.
     except OSError as failure:
         sys.exit(f"Error: {failure}")
