@@ -16,7 +16,7 @@ arms:
       - &task "task={type: maze, side: 5}"
       - &maze "environment={type: maze, rewards: [success, cells]}"
       - &success "rewards={success: {type: environment, name: success}}"
-      - &phases "phases=[{type: rdd, name: rl, steps: 12, problems: 64, allocator: 1, sampler: {settings: {max-tokens: 64}},
+      - &phases "phases=[{type: rdd, name: rl, steps: 40, problems: 64, allocator: 1, sampler: {settings: {max-tokens: 64}},
           rewards: {extrinsic: {type: environment, name: success}, intrinsic: rdd, cells: {type: environment, name: cells}},
           composer: {type: weighted-sum, weights: {extrinsic: 1, intrinsic: 1, cells: 0}},
           objective: {policy: {kl-coefficient: 0}, value-learning-rate: 1e-2},

@@ -10,6 +10,6 @@ command: |-
   ./waggle train recipes/maze.yaml --run maze-start --set phases.rl.steps=1
   ./waggle compare recipes/arms/rdd.yaml
 outcome: >-
-  The bonus falls as the inverse visit count. In a short run at the default weight, it leaves coverage of the maze
-  unchanged and lowers success, as RND does.
+  The bonus falls as the inverse visit count. At the default weight, it does not raise coverage of the maze, and it
+  lowers success, as RND does.
 results: results/agents.md#rdd
