@@ -72,7 +72,7 @@ record AdapterFolder(Storage storage, Path folder, String baseRevision) {
                 spec,
                 stored.weights(new ModelFolder(storage, folder), spec.trained()),
                 base.weights(),
-                Stream.of(base.hints().stream(), tokenizer.hints().stream(), hints(adapter, spec))
+                Stream.of(base.hints().stream(), tokenizer.hints().stream(), hints(adapter, stored, spec))
                         .flatMap(hints -> hints)
                         .toList());
         return QuantizedModels.of(
@@ -96,12 +96,11 @@ record AdapterFolder(Storage storage, Path folder, String baseRevision) {
         return ClassifierHead.withPooler(base, name -> tensors.contains(AdapterLayout.PREFIX + name));
     }
 
-    private Stream<String> hints(AdapterConfig adapter, ModelSpec spec) {
-        Set<String> tensors = tensors();
+    private Stream<String> hints(AdapterConfig adapter, AdapterTensors stored, ModelSpec spec) {
         return Stream.of(
                         unusedWeightsHint(adapter),
-                        MultimodalNames.adapterHint(tensors, spec.shape()),
-                        adapter.tensors(tensors).hint(spec.trained()))
+                        MultimodalNames.adapterHint(stored.file().names(), spec.shape()),
+                        stored.hint(spec.trained()))
                 .flatMap(Optional::stream);
     }
 
