@@ -445,6 +445,22 @@
       <activation><os><family>mac</family><arch>aarch64</arch></os></activation>
       <properties><platform>osx-aarch64</platform></properties>
     </profile>
+    <!-- Test JVMs share the cores, where an OpenMP thread that spins keeps the one it waits for from running.
+         Benchmarks keep the setting that users have. -->
+    <profile>
+      <id>shared-cores</id>
+      <activation><property><name>!waggle.bench</name></property></activation>
+      <build>
+        <pluginManagement>
+          <plugins>
+            <plugin><groupId>org.apache.maven.plugins</groupId><artifactId>maven-surefire-plugin</artifactId>
+              <configuration><environmentVariables><OMP_WAIT_POLICY>passive</OMP_WAIT_POLICY></environmentVariables></configuration></plugin>
+            <plugin><groupId>org.apache.maven.plugins</groupId><artifactId>maven-failsafe-plugin</artifactId>
+              <configuration><environmentVariables><OMP_WAIT_POLICY>passive</OMP_WAIT_POLICY></environmentVariables></configuration></plugin>
+          </plugins>
+        </pluginManagement>
+      </build>
+    </profile>
     <!-- The jar for Spark 3.5, compiled against the libraries of that distribution: mvn -Pquick,spark-3.5 package -->
     <profile>
       <id>spark-3.5</id>
