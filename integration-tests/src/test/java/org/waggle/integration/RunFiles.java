@@ -12,7 +12,9 @@ import org.apache.hadoop.conf.Configuration;
 import org.apache.hadoop.fs.Path;
 import org.apache.parquet.example.data.Group;
 import org.apache.parquet.hadoop.ParquetReader;
+import org.apache.parquet.hadoop.api.ReadSupport;
 import org.apache.parquet.hadoop.example.GroupReadSupport;
+import org.apache.parquet.hadoop.util.HadoopInputFile;
 import org.waggle.common.checkpoint.CheckpointStore;
 import org.waggle.common.checkpoint.Ledger;
 import org.waggle.common.checkpoint.LedgerEntry;
@@ -133,9 +135,15 @@ record RunFiles(java.nio.file.Path root) {
 
     private static void read(java.nio.file.Path file, List<String> rows) throws IOException {
         String step = String.valueOf(file.getName(file.getNameCount() - 2));
-        try (ParquetReader<Group> reader = ParquetReader.builder(new GroupReadSupport(), new Path(file.toUri()))
-                .withConf(STORAGE.configuration())
-                .build()) {
+        // ParquetReader.builder would parse Hadoop's defaults again for every file.
+        ParquetReader.Builder<Group> builder =
+                new ParquetReader.Builder<>(HadoopInputFile.fromPath(new Path(file.toUri()), STORAGE.configuration())) {
+                    @Override
+                    protected ReadSupport<Group> getReadSupport() {
+                        return new GroupReadSupport();
+                    }
+                };
+        try (ParquetReader<Group> reader = builder.build()) {
             for (Group row = reader.read(); row != null; row = reader.read()) {
                 rows.add(step + "\n" + row);
             }
