@@ -11,56 +11,38 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.UnaryOperator;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.apache.spark.SparkEnv;
-import org.apache.spark.rpc.IsolatedRpcEndpoint;
-import org.apache.spark.rpc.RpcCallContext;
-import org.apache.spark.rpc.RpcEndpointRef;
-import org.apache.spark.rpc.RpcEnv;
-import org.apache.spark.util.RpcUtils;
-import org.jspecify.annotations.Nullable;
-import org.waggle.driver.spark.SparkTypes;
-import scala.PartialFunction;
+import org.waggle.driver.spark.DriverEndpoint;
 import scala.Tuple2;
-import scala.runtime.AbstractPartialFunction;
 import scala.runtime.BoxedUnit;
 
-/**
- * Serves the {@link FileService} over Spark's RPC, with the session's authentication and encryption. Executors can
- * access only granted paths and their descendants.
- */
-final class FileEndpoint implements IsolatedRpcEndpoint {
-    private static final String NAME = "waggle-files";
+/** Serves the {@link FileService} to executors, which can access only granted paths and their descendants. */
+final class FileEndpoint implements UnaryOperator<Object> {
     private static final int THREADS = 4;
+    private static final DriverEndpoint<FileEndpoint> ENDPOINT =
+            new DriverEndpoint<>("waggle-files", THREADS, FileEndpoint::new);
     private static final Set<String> READING = Set.of("status", "list", "read");
     private static final Map<String, Method> METHODS =
             Stream.of(FileService.class.getMethods()).collect(Collectors.toMap(Method::getName, method -> method));
 
-    private static @Nullable FileEndpoint current;
-
-    private final RpcEnv rpc;
     private final Set<Path> readable = ConcurrentHashMap.newKeySet();
     private final Set<Path> writable = ConcurrentHashMap.newKeySet();
 
-    private FileEndpoint(RpcEnv rpc) {
-        this.rpc = rpc;
-    }
+    private FileEndpoint() {}
 
     /** Returns the driver's endpoint, which starts on first use and stops with the session. */
-    static synchronized FileEndpoint of(SparkEnv driver) {
-        if (current == null || !current.rpc.equals(driver.rpcEnv())) {
-            current = new FileEndpoint(driver.rpcEnv());
-            driver.rpcEnv().setupEndpoint(NAME, current);
-        }
-        return current;
+    static FileEndpoint of(SparkEnv driver) {
+        return ENDPOINT.service(driver);
     }
 
     /** Returns a client of the driver's endpoint. */
     static FileService connect(SparkEnv env) {
-        RpcEndpointRef driver = RpcUtils.makeDriverRef(NAME, env.conf(), env.rpcEnv());
+        UnaryOperator<Object> driver = ENDPOINT.connect(env);
         InvocationHandler call = (proxy, method, arguments) -> {
-            Object reply = driver.askSync(new Tuple2<>(method.getName(), arguments), SparkTypes.anyTag());
+            Object reply = driver.apply(new Tuple2<>(method.getName(), arguments));
             if (reply instanceof Throwable failure) {
                 throw failure;
             }
@@ -81,30 +63,9 @@ final class FileEndpoint implements IsolatedRpcEndpoint {
     }
 
     @Override
-    public RpcEnv rpcEnv() {
-        return rpc;
-    }
-
-    @Override
-    public int threadCount() {
-        return THREADS;
-    }
-
-    @Override
-    public PartialFunction<Object, BoxedUnit> receiveAndReply(RpcCallContext context) {
-        return new AbstractPartialFunction<>() {
-            @Override
-            public boolean isDefinedAt(Object message) {
-                return message instanceof Tuple2;
-            }
-
-            @Override
-            public BoxedUnit apply(Object message) {
-                Tuple2<?, ?> call = (Tuple2<?, ?>) message;
-                context.reply(reply((String) call._1(), (Object[]) call._2()));
-                return BoxedUnit.UNIT;
-            }
-        };
+    public Object apply(Object request) {
+        Tuple2<?, ?> call = (Tuple2<?, ?>) request;
+        return reply((String) call._1(), (Object[]) call._2());
     }
 
     /** Calls a file service method if its paths are granted, and returns its result or its exception. */
