@@ -1,6 +1,7 @@
 """Encoder reward models read a prompt and its completion as transformers does, and train into folders that it opens."""
 
 import json
+import shutil
 from pathlib import Path
 
 import pytest
@@ -160,16 +161,21 @@ def test_one_recipe_trains_an_encoder_and_then_a_policy_on_its_scores(waggle, fo
     pair = {"prompt": CONVERSATION, "chosen": "jumps", "rejected": "fox"}
     file = write_recipe(tmp_path, {"path": str(tmp_path / "bert")}, "reward-model", [pair])
     recipe = json.loads(file.read_text()) | {"rewards": {"score": {"type": "model", "model": "rm"}}}
-    recipe["models"]["policy"] = str(folder)
+    policy = shutil.copytree(folder, tmp_path / "policy")
+    config = json.loads((policy / "config.json").read_text())
+    (policy / "config.json").write_text(json.dumps(config | {"max_position_embeddings": 300}))
+    recipe["models"]["policy"] = str(policy)
     recipe["phases"] = [
         {"type": "reward-model", "model": "rm", "steps": 1, "batch-size": 1},
-        {"type": "grpo", "model": "policy", "steps": 1, "problems": 1, "sampler": {"settings": {"max-tokens": 6}}},
+        {"type": "grpo", "model": "policy", "steps": 1, "problems": 1},
     ]
     file.write_text(json.dumps(recipe))
 
     waggle("train", file, "--run", tmp_path / "run", *SPARK)
 
     assert [step["grad_norm"] > 0 for step in from_jsonl((tmp_path / "run" / "metrics.jsonl").read_text())] == [True, True]
+    # Half of the policy's context, whereas the encoder's is 256 tokens.
+    assert "max-tokens: 150" in (tmp_path / "run" / "recipe.yaml").read_text()
 
 
 @pytest.mark.usefixtures("shared_spark")

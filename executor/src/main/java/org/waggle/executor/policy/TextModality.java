@@ -141,7 +141,9 @@ record TextModality(TextShape shape) implements Modality {
 
     @Override
     public SamplingDefaults samplingDefaults() {
-        return new SamplingDefaults(shape.maxPositions() / 2, PREVIEWS, Math.max(1, shape.maxPositions() / 4));
+        // An encoder generates nothing, so its short context must not limit a policy in the same recipe.
+        int maxTokens = shape.isEncoder() ? Integer.MAX_VALUE : shape.maxPositions() / 2;
+        return new SamplingDefaults(maxTokens, PREVIEWS, Math.max(1, shape.maxPositions() / 4));
     }
 
     @Override

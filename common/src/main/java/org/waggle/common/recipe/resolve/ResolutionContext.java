@@ -30,7 +30,7 @@ public interface ResolutionContext {
      * @param hiddenSize width of its residual stream; 0 if it can have no value head
      * @param isAdapter whether the folder holds an adapter; the numbers then describe its base model
      * @param defaultTokens cap on the default of {@code max-tokens}: half the context length, or a diffusion model's
-     *     default number of steps
+     *     default number of steps; {@link Integer#MAX_VALUE} for an encoder
      * @param loraTargets gives the module names for a selection such as {@code all-linear}
      */
     record Checkpoint(
