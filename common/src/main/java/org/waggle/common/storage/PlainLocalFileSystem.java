@@ -1,21 +1,77 @@
 package org.waggle.common.storage;
 
+import java.io.FileNotFoundException;
 import java.io.IOException;
+import java.nio.file.DirectoryIteratorException;
+import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
 import java.nio.file.attribute.PosixFilePermissions;
+import java.util.ArrayList;
+import java.util.Iterator;
+import java.util.List;
+import java.util.Optional;
+import org.apache.hadoop.fs.FileStatus;
 import org.apache.hadoop.fs.Path;
 import org.apache.hadoop.fs.RawLocalFileSystem;
 import org.apache.hadoop.fs.permission.FsPermission;
 
 /**
- * A local file system that starts no child processes. Hadoop's runs {@code chmod} for every new file if its native
- * library is missing, as in Spark's distribution. Hadoop loads this class by name.
+ * A local file system that starts no child processes and omits no file from a listing. Hadoop's runs {@code chmod} for
+ * every new file if its native library is missing, as in Spark's distribution. Hadoop loads this class by name.
  */
 public final class PlainLocalFileSystem extends RawLocalFileSystem {
     /** Relative paths start in the user's working folder, which a notebook changes after its JVM has started. */
     @Override
     protected Path getInitialWorkingDirectory() {
         return new Path("file", null, UserEnvironment.current().file("").getPath());
+    }
+
+    /** Throws an exception other than {@link FileNotFoundException} if the JVM cannot tell whether the path exists. */
+    @Override
+    public FileStatus getFileStatus(Path path) throws IOException {
+        try {
+            return super.getFileStatus(path);
+        } catch (FileNotFoundException e) {
+            throw UndecodableFile.isLossy(path) ? new IOException(UndecodableFile.reason(path)) : e;
+        }
+    }
+
+    /** Includes each {@link UndecodableFile}, which Hadoop would take for a file that has just been deleted. */
+    @Override
+    public FileStatus[] listStatus(Path path) throws IOException {
+        FileStatus own = getFileStatus(path);
+        return own.isDirectory() ? list(path, Integer.MAX_VALUE).toArray(FileStatus[]::new) : new FileStatus[] {own};
+    }
+
+    /** Lists up to {@code max} entries of a folder, in no order, without loading the other names. */
+    List<FileStatus> list(Path folder, int max) throws IOException {
+        List<FileStatus> found = new ArrayList<>();
+        try (DirectoryStream<java.nio.file.Path> entries =
+                Files.newDirectoryStream(pathToFile(folder).toPath())) {
+            Iterator<java.nio.file.Path> each = entries.iterator();
+            while (found.size() < max && each.hasNext()) {
+                status(folder, each.next()).ifPresent(found::add);
+            }
+            return found;
+        } catch (DirectoryIteratorException e) {
+            throw e.getCause();
+        } catch (NoSuchFileException e) {
+            throw new FileNotFoundException("File %s does not exist".formatted(folder));
+        }
+    }
+
+    /** Empty if the entry has been deleted meanwhile, or is a dangling link. */
+    private Optional<FileStatus> status(Path folder, java.nio.file.Path entry) throws IOException {
+        // This constructor does not parse the name, which may look like a URI.
+        Path path = new Path(folder, new Path(null, null, entry.getFileName().toString()));
+        try {
+            return Optional.of(super.getFileStatus(path));
+        } catch (FileNotFoundException e) {
+            return Files.exists(entry) && UndecodableFile.isLossy(path)
+                    ? Optional.of(new UndecodableFile(entry, makeQualified(path)))
+                    : Optional.empty();
+        }
     }
 
     @Override

@@ -21,6 +21,7 @@ import org.apache.hadoop.fs.RemoteIterator;
 import org.waggle.common.failure.FailureKind;
 import org.waggle.common.failure.RunException;
 import org.waggle.common.storage.Storage;
+import org.waggle.common.storage.UndecodableFile;
 import org.waggle.driver.dataset.source.DataFile.Use;
 import org.waggle.executor.task.DataFormat;
 
@@ -115,6 +116,9 @@ public record DataFiles(Storage storage, DataFormat format) {
         for (DataFile file : files) {
             if (file.use() == Use.IN_TABLE) {
                 throw RunException.input("Cannot read data %s: %s", path, file.note());
+            }
+            if (file.use() != Use.NO_DATA && file.status() instanceof UndecodableFile lost) {
+                throw RunException.input("Cannot read data %s: %s", path, UndecodableFile.reason(lost.getPath()));
             }
         }
         return files;

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import java.io.IOException;
+import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
@@ -63,6 +64,36 @@ class DataFilesTest {
             """)
     void aPatternFitsBesideAnyName(String pattern, String names) {
         assertThat(found(pattern)).containsExactly(names.split(" "));
+    }
+
+    @ParameterizedTest
+    @CsvSource(textBlock = """
+            m%E4rz.jsonl,           ''
+            m%E4rz.jsonl,           *.jsonl
+            m%E4rz/part.jsonl,      ''
+            m%E4rz/part.jsonl,      */part.jsonl
+            """)
+    void dataWhoseNameTheLocaleCannotDecodeAreRefused(String escaped, String path) throws IOException {
+        writeEscaped(escaped);
+
+        assertThatThrownBy(() -> found(path))
+                .isInstanceOf(RunException.class)
+                .hasMessageMatching(
+                        "Cannot read data .*/m.rz\\S* is not \\S+, the encoding of this JVM's locale .*rename it\\)");
+    }
+
+    @Test
+    void suchANameDoesNotMatterInAFileThatIsNoData() throws IOException {
+        writeEscaped("old/m%E4rz.pdf");
+
+        assertThat(found("old")).containsExactly("old/d:1.jsonl");
+    }
+
+    /** Only a URI can give a name any bytes, such as those of Latin-1. */
+    private void writeEscaped(String name) throws IOException {
+        Path file = Path.of(URI.create(folder.toUri() + name));
+        Files.createDirectories(file.getParent());
+        Files.writeString(file, "{}\n");
     }
 
     private void write(String name, String text) throws IOException {
