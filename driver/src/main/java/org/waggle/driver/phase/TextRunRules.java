@@ -78,6 +78,8 @@ record TextRunRules(TextShape shape) implements RunRules {
 
     @Override
     public Stream<String> generateArguments(PromptRecipe format, String prompt) {
-        return format instanceof PromptRecipe.Chat ? Stream.of("--chat", prompt) : Stream.of(prompt);
+        // Documents and tokenized rows have no prompt to suggest.
+        String shown = prompt.isEmpty() ? "YOUR PROMPT" : prompt;
+        return format instanceof PromptRecipe.Chat ? Stream.of("--chat", shown) : Stream.of(shown);
     }
 }
