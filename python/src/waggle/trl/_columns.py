@@ -12,7 +12,7 @@ from pyspark.sql import DataFrame
 from waggle.errors import Error
 
 _TEMPLATE_INPUTS = ("tools", "chat_template_kwargs")
-_MASKS = ("completion_mask", "assistant_masks")
+MASKS = ("completion_mask", "assistant_masks")
 
 _Row = dict[str, Any]
 
@@ -52,7 +52,7 @@ def _of_tokens(args: Any, row: _Row) -> dict[str, str]:
     _require(row, "input_ids", otherwise="remove skip_prepare_dataset")
     if "seq_lengths" in row:
         raise Error("Invalid dataset: it is already packed (pass the rows before pack_dataset, and set packing=True)")
-    return _present(row, "input_ids", "labels", *_MASKS)
+    return _present(row, "input_ids", "labels", *MASKS)
 
 
 def _of_example(args: Any, row: _Row, is_formatted: bool) -> dict[str, str]:

@@ -14,7 +14,7 @@ from waggle._environments import with_empty_prompts
 from waggle._images import with_encoded_images
 from waggle._tables import data_frame, is_distributed, local_rows
 from waggle.errors import Error
-from waggle.trl import _columns, _templates
+from waggle.trl import _collators, _columns, _templates
 from waggle.trl._fields import honored, without_effect
 from waggle.trl._plan import Plan
 
@@ -36,12 +36,6 @@ _CHOICES = {
     "truncation_mode": ("keep_start", "keep_end"),
     "packing_strategy": ("bfd", "bfd_split", "wrapped"),
     "train_sampling_strategy": ("random", "sequential", "group_by_length", "batch_rebalance"),
-}
-# By library and class. transformers' DataCollatorForLanguageModeling also rewrites the labels.
-_PADDING_COLLATORS = {
-    ("trl", "DataCollatorForLanguageModeling"),
-    ("trl", "DataCollatorForPreference"),
-    ("transformers", "DataCollatorForSeq2Seq"),
 }
 
 FormattingFunc = Callable[[dict[str, Any]], Any]
@@ -84,16 +78,7 @@ def _check_arguments(plan: Plan) -> None:
     for name in ("train_dataset", "eval_dataset"):
         if remedy := _unreadable(plan.given.get(name)):
             plan.refuse(name, remedy)
-    if (collator := plan.given.get("data_collator")) is None:
-        return
-    origin = (type(collator).__module__.partition(".")[0], type(collator).__name__)
-    if origin in _PADDING_COLLATORS and getattr(collator, "max_length", None) is None:
-        plan.ignore("data_collator")
-    else:
-        plan.refuse(
-            "data_collator",
-            "remove it; mask tokens with completion_only_loss, assistant_only_loss, or the columns input_ids and labels",
-        )
+    _collators.check(plan)
 
 
 def _unreadable(dataset: Any) -> str | None:
@@ -111,6 +96,7 @@ def prepare(
     eval_dataset: Any,
     *,
     formatting_func: FormattingFunc | None = None,
+    data_collator: Any = None,
     has_environment: bool = False,
 ) -> Data:
     """Returns the datasets as a trainer of this kind reads them. The first training row decides the columns.
@@ -126,6 +112,8 @@ def prepare(
 
     def read(name: str, dataset: Any) -> DataFrame:
         table = _table(name, dataset, formatting_func)
+        if kind == "sft":
+            table = _collators.labeled(name, table, data_collator)
         return with_empty_prompts(table) if has_environment and "prompt" not in table.columns else table
 
     train = read("train_dataset", train_dataset)

@@ -219,6 +219,7 @@ class Trainer(Outputs):
             train_dataset,
             eval_dataset,
             formatting_func=plan.given.get("formatting_func"),
+            data_collator=plan.given.get("data_collator"),
             has_environment=has_environment,
         )
         keywords = plan.keywords | ({} if source.adapter is None else {"lora": None})

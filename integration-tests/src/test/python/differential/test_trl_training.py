@@ -8,8 +8,10 @@ import pytest
 import torch
 import trl
 import waggle.trl
+from datasets import Dataset
 from peft import LoraConfig, PeftModel, get_peft_model, set_peft_model_state_dict
 from safetensors.torch import load_file
+from transformers import AutoTokenizer, DataCollatorForLanguageModeling
 
 from differential import trl_script as script
 from support.differences import intended
@@ -70,6 +72,28 @@ def test_training_and_validation_losses_agree(method, lora, fields, model, tmp_p
     theirs.train()
 
     assert_same_losses(ours, theirs)
+
+
+def test_transformers_collator_masks_the_padding_of_tokenized_rows(model, tmp_path):
+    tokenizer = AutoTokenizer.from_pretrained(model)
+    padded = tokenizer([f"Say {word}." for word in script.WORDS[: script.PROMPTS]], padding="max_length", max_length=24)
+    rows = Dataset.from_dict({**padded, "labels": padded["input_ids"]})
+
+    def trainer(library, **arguments):
+        fields = {"per_device_train_batch_size": script.PROMPTS, "eval_strategy": "epoch"}
+        given = {"model": model, "train_dataset": rows, "eval_dataset": rows} | arguments
+        return script.trainer(library, "SFT", tmp_path, fields, **given)
+
+    collator = DataCollatorForLanguageModeling(tokenizer, mlm=False)
+    ours, theirs = (trainer(library, data_collator=collator) for library in (waggle.trl, trl))
+    ours.train()
+    theirs.train()
+
+    assert_same_losses(ours, theirs)
+    with pytest.raises(waggle.Error, match="train_dataset has no input_ids for it to label"):
+        trainer(waggle.trl, data_collator=collator, train_dataset=[{"text": "bee"}]).train()
+    with pytest.warns(UserWarning, match="is padded, and as in TRL, its padding is trained on"):
+        trainer(waggle.trl).evaluate()
 
 
 def test_a_peft_config_differs_only_in_its_random_numbers(model, tmp_path):

@@ -61,7 +61,7 @@ def trainer(library, method, output, fields, **arguments):
         # A new head's scores move slowly.
         common["learning_rate"] = 2e-2
     args = getattr(library, f"{method}Config")(output_dir=str(output / library.__name__), **common | fields)
-    return getattr(library, f"{method}Trainer")(args=args, train_dataset=table(method, range(PROMPTS)), **arguments)
+    return getattr(library, f"{method}Trainer")(args=args, **{"train_dataset": table(method, range(PROMPTS))} | arguments)
 
 
 def offline(library, method, model, output, fields, **arguments):
