@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import warnings
+from itertools import pairwise
 from typing import Any
 
 from pyspark.sql import DataFrame, functions
@@ -43,7 +44,7 @@ def check(plan: Plan) -> None:
 
 
 def labeled(name: str, table: DataFrame, collator: Any) -> DataFrame:
-    """Returns an SFT dataset with the labels that the collator gives it, and warns if padding would be trained on.
+    """Returns an SFT dataset with the labels that the collator gives it.
 
     transformers' collator for causal models replaces any labels by the input ids, and masks its padding token.
 
@@ -51,7 +52,6 @@ def labeled(name: str, table: DataFrame, collator: Any) -> DataFrame:
         Error: If that collator gets rows that are not tokenized.
     """
     if not _relabels(collator):
-        _warn_of_trained_padding(name, table)
         return table
     if "input_ids" not in table.columns:
         raise Error(f"Invalid data_collator: {name} has no input_ids for it to label (remove it; {_ADVICE})")
@@ -60,11 +60,21 @@ def labeled(name: str, table: DataFrame, collator: Any) -> DataFrame:
     return table.withColumn("labels", labels)
 
 
-def _warn_of_trained_padding(name: str, table: DataFrame) -> None:
+def warn_of_padding(name: str, table: DataFrame, collator: Any, args: Any) -> None:
+    """Warns if the first rows of a labeled SFT dataset have padding that affects the loss. No attention_mask is applied."""
     columns = set(table.columns)
-    if not {"input_ids", "attention_mask"} <= columns or ("labels" not in columns and columns.intersection(MASKS)):
+    if not {"input_ids", "attention_mask"} <= columns:
         return
     rows = table.select("attention_mask", "labels" if "labels" in columns else "input_ids").take(_INSPECTED_ROWS)
+    trl_applies_mask = _origin(collator)[0] == "transformers" and not args.remove_unused_columns
+    if trl_applies_mask and any((0, 1) in pairwise(mask or ()) for mask, _ in rows):
+        warnings.warn(
+            f"{name} is padded on the left, and unlike in TRL, the model attends to that padding (tokenize without padding,"
+            " or pad on the right)",
+            stacklevel=1,
+        )
+    if "labels" not in columns and columns.intersection(MASKS):
+        return
     tokens = (token for mask, labels in rows for token in zip(mask or (), labels or (), strict=False))
     if any(attended == 0 and label != _IGNORED_LABEL for attended, label in tokens):
         warnings.warn(

@@ -114,6 +114,7 @@ def prepare(
         table = _table(name, dataset, formatting_func)
         if kind == "sft":
             table = _collators.labeled(name, table, data_collator)
+            _collators.warn_of_padding(name, table, data_collator, args)
         return with_empty_prompts(table) if has_environment and "prompt" not in table.columns else table
 
     train = read("train_dataset", train_dataset)
