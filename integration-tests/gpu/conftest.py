@@ -1,0 +1,26 @@
+"""The machines that the tests share, since starting Java, Spark and libtorch takes longer than a tiny run."""
+
+from collections.abc import Iterator
+
+import pytest
+
+from gpu.emulator.gpus import Gpus
+from gpu.machine import Machine, machine
+
+
+def pytest_configure(config: pytest.Config) -> None:
+    config.addinivalue_line("markers", "slice: part of the short selection that every CI run includes")
+
+
+@pytest.fixture(scope="session")
+def computing(tmp_path_factory: pytest.TempPathFactory) -> Iterator[Machine]:
+    """Two GPUs that compute values, in full float32."""
+    with machine(Gpus(memory_mib=(23028, 23028), tf32=False), tmp_path_factory.mktemp("computing")) as started:
+        yield started
+
+
+@pytest.fixture(scope="session")
+def counting(tmp_path_factory: pytest.TempPathFactory) -> Iterator[Machine]:
+    """One GPU of 80 GiB that computes no values, for models of real size."""
+    with machine(Gpus(memory_mib=(81920,), values=False), tmp_path_factory.mktemp("counting")) as started:
+        yield started

@@ -1,0 +1,1 @@
+"""An emulated NVIDIA driver, under which PyTorch's real CUDA libraries run."""

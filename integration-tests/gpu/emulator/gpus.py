@@ -1,0 +1,64 @@
+"""The environment variables that give a process emulated GPUs."""
+
+import os
+from dataclasses import dataclass
+from pathlib import Path
+
+from gpu.emulator import build
+
+GRAPH_EXTENSION = build.HERE.parents[2] / "executor/src/main/cpp/graph.cpp"
+
+
+@dataclass(frozen=True)
+class Gpus:
+    """A machine's GPUs.
+
+    Attributes:
+        memory_mib: the memory of each GPU, so that one process can have several sizes. Processes do not share it.
+        context_mib: how much of that a CUDA context takes.
+        values: without, nothing is computed and downloads give zeros, so that a model of real size costs little.
+        capability: 70, 75, 80, 86, 89 or 90.
+        kernels: without, every launch fails as on a GPU that libtorch was not built for.
+        tf32: without, Waggle is told to multiply in full float32, which can be compared closely with the CPU.
+        graphs: builds and loads the CUDA graph extension.
+    """
+
+    memory_mib: tuple[int, ...] = (23028,)
+    context_mib: int = 0
+    values: bool = True
+    capability: int = 80
+    kernels: bool = True
+    tf32: bool = True
+    graphs: bool = False
+
+    def hardware(self, log: Path | None = None) -> dict[str, str]:
+        """Returns the variables of the GPUs and their driver, for a PyTorch that `build.install_under` has prepared."""
+        settings = {
+            "GPUS": len(self.memory_mib),
+            "MEMORY_MIB": ",".join(map(str, self.memory_mib)),
+            "CONTEXT_MIB": self.context_mib,
+            "VALUES": int(self.values),
+            "CAPABILITY": self.capability,
+            "KERNELS": int(self.kernels),
+        }
+        variables = {f"CUDA_EMULATOR_{name}": str(value) for name, value in settings.items()} | driver_variables()
+        if log:
+            log.mkdir(parents=True, exist_ok=True)
+            variables["CUDA_EMULATOR_LOG"] = str(log.absolute())
+        return variables if self.tf32 else variables | {"TORCH_ALLOW_TF32_CUBLAS_OVERRIDE": "0"}
+
+    def environment(self, log: Path | None = None) -> dict[str, str]:
+        """Returns the variables of `hardware`, and those that point Waggle to the emulator's own PyTorch."""
+        return self.hardware(log) | libtorch_variables(GRAPH_EXTENSION if self.graphs else None)
+
+
+def driver_variables() -> dict[str, str]:
+    """Returns the search paths that find the emulated driver and its `nvidia-smi`."""
+    folders = {"LD_LIBRARY_PATH": build.driver(), "PATH": build.HERE / "bin"}
+    return {name: os.pathsep.join(filter(None, [str(folder), os.environ.get(name)])) for name, folder in folders.items()}
+
+
+def libtorch_variables(extension: Path | None) -> dict[str, str]:
+    """Returns the variables that load the emulator's PyTorch, and an extension built from this source."""
+    variables = {"PYTORCH_LIBRARY_PATH": str(build.site() / "torch/lib")}
+    return variables | {"PYTORCH_EXTRA_LIBRARY_PATH": str(build.extension(extension))} if extension else variables
