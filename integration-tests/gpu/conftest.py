@@ -24,3 +24,10 @@ def counting(tmp_path_factory: pytest.TempPathFactory) -> Iterator[Machine]:
     """One GPU of 80 GiB that computes no values, for models of real size."""
     with machine(Gpus(memory_mib=(81920,), values=False), tmp_path_factory.mktemp("counting")) as started:
         yield started
+
+
+@pytest.fixture(scope="session")
+def capturing(tmp_path_factory: pytest.TempPathFactory) -> Iterator[Machine]:
+    """Like `computing`, with the CUDA graph extension."""
+    with machine(Gpus(memory_mib=(23028, 23028), tf32=False, graphs=True), tmp_path_factory.mktemp("capturing")) as started:
+        yield started

@@ -4,7 +4,6 @@ import org.waggle.driver.cli.evaluation.EvaluateCommand;
 import org.waggle.driver.cli.evaluation.RewardCommand;
 import org.waggle.driver.cli.hardware.BenchCommand;
 import org.waggle.driver.cli.hardware.DoctorCommand;
-import org.waggle.driver.cli.hardware.GpuPlanCommand;
 import org.waggle.driver.cli.inference.GenerateCommand;
 import org.waggle.driver.cli.inference.LogprobsCommand;
 import org.waggle.driver.cli.inference.PlayCommand;
@@ -41,7 +40,6 @@ final class BuiltinCommands implements CommandPlugin {
                 .add(new AuditCommand())
                 .add(new RolloutsCommand())
                 .add(new SwarmKeyCommand())
-                .add(new BenchCommand())
-                .add(new GpuPlanCommand());
+                .add(new BenchCommand());
     }
 }

@@ -20,7 +20,6 @@ import org.waggle.executor.engine.SequenceCost;
 import org.waggle.executor.engine.TextShape;
 import org.waggle.executor.engine.TokenBatch;
 import org.waggle.executor.engine.config.ModelConfig;
-import org.waggle.executor.engine.config.ScriptArguments;
 
 class MicroBatchesTest {
     /** An item with one sequence for each length, all after a prompt of two tokens that its family shares. */
@@ -108,8 +107,7 @@ class MicroBatchesTest {
             assertThat(cut.stream().flatMap(List::stream)).containsExactlyInAnyOrderElementsOf(items);
             for (List<TrainingItem> micro : cut) {
                 TokenBatch batch = new MicroBatch(micro, 1).tokens();
-                int[] sizes =
-                        (int[]) new ScriptArguments(shape, gpu).batch(batch).getOrDefault("sizes", new int[0]);
+                int[] sizes = batch.sizes();
                 int padded = sizes[1] * (sizes[2] + state) + sizes[3] * (sizes[4] + state);
                 assertThat(planned).isGreaterThanOrEqualTo(Math.max(padded, batch.scored()));
             }

@@ -1,0 +1,177 @@
+package org.waggle.driver.memory;
+
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.Collections;
+import java.util.List;
+import java.util.OptionalInt;
+import java.util.stream.IntStream;
+import org.waggle.common.data.SamplingSettings;
+import org.waggle.common.data.TrainingSequence;
+import org.waggle.common.recipe.AdapterRecipe;
+import org.waggle.common.recipe.AdapterRecipe.Lora;
+import org.waggle.common.recipe.Quantization;
+import org.waggle.common.spi.DecodingSession;
+import org.waggle.executor.engine.Activations;
+import org.waggle.executor.engine.AdapterLayout;
+import org.waggle.executor.engine.ComputeSettings;
+import org.waggle.executor.engine.GpuMemory;
+import org.waggle.executor.engine.GradientAccumulator;
+import org.waggle.executor.engine.Padding;
+import org.waggle.executor.engine.PrefillLimits;
+import org.waggle.executor.engine.TextShape;
+import org.waggle.executor.engine.TokenBatch;
+import org.waggle.executor.engine.TokenDerivatives;
+import org.waggle.executor.engine.config.ModelConfig;
+import org.waggle.executor.gradient.MicroBatches;
+import org.waggle.executor.model.QuantizedModels;
+import org.waggle.executor.policy.DummyModel;
+import org.waggle.executor.policy.ModelSpec;
+import org.waggle.executor.policy.OpenPolicy;
+
+/**
+ * A model of real size on a GPU, the engine's calls for given lengths, and the bytes that the plan reserves for each.
+ * workload.py compiles this file into the planner's package, and reads what the calls allocate from the emulator's log.
+ */
+public final class GpuWorkload implements AutoCloseable {
+    private final ModelSpec spec;
+    private final ComputeSettings settings;
+    private final GpuMemory memory;
+    private final WeightMemory weights;
+    private final OpenPolicy open;
+    private final GradientAccumulator sum;
+
+    /**
+     * Opens a model with arbitrary weights.
+     *
+     * @param config the text of a config.json
+     * @param loraRank rank of an adapter on all linear layers; 0 for full fine-tuning
+     */
+    public GpuWorkload(String config, int loraRank, Quantization quantization, ComputeSettings settings) {
+        TextShape shape = ModelConfig.read(config, "config.json");
+        ModelSpec plain = DummyModel.of(shape).spec();
+        AdapterRecipe adapter =
+                loraRank == 0 ? new AdapterRecipe.None() : new Lora(loraRank, loraRank, AdapterLayout.modules(shape));
+        this.spec = QuantizedModels.spec(plain.with(adapter, plain.files()), quantization);
+        this.settings = settings;
+        this.memory = shape.gpuMemory(settings.precision());
+        this.weights = new WeightMemory(
+                new BaseModel(spec, "", OptionalInt.empty()), settings.precision(), settings.offload(), Device.GPU);
+        this.open = ZeroWeights.open(spec, settings);
+        this.sum = open.policy().accumulator();
+    }
+
+    /** Makes a call that allocates nothing, so that the log has a row with the bytes that stay allocated. */
+    public void rest() {
+        sum.reset();
+    }
+
+    /** Returns the planned bytes of the weights on the GPU and of the gradient. */
+    public double residentBytes() {
+        return (double) spec.parameters() * Float.BYTES
+                + weights.trained().stream()
+                        .filter(MemoryPart::onGpu)
+                        .mapToDouble(MemoryPart::bytes)
+                        .sum();
+    }
+
+    /** Returns the planned bytes of training or scoring sequences of at most {@code longest} tokens. */
+    public double trainingBytes(int microBatchTokens, int longest) {
+        long tokens = memory.microBatchTokens(microBatchTokens, 1, longest);
+        return memory.training(settings.activations(), tokens, settings.headChunkTokens())
+                - memory.offloaded(settings.offload(), tokens)
+                + weights.expanded(settings.activations());
+    }
+
+    /** Returns the planned bytes of {@link #decode}, including the KV cache. */
+    public double decodingBytes(int slots, int prompt, int longest) {
+        return memory.cache().cache(slots, longest)
+                + memory.decoding(slots, prompt, longest)
+                + weights.expanded(Activations.RECOMPUTED);
+    }
+
+    /**
+     * Returns the micro-batches of some groups.
+     *
+     * @param groups a line for each, with the length of its prompt and then those of its completions
+     */
+    public List<TokenBatch> microBatches(String groups, int microBatchTokens) {
+        List<TrainingSequence> sequences = new ArrayList<>();
+        for (String group : groups.lines().toList()) {
+            int[] lengths =
+                    Arrays.stream(group.split(" ")).mapToInt(Integer::parseInt).toArray();
+            int[] prompt = new int[lengths[0]];
+            // Equal prompts would be shared.
+            prompt[0] = sequences.size() % spec.text().vocabulary();
+            Arrays.stream(lengths)
+                    .skip(1)
+                    .forEach(n -> sequences.add(
+                            new TrainingSequence(prompt, new int[n], new float[n], new float[n], new boolean[n])));
+        }
+        return new MicroBatches(microBatchTokens, open.policy()::cost)
+                .packed(sequences, spec.text().values());
+    }
+
+    /** Runs a forward and a backward pass. */
+    public void train(TokenBatch batch) {
+        sum.add(batch, 1, scores -> new TokenDerivatives(scores.logp(), scores.entropy(), scores.values()));
+    }
+
+    /** Scores a batch, and with an LM head computes the gradient norm of one sequence that has all scored tokens. */
+    public void score(TokenBatch batch) {
+        open.policy().score(batch, 1);
+        if (spec.text().hasLmHead()) {
+            open.policy().headGradientNorms(batch, new int[] {batch.scored()}, 1);
+        }
+    }
+
+    /** Returns a session with a prompt in every slot. */
+    public DecodingSession session(int slots, int prompt, int longest) {
+        DecodingSession session = open.decoding(slots, longest);
+        seat(session, prompt);
+        return session;
+    }
+
+    /** Samples a token for every slot. */
+    public void step(DecodingSession session, SamplingSettings sampling) {
+        session.step(all(session), new float[session.slots()], sampling);
+    }
+
+    /** Grows the KV cache to its full size, then refills and moves all slots, and samples with every filter. */
+    public void decode(int slots, int prompt, int longest) {
+        try (DecodingSession session = session(slots, prompt, longest)) {
+            fillUp(session, longest - prompt - 1, longest);
+            step(session, new SamplingSettings(1, 2, 0.1, 0.1, longest, longest, List.of()));
+            session.fork(
+                    all(session),
+                    IntStream.range(0, slots).map(slot -> (slot + 1) % slots).toArray());
+            seat(session, prompt);
+        }
+    }
+
+    /** Appends to as many slots as the largest append has room for. */
+    private static void fillUp(DecodingSession session, int tokens, int longest) {
+        long most = PrefillLimits.maxAppendTokens(session.slots(), longest) / Math.max(1, tokens) + 1;
+        int count = (int) Math.min(session.slots(), most);
+        session.append(IntStream.range(0, count).toArray(), new int[count][tokens]);
+    }
+
+    private static void seat(DecodingSession session, int prompt) {
+        // Prompts are computed one part at a time, so a third part would only repeat the second.
+        int count = Math.min(session.slots(), 2 * PrefillLimits.rowsPerPart(Padding.prompt(prompt)));
+        int[] rows = Arrays.stream(all(session)).map(slot -> slot % count).toArray();
+        try (DecodingSession.Prefix prefix = session.prefill(Collections.nCopies(count, new int[prompt]))) {
+            session.seat(prefix, rows, all(session));
+        }
+    }
+
+    private static int[] all(DecodingSession session) {
+        return IntStream.range(0, session.slots()).toArray();
+    }
+
+    @Override
+    public void close() {
+        sum.close();
+        open.close();
+    }
+}
