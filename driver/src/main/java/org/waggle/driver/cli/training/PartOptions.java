@@ -3,11 +3,15 @@ package org.waggle.driver.cli.training;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.waggle.common.failure.RunException;
 import org.waggle.common.storage.Storage;
 import org.waggle.driver.cli.option.RecipeText;
+import org.waggle.executor.hub.HubDatasets;
+import org.waggle.executor.hub.HubEnvironment;
 import org.waggle.executor.model.RunFolders;
+import org.waggle.executor.task.DataFormat;
 import picocli.CommandLine;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
@@ -23,7 +27,7 @@ final class PartOptions {
     @Option(
             names = "--data",
             paramLabel = "PATH",
-            description = "Training dataset: a file, a folder or a glob pattern.")
+            description = "Training dataset: a file, a folder, a glob pattern or a Hugging Face Hub id.")
     private @Nullable String data;
 
     @Option(
@@ -75,7 +79,7 @@ final class PartOptions {
             overrides.add("--model models.policy.path=" + quoted(new RunFolders(storage).forRecipe(model)));
         }
         if (data != null) {
-            overrides.add("--data task.path=" + quoted(data));
+            overrides.add("--data task.path=" + quoted(located(data, storage)));
         }
         if (reward != null) {
             overrides.add("--reward rewards=" + (reward.startsWith("{") ? "{reward: %s}".formatted(reward) : reward));
@@ -83,6 +87,18 @@ final class PartOptions {
         overrides.addAll(settings());
         overrides.addAll(others);
         return overrides;
+    }
+
+    /**
+     * Returns the folder of a Hub dataset, and any path as it is. A name that starts with an existing folder or ends
+     * like a data file is a path even if it is missing.
+     */
+    private static String located(String data, Storage storage) {
+        boolean isPath = !HubDatasets.isId(data)
+                || Stream.of(DataFormat.values()).anyMatch(format -> format.fits(data))
+                || storage.exists(storage.qualified(data.split("/", 2)[0]));
+        // With its scheme, because the default file system may be HDFS.
+        return isPath ? data : "file:" + new HubDatasets(HubEnvironment.current()).folder(data);
     }
 
     /**

@@ -1,0 +1,92 @@
+"""`--data` downloads a dataset with the real client, from a mirror that knows a former name by a redirect."""
+
+import hashlib
+import json
+import subprocess
+import sys
+import threading
+from http.server import BaseHTTPRequestHandler, ThreadingHTTPServer
+from pathlib import Path
+
+import pytest
+
+from support.cli import LAUNCHER, ROOT, SPARK, environment
+
+MODEL = ROOT / "driver/src/test/resources/reward-models/base"
+ROWS = (Path(__file__).parents[1] / "end_to_end/gsm8k/excerpt.jsonl").read_bytes().splitlines(keepends=True)
+FILES = {"README.md": b"# Sums\n", "main/test.jsonl": b"".join(ROWS[8:]), "main/train.jsonl": b"".join(ROWS[:8])}
+COMMIT = "a" * 40
+
+
+class Mirror(BaseHTTPRequestHandler):
+    def do_HEAD(self):
+        path = self.path.partition("?")[0]
+        self.server.requests.append(path)
+        siblings = [{"rfilename": name, "size": self.server.size or len(content)} for name, content in FILES.items()]
+        pages = {f"/datasets/acme/sums/resolve/{COMMIT}/{name}": content for name, content in self.server.files.items()}
+        pages["/api/datasets/acme/sums"] = json.dumps({"id": "acme/sums", "sha": COMMIT, "siblings": siblings}).encode()
+        self.body = pages.get(path, b"")
+        self.send_response(307 if path == "/api/datasets/sums" else 200 if self.body else 404)
+        self.send_header("Location", self.path.replace("/datasets/sums", "/datasets/acme/sums"))
+        self.send_header("X-Repo-Commit", COMMIT)
+        self.send_header("ETag", hashlib.sha1(self.body).hexdigest())
+        self.send_header("Content-Length", str(len(self.body)))
+        self.end_headers()
+
+    def do_GET(self):
+        self.do_HEAD()
+        self.wfile.write(self.body)
+
+
+@pytest.fixture
+def hub():
+    with ThreadingHTTPServer(("127.0.0.1", 0), Mirror) as server:
+        server.requests, server.files, server.size = [], dict(FILES), 0
+        threading.Thread(target=server.serve_forever, daemon=True).start()
+        yield server
+        server.shutdown()
+
+
+@pytest.fixture
+def check(hub, tmp_path):
+    variables = {"HF_ENDPOINT": f"http://127.0.0.1:{hub.server_port}", "HF_HUB_CACHE": str(tmp_path / "hub")}
+    variables |= {"HF_HUB_OFFLINE": "0", "WAGGLE_PYTHON": sys.executable}
+
+    def check(data):
+        command = [LAUNCHER, "check", "--model", MODEL, "--data", data, "--reward", "math", "--max-tokens", "4", *SPARK]
+        return subprocess.run(command, cwd=tmp_path, env=environment(**variables), capture_output=True, encoding="utf-8")
+
+    return check
+
+
+def test_a_dataset_is_used_only_when_complete_and_then_without_a_request(hub, check):
+    del hub.files["main/train.jsonl"]
+    interrupted = check("sums")
+    hub.files = FILES
+    first = check("sums")
+    hub.requests.clear()
+    second = check("sums")
+
+    assert interrupted.returncode == 2
+    assert "waggle: Cannot read data sums: there is no such file or folder, and the download" in interrupted.stderr
+    for result in (first, second):
+        assert "12 rows: 8 to train on, 4 held out" in result.stdout, result.stderr
+    assert hub.requests == []
+
+
+def test_a_large_dataset_is_not_downloaded_unasked(hub, check):
+    hub.size = 2**31
+
+    result = check("acme/sums")
+
+    assert result.returncode == 2
+    assert "acme/sums has 6 GiB" in result.stderr
+    assert [path for path in hub.requests if "/resolve/" in path] == []
+
+
+@pytest.mark.parametrize("path", ["./sums", "sums.jsonl", "existing/sums"])
+def test_a_missing_path_fails_without_a_request(hub, check, tmp_path, path):
+    (tmp_path / "existing").mkdir()
+
+    assert check(path).stderr.endswith("there is no such file or folder\n")
+    assert hub.requests == []
