@@ -35,6 +35,8 @@
       <resource><directory>src/main/resources</directory></resource>
       <!-- TorchScript ships as source, and is packed into an archive when the engine starts. -->
       <resource><directory>src/main/torchscript</directory><targetPath>torchscript</targetPath></resource>
+      <!-- waggle install-gpu compiles the CUDA graph extension on the user's machine. -->
+      <resource><directory>src/main/cpp</directory><targetPath>cpp</targetPath></resource>
     </resources>
     <plugins>
       <plugin>

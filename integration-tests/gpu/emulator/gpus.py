@@ -17,7 +17,7 @@ class Gpus:
         memory_mib: the memory of each GPU, so that one process can have several sizes. Processes do not share it.
         context_mib: how much of that a CUDA context takes.
         values: without, nothing is computed and downloads give zeros, so that a model of real size costs little.
-        capability: 70, 75, 80, 86, 89 or 90.
+        capability: 70, 75, 80, 86, 89, 90 or 120.
         kernels: without, every launch fails as on a GPU that libtorch was not built for.
         tf32: without, Waggle is told to multiply in full float32, which can be compared closely with the CPU.
         graphs: builds and loads the CUDA graph extension.

@@ -139,6 +139,18 @@ def test_swarm_key(launch, tmp_path):
     assert (tmp_path / "identity.pem").is_file()
 
 
+def test_install_gpu(launch, tmp_path):
+    # integration-tests/gpu installs with pip and builds the extension.
+    torch = tmp_path / "torch-2.7.1+cu128/torch"
+    (torch / "lib").mkdir(parents=True)
+    (torch / "lib/libtorch.so").touch()
+    (torch / "version.py").write_text("__version__ = '2.7.1+cu128'\n")
+
+    output = launch("install-gpu", "--cuda", "cu128", "--no-graphs", WAGGLE_CACHE_DIR=str(tmp_path), PIP_NO_INDEX="1")
+
+    assert output == f"PyTorch 2.7.1+cu128 is in {torch}\n"
+
+
 def test_bench(launch, trained):
     output = launch("bench", "--model", trained / POLICY, *SPARK)
 

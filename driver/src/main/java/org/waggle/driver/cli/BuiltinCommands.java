@@ -4,6 +4,7 @@ import org.waggle.driver.cli.evaluation.EvaluateCommand;
 import org.waggle.driver.cli.evaluation.RewardCommand;
 import org.waggle.driver.cli.hardware.BenchCommand;
 import org.waggle.driver.cli.hardware.DoctorCommand;
+import org.waggle.driver.cli.hardware.InstallGpuCommand;
 import org.waggle.driver.cli.inference.GenerateCommand;
 import org.waggle.driver.cli.inference.LogprobsCommand;
 import org.waggle.driver.cli.inference.PlayCommand;
@@ -28,6 +29,7 @@ final class BuiltinCommands implements CommandPlugin {
                 .add(new CheckCommand())
                 .add(new MethodsCommand())
                 .add(new DoctorCommand())
+                .add(new InstallGpuCommand())
                 .add(new EvaluateCommand())
                 .add(new GenerateCommand())
                 .add(new PlayCommand())

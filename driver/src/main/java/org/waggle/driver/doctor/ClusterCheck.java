@@ -7,8 +7,8 @@ import static org.waggle.driver.doctor.Finding.warning;
 import java.util.List;
 import org.waggle.common.storage.ExclusiveCreate;
 import org.waggle.driver.spark.TaskGpus;
+import org.waggle.executor.engine.runtime.Libtorch;
 import org.waggle.executor.natives.CudaDriver;
-import org.waggle.executor.natives.CudaErrors;
 
 /** One check of a cluster's setup. */
 @FunctionalInterface
@@ -32,10 +32,6 @@ interface ClusterCheck {
 
     /** The clock skew that fails the check: half the lease timeout. */
     long CLOCK_FAILURE_MILLIS = 30_000;
-
-    /** The remedy for a machine whose GPU libtorch cannot use. */
-    String LIBTORCH = CudaErrors.INSTALL
-            + "; export PYTORCH_LIBRARY_PATH=$(python3 -c 'import torch; print(torch.__path__[0])')/lib; see docs/deploy/gpu.md";
 
     /** Runs the check and returns its findings. */
     List<Finding> findings(Cluster cluster);
@@ -93,43 +89,48 @@ interface ClusterCheck {
     }
 
     private static List<Finding> gpus(Cluster cluster) {
-        return cluster.each((location, machine) -> {
-            List<String> there =
-                    machine.driverGpus().stream().map(CudaDriver.Gpu::describe).toList();
-            String given =
-                    machine.sparkGpus().isEmpty() ? "none" : machine.sparkGpus().toString();
-            String found = "%slibtorch sees %d%s"
-                    .formatted(
-                            cluster.isLocal() ? "" : "Spark assigns each task %s, ".formatted(given),
-                            machine.torchGpus(),
-                            there.isEmpty() ? "" : " of " + String.join(", ", there));
-            if (machine.torchGpus() == 0 && !machine.sparkGpus().isEmpty()) {
-                return failed(
-                        "gpus", location, found, there.isEmpty() ? "install the NVIDIA driver on that host" : LIBTORCH);
-            }
-            if (!machine.seesAssignedGpus()) {
-                return failed(
-                        "gpus",
-                        location,
-                        found,
-                        "the discovery script must list CUDA's indices; unset CUDA_VISIBLE_DEVICES on that host");
-            }
-            if (DeviceTests.devices(cluster.conf(), machine.sparkGpus(), machine.torchGpus())
-                    .isEmpty()) {
-                String remedy = there.size() > machine.torchGpus() ? LIBTORCH : "pass a visible GPU's index, or none";
-                return failed(
-                        "gpus",
-                        location,
-                        found + "; no match for --gpu " + cluster.conf().get(TaskGpus.GPU_SETTING),
-                        remedy);
-            }
-            if (machine.torchGpus() == 0 && !there.isEmpty()) {
-                return warning("gpus", location, found, LIBTORCH);
-            }
-            return machine.torchGpus() > 0 && machine.sparkGpus().isEmpty() && !cluster.isLocal()
-                    ? warning("gpus", location, found, "set spark.executor.resource.gpu.amount, .discoveryScript")
-                    : ok("gpus", location, found);
-        });
+        return cluster.each((location, machine) -> gpus(cluster, location, machine));
+    }
+
+    private static Finding gpus(Cluster cluster, String location, Machine machine) {
+        List<String> there =
+                machine.driverGpus().stream().map(CudaDriver.Gpu::describe).toList();
+        String given =
+                machine.sparkGpus().isEmpty() ? "none" : machine.sparkGpus().toString();
+        String found = "%slibtorch sees %d%s"
+                .formatted(
+                        cluster.isLocal() ? "" : "Spark assigns each task %s, ".formatted(given),
+                        machine.torchGpus(),
+                        there.isEmpty() ? "" : " of " + String.join(", ", there));
+        if (machine.torchGpus() == 0 && !machine.sparkGpus().isEmpty()) {
+            return failed("gpus", location, found, machine.gpuRemedy());
+        }
+        if (!machine.seesAssignedGpus()) {
+            return failed(
+                    "gpus",
+                    location,
+                    found,
+                    "the discovery script must list CUDA's indices; unset CUDA_VISIBLE_DEVICES on that host");
+        }
+        if (DeviceTests.devices(cluster.conf(), machine.sparkGpus(), machine.torchGpus())
+                .isEmpty()) {
+            String remedy =
+                    there.size() > machine.torchGpus() ? machine.gpuRemedy() : "pass a visible GPU's index, or none";
+            return failed(
+                    "gpus",
+                    location,
+                    found + "; no match for --gpu " + cluster.conf().get(TaskGpus.GPU_SETTING),
+                    remedy);
+        }
+        if (cluster.conf().get(TaskGpus.GPU_SETTING, "").equals(Libtorch.NO_GPU)) {
+            return ok("gpus", location, found);
+        }
+        if (machine.torchGpus() == 0 && !there.isEmpty()) {
+            return warning("gpus", location, found, machine.gpuRemedy());
+        }
+        return machine.torchGpus() > 0 && machine.sparkGpus().isEmpty() && !cluster.isLocal()
+                ? warning("gpus", location, found, "set spark.executor.resource.gpu.amount, .discoveryScript")
+                : ok("gpus", location, found);
     }
 
     private static List<Finding> folder(Cluster cluster) {

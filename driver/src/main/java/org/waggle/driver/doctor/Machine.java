@@ -19,6 +19,7 @@ import org.waggle.driver.memory.Hardware;
 import org.waggle.driver.spark.TaskGpus;
 import org.waggle.driver.spark.Versions;
 import org.waggle.executor.engine.runtime.Libtorch;
+import org.waggle.executor.engine.runtime.UnusedGpu;
 import org.waggle.executor.natives.CudaDriver;
 
 /**
@@ -30,6 +31,7 @@ import org.waggle.executor.natives.CudaDriver;
  * @param torch a description of the loaded libtorch; empty if loading failed
  * @param torchFailure why loading failed; empty on success
  * @param torchGpus the number of GPUs that libtorch can use
+ * @param gpuRemedy what would let libtorch use the machine's GPUs
  * @param driverGpus the GPUs that the NVIDIA driver reports
  * @param sparkGpus the addresses of the GPUs that Spark assigned to the probing task
  * @param clockMillis the JVM's clock, in epoch milliseconds
@@ -44,6 +46,7 @@ record Machine(
         String torch,
         String torchFailure,
         int torchGpus,
+        String gpuRemedy,
         List<CudaDriver.Gpu> driverGpus,
         List<String> sparkGpus,
         long clockMillis,
@@ -77,6 +80,7 @@ record Machine(
                 torch,
                 failure,
                 gpus,
+                UnusedGpu.remedy(),
                 CudaDriver.gpus(),
                 TaskGpus.addresses(),
                 System.currentTimeMillis(),

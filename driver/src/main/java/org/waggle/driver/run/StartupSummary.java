@@ -104,10 +104,7 @@ record StartupSummary(JavaSparkContext spark, Recipe recipe, RunFolder folder, S
         hint(ExclusiveCreate.weakness(storage, folder.lease())
                 .map(weakness -> weakness + "; " + ExclusiveCreate.REMEDY)
                 .orElse(""));
-        String gpu = GpuStage.onExecutor(session.context());
-        if (!gpu.isEmpty()) {
-            console.info(gpu);
-        }
+        GpuStage.onExecutor(session.context()).lines().forEach(console::info);
         hint(PrecisionStage.onExecutor(session.context()));
     }
 

@@ -1,10 +1,12 @@
 package org.waggle.driver.spark;
 
+import java.util.Optional;
 import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
 import org.apache.spark.SparkEnv;
 import org.apache.spark.rpc.IsolatedRpcEndpoint;
 import org.apache.spark.rpc.RpcCallContext;
+import org.apache.spark.rpc.RpcEndpointNotFoundException;
 import org.apache.spark.rpc.RpcEndpointRef;
 import org.apache.spark.rpc.RpcEnv;
 import org.apache.spark.util.RpcUtils;
@@ -49,6 +51,18 @@ public final class DriverEndpoint<S extends UnaryOperator<Object>> {
     public UnaryOperator<Object> connect(SparkEnv env) {
         RpcEndpointRef driver = RpcUtils.makeDriverRef(name, env.conf(), env.rpcEnv());
         return request -> driver.askSync(request, SparkTypes.anyTag());
+    }
+
+    /** Sends one request and returns the reply; empty if the service has not started. */
+    Optional<Object> ask(SparkEnv env, Object request) {
+        try {
+            return Optional.of(connect(env).apply(request));
+        } catch (Exception e) {
+            if (e.getCause() instanceof RpcEndpointNotFoundException) {
+                return Optional.empty();
+            }
+            throw e;
+        }
     }
 
     private record Running<S extends UnaryOperator<Object>>(RpcEnv rpcEnv, int threadCount, S service)

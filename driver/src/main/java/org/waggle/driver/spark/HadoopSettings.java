@@ -28,6 +28,8 @@ public final class HadoopSettings {
                 .collect(Collectors.toMap(Tuple2::_1, Tuple2::_2));
         if (!context.isStopped()) {
             SettingsEndpoint.publish(context.env(), overrides);
+            // Every job in a session that Waggle did not start passes through here first.
+            SparkPythons.offer(context.env());
         }
         if (overrides.isEmpty()) {
             return context.hadoopConfiguration();

@@ -3,7 +3,6 @@ package org.waggle.driver.spark;
 import java.util.Map;
 import java.util.function.UnaryOperator;
 import org.apache.spark.SparkEnv;
-import org.apache.spark.rpc.RpcEndpointNotFoundException;
 
 /**
  * Serves the session's Hadoop settings over Spark's RPC, for executor code that no task hands them to, such as a reward
@@ -24,14 +23,7 @@ final class SettingsEndpoint implements UnaryOperator<Object> {
 
     /** Returns the settings that the driver published last; none before the first. */
     static Map<?, ?> fetch(SparkEnv executor) {
-        try {
-            return (Map<?, ?>) ENDPOINT.connect(executor).apply("settings");
-        } catch (Exception e) {
-            if (e.getCause() instanceof RpcEndpointNotFoundException) {
-                return Map.of();
-            }
-            throw e;
-        }
+        return (Map<?, ?>) ENDPOINT.ask(executor, "settings").orElse(Map.of());
     }
 
     @Override

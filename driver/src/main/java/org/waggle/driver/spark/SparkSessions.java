@@ -46,6 +46,7 @@ public final class SparkSessions {
         return started(conf, () -> {
             JavaSparkContext context = new JavaSparkContext(conf);
             requireAnswer(context.sc());
+            SparkPythons.offer(context.env());
             return context;
         });
     }

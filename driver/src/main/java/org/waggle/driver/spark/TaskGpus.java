@@ -8,6 +8,8 @@ import org.apache.spark.SparkEnv;
 import org.apache.spark.TaskContext;
 import org.apache.spark.resource.ResourceInformation;
 import org.waggle.executor.engine.runtime.Libtorch;
+import org.waggle.executor.engine.runtime.UnusedGpu;
+import org.waggle.executor.natives.CudaDriver;
 
 /** The GPUs that Spark assigns to executors and tasks. */
 public final class TaskGpus {
@@ -61,12 +63,31 @@ public final class TaskGpus {
         if (SparkSessions.isOneProcess(conf)) {
             return Libtorch.gpu(requested);
         }
-        List<String> given = addresses();
-        if (given.isEmpty() || requested.equals(Libtorch.NO_GPU)) {
+        if (requested.equals(Libtorch.NO_GPU)) {
             return OptionalInt.empty();
         }
-        int address = Integer.parseInt(given.get(0));
-        return address < Libtorch.loaded().gpus() ? OptionalInt.of(address) : OptionalInt.empty();
+        List<String> given = addresses();
+        if (!given.isEmpty()
+                && Integer.parseInt(given.get(0)) < Libtorch.loaded().gpus()) {
+            return OptionalInt.of(Integer.parseInt(given.get(0)));
+        }
+        if (!given.isEmpty() || (each(conf) == 0 && !CudaDriver.gpus().isEmpty())) {
+            UnusedGpu.warnOnce(TaskGpus::whyUnused);
+        }
+        return OptionalInt.empty();
+    }
+
+    /** On an executor that has a GPU but whose task cannot use it, returns the reason and the remedy. */
+    public static String whyUnused() {
+        int visible = Libtorch.loaded().gpus();
+        if (addresses().isEmpty()) {
+            return "a GPU is present, but Spark assigns it to no task; falling back to the CPU (%sset %s=1 and a discovery script, or pass --gpu none; see docs/deploy/gpu.md#multi-gpu-training)"
+                    .formatted(visible == 0 ? UnusedGpu.remedy() + " and " : "", AMOUNT);
+        }
+        return visible == 0
+                ? UnusedGpu.message()
+                : "Spark assigns GPU %s, but CUDA sees only %d; falling back to the CPU (the discovery script must list CUDA's indices)"
+                        .formatted(addresses().get(0), visible);
     }
 
     /** Returns the addresses of the current task's GPUs; empty outside a task, or if it has none. */

@@ -89,7 +89,19 @@ class GpuFindingsTest {
     /** One executor on a host with one GPU. */
     private Cluster cluster(String assigned, long bytes, Optional<RunMemory> need) {
         Machine machine = new Machine(
-                "17", Versions.current(), "", "", "", 1, List.of(new Gpu("L4", bytes)), List.of(assigned), 0, "", 0, 0);
+                "17",
+                Versions.current(),
+                "",
+                "",
+                "",
+                1,
+                "",
+                List.of(new Gpu("L4", bytes, 89)),
+                List.of(assigned),
+                0,
+                "",
+                0,
+                0);
         return new Cluster(
                 yarn,
                 false,

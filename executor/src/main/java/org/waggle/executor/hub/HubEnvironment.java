@@ -57,8 +57,18 @@ public final class HubEnvironment {
     public HubCache cache() {
         String root = first("HF_HUB_CACHE", "HUGGINGFACE_HUB_CACHE")
                 .or(() -> first("HF_HOME").map(home -> home + "/hub"))
-                .orElseGet(() -> first("XDG_CACHE_HOME").orElse("~/.cache") + "/huggingface/hub");
+                .orElseGet(() -> userCache() + "/huggingface/hub");
         return new HubCache(Path.of(expanded(root)).toAbsolutePath().normalize());
+    }
+
+    /** Returns the absolute folder that a variable names, or else the folder {@code name} in the user's cache. */
+    public Path cacheFolder(String variable, String name) {
+        String folder = first(variable).orElseGet(() -> userCache() + "/" + name);
+        return Path.of(expanded(folder)).toAbsolutePath().normalize();
+    }
+
+    private String userCache() {
+        return first("XDG_CACHE_HOME").orElse("~/.cache");
     }
 
     /** Returns whether downloads are disabled. */

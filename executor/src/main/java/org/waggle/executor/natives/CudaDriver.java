@@ -16,7 +16,11 @@ import java.util.Map;
 public final class CudaDriver {
     private static final String LIBRARY = "libcuda.so.1";
     private static final int NAME_BYTES = 256;
-    private static final String TF32 = "TORCH_ALLOW_TF32_CUBLAS_OVERRIDE";
+    private static final int CAPABILITY_MAJOR = 75;
+    private static final int CAPABILITY_MINOR = 76;
+
+    /** The environment variable that turns TF32 off if it is 0. */
+    public static final String TF32 = "TORCH_ALLOW_TF32_CUBLAS_OVERRIDE";
 
     /** Environment variables that CUDA and libtorch read at startup. The user's values take precedence. */
     private static final Map<String, String> SETTINGS = Map.of(
@@ -39,8 +43,9 @@ public final class CudaDriver {
      *
      * @param name such as {@code NVIDIA H200}
      * @param bytes total memory
+     * @param capability compute capability, such as 86 for 8.6
      */
-    public record Gpu(String name, long bytes) implements Serializable {
+    public record Gpu(String name, long bytes, int capability) implements Serializable {
         private static final double GIBI = 1L << 30;
 
         /** Returns the name and memory size for display. */
@@ -99,7 +104,15 @@ public final class CudaDriver {
         call(driver, "cuDeviceGetName", name, NAME_BYTES, device[0]);
         call(driver, "cuDeviceTotalMem_v2", bytes, device[0]);
         String text = new String(name, StandardCharsets.UTF_8);
-        return new Gpu(text.substring(0, Math.max(0, text.indexOf('\0'))), bytes[0]);
+        return new Gpu(text.substring(0, Math.max(0, text.indexOf('\0'))), bytes[0], capability(driver, device[0]));
+    }
+
+    private static int capability(NativeLibrary driver, int device) {
+        int[] major = new int[1];
+        int[] minor = new int[1];
+        call(driver, "cuDeviceGetAttribute", major, CAPABILITY_MAJOR, device);
+        call(driver, "cuDeviceGetAttribute", minor, CAPABILITY_MINOR, device);
+        return 10 * major[0] + minor[0];
     }
 
     private static boolean call(NativeLibrary driver, String function, Object... arguments) {

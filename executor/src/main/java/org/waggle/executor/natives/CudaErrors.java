@@ -5,13 +5,6 @@ import java.util.stream.Stream;
 
 /** Explains the errors that libtorch raises when its build, the NVIDIA driver and the GPU do not fit together. */
 public final class CudaErrors {
-    /**
-     * The command that installs the CUDA 12.8 build. PyPI has the 12.6 build, which supports compute capabilities only
-     * up to 9.0.
-     */
-    public static final String INSTALL =
-            "pip install torch==2.7.1+cu128 --index-url https://download.pytorch.org/whl/cu128";
-
     private static final String RAISED = "RuntimeError: ";
 
     private CudaErrors() {}
@@ -35,8 +28,8 @@ public final class CudaErrors {
      */
     public static Optional<String> remedy(String reason) {
         if (mentions(reason, "no kernel image", "invalid device function")) {
-            return Optional.of("this libtorch has no kernels for the GPU; for RTX 50 and B200 run " + INSTALL
-                    + ", for V100 and older use cu126; then set PYTORCH_LIBRARY_PATH to its torch/lib");
+            return Optional.of(
+                    "this libtorch has no kernels for the GPU; run waggle install-gpu, and unset any PYTORCH_LIBRARY_PATH");
         }
         if (mentions(
                 reason,

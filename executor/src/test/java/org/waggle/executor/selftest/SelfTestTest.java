@@ -100,7 +100,7 @@ class SelfTestTest {
 
     @ParameterizedTest
     @CsvSource({
-        "no kernel image is available for execution on the device, download.pytorch.org/whl/cu128",
+        "no kernel image is available for execution on the device, waggle install-gpu",
         "CUDA driver version is insufficient for CUDA runtime version, update the NVIDIA driver",
         "CUDA-capable device(s) is/are busy or unavailable, exclusively",
         "out of memory, free the device's memory",

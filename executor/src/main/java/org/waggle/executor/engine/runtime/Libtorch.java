@@ -2,10 +2,13 @@ package org.waggle.executor.engine.runtime;
 
 import ai.djl.Device;
 import ai.djl.pytorch.jni.JniUtils;
+import java.nio.file.Path;
+import java.util.Optional;
 import java.util.OptionalInt;
 import org.waggle.common.data.Precision;
 import org.waggle.common.failure.FailureKind;
 import org.waggle.common.failure.RunException;
+import org.waggle.executor.cuda.TorchPackage;
 import org.waggle.executor.natives.CudaDriver;
 
 /**
@@ -24,7 +27,8 @@ public record Libtorch(String version, String flavor, String place, int gpus, bo
     /**
      * Resolves the {@code --gpu} option to a GPU index.
      *
-     * @param requested an index, {@value #NO_GPU}, or the empty string for the first usable GPU, if any
+     * @param requested an index, {@value #NO_GPU}, or the empty string for the first usable GPU, if any; a visible GPU
+     *     that cannot be used is then logged once
      * @return empty to compute on the CPU
      * @throws RunException if the requested GPU is not available
      */
@@ -39,13 +43,18 @@ public record Libtorch(String version, String flavor, String place, int gpus, bo
             return OptionalInt.of(number);
         }
         if (requested.isEmpty()) {
+            UnusedGpu.warnOnce(UnusedGpu::message);
             return OptionalInt.empty();
         }
         throw new RunException(
                 FailureKind.RESOURCE,
                 there == 0
-                        ? "Invalid --gpu: %s (no GPU is visible to libtorch; run waggle doctor for a fix)"
-                                .formatted(requested)
+                        ? "Invalid --gpu: %s (no GPU is visible to libtorch; %s)"
+                                .formatted(
+                                        requested,
+                                        CudaDriver.gpus().isEmpty()
+                                                ? "run waggle doctor for a fix"
+                                                : UnusedGpu.remedy())
                         : "Invalid --gpu: %s (must be less than %d, the number of visible GPUs)"
                                 .formatted(requested, there));
     }
@@ -57,6 +66,24 @@ public record Libtorch(String version, String flavor, String place, int gpus, bo
         return Integer.parseInt(requested);
     }
 
+    /** Returns the version that DJL's binding requires, such as {@code 2.7.1}, without loading anything. */
+    public static String requiredVersion() {
+        return LibtorchSource.requiredVersion(TorchRuntime.classes());
+    }
+
+    /** Loads libtorch and returns its version with the build, such as {@code 2.7.1+cu126}. */
+    public static String loadedBuild() {
+        Libtorch torch = loaded();
+        return TorchPackage.around(Path.of(torch.place()))
+                .map(TorchPackage::version)
+                .orElse(torch.version() + "+" + torch.flavor());
+    }
+
+    /** Returns the value of {@code PYTORCH_LIBRARY_PATH}, which takes precedence over any other libtorch. */
+    public static Optional<String> namedFolder() {
+        return Optional.ofNullable(System.getenv(LibtorchSource.FOLDER));
+    }
+
     /**
      * Loads libtorch, once per JVM, and returns its description.
      *
@@ -64,7 +91,7 @@ public record Libtorch(String version, String flavor, String place, int gpus, bo
      */
     public static Libtorch loaded() {
         TorchRuntime runtime = TorchRuntime.instance();
-        LibtorchSource source = TorchRuntime.source();
+        LibtorchSource source = runtime.source();
         boolean cuda = JniUtils.getFeatures().contains("CUDA");
         return new Libtorch(
                 source.version(),

@@ -42,6 +42,7 @@ record LibtorchSource(String version, String flavor, String place) {
     private static final String JNI_ENTRY = "jnilib/pytorch.properties";
     private static final String JNI_LIBRARY = System.mapLibraryName("djl_torch");
     private static final String CPU = "cpu";
+    private static final String CUDA = "cu";
 
     /** Matches a libtorch version string, such as {@code 2.7.1+cu126}. */
     private static final Pattern VERSION_NUMBER = Pattern.compile("\\d+\\.\\d+\\.[\\w.+]+");
@@ -67,6 +68,18 @@ record LibtorchSource(String version, String flavor, String place) {
         String wanted = requiredVersion(machine.classes());
         String folder = machine.variables().getOrDefault(FOLDER, "");
         return folder.isEmpty() ? inJar(wanted, machine) : inFolder(folder, wanted, machine);
+    }
+
+    /** Returns whether the user has chosen a libtorch, by the variable or by a jar for CUDA. Otherwise Waggle may. */
+    static boolean isChosen(Machine machine) {
+        return machine.variables().containsKey(FOLDER)
+                || NativesJar.chosen(NativesJar.on(machine.classes()), machine)
+                        .filter(jar -> jar.flavor().startsWith(CUDA))
+                        .isPresent();
+    }
+
+    boolean isCuda() {
+        return flavor.startsWith(CUDA);
     }
 
     private static LibtorchSource inJar(String wanted, Machine machine) {
@@ -174,7 +187,7 @@ record LibtorchSource(String version, String flavor, String place) {
      * Returns the libtorch version that the JNI binding was built for. For example, binding version
      * {@code 2.7.1-0.35.1} requires libtorch 2.7.1.
      */
-    private static String requiredVersion(ClassLoader classes) {
+    static String requiredVersion(ClassLoader classes) {
         String version = jniVersion(classes);
         return version.isEmpty() ? "of any version" : version.substring(0, version.indexOf('-'));
     }

@@ -12,24 +12,23 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.HashMap;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import org.jspecify.annotations.Nullable;
-import org.slf4j.LoggerFactory;
 import org.waggle.common.architecture.Script;
 import org.waggle.common.data.Precision;
 import org.waggle.common.failure.FailureKind;
 import org.waggle.common.failure.OneLine;
 import org.waggle.common.failure.RunException;
+import org.waggle.executor.cuda.TorchSearch;
+import org.waggle.executor.engine.runtime.LibtorchSource.Machine;
 import org.waggle.executor.natives.CudaDriver;
 import org.waggle.executor.natives.Offline;
 import org.waggle.executor.natives.ProcessEnd;
 
 /** Loads libtorch and compiles scripts, once for each JVM. */
 public final class TorchRuntime {
-    /** The variable that lists extra libraries for DJL to load after libtorch. */
-    private static final String EXTENSION = "PYTORCH_EXTRA_LIBRARY_PATH";
-
     private static final String ONE_DNN = "onednn";
     private static final String RECORDING = "recording";
 
@@ -38,6 +37,7 @@ public final class TorchRuntime {
 
     private static @Nullable TorchRuntime loaded;
 
+    private final Origin origin;
     private final PtNDManager owner;
     private final Set<String> absent;
     private final TorchScript script;
@@ -47,7 +47,11 @@ public final class TorchRuntime {
     private final boolean packsFloat16;
     private final boolean hasAmx = hasAmx();
 
-    private TorchRuntime(PtNDManager owner, Set<String> absent) {
+    /** Where libtorch came from, and what the search for a CUDA build found. */
+    private record Origin(LibtorchSource source, TorchSearch search) {}
+
+    private TorchRuntime(Origin origin, PtNDManager owner, Set<String> absent) {
+        this.origin = origin;
         this.owner = owner;
         this.absent = absent;
         this.script = new TorchScript(TorchScript.load(owner, TorchArchive.script(absent)));
@@ -151,17 +155,42 @@ public final class TorchRuntime {
         return (PtNDManager) Engine.getEngine(PtEngine.ENGINE_NAME).newBaseManager(device);
     }
 
-    /** Locates libtorch on this machine. */
-    static LibtorchSource source() {
+    LibtorchSource source() {
+        return origin.source();
+    }
+
+    TorchSearch search() {
+        return origin.search();
+    }
+
+    /** Locates libtorch on this machine. A CUDA build is looked for only if a GPU is visible. */
+    private static Origin locate() {
         Offline.ensure();
-        ClassLoader context = Thread.currentThread().getContextClassLoader();
+        Machine machine = machine();
+        TorchSearch search = LibtorchSource.isChosen(machine)
+                ? TorchSearch.SKIPPED
+                : TorchSearch.run(LibtorchSource.requiredVersion(machine.classes()), CudaDriver.gpus());
+        // DJL reads the property in place of the variable.
+        search.found()
+                .ifPresent(torch -> System.setProperty(
+                        LibtorchSource.FOLDER, torch.libraries().toString()));
+        try {
+            return new Origin(LibtorchSource.on(search.found().isPresent() ? machine() : machine), search);
+        } catch (RunException e) {
+            throw CudaDriver.gpus().isEmpty() ? e : e.withSuffix("; for the GPU, " + UnusedGpu.remedy());
+        }
+    }
+
+    private static Machine machine() {
         Platform platform = Platform.fromSystem("pytorch");
-        return LibtorchSource.on(new LibtorchSource.Machine(
-                variables(),
-                context == null ? TorchRuntime.class.getClassLoader() : context,
-                platform.getClassifier(),
-                platform.getFlavor(),
-                CudaDriver.isPresent()));
+        return new Machine(
+                variables(), classes(), platform.getClassifier(), platform.getFlavor(), CudaDriver.isPresent());
+    }
+
+    /** Returns the class path on which DJL looks for libtorch and its binding. */
+    static ClassLoader classes() {
+        ClassLoader context = Thread.currentThread().getContextClassLoader();
+        return context == null ? TorchRuntime.class.getClassLoader() : context;
     }
 
     /** Returns the environment variables as DJL reads them, with system properties as fallbacks. */
@@ -173,7 +202,8 @@ public final class TorchRuntime {
     }
 
     private static TorchRuntime load() {
-        LibtorchSource source = source();
+        Origin origin = locate();
+        LibtorchSource source = origin.source();
         // Otherwise, given a folder, DJL would guess a flavor that it has no binding for, and take the
         // version from any jar on the class path.
         System.setProperty(LibtorchSource.FLAVOR, source.flavor());
@@ -183,29 +213,26 @@ public final class TorchRuntime {
                     (PtNDManager) Engine.getEngine(PtEngine.ENGINE_NAME).newBaseManager(Device.cpu());
             ProcessEnd.withoutCleanUp();
             TorchScript.configure(1);
-            return withAllOperators(forever);
+            return withAllOperators(origin, forever);
         } catch (EngineException | LinkageError e) {
             throw new RunException(FailureKind.RESOURCE, missing(source, e), e);
         }
     }
 
     /** Creates the runtime with every optional script file whose operators this libtorch supports. */
-    private static TorchRuntime withAllOperators(PtNDManager owner) {
-        if (variables().containsKey(EXTENSION)) {
+    private static TorchRuntime withAllOperators(Origin origin, PtNDManager owner) {
+        Optional<String> extension = GraphLoader.load(origin.source(), variables());
+        if (extension.isPresent()) {
             try {
-                return new TorchRuntime(owner, Set.of());
+                return new TorchRuntime(origin, owner, Set.of());
             } catch (EngineException e) {
-                LoggerFactory.getLogger(TorchRuntime.class)
-                        .warn(
-                                "CUDA graphs are disabled: {} lacks this version's operators (rebuild the extension;"
-                                        + " see docs/deploy/gpu.md)",
-                                EXTENSION);
+                GraphLoader.warn(extension.get() + " lacks this version's operators");
             }
         }
         try {
-            return new TorchRuntime(owner, Set.of(RECORDING));
+            return new TorchRuntime(origin, owner, Set.of(RECORDING));
         } catch (EngineException e) {
-            return new TorchRuntime(owner, Set.of(RECORDING, ONE_DNN));
+            return new TorchRuntime(origin, owner, Set.of(RECORDING, ONE_DNN));
         }
     }
 
