@@ -91,9 +91,12 @@ public record StageBench(OpenPolicy policy, ComputeSettings settings, int lanes,
                 "decoding, %d sequences in all".formatted(sequences * lanes),
                 decoding.speed(policy.policy(), policy.tokenizer(), timer),
                 decodable));
+        decoding.speedWithoutGraphs(policy.policy(), policy.tokenizer(), timer)
+                .ifPresent(speed -> rows.accept(
+                        share("decoding, %d sequences, without CUDA graphs".formatted(sequences), speed, decodable)));
         decoding.difference(policy.policy(), policy.tokenizer())
-                .ifPresent(nats -> rows.accept(
-                        BenchRow.limit(name("entropies, recorded steps beside plain ones, differ by"), nats, "nats")));
+                .ifPresent(nats ->
+                        rows.accept(BenchRow.limit(name("entropies with and without graphs differ by"), nats, "nats")));
     }
 
     /** Benchmarks matrix multiplication in both memory layouts, and returns the higher throughput. */

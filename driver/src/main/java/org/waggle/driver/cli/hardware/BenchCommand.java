@@ -4,18 +4,24 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
 import java.util.OptionalInt;
 import java.util.UUID;
 import java.util.concurrent.Callable;
+import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.apache.spark.api.java.JavaSparkContext;
 import org.jspecify.annotations.Nullable;
 import org.waggle.common.data.Precision;
+import org.waggle.common.failure.FailureKind;
+import org.waggle.common.failure.RunException;
 import org.waggle.common.recipe.Recipe;
+import org.waggle.common.storage.Storage;
 import org.waggle.driver.bench.BenchRow;
 import org.waggle.driver.bench.BenchWork;
+import org.waggle.driver.bench.DeviceReport;
 import org.waggle.driver.bench.GenerationBench;
 import org.waggle.driver.bench.ReduceBench;
 import org.waggle.driver.bench.StageBench;
@@ -39,11 +45,16 @@ import org.waggle.executor.inference.ModelLoader;
 import org.waggle.executor.model.Model;
 import org.waggle.executor.model.ModelChoice;
 import org.waggle.executor.natives.CudaDriver;
+import org.waggle.executor.natives.CudaErrors;
 import org.waggle.executor.policy.DummyModel;
 import org.waggle.executor.policy.OpenPolicy;
+import org.waggle.executor.selftest.ModelOutcome;
+import org.waggle.executor.selftest.SelfTest;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
+import picocli.CommandLine.Spec;
 
 /** {@code waggle bench}: benchmarks the training stages against this machine's peak throughput. */
 @Command(
@@ -54,7 +65,12 @@ import picocli.CommandLine.Option;
             "'decoding' includes token sampling. Uses the lanes, shards and optimizer of",
             "recipes/bench-against-trl.yaml. Takes several minutes."
         },
-        footer = {"", "Example: waggle bench --model path/to/SmolLM2-135M-Instruct"})
+        footer = {
+            "",
+            "Examples:",
+            "  waggle bench --model path/to/SmolLM2-135M-Instruct",
+            "  waggle bench --report gpu-report.json"
+        })
 public final class BenchCommand implements Callable<Integer> {
     private static final String RECIPE = "bench-against-trl.yaml";
 
@@ -87,8 +103,22 @@ public final class BenchCommand implements Callable<Integer> {
                     "Only time gradient aggregation: reduce and update with two state replicas and with the default, and the all-gather.")
     private boolean aggregation;
 
+    @Option(
+            names = "--report",
+            paramLabel = "FILE",
+            description = "Also runs the self-test, skips aggregation, and writes the results as JSON to send with a"
+                    + " bug report. Exits with 4 if anything fails.")
+    private @Nullable String report;
+
+    @Spec
+    private CommandSpec spec;
+
     @Override
     public Integer call() throws IOException {
+        if (report != null && (generation || aggregation || !spark.isLocal())) {
+            throw RunException.input(
+                    "Invalid --report: it measures this machine's device (omit --generation, --aggregation and --master)");
+        }
         Recipe recipe = recipe(NO_FILES);
         Model model = source == null
                 ? Model.of(DummyModel.of(PlainLlama.SMOL_LM2))
@@ -99,10 +129,17 @@ public final class BenchCommand implements Callable<Integer> {
                         .named("policy");
         new InferenceModel(model, Precision.FLOAT32, Map.of()).requireLanguageModel();
         model.hints().forEach(ModelOptions::printHint);
+        if (report != null) {
+            return report(recipe, model, report);
+        }
         if (generation) {
             generate(recipe, model, spark.gpu());
         } else if (!aggregation) {
-            compute(recipe, model, spark.gpu());
+            OptionalInt gpu = spark.gpu();
+            printDevice(gpu);
+            for (Precision precision : Precision.values()) {
+                compute(recipe, model, gpu, precision, BenchCommand::print);
+            }
         }
         if (aggregation || !generation) {
             reduce(recipe, model);
@@ -118,38 +155,73 @@ public final class BenchCommand implements Callable<Integer> {
         }
     }
 
+    /** Tests and times the device. The file is rewritten after each part, so a crash in native code leaves a report. */
+    private int report(Recipe recipe, Model model, String file) {
+        OptionalInt gpu = spark.gpu();
+        DeviceReport results =
+                new DeviceReport(spec.root().version()[0], gpu, model.spec().parameters());
+        Storage storage = spark.storage();
+        Runnable save = () -> storage.replace(storage.qualified(file), results.json());
+        save.run();
+        printDevice(gpu);
+        for (Precision precision : Precision.values()) {
+            SelfTest test = SelfTest.on(gpu, precision);
+            System.out.printf(
+                    "%s self-test: %s%s%n",
+                    name(precision), test.summary(), test.passed() ? "" : " (" + test.remedy() + ")");
+            results.add(precision, test, ModelOutcome.on(gpu, precision));
+            save.run();
+        }
+        for (Precision precision : Precision.values()) {
+            try {
+                compute(recipe, model, gpu, precision, row -> {
+                    print(row);
+                    results.add(row);
+                });
+            } catch (RuntimeException e) {
+                String failure = "%s timings: %s".formatted(name(precision), CudaErrors.reason(e));
+                System.out.println(failure);
+                results.fail(failure);
+            }
+            save.run();
+        }
+        System.out.println("Wrote " + file);
+        return results.passed() ? 0 : FailureKind.RESOURCE.exitCode();
+    }
+
+    private static String name(Precision precision) {
+        return precision.name().toLowerCase(Locale.ROOT);
+    }
+
+    private static void printDevice(OptionalInt gpu) {
+        gpu.ifPresent(index -> System.out.println(CudaDriver.gpus().get(index).describe()));
+    }
+
     /**
-     * Benchmarks every precision, on the GPU if there is one. On the CPU it runs one lane with all cores, and then the
+     * Benchmarks one precision, on the GPU if there is one. On the CPU it runs one lane with all cores, and then the
      * recipe's lanes sharing them.
      */
-    private static void compute(Recipe recipe, Model model, OptionalInt gpu) {
+    private static void compute(
+            Recipe recipe, Model model, OptionalInt gpu, Precision precision, Consumer<BenchRow> rows) {
+        ComputeSettings settings = ComputeSettings.of(recipe.engine(), gpu);
         if (gpu.isPresent()) {
-            System.out.println(CudaDriver.gpus().get(gpu.getAsInt()).describe());
-            for (Precision precision : Precision.values()) {
-                compute(
-                        recipe,
-                        model,
-                        1,
-                        ComputeSettings.of(recipe.engine(), gpu).with(1, precision));
-            }
+            compute(recipe, model, 1, settings.with(1, precision), rows);
+            return;
+        }
+        if (precision == Precision.BFLOAT16 && !Libtorch.loaded().bfloat16()) {
+            System.out.println("bfloat16: not supported by this CPU, which falls back to float32");
             return;
         }
         int processors = Runtime.getRuntime().availableProcessors();
         int lanes = recipe.engine().lanes();
-        ComputeSettings settings = ComputeSettings.of(recipe.engine(), OptionalInt.empty());
-        for (Precision precision : Precision.values()) {
-            if (precision == Precision.BFLOAT16 && !Libtorch.loaded().bfloat16()) {
-                System.out.println("bfloat16: not supported by this CPU, which falls back to float32");
-                continue;
-            }
-            compute(recipe, model, 1, settings.with(processors, precision));
-            compute(recipe, model, lanes, settings.with(Math.max(1, processors / lanes), precision));
-        }
+        compute(recipe, model, 1, settings.with(processors, precision), rows);
+        compute(recipe, model, lanes, settings.with(Math.max(1, processors / lanes), precision), rows);
     }
 
-    private static void compute(Recipe recipe, Model model, int lanes, ComputeSettings settings) {
+    private static void compute(
+            Recipe recipe, Model model, int lanes, ComputeSettings settings, Consumer<BenchRow> rows) {
         try (OpenPolicy open = model.open(settings)) {
-            new StageBench(open, settings, lanes, BenchWork.of(recipe)).run(BenchCommand::print);
+            new StageBench(open, settings, lanes, BenchWork.of(recipe)).run(rows);
         }
     }
 

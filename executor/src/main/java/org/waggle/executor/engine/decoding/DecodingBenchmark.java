@@ -27,10 +27,22 @@ public record DecodingBenchmark(int sequences, int promptTokens, int tokens) {
     /** Returns the total tokens per second of all lanes, decoding concurrently. */
     public double speed(Policy model, Tokenizer tokenizer, LaneTimer timer) {
         GeneratingPolicy policy = GeneratingPolicy.of(model);
+        return speed(policy, tokenizer, timer, policy.decoding().form());
+    }
+
+    /** As {@link #speed}, but launching each kernel separately; empty if the policy uses no CUDA graphs anyway. */
+    public OptionalDouble speedWithoutGraphs(Policy model, Tokenizer tokenizer, LaneTimer timer) {
+        GeneratingPolicy policy = GeneratingPolicy.of(model);
+        return policy.decoding().form() == DecodingForm.RECORDED
+                ? OptionalDouble.of(speed(policy, tokenizer, timer, DecodingForm.FIXED))
+                : OptionalDouble.empty();
+    }
+
+    private double speed(GeneratingPolicy policy, Tokenizer tokenizer, LaneTimer timer, DecodingForm form) {
         List<Lane> lanes = new ArrayList<>();
         try {
             for (int lane = 0; lane < timer.lanes(); lane++) {
-                lanes.add(lane(policy, tokenizer, policy.decoding().form()));
+                lanes.add(lane(policy, tokenizer, form));
             }
             ConcurrentLinkedQueue<Lane> free = new ConcurrentLinkedQueue<>(lanes);
             double seconds = timer.seconds(() -> {
