@@ -6,10 +6,6 @@ import ai.djl.engine.EngineException;
 import ai.djl.pytorch.engine.PtEngine;
 import ai.djl.pytorch.engine.PtNDManager;
 import ai.djl.util.Platform;
-import java.io.IOException;
-import java.io.UncheckedIOException;
-import java.nio.file.Files;
-import java.nio.file.Path;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Optional;
@@ -32,9 +28,6 @@ public final class TorchRuntime {
     private static final String ONE_DNN = "onednn";
     private static final String RECORDING = "recording";
 
-    /** Lists the CPU features on Linux. */
-    private static final Path PROCESSORS = Path.of("/proc/cpuinfo");
-
     private static @Nullable TorchRuntime loaded;
 
     private final Origin origin;
@@ -45,7 +38,7 @@ public final class TorchRuntime {
     private final boolean records;
     private final boolean multipliesBfloat16;
     private final boolean packsFloat16;
-    private final boolean hasAmx = hasAmx();
+    private final CpuFeatures cpu = CpuFeatures.here();
 
     /** Where libtorch came from, and what the search for a CUDA build found. */
     private record Origin(LibtorchSource source, TorchSearch search) {}
@@ -56,8 +49,9 @@ public final class TorchRuntime {
         this.absent = absent;
         this.script = new TorchScript(TorchScript.load(owner, TorchArchive.script(absent)));
         this.records = !absent.contains(RECORDING);
-        this.multipliesBfloat16 =
-                !absent.contains(ONE_DNN) && succeeds("multiplies", Tensors.dtypeCode(Precision.BFLOAT16));
+        this.multipliesBfloat16 = cpu.multipliesBfloat16()
+                && !absent.contains(ONE_DNN)
+                && succeeds("multiplies", Tensors.dtypeCode(Precision.BFLOAT16));
         this.packsFloat16 = succeeds("packs_float16", 16);
     }
 
@@ -114,7 +108,7 @@ public final class TorchRuntime {
 
     /**
      * Returns the dtype in which values of a precision are stored and computed. It falls back to float32 if the CPU has
-     * no bfloat16 instructions or libtorch lacks oneDNN, because scalar bfloat16 multiplication is seven times slower.
+     * no bfloat16 instructions or libtorch lacks oneDNN, because bfloat16 is then the slower one (decision 0046).
      */
     public Precision computed(Precision precision, Device device) {
         return device.isGpu() || precision == Precision.FLOAT32 || multipliesBfloat16 ? precision : Precision.FLOAT32;
@@ -126,18 +120,10 @@ public final class TorchRuntime {
      * accurate enough without this, and it would cost more.
      */
     public boolean widensHeads() {
-        return !hasAmx;
+        return !cpu.hasAmx();
     }
 
-    private static boolean hasAmx() {
-        try {
-            return Files.exists(PROCESSORS) && Files.readString(PROCESSORS).contains("amx_bf16");
-        } catch (IOException e) {
-            throw new UncheckedIOException(e);
-        }
-    }
-
-    /** Probes for CPU support: oneDNN and FBGEMM fail to pack a dtype that the CPU has no instructions for. */
+    /** Probes for CPU support: oneDNN and FBGEMM fail to pack a dtype that they cannot multiply here. */
     private boolean succeeds(String method, int argument) {
         try (TorchArguments arguments = new TorchArguments()) {
             script.run(1, method, arguments.integer(argument));
