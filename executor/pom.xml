@@ -52,7 +52,9 @@
                 <include>org/waggle/executor/contract/Serialized.class</include>
                 <include>org/waggle/executor/Examples.class</include>
                 <include>org/waggle/executor/Golden.class</include>
+                <include>org/waggle/executor/LinearTime.class</include>
                 <include>org/waggle/executor/LocalBatch.class</include>
+                <include>org/waggle/executor/ShortLimit*.class</include>
                 <include>org/waggle/executor/objective/ExamplePairs.class</include>
                 <include>org/waggle/executor/reward/judge/ChatServer*.class</include>
                 <include>org/waggle/executor/reward/Judged.class</include>

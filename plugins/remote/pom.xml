@@ -19,10 +19,23 @@
   </dependencies>
 
   <profiles>
+    <!-- Deactivates the next profile, since a build without tests has no test jar. -->
+    <profile><id>quick</id></profile>
+    <!-- The executor's test fixtures. The profile servers deactivates this one too, and so repeats them. -->
+    <profile>
+      <id>fixtures</id>
+      <activation><activeByDefault>true</activeByDefault></activation>
+      <dependencies>
+        <dependency><groupId>org.waggle</groupId><artifactId>waggle-executor</artifactId><version>${project.version}</version><type>test-jar</type><scope>test</scope></dependency>
+      </dependencies>
+    </profile>
     <!-- Against the real servers: mvn verify -Dwaggle.servers=PYTHON, a Python with mcp and openenv -->
     <profile>
       <id>servers</id>
       <activation><property><name>waggle.servers</name></property></activation>
+      <dependencies>
+        <dependency><groupId>org.waggle</groupId><artifactId>waggle-executor</artifactId><version>${project.version}</version><type>test-jar</type><scope>test</scope></dependency>
+      </dependencies>
       <build>
         <plugins>
           <plugin><groupId>org.apache.maven.plugins</groupId><artifactId>maven-failsafe-plugin</artifactId>

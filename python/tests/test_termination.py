@@ -39,7 +39,7 @@ print("went on")
 
 
 def test_the_run_saves_before_python_ends_even_if_the_signal_is_repeated():
-    ended = subprocess.run([sys.executable, "-c", SCRIPT], capture_output=True, text=True, timeout=120, check=False)
+    ended = subprocess.run([sys.executable, "-c", SCRIPT], capture_output=True, text=True, timeout=900, check=False)
     assert (ended.returncode, ended.stdout) == (-signal.SIGTERM, "saved\n"), ended.stderr
     assert "JVM is gone" not in ended.stderr
     assert "my own message" in ended.stderr

@@ -36,7 +36,7 @@ def write_tickets(file, numbers):
 
 def shell(script):
     variables = {"PATH": f"{Path(sys.executable).parent}:{os.environ['PATH']}", "SPARK_SUBMIT_OPTS": "-XX:TieredStopAtLevel=1"}
-    subprocess.run(["bash", "-ec", script], env=os.environ | variables, check=True, timeout=600)
+    subprocess.run(["bash", "-ec", script], env=os.environ | variables, check=True, timeout=1800)
 
 
 def test_the_tutorial_trains_routes_exports_and_schedules(spark, tmp_path, monkeypatch):

@@ -50,7 +50,7 @@ def test_a_slow_task_is_overtaken_by_a_speculative_copy(spark):
     def attempt(index):
         number = TaskContext.get().attemptNumber()
         if (index, number) == (1, 0):
-            threading.Event().wait(timeout=120)
+            threading.Event().wait(timeout=300)
         return number
 
     assert spark.sparkContext.range(2, numSlices=2).map(attempt).collect()[1] == 1

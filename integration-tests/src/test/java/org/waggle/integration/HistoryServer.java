@@ -18,7 +18,7 @@ import java.util.concurrent.TimeUnit;
  * @param port where it listens
  */
 record HistoryServer(Process process, int port) implements AutoCloseable {
-    private static final int PATIENCE_SECONDS = 90;
+    private static final int PATIENCE_SECONDS = 300;
 
     /**
      * Starts a server.

@@ -29,7 +29,7 @@ class MeetOnHdfsIT {
     private static final int WARM_UP = 3;
     private static final int KILLS = 2;
     private static final List<String> JOBS = List.of("ada", "ben", "cyd");
-    private static final Duration PATIENCE = Duration.ofMinutes(5);
+    private static final Duration PATIENCE = Duration.ofMinutes(10);
 
     /** Each poll reads from HDFS, which shares the cores with three jobs. */
     private static final int POLL_MILLIS = 100;

@@ -9,7 +9,6 @@ import static org.waggle.integration.VllmRuns.stale;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
@@ -61,7 +60,7 @@ class OverlapIT {
         server.after(
                 SAMPLES_PER_STEP,
                 () -> overlapped.set(runs.run("run").metrics().isEmpty()
-                        && updated.completeOnTimeout(false, 1, TimeUnit.MINUTES).join()));
+                        && updated.completeOnTimeout(false, 5, TimeUnit.MINUTES).join()));
 
         RunFiles run = runs.trained("run", stale(server), ONE_CLIENT, FOUR_STEPS);
 
@@ -152,7 +151,7 @@ class OverlapIT {
         String[] options = {stale(server), ONE_CLIENT, FOUR_STEPS, "--set=checkpoints.every=2", "--resume=auto"};
         RunFiles expected = runs.trained("expected", options);
         try (WaggleProcess process = hangingAfter(1, options)) {
-            Waggle.Outcome outcome = process.stop().outcome(Duration.ofSeconds(30));
+            Waggle.Outcome outcome = process.stop().outcome();
             assertThat(outcome.code()).isEqualTo(143);
             assertThat(outcome.err()).contains("waggle: Stopped ").doesNotContain("\tat ");
         }

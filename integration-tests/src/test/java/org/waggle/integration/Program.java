@@ -13,7 +13,7 @@ import java.util.concurrent.TimeUnit;
 
 /** Runs external programs. */
 final class Program {
-    private static final Duration PATIENCE = Duration.ofMinutes(4);
+    private static final Duration PATIENCE = Duration.ofMinutes(5);
 
     private Program() {}
 

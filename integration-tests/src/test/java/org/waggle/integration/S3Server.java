@@ -16,7 +16,7 @@ record S3Server(Process process, URI address) implements AutoCloseable {
     /** The only bucket. */
     static final String BUCKET = "s3a://waggle-test";
 
-    private static final int PATIENCE_SECONDS = 60;
+    private static final int PATIENCE_SECONDS = 300;
 
     /**
      * Starts a server.

@@ -263,11 +263,12 @@ class SeriesIT {
     void aRunWhoseMinutesAreOverEndsWithItsLastCheckpoint() throws Exception {
         arrive(1);
         Faults.plant(folder, "gradient-6", Faults.Kind.PAUSE);
-        try (WaggleProcess process = WaggleProcess.start(folder, command("--set", "scheduled.max-minutes=1"))) {
+        try (WaggleProcess process = WaggleProcess.start(folder, command("--set", "scheduled.max-minutes=60"))) {
             process.await(Faults.paused(folder, "gradient-6")).kill();
         }
         Path metrics = run(1).root().resolve("metrics.jsonl");
-        Files.writeString(metrics, Files.readString(metrics).replaceFirst("\"time/step\":[^,}]*", "\"time/step\":90"));
+        Files.writeString(
+                metrics, Files.readString(metrics).replaceFirst("\"time/step\":[^,}]*", "\"time/step\":5400"));
 
         Waggle.Outcome end = night();
 

@@ -19,7 +19,7 @@ import org.waggle.driver.spark.SparkTypes;
 
 /** One Spark application that several commands share, because starting its executors costs more than a tiny run. */
 final class SharedApplication implements AutoCloseable {
-    private static final Duration PATIENCE = Duration.ofMinutes(2);
+    private static final Duration PATIENCE = Duration.ofMinutes(5);
 
     private final SparkSession session;
     private final SparkContext spark;

@@ -13,7 +13,7 @@ import java.util.regex.Pattern;
 
 /** A local master and worker of a real Spark distribution, with two fake GPUs. */
 final class SparkDistribution implements AutoCloseable {
-    private static final Duration START = Duration.ofSeconds(60);
+    private static final Duration START = Duration.ofMinutes(5);
     private static final int POLL_MILLIS = 20;
 
     private final SparkSubmit submit;

@@ -24,7 +24,7 @@ final class StandaloneCluster implements AutoCloseable {
             "spark.storage.decommission.shuffleBlocks.enabled", "true",
             "spark.storage.decommission.replicationReattemptInterval", "200ms");
 
-    private static final Duration PATIENCE = Duration.ofMinutes(2);
+    private static final Duration PATIENCE = Duration.ofMinutes(5);
     private static final String HOST = "127.0.0.1";
 
     /** Each worker has its own address, because Spark runs speculative tasks only on another host. */

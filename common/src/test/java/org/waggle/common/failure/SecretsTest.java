@@ -41,9 +41,10 @@ class SecretsTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"http://", "a://b:", "headers: {", "headers= ", "password: '", "authorization: ", "."})
-    @Timeout(30)
+    @Timeout(value = 300, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
     void longRepetitiveTextIsRedactedQuickly(String piece) {
-        assertThat(Secrets.redact("http://x" + piece.repeat(100_000) + "\nhttp://x?honey"))
+        // Linear work takes under a second on so long a text, and quadratic work longer than the timeout.
+        assertThat(Secrets.redact("http://x" + piece.repeat(320_000) + "\nhttp://x?honey"))
                 .endsWith("\nhttp://x");
     }
 }

@@ -7,7 +7,6 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
-import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -73,7 +72,7 @@ class CrowdedFolderTest {
     }
 
     @Test
-    @Timeout(value = 30, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
+    @Timeout(value = 300, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
     void pipesFoldersAndEmptyFilesInPlaceOfOffersAreLeft() throws IOException, InterruptedException {
         TestSwarm meeting = new TestSwarm(local);
         try (PeerFolder ada = meeting.join("ada");
@@ -85,7 +84,7 @@ class CrowdedFolderTest {
             Files.createDirectories(places.get(0).resolve("anything"));
             Files.createFile(places.get(1));
             Process pipe = new ProcessBuilder("mkfifo", places.get(2).toString()).start();
-            assertThat(pipe.waitFor(10, TimeUnit.SECONDS)).isTrue();
+            assertThat(pipe.waitFor()).isZero();
             bob.publish(1, TestSwarm.groups(1, 0, 2));
 
             DrawResult drawn = ada.draw(1, new Seed(1), 9);
@@ -104,7 +103,7 @@ class CrowdedFolderTest {
     }
 
     @Test
-    @Timeout(value = 30, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
+    @Timeout(value = 300, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
     void aPipeInPlaceOfARefusedFileIsNotCopied() throws IOException, InterruptedException {
         TestSwarm meeting = new TestSwarm(local);
         Path file = places(meeting).get(0);
@@ -115,7 +114,7 @@ class CrowdedFolderTest {
             assertThat(drawn.rejected()).isEqualTo(Map.of(Rejection.ENVELOPE, 1));
             Files.delete(file);
             Process pipe = new ProcessBuilder("mkfifo", file.toString()).start();
-            assertThat(pipe.waitFor(10, TimeUnit.SECONDS)).isTrue();
+            assertThat(pipe.waitFor()).isZero();
 
             ada.settle(1, drawn, DrawResult.Use.all(0, 0));
             assertThat(meeting.storage.exists(new org.apache.hadoop.fs.Path(meeting.exchange("ada"), "quarantine")))

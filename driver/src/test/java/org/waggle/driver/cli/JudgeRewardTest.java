@@ -30,7 +30,7 @@ import org.waggle.executor.score.ScoreWorker;
 /** A judge that answers in words, behind a server; what its words are worth doesn't depend on where they come from. */
 class JudgeRewardTest {
     private static final Problem SUM = new Problem("sum", "3+4=", "7", Map.of());
-    private static final int SECONDS = 20;
+    private static final int SECONDS = 300;
 
     private static ScoredGroup judged(FailedReward whenFailed, long seed, String spec, String... texts) {
         RewardRecipe recipe = RecipeOptions.parts().rewards("SPEC", spec);

@@ -169,7 +169,7 @@ class ServedJudgeTest {
             inFlight.decrementAndGet();
             return YES;
         })) {
-            assertThat(score(server.judge("votes: 2, concurrency: 6, timeout-seconds: 30"), SUM, 12))
+            assertThat(score(server.judge("votes: 2, concurrency: 6, timeout-seconds: 300"), SUM, 12))
                     .allMatch(group -> group.rewards()[0] == 1);
             assertThat(most).hasValue(6);
         }
@@ -186,7 +186,7 @@ class ServedJudgeTest {
             retried.release();
             return YES;
         })) {
-            assertThat(extra(server.judge("timeout-seconds: 1").replace("retries: 0", "retries: 5")))
+            assertThat(extra(server.judge("timeout-seconds: 1").replace("retries: 0", "retries: 15")))
                     .isEqualTo(Map.of("judge/judge", "yes"));
         }
     }

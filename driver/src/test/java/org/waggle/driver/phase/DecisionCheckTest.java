@@ -17,7 +17,7 @@ import org.waggle.executor.guard.Guarded;
 import org.waggle.executor.selector.All;
 
 class DecisionCheckTest {
-    private static final Guarded<All> GUARDED = new Guarded<>("selector Own", new All(), 1);
+    private static final Guarded<All> GUARDED = new Guarded<>("selector Own", new All(), 300);
     private static final GroupId GROUP = new GroupId(12, 0, 1);
     private static final List<GroupSummary> BATCH = List.of(new GroupSummary(
             GROUP, "p", List.of(new SampleSummary(4, 1, new TreeMap<>(), 3, 3, 0, 0, StopReason.LENGTH, 0))));

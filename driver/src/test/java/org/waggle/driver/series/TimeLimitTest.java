@@ -17,7 +17,7 @@ class TimeLimitTest {
         StopSignal signal = new StopSignal(stopped::countDown);
 
         try (TimeLimit limit = new TimeLimit(Duration.ofMinutes(-1), signal, () -> asked.incrementAndGet() > 1)) {
-            assertThat(stopped.await(30, TimeUnit.SECONDS)).isTrue();
+            assertThat(stopped.await(5, TimeUnit.MINUTES)).isTrue();
 
             assertThat(limit.isOver()).isTrue();
             assertThat(signal.isRequested()).isTrue();

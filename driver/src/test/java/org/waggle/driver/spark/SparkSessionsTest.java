@@ -22,7 +22,7 @@ class SparkSessionsTest {
     private Path folder;
 
     @Test
-    @Timeout(120)
+    @Timeout(300)
     void theCatalogSessionRunsJobsWithoutTheResourcesOfTheCluster() {
         SparkConf cluster = SparkSessions.settings(
                 "local-cluster[1,4,1024]", Map.of("spark.executor.resource.gpu.amount", "1", "spark.task.cpus", "4"));

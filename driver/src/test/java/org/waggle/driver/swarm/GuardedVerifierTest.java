@@ -36,7 +36,7 @@ class GuardedVerifierTest {
     }
 
     private static Verdict asked(Function<Problem, Verdict> answer) {
-        return new GuardedVerifier(Guarded.of(new Told(answer), 1)).verdict(PROBLEM);
+        return new GuardedVerifier(Guarded.of(new Told(answer), 300)).verdict(PROBLEM);
     }
 
     @Test

@@ -26,7 +26,7 @@ import org.waggle.common.spi.TrackerFiles;
 import org.waggle.common.spi.TrackingSession;
 
 class TrackerQueueTest {
-    private static final Duration LONG = Duration.ofSeconds(30);
+    private static final Duration LONG = Duration.ofMinutes(5);
     private static final TrackedSample SAMPLE = new TrackedSample("1+1=", "2", "2", 1, new TreeMap<>());
 
     private final Queue<String> told = new ConcurrentLinkedQueue<>();

@@ -7,17 +7,25 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
+import java.util.function.LongSupplier;
 import org.waggle.common.failure.FailureKind;
 import org.waggle.common.failure.RunException;
 
 /**
  * Times concurrent lanes, each on its own thread. After one warm-up round, it runs at least two rounds and for at least
  * a second, and reports the fastest.
+ *
+ * @param clock returns a time in nanoseconds
  */
-public record LaneTimer(int lanes) {
+public record LaneTimer(int lanes, LongSupplier clock) {
     private static final int MIN_ROUNDS = 2;
     private static final double MIN_SECONDS = 1;
     private static final double NANOS = 1e9;
+
+    /** Creates a timer that measures wall time. */
+    public LaneTimer(int lanes) {
+        this(lanes, System::nanoTime);
+    }
 
     /** Returns the seconds of the fastest round, in which each lane runs the work once. */
     public double seconds(Runnable work) {
@@ -38,8 +46,8 @@ public record LaneTimer(int lanes) {
         }
     }
 
-    private static double round(ExecutorService threads, List<Callable<Object>> all) {
-        long start = System.nanoTime();
+    private double round(ExecutorService threads, List<Callable<Object>> all) {
+        long start = clock.getAsLong();
         try {
             for (Future<Object> lane : threads.invokeAll(all)) {
                 lane.get();
@@ -53,6 +61,6 @@ public record LaneTimer(int lanes) {
             Thread.currentThread().interrupt();
             throw new RunException(FailureKind.INTERNAL, "Cannot measure: interrupted", e);
         }
-        return (System.nanoTime() - start) / NANOS;
+        return (clock.getAsLong() - start) / NANOS;
     }
 }

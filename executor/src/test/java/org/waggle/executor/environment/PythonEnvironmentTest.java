@@ -31,6 +31,7 @@ import org.waggle.common.spi.Environment;
 import org.waggle.common.spi.Episode;
 import org.waggle.common.spi.Reward;
 import org.waggle.executor.Examples;
+import org.waggle.executor.ShortLimit;
 import org.waggle.executor.episode.EnvironmentReward;
 import org.waggle.executor.guard.Background;
 import org.waggle.executor.python.PythonCode;
@@ -166,7 +167,7 @@ class PythonEnvironmentTest {
 
         List<String> draws = episodes.stream()
                 .map(episode -> CompletableFuture.supplyAsync(
-                        () -> run(episode, "[(randrange(10**9), barrier.wait(20))[0] for _ in range(3)]"), pool))
+                        () -> run(episode, "[(randrange(10**9), barrier.wait(300))[0] for _ in range(3)]"), pool))
                 .toList()
                 .stream()
                 .map(CompletableFuture::join)
@@ -182,15 +183,18 @@ class PythonEnvironmentTest {
     }
 
     @Test
-    void aHangingCallShowsWhereItHangsAndFailsOnlyItsEpisode() throws IOException {
-        Environment environment = counter(true, 1);
-        Episode other = environment.open(PROBLEM, GROUP, 0);
-        String process = run(other, "os.getpid()");
+    void aHangingCallShowsWhereItHangsAndFailsOnlyItsEpisode() throws Exception {
+        ShortLimit.test(seconds -> {
+            Environment environment = counter(true, seconds);
+            Episode other = environment.open(PROBLEM, GROUP, 0);
+            String process = run(other, "os.getpid()");
 
-        assertThatThrownBy(() -> run(environment.open(PROBLEM, GROUP, 1), "time.sleep(600)"))
-                .hasMessageContaining("mine.py failed: the call of run took longer than 1 s (timeout-seconds)")
-                .hasMessageContaining("in run\n    return eval(code)");
-        assertThat(run(other, "os.getpid()")).isEqualTo(process);
+            assertThatThrownBy(() -> run(environment.open(PROBLEM, GROUP, 1), "time.sleep(600)"))
+                    .hasMessageContaining(
+                            "mine.py failed: the call of run took longer than %d s (timeout-seconds)", seconds)
+                    .hasMessageContaining("in run\n    return eval(code)");
+            assertThat(run(other, "os.getpid()")).isEqualTo(process);
+        });
     }
 
     @Test

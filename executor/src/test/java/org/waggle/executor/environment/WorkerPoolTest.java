@@ -28,6 +28,7 @@ import org.waggle.common.data.ToolCall;
 import org.waggle.common.spi.Environment;
 import org.waggle.common.spi.Episode;
 import org.waggle.executor.Examples;
+import org.waggle.executor.ShortLimit;
 import org.waggle.executor.guard.Background;
 import org.waggle.executor.python.PythonCode;
 import org.waggle.executor.python.WorkerMessages;
@@ -165,12 +166,15 @@ class WorkerPoolTest {
     }
 
     @Test
-    void episodesThatShareAWorkerTakeTurnsAndWaitingIsNotTimed() throws IOException {
-        List<Episode> episodes = opened(tools(program(TOOLS), 1, 2, "python"), 5);
+    void episodesThatShareAWorkerTakeTurnsAndWaitingIsNotTimed() throws Exception {
+        ShortLimit.test(seconds -> {
+            List<Episode> episodes = opened(tools(program(TOOLS), 1, seconds, "python"), 5);
 
-        List<String> printed = together(5, i -> python(episodes.get(i), "time.sleep(0.5); print(%d)".formatted(i)));
+            List<String> printed =
+                    together(5, i -> python(episodes.get(i), "time.sleep(%d / 3); print(%d)".formatted(seconds, i)));
 
-        assertThat(printed).containsExactly("0\n", "1\n", "2\n", "3\n", "4\n");
+            assertThat(printed).containsExactly("0\n", "1\n", "2\n", "3\n", "4\n");
+        });
     }
 
     @Test
@@ -202,20 +206,22 @@ class WorkerPoolTest {
     }
 
     @Test
-    void aForkedWorkerSurvivesATimeoutAndIsReplacedAfterACrash() throws IOException {
-        Environment environment = tools(program(TOOLS), 2, 2, "python");
-        List<Episode> episodes = opened(environment, 6);
-        String process = python(episodes.get(1), "print(os.getpid())");
+    void aForkedWorkerSurvivesATimeoutAndIsReplacedAfterACrash() throws Exception {
+        ShortLimit.test(seconds -> {
+            Environment environment = tools(program(TOOLS), 2, seconds, "python");
+            List<Episode> episodes = opened(environment, 6);
+            String process = python(episodes.get(1), "print(os.getpid())");
 
-        assertThatThrownBy(() -> python(episodes.get(1), "time.sleep(600)"))
-                .hasMessageContaining(
-                        "took longer than 2 s (timeout-seconds)\nTraceback (most recent call last):\n"
-                                + "  File \"%s\", line 17, in python",
-                        folder.resolve("mine.py"));
-        assertThat(python(episodes.get(3), "print(os.getpid())")).isEqualTo(process);
-        assertThatThrownBy(() -> python(episodes.get(3), "os._exit(9)"))
-                .hasMessageEndingWith("its process ended with exit code 9 during the call of python");
-        assertThat(python(episodes.get(5), "print(1)")).isEqualTo("1\n");
+            assertThatThrownBy(() -> python(episodes.get(1), "time.sleep(600)"))
+                    .hasMessageContaining(
+                            "took longer than %d s (timeout-seconds)\nTraceback (most recent call last):\n"
+                                    + "  File \"%s\", line 17, in python",
+                            seconds, folder.resolve("mine.py"));
+            assertThat(python(episodes.get(3), "print(os.getpid())")).isEqualTo(process);
+            assertThatThrownBy(() -> python(episodes.get(3), "os._exit(9)"))
+                    .hasMessageEndingWith("its process ended with exit code 9 during the call of python");
+            assertThat(python(episodes.get(5), "print(1)")).isEqualTo("1\n");
+        });
     }
 
     @Test

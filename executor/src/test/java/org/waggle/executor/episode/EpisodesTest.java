@@ -40,6 +40,7 @@ import org.waggle.common.spi.Episode;
 import org.waggle.common.spi.ToolEpisode;
 import org.waggle.common.storage.Storage;
 import org.waggle.executor.Examples;
+import org.waggle.executor.ShortLimit;
 import org.waggle.executor.advantage.GeneralizedAdvantage;
 import org.waggle.executor.composer.WeightedSum;
 import org.waggle.executor.guard.Guarded;
@@ -70,6 +71,7 @@ class EpisodesTest {
 
     private EpisodeRecipe limits = new EpisodeRecipe(10, 0, 256, 2048);
     private int maxTokens = 250;
+    private int timeoutSeconds = 300;
 
     private record BySample(IntFunction<Episode> episodes) implements Environment {
         @Override
@@ -107,9 +109,9 @@ class EpisodesTest {
     }
 
     private Group sample(int samples, IntFunction<Episode> episodes, List<int[]> turns) {
-        Guarded<Environment> environment = new Guarded<>("environment Test", new BySample(episodes), 2);
+        Guarded<Environment> environment = new Guarded<>("environment Test", new BySample(episodes), timeoutSeconds);
         RolloutWorker worker = new RolloutWorker(
-                Guarded.of(new Addition(0, 9, 9, "{a}+{b}=", 10, 0), 10),
+                Guarded.of(new Addition(0, 9, 9, "{a}+{b}=", 10, 0), 300),
                 Split.TRAIN,
                 new Episodes(environment, limits, new SamplingSettings(1, 0, 1, 0, maxTokens), 4),
                 new Seed(1),
@@ -141,8 +143,8 @@ class EpisodesTest {
 
     private static ScoredGroup scored(Group group, FailedReward whenFailed) {
         ChannelWorker channels = new ChannelWorker(
-                new TreeMap<>(Map.of("game", new EnvironmentReward(""))), 10, whenFailed, Examples.CONTEXT);
-        return new ScoreWorker(channels, new Guarded<>("composer", new WeightedSum(Map.of("game", 0.5)), 10))
+                new TreeMap<>(Map.of("game", new EnvironmentReward(""))), 300, whenFailed, Examples.CONTEXT);
+        return new ScoreWorker(channels, new Guarded<>("composer", new WeightedSum(Map.of("game", 0.5)), 300))
                 .score(group);
     }
 
@@ -269,23 +271,26 @@ class EpisodesTest {
     }
 
     @Test
-    void crashedAndHangingEpisodesAreNamedAndDroppable() {
-        IntFunction<Episode> episodes = sample -> switch (sample) {
-            case 0 -> throw new IllegalStateException("no game");
-            case 2 ->
-                tool(() -> {
-                    new CountDownLatch(1).await();
-                    return "";
-                });
-            default -> tool(() -> "2");
-        };
-        Group group = sample(4, episodes, encoded(CALL + END, END));
-        assertThatThrownBy(() -> scored(group, FailedReward.STOP))
-                .hasMessageMatching("Cannot continue: environment Test threw .*no game \\(problem .+, sample 0\\)");
-        ScoredGroup scored = scored(group, FailedReward.DROP);
-        assertThat(scored.places()).containsExactly(1, 3);
-        assertThat(scored.group().completions().get(2).extra().get(ScoredGroup.FAILURE))
-                .contains("environment Test timed out after 2 s", "sample 2");
+    void crashedAndHangingEpisodesAreNamedAndDroppable() throws Exception {
+        ShortLimit.test(seconds -> {
+            IntFunction<Episode> episodes = sample -> switch (sample) {
+                case 0 -> throw new IllegalStateException("no game");
+                case 2 ->
+                    tool(() -> {
+                        new CountDownLatch(1).await();
+                        return "";
+                    });
+                default -> tool(() -> "2");
+            };
+            timeoutSeconds = seconds;
+            Group group = sample(4, episodes, encoded(CALL + END, END));
+            assertThatThrownBy(() -> scored(group, FailedReward.STOP))
+                    .hasMessageMatching("Cannot continue: environment Test threw .*no game \\(problem .+, sample 0\\)");
+            ScoredGroup scored = scored(group, FailedReward.DROP);
+            assertThat(scored.places()).as("scored within %d s", seconds).containsExactly(1, 3);
+            assertThat(scored.group().completions().get(2).extra().get(ScoredGroup.FAILURE))
+                    .contains("environment Test timed out after %d s".formatted(seconds), "sample 2");
+        });
     }
 
     @Test

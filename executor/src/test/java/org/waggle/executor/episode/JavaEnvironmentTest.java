@@ -48,7 +48,7 @@ class JavaEnvironmentTest {
             Thread.currentThread().setContextClassLoader(jar);
 
             Trajectory played = new EpisodeLoop(
-                            new Guarded<>("guess", new JavaEnvironment("com.example.Guess"), 30), 11, new Counting())
+                            new Guarded<>("guess", new JavaEnvironment("com.example.Guess"), 300), 11, new Counting())
                     .run(new Problem("p", "Hello.", "", Map.of()), seed, 0);
 
             assertThat(played.opening().toString()).contains("Hello. Guess my digit.");

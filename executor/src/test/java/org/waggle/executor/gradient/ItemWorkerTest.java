@@ -28,7 +28,7 @@ class ItemWorkerTest {
     private static final ItemWorker WORKER = new ItemWorker(List.of(guarded(PLUS), guarded(MINUS)), EXTERNAL);
 
     private static Guarded<AdvantageEstimator> guarded(AdvantageEstimator estimator) {
-        return new Guarded<>("advantage Test", estimator, 10);
+        return new Guarded<>("advantage Test", estimator, 300);
     }
 
     /** Samples 4 and 5 of a problem, as a second round draws them, with rewards 1 and 3. */

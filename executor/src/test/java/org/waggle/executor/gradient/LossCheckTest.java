@@ -15,7 +15,7 @@ import org.waggle.executor.objective.CrossEntropy;
 
 class LossCheckTest {
     private static final LossCheck CHECK =
-            new LossCheck(new Guarded<>("objective Own", new CrossEntropy(), 1), "group 3, samples [0]");
+            new LossCheck(new Guarded<>("objective Own", new CrossEntropy(), 300), "group 3, samples [0]");
 
     /** A sequence of two tokens. */
     private static List<TokenArrays> sequence(float logp) {

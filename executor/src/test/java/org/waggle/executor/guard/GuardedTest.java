@@ -11,6 +11,7 @@ import org.junit.jupiter.api.Test;
 import org.waggle.common.failure.FailureKind;
 import org.waggle.common.failure.RunException;
 import org.waggle.common.spi.Component;
+import org.waggle.executor.ShortLimit;
 
 class GuardedTest {
     private static final Guarded<Component> GUARDED = withTimeout(60);
@@ -85,25 +86,32 @@ class GuardedTest {
     }
 
     @Test
-    void theLimitIsThatOfASingleAnswer() {
-        CountDownLatch never = new CountDownLatch(1);
-        // Together the calls exceed the limit, while each is far below it.
-        List<Boolean> answers = withTimeout(3)
-                .callEach(Collections.nCopies(32, 1), thing -> "problem " + thing, (it, thing) -> awaited(never, 100));
-        assertThat(answers).hasSize(32).containsOnly(false);
+    void theLimitIsThatOfASingleAnswer() throws Exception {
+        ShortLimit.test(seconds -> {
+            CountDownLatch never = new CountDownLatch(1);
+            // Together the calls exceed the limit, while each is far below it.
+            List<Boolean> answers = withTimeout(seconds)
+                    .callEach(
+                            Collections.nCopies(32, 1),
+                            thing -> "problem " + thing,
+                            (it, thing) -> awaited(never, 1000 * seconds / 30));
+            assertThat(answers).hasSize(32).containsOnly(false);
+        });
     }
 
     @Test
-    void ofManyQuestionsTheOneThatHangsIsNamed() {
-        CountDownLatch never = new CountDownLatch(1);
-        assertBlamed(
-                () -> withTimeout(1)
-                        .callEach(
-                                List.of(1, 2, 3),
-                                thing -> "problem " + thing,
-                                (it, thing) -> thing == 2 && awaited(never, Integer.MAX_VALUE)),
-                "Cannot continue: composer Sum of phase rl timed out after 1 s"
-                        + " (engine.component-timeout-seconds; problem 2)");
+    void ofManyQuestionsTheOneThatHangsIsNamed() throws Exception {
+        ShortLimit.test(seconds -> {
+            CountDownLatch never = new CountDownLatch(1);
+            assertBlamed(
+                    () -> withTimeout(seconds)
+                            .callEach(
+                                    List.of(1, 2, 3),
+                                    thing -> "problem " + thing,
+                                    (it, thing) -> thing == 2 && awaited(never, Integer.MAX_VALUE)),
+                    "Cannot continue: composer Sum of phase rl timed out after " + seconds + " s"
+                            + " (engine.component-timeout-seconds; problem 2)");
+        });
     }
 
     private static boolean awaited(CountDownLatch latch, int millis) {

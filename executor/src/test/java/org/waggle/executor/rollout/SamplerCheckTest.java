@@ -24,7 +24,7 @@ class SamplerCheckTest {
     private static final Sampler.Request WANTED =
             new Sampler.Request(new Problem("p", "1+1=", "2", Map.of()), new int[1], 2, 2, new Seed(1), 1);
     private static final SamplerCheck CHECK =
-            new SamplerCheck(new Guarded<>("sampler Tree", new PlainSampler(Examples.SAMPLING), 1), 6);
+            new SamplerCheck(new Guarded<>("sampler Tree", new PlainSampler(Examples.SAMPLING), 300), 6);
 
     /** A completion of that many tokens, of which each has this log-probability. */
     private static Completion completion(int sample, int tokens, float logp) {

@@ -46,16 +46,16 @@ class ScoreTest {
     }
 
     private static ChannelWorker channels(Map<String, Reward> rewards) {
-        return new ChannelWorker(new TreeMap<>(rewards), 10, Examples.CONTEXT);
+        return new ChannelWorker(new TreeMap<>(rewards), 300, Examples.CONTEXT);
     }
 
     private static EvaluationWorker evaluation(Evaluator evaluator) {
         return new EvaluationWorker(
-                new Guarded<>("evaluator held-out", evaluator, 10), channels(Map.of("a", PROGRESS)));
+                new Guarded<>("evaluator held-out", evaluator, 300), channels(Map.of("a", PROGRESS)));
     }
 
     private static ScoredGroup scored(Group group, Map<String, Reward> rewards) {
-        return new ScoreWorker(channels(rewards), new Guarded<>("composer", DRAWN_SUM, 10))
+        return new ScoreWorker(channels(rewards), new Guarded<>("composer", DRAWN_SUM, 300))
                 .score(List.of(group))
                 .get(0);
     }

@@ -9,7 +9,6 @@ import java.util.function.UnaryOperator;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -19,6 +18,7 @@ import org.waggle.common.data.Seed;
 import org.waggle.common.data.ToolCall;
 import org.waggle.common.episode.Chats;
 import org.waggle.common.storage.Json;
+import org.waggle.executor.LinearTime;
 
 class TurnParserTest {
     private static final CallSyntax TAGGED = TaggedJson.ONE_CALL;
@@ -238,12 +238,14 @@ class TurnParserTest {
     }
 
     @Test
-    @Timeout(30)
     void repeatedMarkersTakeLinearTime() {
         for (String piece : PIECES) {
-            String text = "<function_calls>f(a=" + piece.repeat(200_000 / piece.length());
-            CallSyntax.all()
-                    .forEach(syntax -> assertThat(parse(syntax, text).text()).startsWith("<function_calls>"));
+            LinearTime.assertUpTo(200_000, length -> {
+                String text = "<function_calls>f(a=" + piece.repeat(length / piece.length());
+                CallSyntax.all()
+                        .forEach(
+                                syntax -> assertThat(parse(syntax, text).text()).startsWith("<function_calls>"));
+            });
         }
     }
 }

@@ -2,12 +2,11 @@ package org.waggle.sql;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import java.time.Duration;
 import java.util.List;
-import org.junit.jupiter.api.Assertions;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
+import org.waggle.executor.LinearTime;
 
 class FinalQueryTest {
     private static final List<String> QUERIES = List.of(
@@ -137,8 +136,9 @@ class FinalQueryTest {
                 "`"
             })
     void degenerateRepetitionsTakeLinearTime(String piece) {
-        String text = "SELECT 1 " + piece.repeat(50_000);
-
-        assertThat(text).contains(Assertions.assertTimeout(Duration.ofSeconds(5), () -> FinalQuery.of(text)));
+        LinearTime.assertUpTo(50_000, repetitions -> {
+            String text = "SELECT 1 " + piece.repeat(repetitions);
+            assertThat(text).contains(FinalQuery.of(text));
+        });
     }
 }

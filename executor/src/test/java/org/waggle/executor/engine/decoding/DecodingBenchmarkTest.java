@@ -3,26 +3,41 @@ package org.waggle.executor.engine.decoding;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import ai.djl.pytorch.engine.PtNDManager;
+import ai.djl.pytorch.jni.IValue;
+import java.util.PrimitiveIterator;
 import java.util.concurrent.BrokenBarrierException;
 import java.util.concurrent.CyclicBarrier;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.stream.LongStream;
 import org.junit.jupiter.api.Test;
 import org.waggle.common.failure.RunException;
 import org.waggle.executor.engine.LaneTimer;
+import org.waggle.executor.engine.runtime.TorchArguments;
 import org.waggle.executor.engine.tuned.TestPolicies;
 import org.waggle.executor.tokenizer.Tokenizer;
 
 /** What {@code waggle bench} measures with. */
 class DecodingBenchmarkTest {
+    /** Returns a timer whose rounds take the given milliseconds, the warm-up first. */
+    private static LaneTimer timer(int lanes, long... millis) {
+        PrimitiveIterator.OfLong readings = LongStream.of(millis)
+                .flatMap(round -> LongStream.of(0, TimeUnit.MILLISECONDS.toNanos(round)))
+                .iterator();
+        return new LaneTimer(lanes, readings::nextLong);
+    }
+
     @Test
-    void lanesDecodeSideBySideAndNoFasterThanTheirProducts() {
+    void throughputCountsTheTokensOfAllLanes() {
         try (GeneratingPolicy policy = TestPolicies.golden();
                 Tokenizer tokenizer = TestPolicies.goldenTokenizer()) {
-            LaneTimer lanes = new LaneTimer(2);
-            double reached = new DecodingBenchmark(4, 5, 6).speed(policy, tokenizer, lanes);
-            assertThat(reached).isPositive().isLessThan(new EngineBench(policy, lanes).products(4, 4));
+            assertThat(new DecodingBenchmark(4, 5, 6).speed(policy, tokenizer, timer(2, 0, 500, 500)))
+                    .isEqualTo(2 * 4 * 6 / 0.5);
+            // Three rounds for each memory layout, of which the faster one counts.
+            assertThat(new EngineBench(policy, timer(2, 0, 1000, 1000, 0, 500, 500)).products(4, 4))
+                    .isEqualTo(2 * 4 / 0.5);
         }
     }
 
@@ -40,11 +55,16 @@ class DecodingBenchmarkTest {
     }
 
     @Test
-    void rowsOfTheHeadCostTimeAsWell() {
-        try (GeneratingPolicy policy = TestPolicies.golden()) {
-            EngineBench bench = new EngineBench(policy, new LaneTimer(1));
-            assertThat(bench.products(EngineBench.Order.PLAIN, 64, 1))
-                    .isGreaterThan(bench.products(EngineBench.Order.PLAIN, 64, 4096));
+    void onlyTheScoredRowsGoThroughTheHead() {
+        try (GeneratingPolicy policy = TestPolicies.golden();
+                PtNDManager scope = policy.scope();
+                IValue weights = policy.decodingModel().withoutCopies();
+                IValue matrices = policy.decoding().matrices(weights);
+                TorchArguments arguments = new TorchArguments();
+                IValue logits = policy.decodedValue(
+                        "products", arguments.shared(matrices).integer(64).integer(3))) {
+            assertThat(logits.toTensor(scope).getShape().getShape())
+                    .containsExactly(3, policy.tensors().lmHead().getShape().get(0));
         }
     }
 
@@ -52,18 +72,17 @@ class DecodingBenchmarkTest {
     void allLanesOfARoundWorkAtOnce() {
         AtomicInteger calls = new AtomicInteger();
         CyclicBarrier together = new CyclicBarrier(3);
-        double seconds = new LaneTimer(3).seconds(() -> {
+        double seconds = timer(3, 125, 500, 250, 375).seconds(() -> {
             calls.incrementAndGet();
             try {
-                together.await(10, TimeUnit.SECONDS);
+                together.await(5, TimeUnit.MINUTES);
             } catch (InterruptedException | BrokenBarrierException | TimeoutException e) {
                 throw new IllegalStateException("alone", e);
             }
         });
-        assertThat(seconds).isLessThan(1);
-        assertThat(calls.get())
-                .isGreaterThanOrEqualTo(9)
-                .satisfies(count -> assertThat(count % 3).isZero());
+        // The warm-up does not count, and the third round after it completes the second.
+        assertThat(seconds).isEqualTo(0.25);
+        assertThat(calls).hasValue(4 * 3);
     }
 
     @Test

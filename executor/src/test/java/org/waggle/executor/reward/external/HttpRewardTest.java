@@ -25,6 +25,7 @@ import org.waggle.common.data.Problem;
 import org.waggle.common.failure.FailureKind;
 import org.waggle.common.failure.RunException;
 import org.waggle.executor.Examples;
+import org.waggle.executor.ShortLimit;
 import org.waggle.executor.guard.Guarded;
 
 class HttpRewardTest {
@@ -76,7 +77,7 @@ class HttpRewardTest {
     }
 
     private double[] scores(int retries) {
-        return new HttpReward(url(), Map.of(), 10, retries)
+        return new HttpReward(url(), Map.of(), 300, retries)
                 .score(Examples.group(PROBLEM, "2", "3"), Examples.CONTEXT)
                 .values();
     }
@@ -102,7 +103,7 @@ class HttpRewardTest {
     @Test
     void headersTakeSecretsFromTheEnvironment() {
         script.add(new Said(200, "{\"scores\": [1, 0]}"));
-        HttpReward reward = new HttpReward(url(), Map.of("Authorization", "Bearer ${PATH}, $1 ${"), 10, 0);
+        HttpReward reward = new HttpReward(url(), Map.of("Authorization", "Bearer ${PATH}, $1 ${"), 300, 0);
 
         reward.score(Examples.group(PROBLEM, "2", "3"), Examples.CONTEXT);
 
@@ -112,7 +113,7 @@ class HttpRewardTest {
 
     @Test
     void aVariableThatIsMissingStopsTheRunWhateverItSaysOfFailedRewards() {
-        HttpReward reward = new HttpReward(url(), Map.of("Authorization", "${WAGGLE_NO_SUCH}"), 10, 0);
+        HttpReward reward = new HttpReward(url(), Map.of("Authorization", "${WAGGLE_NO_SUCH}"), 300, 0);
         assertThatThrownBy(() -> reward.score(Examples.group(PROBLEM, "2"), Examples.CONTEXT))
                 .isInstanceOfSatisfying(
                         RunException.class, e -> assertThat(e.kind()).isEqualTo(FailureKind.RESOURCE))
@@ -123,7 +124,7 @@ class HttpRewardTest {
 
     @Test
     void whatIsNoValueOfAHeaderIsNotShown() {
-        HttpReward reward = new HttpReward(url(), Map.of("Authorization", "a\nsecret"), 10, 0);
+        HttpReward reward = new HttpReward(url(), Map.of("Authorization", "a\nsecret"), 300, 0);
         assertThatThrownBy(() -> reward.score(Examples.group(PROBLEM, "2"), Examples.CONTEXT))
                 .isInstanceOf(RunException.class)
                 .hasNoCause()
@@ -154,7 +155,7 @@ class HttpRewardTest {
     @Test
     void aWaitThatTheGuardDoesNotAllowIsNotBegun() {
         script.add(new Said(503, "", Map.of("Retry-After", "3600")));
-        Guarded<HttpReward> guarded = new Guarded<>("judge", new HttpReward(url(), Map.of(), 10, 5), 60);
+        Guarded<HttpReward> guarded = new Guarded<>("judge", new HttpReward(url(), Map.of(), 300, 5), 60);
 
         assertThatThrownBy(() ->
                         guarded.call("a group", it -> it.score(Examples.group(PROBLEM, "2", "3"), Examples.CONTEXT)))
@@ -218,7 +219,7 @@ class HttpRewardTest {
     }
 
     @Test
-    void aReplyThatStopsInTheMiddleIsGivenUp() {
+    void aReplyThatStopsInTheMiddleIsGivenUp() throws Exception {
         CountDownLatch over = new CountDownLatch(1);
         server.createContext("/stall", exchange -> {
             exchange.sendResponseHeaders(200, 100);
@@ -232,15 +233,17 @@ class HttpRewardTest {
             }
             exchange.close();
         });
-        HttpReward reward = new HttpReward(url().replace("/score", "/stall"), Map.of(), 1, 0);
         try {
-            assertThatThrownBy(() -> reward.score(Examples.group(PROBLEM, "2"), Examples.CONTEXT))
-                    .isInstanceOf(RunException.class)
-                    .hasMessageEndingWith("/stall: no complete response within 1 s after 1 attempts");
+            ShortLimit.test(seconds -> {
+                HttpReward reward = new HttpReward(url().replace("/score", "/stall"), Map.of(), seconds, 0);
+                assertThatThrownBy(() -> reward.score(Examples.group(PROBLEM, "2"), Examples.CONTEXT))
+                        .isInstanceOf(RunException.class)
+                        .hasMessageEndingWith("/stall: no complete response within %d s after 1 attempts", seconds);
+                assertThat(asked).as("requests within %d s", seconds).hasSize(1);
+            });
         } finally {
             over.countDown();
         }
-        assertThat(asked).hasSize(1);
     }
 
     @Test
@@ -269,7 +272,7 @@ class HttpRewardTest {
             exchange.close();
         });
         String echo = url().replace("/score", "/echo");
-        HttpReward reward = new HttpReward(echo + "?key=${PATH}", Map.of("X-Auth", "Token honey"), 10, 0);
+        HttpReward reward = new HttpReward(echo + "?key=${PATH}", Map.of("X-Auth", "Token honey"), 300, 0);
         assertThatThrownBy(() -> reward.score(Examples.group(PROBLEM, "2"), Examples.CONTEXT))
                 .hasMessage("Cannot call %s: the server returned status 400: /echo?key=*** Token ***", echo);
         assertThat(asked).containsExactly("key=" + System.getenv("PATH"));

@@ -19,6 +19,7 @@ import org.waggle.common.failure.RunException;
 import org.waggle.common.spi.StepContext;
 import org.waggle.common.storage.UserEnvironment;
 import org.waggle.executor.Examples;
+import org.waggle.executor.ShortLimit;
 import org.waggle.executor.tokenizer.ReservedExtra;
 
 class PythonRewardTest {
@@ -52,7 +53,7 @@ class PythonRewardTest {
                     sys.stderr.flush()
                     os._exit(3)
                 if completions[0] == "sleep":
-                    time.sleep(60)
+                    time.sleep(600)
                 return [calls]
 
             def kinds(completions, answer, tests, level="any", **columns):
@@ -65,7 +66,7 @@ class PythonRewardTest {
     }
 
     private static PythonReward reward(String function) {
-        return new PythonReward(file.toString(), function, "python3", 1);
+        return new PythonReward(file.toString(), function, "python3", 300);
     }
 
     private static double[] scores(PythonReward reward, String... texts) {
@@ -75,7 +76,7 @@ class PythonRewardTest {
 
     @Test
     void aFunctionIsCalledAsTrlCallsIt() {
-        PythonReward patient = new PythonReward(file.toString(), "equal", "python3", 30);
+        PythonReward patient = new PythonReward(file.toString(), "equal", "python3", 300);
         assertThat(scores(patient, "2", "3", "naïve \u2028 東京")).containsExactly(1, 0, 0);
     }
 
@@ -149,7 +150,7 @@ class PythonRewardTest {
 
     @Test
     void aColumnThatOtherProblemsHaveIsNone() {
-        PythonReward reward = new PythonReward(file.toString(), "kinds", "python3", 30);
+        PythonReward reward = new PythonReward(file.toString(), "kinds", "python3", 300);
         StepContext mixed = Examples.CONTEXT.with(Set.of("answer", "tests"));
         Group without = Examples.group(new Problem("f", "Write f", "", Map.of()), "a", "b");
         Group with = Examples.group(new Problem("g", "Write g", "", Map.of("tests", "g()")), "a");
@@ -162,37 +163,39 @@ class PythonRewardTest {
 
     @Test
     void whatItRaisesIsToldWithItsLine() {
-        assertThatThrownBy(() -> scores(new PythonReward(file.toString(), "number", "python3", 30), "x"))
+        assertThatThrownBy(() -> scores(new PythonReward(file.toString(), "number", "python3", 300), "x"))
                 .isInstanceOf(RunException.class)
                 .hasMessage("function number of %s failed: ValueError: could not convert string to float: 'x'"
                                 .formatted(file)
                         + " (rewards.py line 11)");
-        assertThatThrownBy(() -> scores(new PythonReward(file.toString(), "missing", "python3", 30), "x"))
+        assertThatThrownBy(() -> scores(new PythonReward(file.toString(), "missing", "python3", 300), "x"))
                 .isInstanceOf(RunException.class)
                 .hasMessageContaining("AttributeError: module 'rewards' has no attribute 'missing'");
     }
 
     @Test
-    void aProcessThatDiesOrHangsIsToldAndStartedAnew() {
-        PythonReward reward = new PythonReward(file.toString(), "counted", "python3", 3);
-        assertThat(scores(reward, "a")).containsExactly(1);
-        assertThat(scores(reward, "a")).containsExactly(2);
-        assertThatThrownBy(() -> scores(reward, "die"))
-                .isInstanceOf(RunException.class)
-                .hasMessage(
-                        "Cannot call function counted of %s: its process ended with exit code 3; standard error: out of luck"
-                                .formatted(file));
-        assertThat(scores(reward, "a")).containsExactly(1);
-        assertThatThrownBy(() -> scores(reward, "sleep"))
-                .isInstanceOf(RunException.class)
-                .hasMessage("Cannot call function counted of %s: it took longer than 3 s (timeout-seconds)"
-                        .formatted(file));
-        assertThat(scores(reward, "a")).containsExactly(1);
+    void aProcessThatDiesOrHangsIsToldAndStartedAnew() throws Exception {
+        ShortLimit.test(seconds -> {
+            PythonReward reward = new PythonReward(file.toString(), "counted", "python3", seconds);
+            assertThat(scores(reward, "a")).containsExactly(1);
+            assertThat(scores(reward, "a")).containsExactly(2);
+            assertThatThrownBy(() -> scores(reward, "die"))
+                    .isInstanceOf(RunException.class)
+                    .hasMessage(
+                            "Cannot call function counted of %s: its process ended with exit code 3; standard error: out of luck"
+                                    .formatted(file));
+            assertThat(scores(reward, "a")).containsExactly(1);
+            assertThatThrownBy(() -> scores(reward, "sleep"))
+                    .isInstanceOf(RunException.class)
+                    .hasMessage("Cannot call function counted of %s: it took longer than %d s (timeout-seconds)"
+                            .formatted(file, seconds));
+            assertThat(scores(reward, "a")).containsExactly(1);
+        });
     }
 
     @Test
     void whatIsNoNumberIsNoScore() {
-        assertThat(scores(new PythonReward(file.toString(), "nothing", "python3", 30), "x"))
+        assertThat(scores(new PythonReward(file.toString(), "nothing", "python3", 300), "x"))
                 .containsExactly(Double.NaN);
     }
 

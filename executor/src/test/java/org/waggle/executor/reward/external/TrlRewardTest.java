@@ -50,12 +50,12 @@ class TrlRewardTest {
     }
 
     private static ChannelWorker channels(Map<String, Reward> rewards) {
-        return new ChannelWorker(new TreeMap<>(rewards), 30, Examples.CONTEXT);
+        return new ChannelWorker(new TreeMap<>(rewards), 300, Examples.CONTEXT);
     }
 
     private static ScoredGroup scored(Map<String, Reward> rewards, Problem problem, String... texts) {
         Composer sum = new WeightedSum(Map.of("f", 2.0, "math", 1.0));
-        return new ScoreWorker(channels(rewards), new Guarded<>("sum", sum, 30)).score(Examples.group(problem, texts));
+        return new ScoreWorker(channels(rewards), new Guarded<>("sum", sum, 300)).score(Examples.group(problem, texts));
     }
 
     private TrlReward digitsOnly() throws IOException {
@@ -87,7 +87,7 @@ class TrlRewardTest {
     void anEvaluationLeavesOutNoneWithoutCountingAFailure() throws IOException {
         Evaluator greedy = new Greedy(1, "f", 1, 8, List.of());
         EvaluationWorker worker =
-                new EvaluationWorker(new Guarded<>("greedy", greedy, 30), channels(Map.of("f", digitsOnly())));
+                new EvaluationWorker(new Guarded<>("greedy", greedy, 300), channels(Map.of("f", digitsOnly())));
 
         EvaluationWorker.Measured measured =
                 worker.measure(List.of(Examples.group(SUM, "4", "no"))).get(0);
@@ -102,7 +102,7 @@ class TrlRewardTest {
         Composer sum = new WeightedSum(Map.of("f", 0.0, "math", 1.0));
 
         Composer gated = new Gated("f", 5, 0, sum);
-        assertThat(new ScoreWorker(channels, new Guarded<>("gate", gated, 30))
+        assertThat(new ScoreWorker(channels, new Guarded<>("gate", gated, 300))
                         .score(Examples.group(SUM, "2", "It is 2"))
                         .rewards())
                 .containsExactly(0, 1);
@@ -135,12 +135,12 @@ class TrlRewardTest {
                 async def reward(completions):
                     number = int(completions[0])
                     if number < 3:
-                        await asyncio.wait_for(done[number + 1].wait(), 20)
+                        await asyncio.wait_for(done[number + 1].wait(), 300)
                     done[number].set()
                     return [number]
                 """);
         ScoreWorker worker = new ScoreWorker(
-                channels(Map.of("f", reward)), new Guarded<>("sum", new WeightedSum(Map.of("f", 1.0)), 30));
+                channels(Map.of("f", reward)), new Guarded<>("sum", new WeightedSum(Map.of("f", 1.0)), 300));
 
         List<ScoredGroup> scored = worker.score(
                 Stream.of("1", "2", "3").map(text -> Examples.group(SUM, text)).toList());

@@ -7,11 +7,11 @@ import java.util.List;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.waggle.common.data.Seed;
+import org.waggle.executor.LinearTime;
 
 class VerdictLineTest {
     private static final VerdictLine YES_NO = new VerdictLine(new VerdictForm.YesNo(), 1);
@@ -221,8 +221,10 @@ class VerdictLineTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"{", "{\"a\":", "[[", ". Score: ", " ", "`", "Score: a\n"})
-    @Timeout(30)
     void aLongRepetitiveResponseIsRejectedQuickly(String piece) {
-        assertThat(GRADE.scores(reply(piece.repeat(50_000) + "}"))).isEmpty();
+        LinearTime.assertUpTo(
+                50_000,
+                repetitions -> assertThat(GRADE.scores(reply(piece.repeat(repetitions) + "}")))
+                        .isEmpty());
     }
 }

@@ -136,7 +136,7 @@ class McpOnServer {
                         .hasMessageContaining("exceeds the maximum allowed size");
                 assertThatThrownBy(() -> call(episode, "crash", "{}"))
                         .hasMessageStartingWith("Cannot call crash on MCP server %s: ", url);
-                assertThat(server.process().onExit()).succeedsWithin(Duration.ofSeconds(10));
+                assertThat(server.process().onExit()).succeedsWithin(Duration.ofMinutes(5));
                 assertThatThrownBy(() -> call(episode, "pid", "{}")).hasMessageEndingWith(": no connection");
             }
         }

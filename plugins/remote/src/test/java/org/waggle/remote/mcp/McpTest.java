@@ -23,6 +23,7 @@ import org.waggle.common.episode.Chats;
 import org.waggle.common.failure.FailureKind;
 import org.waggle.common.failure.RunException;
 import org.waggle.common.spi.Episode;
+import org.waggle.executor.ShortLimit;
 import org.waggle.remote.PythonServer;
 
 /** Servers that misbehave. {@link McpOnServer} has the real one. */
@@ -35,7 +36,7 @@ class McpTest {
 
     /** A killed orphan stays a zombie, without a command, where init does not reap it. */
     static void assertEnds(ProcessHandle process) {
-        Duration limit = Duration.ofSeconds(20);
+        Duration limit = Duration.ofMinutes(5);
         long start = System.nanoTime();
         while (process.isAlive() && process.info().command().isPresent()) {
             assertThat(Duration.ofNanos(System.nanoTime() - start))
@@ -88,24 +89,26 @@ class McpTest {
     }
 
     @Test
-    void aHangingServerIsKilledAndReplaced() {
-        // Loads the classes outside the short timeout.
-        open(stdio(BARE, 60)).close();
-        Mcp mcp = stdio(BARE, 3);
-        ProcessHandle hanging;
-        try (Episode episode = open(mcp)) {
-            hanging = process(episode, "pid");
+    void aHangingServerIsKilledAndReplaced() throws Exception {
+        ShortLimit.test(seconds -> {
+            // Loads the classes outside the short timeout.
+            open(stdio(BARE, 60)).close();
+            Mcp mcp = stdio(BARE, seconds);
+            ProcessHandle hanging;
+            try (Episode episode = open(mcp)) {
+                hanging = process(episode, "pid");
 
-            assertThatThrownBy(() -> call(episode, "hang", "{}"))
-                    .hasMessage(
-                            "Cannot call hang on MCP server %s: no response within 3 s (timeout-seconds)",
-                            String.join(" ", BARE));
-        }
+                assertThatThrownBy(() -> call(episode, "hang", "{}"))
+                        .hasMessage(
+                                "Cannot call hang on MCP server %s: no response within %d s (timeout-seconds)",
+                                String.join(" ", BARE), seconds);
+            }
 
-        assertThat(hanging.isAlive()).isFalse();
-        try (Episode episode = open(mcp)) {
-            assertThat(process(episode, "pid")).isNotEqualTo(hanging);
-        }
+            assertThat(hanging.isAlive()).isFalse();
+            try (Episode episode = open(mcp)) {
+                assertThat(process(episode, "pid")).isNotEqualTo(hanging);
+            }
+        });
     }
 
     @Test

@@ -26,6 +26,7 @@ import org.waggle.common.data.ToolCall;
 import org.waggle.common.episode.Chats;
 import org.waggle.common.failure.RunException;
 import org.waggle.common.spi.Episode;
+import org.waggle.executor.ShortLimit;
 import org.waggle.executor.guard.Background;
 import org.waggle.executor.tokenizer.ReservedExtra;
 import org.waggle.remote.PythonServer;
@@ -186,15 +187,17 @@ class OpenEnvOnServer {
     }
 
     @Test
-    void aHangingStepTimesOutAndTheNextEpisodeWorks() {
-        open("/many", "steps").close();
-        try (Episode episode = walk("/many", "steps", 2, 60).open(PROBLEM, SEED, 0)) {
-            assertThatThrownBy(() -> episode.step(new Action("-2")))
-                    .hasMessageEndingWith("no response to step: none within 2 s (timeout-seconds)");
-        }
-        try (Episode episode = open("/many", "steps")) {
-            assertThat(episode.step(new Action("10")).terminated()).isTrue();
-        }
+    void aHangingStepTimesOutAndTheNextEpisodeWorks() throws Exception {
+        ShortLimit.test(seconds -> {
+            open("/many", "steps").close();
+            try (Episode episode = walk("/many", "steps", seconds, 60).open(PROBLEM, SEED, 0)) {
+                assertThatThrownBy(() -> episode.step(new Action("-2")))
+                        .hasMessageEndingWith("no response to step: none within %d s (timeout-seconds)", seconds);
+            }
+            try (Episode episode = open("/many", "steps")) {
+                assertThat(episode.step(new Action("10")).terminated()).isTrue();
+            }
+        });
     }
 
     @Test
