@@ -510,6 +510,27 @@
         </plugins>
       </build>
     </profile>
+    <!-- Runs integration tests on the classes and jars of an earlier build. It rewrites none, so other programs can use them. -->
+    <profile>
+      <id>built</id>
+      <properties>
+        <enforcer.skip>true</enforcer.skip>
+        <spotless.check.skip>true</spotless.check.skip>
+        <checkstyle.skip>true</checkstyle.skip>
+      </properties>
+      <build>
+        <plugins>
+          <plugin><groupId>org.apache.maven.plugins</groupId><artifactId>maven-resources-plugin</artifactId>
+            <configuration><skip>true</skip></configuration></plugin>
+          <plugin><groupId>org.apache.maven.plugins</groupId><artifactId>maven-compiler-plugin</artifactId>
+            <configuration><skipMain>true</skipMain><skip>true</skip></configuration></plugin>
+          <plugin><groupId>org.apache.maven.plugins</groupId><artifactId>maven-surefire-plugin</artifactId>
+            <configuration><skipTests>true</skipTests></configuration></plugin>
+          <plugin><groupId>org.apache.maven.plugins</groupId><artifactId>maven-dependency-plugin</artifactId>
+            <configuration><skip>true</skip></configuration></plugin>
+        </plugins>
+      </build>
+    </profile>
     <!-- Builds only the jars, without tests or static checks. -->
     <profile>
       <id>quick</id>

@@ -121,6 +121,18 @@
   </build>
 
   <profiles>
+    <!-- Adds to the parent's profile: the jar of the earlier build stays as it is. -->
+    <profile>
+      <id>built</id>
+      <build>
+        <plugins>
+          <plugin><groupId>org.apache.maven.plugins</groupId><artifactId>maven-jar-plugin</artifactId>
+            <executions><execution><id>default-jar</id><phase>none</phase></execution></executions></plugin>
+          <plugin><groupId>org.apache.maven.plugins</groupId><artifactId>maven-shade-plugin</artifactId>
+            <executions><execution><id>default</id><phase>none</phase></execution></executions></plugin>
+        </plugins>
+      </build>
+    </profile>
     <!-- Spark 3.5 has no JLine 3, and a Gson that is too old for DJL: its jar bundles both. -->
     <profile>
       <id>spark-3.5</id>

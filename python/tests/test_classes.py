@@ -20,6 +20,7 @@ from waggle._session import spark_key
 from waggle._tables import data_frame, local_rows
 
 
+@pytest.mark.slice
 def test_every_method_is_a_documented_estimator_that_pickles():
     for name in waggle.trainers.__all__:
         method = getattr(waggle, name)

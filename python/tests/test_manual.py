@@ -3,6 +3,7 @@
 import re
 from pathlib import Path
 
+import pytest
 import waggle
 
 ROOT = Path(__file__).parents[2]
@@ -21,6 +22,7 @@ def shortened(code, folder):
     return re.sub(r"\bsteps=\d+", "steps=2, max_completion_length=8", code).replace('save("', f'save("{folder}/')
 
 
+@pytest.mark.slice
 def test_the_readme_trains_on_a_reward_function(spark, tmp_path, capsys):
     names = {"__name__": "__main__"}
     exec(shortened(example("README.md", "waggle.Grpo"), tmp_path), names)
@@ -48,6 +50,7 @@ def test_the_migration_guide_trains_on_a_verl_dataset_and_reward(spark, tmp_path
     assert {row.reward - len(row.completion) for row in names["model"].rollouts.collect()} == {5}
 
 
+@pytest.mark.slice
 def test_the_agents_guide_trains_with_a_tool(spark, tmp_path, capsys):
     names = {"__name__": "__main__"}
     exec(shortened(example("docs/guides/agents/README.md", "waggle.Grpo"), tmp_path), names)
@@ -61,6 +64,7 @@ def test_the_agents_guide_trains_with_a_tool(spark, tmp_path, capsys):
     assert [row.loss > 0 for row in names["warm"].metrics.collect()] == [True, True]
 
 
+@pytest.mark.slice
 def test_the_trl_guide_trains_an_adapter(spark, tmp_path, monkeypatch):
     monkeypatch.chdir(tmp_path)
     code = example("docs/guides/trl.md", "waggle.trl").replace("HuggingFaceTB/SmolLM2-135M-Instruct", str(TINY_MODEL))

@@ -61,6 +61,7 @@ def fitted(chats, tmp_path_factory):
     return pipeline
 
 
+@pytest.mark.slice
 def test_a_saved_pipeline_trains_with_its_keywords_and_functions(fitted):
     model = fitted.stages[0]
     rollouts = model.rollouts.collect()

@@ -34,6 +34,7 @@ PAIRS = [{"prompt": f"Is {n} small?", "chosen": " yes", "rejected": " no"} for n
 FAST = {"max_steps": 1, "per_device_train_batch_size": 4, "learning_rate": 1e-2, "bf16": False, "save_strategy": "no"}
 
 
+@pytest.mark.slice
 def test_checkpoints_resume_and_a_rerun_loses_nothing(tmp_path):
     def trainer(peft_config=None, **keys):
         saving = {"max_steps": 3, "save_strategy": "steps", "save_steps": 1, "save_total_limit": 2}

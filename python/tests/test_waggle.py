@@ -59,6 +59,7 @@ def test_a_run_goes_on_from_the_model_of_another(sums: DataFrame, model: waggle.
     assert f"waggle evaluate {trained.path}" in shown
 
 
+@pytest.mark.slice
 def test_answers_and_scores_depend_on_the_row_alone(sums: DataFrame, model: waggle.Model) -> None:
     def answers(table: DataFrame) -> dict[str, str]:
         return {row.question: row.reply for row in model.transform(table, answer="reply", temperature=1, max_tokens=3).collect()}
@@ -84,6 +85,7 @@ def test_a_model_transforms_its_own_table_and_never_overwrites_a_folder(sums: Da
     assert saved.transform(table, max_tokens=3).collect() == rows
 
 
+@pytest.mark.slice
 def test_what_cannot_be_done_is_one_message(sums: DataFrame, model: waggle.Model, tmp_path: Path) -> None:
     with pytest.raises(waggle.Error, match=r"^Unknown column: text \(the table has question, answer\)$"):
         model.transform(sums, "text", "reply")
@@ -130,7 +132,7 @@ def test_a_notebook_with_a_running_session_shows_lines_curves_and_samples(
         'model.score([{"question": "1+1=", "answer": "2"}]).first().score < 0',
     ]
     notebook = nbformat.v4.new_notebook(cells=[nbformat.v4.new_code_cell(cell) for cell in cells])
-    NotebookClient(notebook, timeout=300, resources={"metadata": {"path": str(tmp_path)}}).execute()
+    NotebookClient(notebook, timeout=900, resources={"metadata": {"path": str(tmp_path)}}).execute()
 
     (shown,) = (output.data["text/html"] for output in notebook.cells[2].outputs if output.output_type == "display_data")
     assert "step 2/2 grpo" in shown

@@ -14,6 +14,7 @@ from architectures.test_adapters import save_adapter
 from architectures.test_folders import Tensors, sharded_copy
 from architectures.test_quantization import save_nf4
 from support.cli import SharedJvm
+from support.slices import sliced
 
 pytestmark = pytest.mark.filterwarnings("ignore:fan_in_fan_out")
 
@@ -35,7 +36,9 @@ def assert_identical(actual: Tensors, expected: Tensors) -> None:
     torch.testing.assert_close(actual, expected, rtol=0, atol=0)
 
 
-@pytest.mark.parametrize("name", ["llama", "granite", "gpt2", "qwen3-moe", "gemma3-classifier", "bert", "roberta"])
+@pytest.mark.parametrize(
+    "name", sliced(["llama", "granite", "gpt2", "qwen3-moe", "gemma3-classifier", "bert", "roberta"], "llama")
+)
 def test_a_merged_adapter_is_pefts_rounded_once(waggle, name, folder, tmp_path):
     merged = save_adapter(name, folder, tmp_path / "adapter", target_modules="all-linear").merge_and_unload()
 

@@ -11,19 +11,20 @@ from architectures.catalog import DECODERS, MODELS
 from architectures.engine import Engine
 from architectures.generate import TOLERANCE, load
 from support.cli import from_jsonl
+from support.slices import sliced
 
 
-@pytest.mark.parametrize("name", MODELS)
+@pytest.mark.parametrize("name", sliced(MODELS, "qwen3-yarn", "gemma3", "bert"))
 def test_outputs_agree(waggle, folder, golden):
     assert_same_outputs(waggle, folder, golden["cases"])
 
 
-@pytest.mark.parametrize("name", MODELS)
+@pytest.mark.parametrize("name", sliced(MODELS, "qwen3-yarn", "gemma3", "bert"))
 def test_gradients_agree(waggle, folder, golden):
     assert_same_gradients(waggle, folder, golden["cases"][-1], folder / "golden-gradients.safetensors")
 
 
-@pytest.mark.parametrize("name", DECODERS)
+@pytest.mark.parametrize("name", sliced(DECODERS, "qwen3-yarn", "gemma3"))
 def test_batched_greedy_decoding_agrees(waggle, folder, golden):
     expected = golden["greedy"]["completion"]
     prompts = [golden["greedy"]["prompt"], *(case["ids"] for case in golden["cases"][::3])]

@@ -20,6 +20,7 @@ def questions(spark):
     return spark.range(ROWS, numPartitions=2).selectExpr("concat('Question ', id) AS prompt", "string(id) AS completion")
 
 
+@pytest.mark.slice
 def test_fit_and_transform(questions, locally, shared):
     def number(prompts, **columns):
         return [int(prompt[-1]) for prompt in prompts]

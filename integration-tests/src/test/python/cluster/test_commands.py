@@ -19,6 +19,7 @@ WITHOUT_SPARK = {"audit", "export", "logprobs", "methods", "report", "swarm-key"
 REWARD = "{type: sql-result, tables: [../shared/sales]}"
 
 
+@pytest.mark.slice
 def test_every_subcommand_is_classified(on_cluster):
     names = set(on_cluster.jvm.org.waggle.driver.cli.Main.commandLine().getSubcommands())
 
@@ -38,6 +39,7 @@ def test_train(machines, trained, shared, tmp_path):
     assert final_state(shared / "run") == expected
 
 
+@pytest.mark.slice
 def test_train_resumes(on_cluster, trained, shared):
     on_cluster("train", "text.yaml", "--set", "checkpoints={every: 1, keep-last: 2}", "--run", shared / "run")
     shutil.rmtree(shared / "run/checkpoints/step-000002")

@@ -4,6 +4,8 @@ import os
 import re
 import shlex
 
+import pytest
+
 from support.cli import LAUNCHER, ROOT, SPARK, from_jsonl, run, shared_jvm
 
 
@@ -23,6 +25,7 @@ def test_training_exporting_and_querying_a_run(tmp_path):
     assert (tmp_path / "my-model" / "model.safetensors").is_file()
 
 
+@pytest.mark.slice
 def test_trying_a_reward(tmp_path):
     output = run("bash", "-c", first_block("rewards.md", "bash"), cwd=tmp_path, PATH=f"{LAUNCHER.parent}:{os.environ['PATH']}")
 

@@ -27,6 +27,7 @@ def trained(tmp_path_factory: pytest.TempPathFactory) -> Path:
     return folder / "runs" / "sums"
 
 
+@pytest.mark.slice
 def test_every_subcommand_has_a_test(launch):
     section = launch("--help").split("Commands:\n")[1].split("\n\n")[0]
     names = re.findall(r"^  ([\w-]+)", section, re.MULTILINE)
@@ -35,6 +36,7 @@ def test_every_subcommand_has_a_test(launch):
     assert [name for name in names if f"test_{name.replace('-', '_')}" not in globals()] == []
 
 
+@pytest.mark.slice
 def test_train(trained):
     assert [step["phase"] for step in from_jsonl((trained / "metrics.jsonl").read_text())] == ["sft", "grpo"]
     assert (trained / POLICY / "model.safetensors").is_file()
@@ -51,6 +53,7 @@ def test_scheduled(launch, tmp_path, tmp_path_factory):
     assert len(list(tmp_path.glob(f"runs/sums/**/{POLICY}/model.safetensors"))) == 1
 
 
+@pytest.mark.slice
 def test_check(launch, tmp_path):
     assert "learning-rate:" in launch("check", RECIPE)
     assert list(tmp_path.iterdir()) == []
@@ -64,10 +67,12 @@ def test_doctor(launch):
     assert "libtorch" in launch("doctor", *SPARK)
 
 
+@pytest.mark.slice
 def test_evaluate(launch, trained):
     assert re.search(r"pass@1\s+[01]\.\d+", launch("evaluate", trained))
 
 
+@pytest.mark.slice
 def test_generate(launch, trained):
     assert re.fullmatch(r"1\+2=[\d+=]{0,3}\n", launch("generate", trained, "1+2=", "--max-tokens", "3"))
 
@@ -108,6 +113,7 @@ def test_curate(launch, tmp_path):
     assert [row["chosen"] for row in kept] == ["4", "4"]
 
 
+@pytest.mark.slice
 def test_export(launch, trained, tmp_path):
     launch("export", trained, "--out", "model")
 

@@ -159,6 +159,7 @@ def test_conversations_and_their_rendered_text_have_trls_tokens(
 
 @settings(max_examples=3)
 @given(row_cases.tables(row_cases.STANDARD, 4))
+@pytest.mark.slice
 def test_strings_have_trls_tokens(spark: SparkSession, tables: dict[str, list[Row]]) -> None:
     for name in ("qwen2_5", "llama3"):
         with intended("text-prompts-get-the-template"):

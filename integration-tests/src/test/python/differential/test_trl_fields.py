@@ -34,6 +34,7 @@ def trainer(name, args=None, **keys):
 
 
 @every_trainer
+@pytest.mark.slice
 def test_every_field_has_trls_default_and_one_outcome(name):
     theirs, own = defaults(trl, name), defaults(ours, name)
 
@@ -133,6 +134,7 @@ always accepted. An honored field may still refuse a value, as its row says. Hyp
 |---|--:|--:|--:|"""
 
 
+@pytest.mark.slice
 def test_the_manual_shows_the_table():
     lines = [HEAD.format(version=trl.__version__)]
     lines += [f"| `{name}Config` | {' | '.join(map(str, counts(name)))} |" for name in NAMES]

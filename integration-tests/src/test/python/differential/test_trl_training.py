@@ -57,9 +57,9 @@ def assert_same_losses(ours, theirs):
 @pytest.mark.parametrize(
     ("method", "lora", "fields"),
     [
-        ("SFT", False, {"weight_decay": 5.0}),
+        pytest.param("SFT", False, {"weight_decay": 5.0}, marks=pytest.mark.slice),
         ("SFT", True, {"lr_scheduler_type": "cosine_with_min_lr", "lr_scheduler_kwargs": {"min_lr": 1e-3}, "warmup_steps": 0.3}),
-        ("DPO", False, {}),
+        pytest.param("DPO", False, {}, marks=pytest.mark.slice),
         ("DPO", True, {"lr_scheduler_type": "constant", "warmup_steps": 2, "beta": 0.3, "label_smoothing": 0.1}),
         ("Reward", False, {"lr_scheduler_type": "polynomial", "adam_beta2": 0.9, "max_grad_norm": 0}),
         ("Reward", True, {"lr_scheduler_type": "cosine_with_restarts", "center_rewards_coefficient": 0.1, "weight_decay": 5.0}),
@@ -186,7 +186,7 @@ SYNCHRONIZED = {"sync_ref_model": True, "ref_model_mixup_alpha": 1.0, "ref_model
 @pytest.mark.parametrize(
     ("method", "fields"),
     [
-        ("GRPO", {}),
+        pytest.param("GRPO", {}, marks=pytest.mark.slice),
         (
             "GRPO",
             OFF_POLICY | SYNCHRONIZED | {"loss_type": "grpo", "beta": 0.5, "scale_rewards": "batch", "reward_weights": [1, 3]},

@@ -19,6 +19,7 @@ from torch.distributions import Normal, kl_divergence
 from diffusion.bridge import relative_error
 from diffusion.reference import Reference
 from support.cli import SPARK, Row, from_jsonl
+from support.slices import sliced
 
 PROMPT, GUIDANCE, GROUP, STEPS, NOISE, BETA = "a red cat", 2, 3, 3, 0.7, 0.5
 # With a large epsilon, Adam's update is proportional to the gradient instead of its sign.
@@ -76,7 +77,7 @@ def flow_grpo(steps: int) -> Row:
     return {"type": "flow-grpo", "steps": steps, "rewards": {"light": "brightness"}, **keys}
 
 
-@pytest.mark.parametrize("name", ["ddim", "sd1", "sd3.5"])
+@pytest.mark.parametrize("name", sliced(["ddim", "sd1", "sd3.5"], "sd1"))
 def test_flow_grpo(name, pipelines, bridge, waggle, tmp_path):
     policy, initial = Reference(pipelines(name), GUIDANCE), Reference(pipelines(name), GUIDANCE)
     model = {"path": str(pipelines(name)), "prompts": {"type": "guided", "scale": GUIDANCE} if policy.is_conditional else "plain"}

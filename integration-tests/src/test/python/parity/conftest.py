@@ -1,4 +1,4 @@
-"""A test that takes `family` or `lora` runs for each of their values."""
+"""A test that takes `family` or `lora` runs for each of their values. CI's slice has one family."""
 
 from collections.abc import Callable
 from functools import cache
@@ -7,11 +7,12 @@ import pytest
 
 from parity.comparison import Comparison
 from parity.methods import Method
-from support.chat_models import FAMILIES, Family
+from support.chat_models import FAMILIES, QWEN3, Family
 from support.cli import SharedJvm
+from support.slices import sliced
 
 
-@pytest.fixture(params=FAMILIES, ids=lambda family: family.name)
+@pytest.fixture(params=sliced(FAMILIES, QWEN3), ids=lambda family: family.name)
 def family(request: pytest.FixtureRequest) -> Family:
     return request.param
 

@@ -42,16 +42,14 @@ def spark_home(venv: Path) -> str:
 
 @pytest.fixture(scope="module")
 def venvs(tmp_path_factory):
-    """The wheel beside an installed PySpark 3.5, and the last commit by its git URL in an empty environment."""
-    wheel = os.environ.get("WAGGLE_WHEEL") or run(ROOT / "deploy/wheel.sh", cwd=ROOT).strip()
+    """The wheel beside an installed PySpark 3.5, and in an empty environment. pip builds it from a git URL, in CI too."""
     commit = run("git", "rev-parse", "HEAD", cwd=ROOT).strip()
+    wheel = os.environ.get("WAGGLE_WHEEL") or run(ROOT / "deploy/wheel.sh", f"git+{ROOT.as_uri()}@{commit}", cwd=ROOT).strip()
     old, new = tmp_path_factory.mktemp("oldest"), tmp_path_factory.mktemp("newest")
     with pytest.MonkeyPatch.context() as patch:
         for name in ("SPARK_HOME", "PYSPARK_PYTHON", "PYSPARK_DRIVER_PYTHON", "PYTHONPATH"):
             patch.delenv(name, raising=False)
-        yield in_parallel(
-            lambda: install(old, f"pyspark=={OLDEST}", wheel), lambda: install(new, f"git+{ROOT.as_uri()}@{commit}")
-        )
+        yield in_parallel(lambda: install(old, f"pyspark=={OLDEST}", wheel), lambda: install(new, wheel))
     shutil.rmtree(old)
     shutil.rmtree(new)
 
@@ -66,6 +64,7 @@ def hub_cache(tmp_path):
     return tmp_path / "hub"
 
 
+@pytest.mark.slice
 def test_the_example_trains_the_same_weights(venvs, hub_cache, tmp_path):
     def example(venv, master):
         folder = tmp_path / venv.name

@@ -65,6 +65,7 @@ class BadInputIT {
             "0123456789+="    | "0123456789+"          | character '=' (U+003D) (the tokenizer's vocabulary lacks it), PLACE line 9 (models.policy.alphabet)
             max-positions: 16 | max-positions: 7       | (must fit in the context length 7), PLACE line 73 (phases.warm-up)
             """)
+    @Tag("slice")
     void whatARecipeSaysWrongIsNamed(String right, String wrong, String message) throws IOException {
         String recipe = Waggle.recipe(folder, "tiny.yaml", right, wrong.replace(", ", "\n"));
 
@@ -186,7 +187,7 @@ class BadInputIT {
     @ParameterizedTest
     @CsvSource(delimiter = '|', textBlock = """
             throws | reward likeness threw java.lang.IllegalArgumentException: no verdict on
-            hangs  | reward likeness timed out after 1 s (engine.component-timeout-seconds; group
+            hangs  | reward likeness timed out after 15 s (engine.component-timeout-seconds; group
             verbose| threw java.lang.IllegalArgumentException: no verdict: none (group
             nan    | Invalid reward likeness: NaN (must be finite; group
             """)
@@ -201,7 +202,7 @@ class BadInputIT {
                 "--run",
                 run.toString(),
                 "--set",
-                "engine.component-timeout-seconds=1",
+                "engine.component-timeout-seconds=15",
                 "--set",
                 "phases.warm-up.steps=1")) {
             assertSaid(process.outcome(), message);

@@ -59,6 +59,7 @@ class DiffusionIT {
     }
 
     @Test
+    @Tag("slice")
     void aResumedRunHasTheSameBitsAndItsReportEmbedsImages() throws IOException {
         RunFiles run = Waggle.trained(Waggle.recipe(folder, "digits.yaml", "", ""), folder.resolve("run"));
         byte[] expected = run.denoiser(4);

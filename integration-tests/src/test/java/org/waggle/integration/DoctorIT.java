@@ -21,6 +21,7 @@ class DoctorIT {
     private Path folder;
 
     @Test
+    @Tag("slice")
     void oneProcessIsSound() throws IOException {
         Waggle.Outcome said = Waggle.spark(
                 "local[2]",

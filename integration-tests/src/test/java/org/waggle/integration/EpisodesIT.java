@@ -40,6 +40,7 @@ class EpisodesIT {
     }
 
     @Test
+    @Tag("slice")
     void neitherTimingNorSlotsNorResumingChangeABit() throws IOException {
         RunFiles calm = runs.trained("calm", "--set=checkpoints={every: 1, keep-last: 2}");
         assertTrainedOnItsOwnTokens(calm);

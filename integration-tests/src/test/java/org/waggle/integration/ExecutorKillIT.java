@@ -80,6 +80,7 @@ class ExecutorKillIT {
 
     @ParameterizedTest
     @MethodSource("oneAfterTheOther")
+    @Tag("slice")
     void oneInAnyStageCostsNoCheckpoint(List<Order> orders) throws Exception {
         String out = train("killed-from-" + orders.get(0).step(), "auto", orders, Map.of());
 

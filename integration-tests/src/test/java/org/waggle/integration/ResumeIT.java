@@ -5,7 +5,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.List;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -17,11 +16,15 @@ import org.waggle.integration.component.Faults;
 class ResumeIT {
     private static final int LAST = 7;
 
+    /** Longer than a test waits, so a process that ends after SIGTERM has stopped by itself. */
+    private static final String LONG_GRACE = "--grace=1h";
+
     @TempDir
     private Path folder;
 
     @Test
     @Tag("faults")
+    @Tag("slice")
     void killedAtAnyMomentARunGoesOnToTheSameBits() throws Exception {
         String recipe = Waggle.tiny(folder);
         RunFiles expected = Waggle.trained(recipe, folder.resolve("expected"));
@@ -43,8 +46,8 @@ class ResumeIT {
     }
 
     private void killBeforeTheFirstCheckpoint(String recipe, RunFiles run) throws Exception {
-        try (WaggleProcess process =
-                WaggleProcess.start(folder, "train", recipe, "--run", run.root().toString())) {
+        try (WaggleProcess process = WaggleProcess.start(
+                notBeyond(2), "train", recipe, "--run", run.root().toString())) {
             process.await(() -> run.steps().contains(1)).kill();
         }
         assertThat(run.checkpoints()).isSubsetOf(2);
@@ -74,7 +77,8 @@ class ResumeIT {
     }
 
     private void killWhenACheckpointHasBegun(RunFiles run) throws Exception {
-        try (WaggleProcess process = resume(run)) {
+        try (WaggleProcess process = WaggleProcess.start(
+                notBeyond(6), "train", "--resume", run.root().toString())) {
             process.await(run.checkpoint(6)).kill();
         }
         assertThat(run.checkpoints()).contains(4).doesNotContain(LAST);
@@ -84,7 +88,7 @@ class ResumeIT {
         Faults.plant(folder, "gradient-7", Faults.Kind.PAUSE);
         try (WaggleProcess process = resume(run)) {
             process.await(Faults.paused(folder, "gradient-7")).stop();
-            Waggle.Outcome outcome = process.outcome(Duration.ofSeconds(10));
+            Waggle.Outcome outcome = process.outcome();
 
             assertThat(outcome.code()).isEqualTo(143);
             assertThat(outcome.err())
@@ -102,9 +106,9 @@ class ResumeIT {
         RunFiles run = new RunFiles(folder.resolve("run"));
         Faults.plant(folder, "gradient-6", Faults.Kind.PAUSE);
         try (WaggleProcess process =
-                WaggleProcess.start(folder, "train", recipe, "--run", run.root().toString())) {
+                WaggleProcess.start(folder, "train", recipe, "--run", run.root().toString(), LONG_GRACE)) {
             process.await(Faults.paused(folder, "gradient-6")).stop();
-            Waggle.Outcome outcome = process.outcome(Duration.ofSeconds(15));
+            Waggle.Outcome outcome = process.outcome();
 
             assertThat(outcome.code()).isEqualTo(143);
             assertThat(outcome.err())
@@ -129,15 +133,22 @@ class ResumeIT {
         Faults.plant(folder, "gradient-2", Faults.Kind.PAUSE);
         try (WaggleProcess process = WaggleProcess.start(folder, "train", recipe, "--run", run, "--grace", "0s")) {
             process.await(Faults.paused(folder, "gradient-2")).stop();
-            Waggle.Outcome outcome = process.outcome(Duration.ofSeconds(10));
+            Waggle.Outcome outcome = process.outcome();
 
             assertThat(outcome.code()).isEqualTo(143);
             assertThat(outcome.err()).endsWith("steps. Resume with: ./waggle train --resume " + run + "\n");
         }
     }
 
+    /** Returns a folder of faults that pause a process after a step, in case the test is late in killing it. */
+    private Path notBeyond(int step) throws IOException {
+        Path faults = folder.resolve("not-beyond-" + step);
+        Faults.plant(faults, "gradient-" + (step + 1), Faults.Kind.PAUSE);
+        return faults;
+    }
+
     private WaggleProcess resume(RunFiles run) throws IOException {
-        return WaggleProcess.start(folder, "train", "--resume", run.root().toString());
+        return WaggleProcess.start(folder, "train", "--resume", run.root().toString(), LONG_GRACE);
     }
 
     @Test

@@ -19,6 +19,7 @@ class RunOnHdfsIT {
     private Path folder;
 
     @Test
+    @Tag("slice")
     void aRunOnHdfsThatFailsGoesOnToTheBitsOfOneOnTheDisk() throws IOException {
         String recipe = Waggle.tiny(folder);
         RunFiles expected = Waggle.trained(recipe, folder.resolve("expected"));

@@ -117,6 +117,7 @@ class SqlIT {
     }
 
     @Test
+    @Tag("slice")
     void aSingleTurnIsScoredOnFilesAndFolders() throws IOException {
         Path cities = Files.writeString(folder.resolve("cities.csv"), "id,city\n0,\"Oslo, \"\"N\"\"\"\n");
         Path tags = Files.writeString(folder.resolve("tags.jsonl"), "{\"id\": 0, \"tag\": {\"a\": [1]}}\n");

@@ -82,6 +82,7 @@ class VllmIT {
     }
 
     @Test
+    @Tag("slice")
     void withNoServerLeftTheRunSavesAndResumesOnOthers() throws IOException {
         String reference = "--set=phases.rl.reference={type: periodic, every-steps: 1}";
         RunFiles calm = runs.trained("calm", "--beta=0.1", reference, on(first));
