@@ -44,19 +44,26 @@ public record GraphExtension(GpuCache cache, TorchPackage torch) {
         return cache.root().resolve("%s%s-%s.so".formatted(PREFIX, torch.version(), hash));
     }
 
-    /** Returns whether the library has been compiled. */
-    public boolean isBuilt() {
-        return Files.isRegularFile(file());
+    /** What the cache has of the extension. */
+    public enum State {
+        /** It was never built. */
+        ABSENT,
+        /** It was built only for other versions of Waggle or PyTorch. */
+        STALE,
+        /** The {@link #file} exists. */
+        BUILT
     }
 
-    /** Returns whether the cache has the extension only for other versions of Waggle or PyTorch. */
-    public boolean isStale() {
+    /** Looks into the cache. */
+    public State state() {
         try (Stream<Path> entries = Files.list(cache.root())) {
-            return !isBuilt()
-                    && entries.anyMatch(entry -> entry.getFileName().toString().startsWith(PREFIX));
+            if (entries.noneMatch(entry -> entry.getFileName().toString().startsWith(PREFIX))) {
+                return State.ABSENT;
+            }
+            return Files.isRegularFile(file()) ? State.BUILT : State.STALE;
         } catch (IOException e) {
             // Most machines have no cache.
-            return false;
+            return State.ABSENT;
         }
     }
 }

@@ -74,13 +74,13 @@ class TorchSearchTest {
     void anExtensionIsStaleOnlyIfNoneFitsThisPyTorch() throws IOException {
         GraphExtension older = new GraphExtension(cache(), new TorchPackage(folder, "2.7.1+cu126"));
         GraphExtension newer = new GraphExtension(cache(), new TorchPackage(folder, "2.7.1+cu128"));
-        assertThat(newer.isStale()).isFalse();
+        assertThat(newer.state()).isEqualTo(GraphExtension.State.ABSENT);
 
         Files.createDirectories(cache().root());
         Files.createFile(older.file());
 
-        assertThat(older.isStale()).isFalse();
-        assertThat(newer.isStale()).isTrue();
+        assertThat(older.state()).isEqualTo(GraphExtension.State.BUILT);
+        assertThat(newer.state()).isEqualTo(GraphExtension.State.STALE);
     }
 
     @Test

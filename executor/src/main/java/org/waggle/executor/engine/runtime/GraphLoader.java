@@ -33,14 +33,15 @@ final class GraphLoader {
     }
 
     private static Optional<String> load(GraphExtension extension) {
-        if (extension.isBuilt()) {
+        GraphExtension.State state = extension.state();
+        if (state == GraphExtension.State.BUILT) {
             try {
                 System.load(extension.file().toString());
                 return Optional.of(extension.file().toString());
             } catch (UnsatisfiedLinkError e) {
                 warn(OneLine.of(String.valueOf(e.getMessage())));
             }
-        } else if (extension.isStale()) {
+        } else if (state == GraphExtension.State.STALE) {
             warn("the extension in %s was built for another version of Waggle or PyTorch"
                     .formatted(extension.cache().root()));
         }
