@@ -39,7 +39,7 @@ public final class GpuWorkload implements AutoCloseable {
     private final GpuMemory memory;
     private final WeightMemory weights;
     private final OpenPolicy open;
-    private final GradientAccumulator sum;
+    private GradientAccumulator sum;
 
     /**
      * Opens a model with arbitrary weights.
@@ -147,6 +147,13 @@ public final class GpuWorkload implements AutoCloseable {
                     IntStream.range(0, slots).map(slot -> (slot + 1) % slots).toArray());
             seat(session, prompt);
         }
+    }
+
+    /** Frees the gradient during {@link #decode}. */
+    public void decodeWithoutGradient(int slots, int prompt, int longest) {
+        sum.close();
+        decode(slots, prompt, longest);
+        sum = open.policy().accumulator();
     }
 
     /** Appends to as many slots as the largest append has room for. */

@@ -4,6 +4,7 @@ from collections.abc import Iterator
 
 import pytest
 
+from gpu import plans
 from gpu.emulator.gpus import Gpus
 from gpu.machine import Machine, machine
 
@@ -30,4 +31,11 @@ def counting(tmp_path_factory: pytest.TempPathFactory) -> Iterator[Machine]:
 def capturing(tmp_path_factory: pytest.TempPathFactory) -> Iterator[Machine]:
     """Like `computing`, with the CUDA graph extension."""
     with machine(Gpus(memory_mib=(23028, 23028), tf32=False, graphs=True), tmp_path_factory.mktemp("capturing")) as started:
+        yield started
+
+
+@pytest.fixture(scope="session")
+def sized(tmp_path_factory: pytest.TempPathFactory) -> Iterator[Machine]:
+    """GPUs of several sizes that compute no values, for what fits."""
+    with machine(plans.gpus(), tmp_path_factory.mktemp("sized")) as started:
         yield started

@@ -42,6 +42,7 @@ class Setup:
     checkpointing: bool = True
     micro_batch_tokens: int = 8192
     head_chunk_tokens: int = 1024
+    gpu: int = 0
 
     @property
     def config(self) -> dict[str, object]:
@@ -50,7 +51,7 @@ class Setup:
 
     @contextmanager
     def open(self, machine: Machine) -> Iterator["Workload"]:
-        """Loads the model on the machine's first GPU."""
+        """Loads the model on one of the machine's GPUs."""
         idle = _idle_bytes(machine)
         java = self._java(machine)
         try:
@@ -62,7 +63,7 @@ class Setup:
         _define_classes(machine)
         common, engine = machine.jvm.org.waggle.common, machine.jvm.org.waggle.executor.engine
         settings = engine.ComputeSettings(
-            machine.jvm.java.util.OptionalInt.of(0),
+            machine.jvm.java.util.OptionalInt.of(self.gpu),
             1,
             1,
             self.head_chunk_tokens,
@@ -99,6 +100,10 @@ class Workload:
         """Makes every call of a decoding session at its largest size. Includes the KV cache."""
         counts = self._counts(lambda: self._java.decode(slots, prompt, longest))
         return Bytes(counts.peak_bytes - self._resting_bytes, self._java.decodingBytes(slots, prompt, longest))
+
+    def rollout(self, slots: int, prompt: int, longest: int) -> Counts:
+        """Decodes as `decoding` does, without the gradient, which a run frees between its updates."""
+        return self._counts(lambda: self._java.decodeWithoutGradient(slots, prompt, longest))
 
     def steps(self, count: int, slots: int, sampling: JavaObject) -> list[Counts]:
         """Returns the counts of each of a session's first steps."""

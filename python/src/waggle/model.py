@@ -49,6 +49,7 @@ class Model(ml.Model, AssignableParams, JavaMLWritable, MLReadable["Model"]):
     seed = param("seed", "Random seed.", TypeConverters.toInt)
     seedCol = param("seedCol", "A column whose value is part of a row's seed; empty for none.", TypeConverters.toString)
     n = param("n", "Completions of each row, each in a row of its own.", TypeConverters.toInt)
+    slots = param("slots", "Sequences that a task decodes at once; 0 chooses them automatically.", TypeConverters.toInt)
     precision = param("precision", "float32 or bfloat16; empty for that of training, else float32.", _dtype_name)
     quantization = param("quantization", "nf4, none, or auto for that of training or of the folder.", TypeConverters.toString)
 
@@ -148,6 +149,7 @@ class Model(ml.Model, AssignableParams, JavaMLWritable, MLReadable["Model"]):
         seed: int | None = None,
         seed_column: str | None = None,
         n: int | None = None,
+        slots: int | None = None,
         precision: str | None = None,
         quantization: str | None = None,
         sampler: Sampler | None = None,
@@ -179,6 +181,7 @@ class Model(ml.Model, AssignableParams, JavaMLWritable, MLReadable["Model"]):
             seed_column: A column, such as an id, whose value is part of the seed: equal prompts then get independent samples.
             n: Completions of each row. Each gets a row of its own, numbered from 0 in a column ending in _sample. Above 1,
                 the default temperature is 1.
+            slots: Sequences that a task decodes at once; by default as many as fit its GPU, up to 256, or 64 on CPUs.
             precision: "float32" or "bfloat16"; by default that of training, and float32 for any other model.
             quantization: "nf4" or "none" for the base model; by default that of training, or of the model's folder.
             sampler: A sampler's name or keys, such as {"type": "best-of-n", "n": 8}. Its default temperature is 1.
@@ -219,6 +222,7 @@ class Model(ml.Model, AssignableParams, JavaMLWritable, MLReadable["Model"]):
                 seed=seed,
                 seedCol=seed_column,
                 n=n,
+                slots=slots,
                 precision=precision,
                 quantization=quantization,
             )

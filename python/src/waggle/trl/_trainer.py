@@ -114,7 +114,10 @@ class Trainer(Outputs):
         try:
             with self._policy.outdated():
                 trained = run()
-        except (Exception, KeyboardInterrupt):
+        except (Exception, KeyboardInterrupt) as failure:
+            if type(failure) is Error:
+                # What an estimator calls settings is a config's recipe_settings.
+                failure.args = (str(failure).replace(" settings={", " recipe_settings={"),)
             # In a notebook, the next cell saves what has been trained.
             if flow.step and is_running() and _runs.steps(self._run):
                 self._policy.adopt(Model(self._run.uri))

@@ -30,6 +30,7 @@ import org.waggle.executor.model.QuantizedModels;
 import org.waggle.executor.model.StoredWeights;
 import org.waggle.executor.policy.InitialWeights;
 import org.waggle.executor.policy.OpenPolicy;
+import org.waggle.executor.policy.SlotPlanner;
 import org.waggle.executor.rollout.CollectedRollout;
 
 /** The model behind a {@link MockVllm}. A response is a function of the loaded weights and the request. */
@@ -108,7 +109,11 @@ final class MockEngine implements AutoCloseable {
                 new Seed(request.path("seed").longValue()),
                 0);
         Completion completion = CollectedRollout.of(
-                        policy, List.of(one), settings(request, contextLength - prompt.length), 1, session -> session)
+                        policy,
+                        List.of(one),
+                        settings(request, contextLength - prompt.length),
+                        SlotPlanner.fixed(1),
+                        session -> session)
                 .get(0)
                 .get(0);
         Map<String, Object> choice = new TreeMap<>();

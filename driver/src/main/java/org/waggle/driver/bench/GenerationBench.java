@@ -12,6 +12,7 @@ import org.waggle.common.data.Seed;
 import org.waggle.common.spi.Sampler;
 import org.waggle.executor.engine.LaneTimer;
 import org.waggle.executor.policy.OpenPolicy;
+import org.waggle.executor.policy.SlotPlanner;
 import org.waggle.executor.rollout.CollectedRollout;
 
 /**
@@ -33,7 +34,7 @@ public record GenerationBench(OpenPolicy policy) {
         List<Double> cpu = new ArrayList<>();
         double seconds = new LaneTimer(1).seconds(() -> {
             double start = cpuSeconds();
-            CollectedRollout.of(policy, requests, SETTINGS, SEQUENCES, session -> session);
+            CollectedRollout.of(policy, requests, SETTINGS, SlotPlanner.fixed(SEQUENCES), session -> session);
             cpu.add(cpuSeconds() - start);
         });
         String name = "generation, %d sequences of %d + %d tokens".formatted(SEQUENCES, PROMPT_TOKENS, TOKENS);

@@ -26,6 +26,7 @@ import org.waggle.executor.inference.EpisodeRunner;
 import org.waggle.executor.model.Models;
 import org.waggle.executor.policy.ModelSpec;
 import org.waggle.executor.policy.OpenPolicy;
+import org.waggle.executor.policy.SlotPlanner;
 
 /**
  * Plays a few episodes with the initial policy in this process, for the hints that a run would print after a step.
@@ -122,7 +123,10 @@ public record TrialEpisodes(OptionalInt count, Storage storage, Consumer<String>
         try (OpenPolicy policy =
                 Models.ofNodes(part, storage).get(0).open(ComputeSettings.of(recipe.engine(), OptionalInt.empty()))) {
             return runner.groups(
-                    policy, requests(phase, policy), phase.phase().sampling().orElseThrow());
+                    policy,
+                    requests(phase, policy),
+                    phase.phase().sampling().orElseThrow(),
+                    SlotPlanner.fixed(SlotPlanner.Workload.TEXTS.cpuSlots()));
         }
     }
 

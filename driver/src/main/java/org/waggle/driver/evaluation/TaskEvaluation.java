@@ -14,6 +14,8 @@ import org.waggle.common.data.Split;
 import org.waggle.common.recipe.TaskRecipe;
 import org.waggle.common.spi.Evaluator;
 import org.waggle.common.spi.StepContext;
+import org.waggle.common.storage.Storage;
+import org.waggle.driver.memory.InferencePlan;
 import org.waggle.driver.stage.Measurement;
 import org.waggle.executor.evaluator.CombinedEvaluator;
 import org.waggle.executor.evaluator.EvaluatorTask;
@@ -21,6 +23,7 @@ import org.waggle.executor.guard.Guarded;
 import org.waggle.executor.inference.EpisodeRunner;
 import org.waggle.executor.policy.ModelSpec;
 import org.waggle.executor.policy.OpenPolicy;
+import org.waggle.executor.policy.SlotPlanner;
 import org.waggle.executor.rollout.GroupSampler;
 import org.waggle.executor.rollout.GroupSampling;
 import org.waggle.executor.rollout.RolloutRequest;
@@ -48,23 +51,34 @@ public record TaskEvaluation(
         Optional<EpisodeRunner> episodes,
         Optional<SamplerRunner> search) {
     private static final int TIMEOUT_SECONDS = 60;
-    private static final int SLOTS = 32;
-    private static final int AT_ONCE = 32;
+
+    /** The fewest problems in a batch. */
+    private static final int MIN_AT_ONCE = 32;
 
     /**
      * Evaluates the policy and returns the measurements by metric name.
      *
      * @param progress receives the number of finished problems
      */
-    public SortedMap<String, Measurement> of(OpenPolicy policy, IntConsumer progress) {
-        RolloutWorker roller = roller(policy.spec());
+    public SortedMap<String, Measurement> of(OpenPolicy policy, SlotPlanner slots, IntConsumer progress) {
+        RolloutWorker roller = roller(policy.spec(), slots);
+        int atOnce = Math.max(MIN_AT_ONCE, slots.max() / evaluator.samples());
         EvaluationWorker judge = judge();
         List<SortedMap<String, Double>> measured = new ArrayList<>();
-        for (int from = 0; from < evaluator.problems(); from += AT_ONCE) {
-            judge.measure(roller.run(policy, 0, requests(from))).forEach(problem -> measured.add(problem.metrics()));
+        for (int from = 0; from < evaluator.problems(); from += atOnce) {
+            judge.measure(roller.run(policy, 0, requests(from, atOnce)))
+                    .forEach(problem -> measured.add(problem.metrics()));
             progress.accept(measured.size());
         }
         return Measurement.over(measured);
+    }
+
+    /** Returns a model's memory plan with the models that this evaluation loads beside it. */
+    public InferencePlan planned(InferencePlan alone, Storage storage) {
+        List<Object> components = new ArrayList<>(List.of(recipe.channels()));
+        search.ifPresent(runner -> components.add(runner.parts()));
+        episodes.ifPresent(runner -> components.add(runner.environment().component()));
+        return components.size() > 1 ? alone.guidedBy(components, storage) : alone.scoredBy(components, storage);
     }
 
     /** Returns the split to evaluate: the held-out one, or the training split if nothing is held out. */
@@ -82,16 +96,16 @@ public record TaskEvaluation(
                         (it, index) -> it.problem(seed, split, index));
     }
 
-    private List<RolloutRequest> requests(int from) {
-        return IntStream.range(from, Math.min(from + AT_ONCE, evaluator.problems()))
+    private List<RolloutRequest> requests(int from, int count) {
+        return IntStream.range(from, Math.min(from + count, evaluator.problems()))
                 .mapToObj(i -> new RolloutRequest(new GroupId(1, 0, i), i, 0, evaluator.samples(), 0))
                 .toList();
     }
 
-    private RolloutWorker roller(ModelSpec model) {
+    private RolloutWorker roller(ModelSpec model, SlotPlanner slots) {
         GroupSampling single = search.orElseGet(() -> new SamplerRunner(new PlainSampler(evaluator.sampling()), null))
-                .sampling(SLOTS);
-        GroupSampler sampler = episodes.map(runner -> runner.sampler(model, evaluator.sampling()))
+                .sampling(slots);
+        GroupSampler sampler = episodes.map(runner -> runner.sampler(model, evaluator.sampling(), slots))
                 .orElse(single.sampler());
         return new RolloutWorker(
                 Guarded.of(recipe.task(), TIMEOUT_SECONDS).with(new EvaluatorTask(recipe.task(), evaluator)),

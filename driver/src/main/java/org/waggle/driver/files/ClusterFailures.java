@@ -7,6 +7,7 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.waggle.common.failure.FailureKind;
 import org.waggle.common.failure.RunException;
+import org.waggle.executor.engine.runtime.OutOfMemory;
 
 /**
  * Recognizes Spark failures that are caused by the cluster's setup. Often only the message of a task's exception is
@@ -24,7 +25,7 @@ public final class ClusterFailures {
      * driver.
      */
     public static Optional<RunException> explain(Throwable failure) {
-        return FullDisk.explain(failure).or(() -> misconfigured(failure));
+        return FullDisk.explain(failure).or(() -> OutOfMemory.explain(failure)).or(() -> misconfigured(failure));
     }
 
     private static Optional<RunException> misconfigured(Throwable failure) {

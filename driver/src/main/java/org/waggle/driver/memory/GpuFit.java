@@ -7,6 +7,7 @@ import java.util.stream.Stream;
 import org.waggle.common.data.Choice;
 import org.waggle.common.recipe.EngineRecipe;
 import org.waggle.common.recipe.Offload;
+import org.waggle.executor.policy.SlotPlanner;
 
 /**
  * Chooses settings that fit a GPU. They depend on its total memory, never on what happens to be free.
@@ -45,7 +46,10 @@ public record GpuFit(long bytes, int lanes) {
                 .sorted(Comparator.comparing(each -> each.engine().offload() == Offload.BASE))
                 .toList());
         double min = excess(training);
-        return training.withEngine("slots", slots.largest(count -> excess(training.withEngine("slots", count)) <= min))
+        return training.withEngine(
+                        "slots",
+                        SlotPlanner.largest(
+                                slots.min(), slots.max(), count -> excess(training.withEngine("slots", count)) <= min))
                 .withEngine("offload", run.engine().offload())
                 .engine();
     }

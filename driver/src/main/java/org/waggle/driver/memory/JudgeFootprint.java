@@ -6,6 +6,7 @@ import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Function;
 import org.waggle.common.data.Precision;
 import org.waggle.common.data.Records;
 import org.waggle.common.recipe.DecodingPrecision;
@@ -16,7 +17,9 @@ import org.waggle.driver.memory.MemoryPart.When;
 import org.waggle.executor.engine.Activations;
 import org.waggle.executor.engine.GpuMemory;
 import org.waggle.executor.inference.JudgeModel;
+import org.waggle.executor.inference.LoadedModel;
 import org.waggle.executor.policy.ModelSpec;
+import org.waggle.executor.policy.SlotPlanner;
 import org.waggle.executor.reward.judge.JudgeReward;
 
 /**
@@ -35,6 +38,34 @@ record JudgeFootprint(JudgeModel judge, BaseModel base, int scoredTokens, List<J
     /** The tokens allowed for the built-in instructions and the chat template around an LLM judge's question. */
     private static final int TEMPLATE_TOKENS = 128;
 
+    /** Returns a footprint for each distinct model. */
+    static List<JudgeFootprint> of(
+            List<LoadedModel> models, Function<JudgeModel, BaseModel> base, int scoredTokens, int groupSize) {
+        return models.stream()
+                .map(LoadedModel::model)
+                .distinct()
+                .map(judge ->
+                        new JudgeFootprint(judge, base.apply(judge), scoredTokens, callers(judge, models), groupSize))
+                .toList();
+    }
+
+    private static List<JudgeReward> callers(JudgeModel judge, List<LoadedModel> models) {
+        return models.stream()
+                .filter(loaded -> loaded.model().equals(judge))
+                .map(LoadedModel::reward)
+                .filter(JudgeReward.class::isInstance)
+                .map(JudgeReward.class::cast)
+                .toList();
+    }
+
+    /** Returns the GPU bytes that a lane needs to run these models, one at a time. */
+    static double laneBytes(List<JudgeFootprint> judges) {
+        return judges.stream()
+                .mapToDouble(judge -> judge.working(Device.GPU))
+                .max()
+                .orElse(0);
+    }
+
     ModelSpec spec() {
         return base.spec();
     }
@@ -49,9 +80,12 @@ record JudgeFootprint(JudgeModel judge, BaseModel base, int scoredTokens, List<J
         if (generates()) {
             parts.add(weights.decodingCopy(When.ALWAYS, DecodingPrecision.EXACT));
         }
-        double lane = (device.isGpu() ? gpuLane() : lane()) + weights.expanded(Activations.RECOMPUTED);
-        parts.add(new MemoryPart(When.GENERATION, Owner.ROLLOUT_LANE, "scoring", lane, "").on(device));
+        parts.add(new MemoryPart(When.GENERATION, Owner.ROLLOUT_LANE, "scoring", working(device), "").on(device));
         return parts;
+    }
+
+    private double working(Device device) {
+        return (device.isGpu() ? gpuLane() : lane()) + weights(device).expanded(Activations.RECOMPUTED);
     }
 
     private WeightMemory weights(Device device) {
@@ -67,7 +101,10 @@ record JudgeFootprint(JudgeModel judge, BaseModel base, int scoredTokens, List<J
     private double lane() {
         int tokens = Math.min(spec().text().maxPositions(), scoredTokens);
         return generates()
-                ? callers.stream().mapToLong(this::cache).max().orElse(0)
+                ? callers.stream()
+                        .mapToLong(reward -> cache(reward, Device.CPU))
+                        .max()
+                        .orElse(0)
                 : spec().shape()
                         .activationMemory(judge.precision())
                         .layers(Activations.RECOMPUTED, Math.max(tokens, JudgeModel.MICRO_BATCH_TOKENS));
@@ -75,13 +112,17 @@ record JudgeFootprint(JudgeModel judge, BaseModel base, int scoredTokens, List<J
 
     /**
      * Returns the GPU counterpart of {@link #lane}: an upper bound on the bytes per lane. For an LLM judge, it includes
-     * prefill and sampling.
+     * prefill and sampling, for the fewest slots: the judge takes more only if its {@link ScoringRoom} has space.
      */
     private double gpuLane() {
         GpuMemory memory = base.sizes().gpu(judge.precision());
         if (generates()) {
             return callers.stream()
-                    .mapToLong(reward -> cache(reward) + memory.decoding(slots(reward), tokens(reward), tokens(reward)))
+                    .mapToLong(reward -> cache(reward, Device.GPU)
+                            + SlotPlanner.workingBytes(
+                                    spec().shape(),
+                                    memory,
+                                    new SlotPlanner.Demand(slots(reward, Device.GPU), tokens(reward), tokens(reward))))
                     .max()
                     .orElse(0);
         }
@@ -92,12 +133,14 @@ record JudgeFootprint(JudgeModel judge, BaseModel base, int scoredTokens, List<J
                 JudgeModel.MICRO_BATCH_TOKENS);
     }
 
-    private long cache(JudgeReward reward) {
-        return base.sizes().decoding(judge.precision()).cache(slots(reward), tokens(reward));
+    private long cache(JudgeReward reward, Device device) {
+        return base.sizes().decoding(judge.precision()).cache(slots(reward, device), tokens(reward));
     }
 
-    private static int slots(JudgeReward reward) {
-        return reward.compares() ? Math.min(reward.votes(), JudgeModel.SLOTS) : JudgeModel.SLOTS;
+    private static int slots(JudgeReward reward, Device device) {
+        int automatic = device.isGpu() ? SlotPlanner.STEP : SlotPlanner.Workload.TEXTS.cpuSlots();
+        int slots = reward.slots() == SlotPlanner.AUTO ? automatic : reward.slots();
+        return reward.compares() ? Math.min(reward.votes(), slots) : slots;
     }
 
     /**
@@ -126,8 +169,9 @@ record JudgeFootprint(JudgeModel judge, BaseModel base, int scoredTokens, List<J
                                 spec().quantization() == Quantization.NF4
                                         ? "NF4"
                                         : Records.kebab(judge.precision().name())),
-                "              and at most %s of %s per lane"
+                "              and %s %s of %s per lane"
                         .formatted(
+                                generates() && device.isGpu() ? "at least" : "at most",
                                 mebibytes(device.isGpu() ? gpuLane() : lane()),
                                 generates() ? "KV cache" : "activations"));
     }
@@ -152,7 +196,7 @@ record JudgeFootprint(JudgeModel judge, BaseModel base, int scoredTokens, List<J
                                 spec().isEncoder() ? "set truncate: true, " : ""));
     }
 
-    private boolean generates() {
+    boolean generates() {
         return judge.answer() == JudgeModel.Answer.WORDS;
     }
 

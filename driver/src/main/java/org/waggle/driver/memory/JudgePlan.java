@@ -24,7 +24,6 @@ import org.waggle.executor.inference.ModelJudge;
 import org.waggle.executor.model.Models;
 import org.waggle.executor.model.QuantizedModels;
 import org.waggle.executor.policy.ModelSpec;
-import org.waggle.executor.reward.judge.JudgeReward;
 
 /**
  * Validates and plans the memory of a run's auxiliary models: reward models, local LLM judges and other models that
@@ -148,21 +147,7 @@ public record JudgePlan(Recipe recipe, Storage storage) {
         if (tokens == 0) {
             return List.of();
         }
-        return models.stream()
-                .map(LoadedModel::model)
-                .distinct()
-                .map(judge ->
-                        new JudgeFootprint(judge, base(judge), tokens, callers(judge, models), largestGroup(some)))
-                .toList();
-    }
-
-    private static List<JudgeReward> callers(JudgeModel judge, List<LoadedModel> models) {
-        return models.stream()
-                .filter(loaded -> loaded.model().equals(judge))
-                .map(LoadedModel::reward)
-                .filter(JudgeReward.class::isInstance)
-                .map(JudgeReward.class::cast)
-                .toList();
+        return JudgeFootprint.of(models, this::base, tokens, largestGroup(some));
     }
 
     private static int largestGroup(Recipe some) {

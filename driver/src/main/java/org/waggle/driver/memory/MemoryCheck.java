@@ -75,22 +75,28 @@ public record MemoryCheck(PlacedRun run) {
     }
 
     /**
-     * Rejects a run whose weights alone exceed the GPU's memory. The other estimates are upper bounds, so exceeding the
-     * memory with them only causes a warning.
+     * Rejects a run whose weights and gradients alone exceed the GPU's memory. The other estimates are upper bounds, so
+     * exceeding the memory with them only causes a warning.
      *
      * @throws RunException of kind {@link FailureKind#RESOURCE}
      */
     public void requireGpu() {
-        double weights = run.need().gpuWeightBytes();
-        if (weights > run.hardware().gpu()) {
+        requireGpu("weights", MemoryNeed::gpuWeightBytes);
+        requireGpu("weights and gradients", MemoryNeed::gpuFixedBytes);
+    }
+
+    private void requireGpu(String what, ToDoubleFunction<MemoryNeed> bytes) {
+        double needed = bytes.applyAsDouble(run.need());
+        if (needed > run.hardware().gpu()) {
             throw new RunException(
                     FailureKind.RESOURCE,
-                    "Cannot run %s: its weights need %.1f GiB of GPU memory, the GPU has %.1f (%s)"
+                    "Cannot run %s: its %s need %.1f GiB of GPU memory, the GPU has %.1f (%s)"
                             .formatted(
                                     run.recipe().name(),
-                                    weights / GIBIBYTE,
+                                    what,
+                                    needed / GIBIBYTE,
                                     run.hardware().gpu() / GIBIBYTE,
-                                    joined(advice(MemoryNeed::gpuWeightBytes, usable(), LARGER_GPU))));
+                                    joined(advice(bytes, usable(), LARGER_GPU))));
         }
     }
 

@@ -71,6 +71,18 @@ record MemoryNeed(List<Stage> stages, EngineRecipe engine) {
         return gpuBytes(0);
     }
 
+    /** Returns the bytes that a GPU holds however short the sequences are: weights, and one lane's gradients. */
+    double gpuFixedBytes() {
+        return gpuWeightBytes()
+                + peak(stage -> stage.bytes(
+                        Owner.LANE, part -> part.onGpu() && part.what().equals(MemoryPlan.GRADIENTS)));
+    }
+
+    /** Returns the peak memory of a GPU that {@code lanes} lanes share, outside the computation of gradients. */
+    double gpuGenerationBytes(int lanes) {
+        return peak(stage -> stage.work() == When.GENERATION ? bytes(stage, lanes, MemoryPart::onGpu) : 0);
+    }
+
     /**
      * Returns the bytes above {@code limit}, summed over stages such as generation and training. Unlike the peak, this
      * sum falls whenever any oversized stage shrinks.

@@ -28,6 +28,8 @@ import org.waggle.executor.task.RowTask;
 
 /** Estimates one trained model's memory use from its shape and its part of the recipe. */
 record MemoryPlan(Recipe recipe, PlannedModel planned, Device device) {
+    static final String GRADIENTS = "accumulated gradients";
+
     private static final int STATE_BYTES = 3 * Float.BYTES;
     private static final int PREVIEW_SLOTS = 4;
 
@@ -137,12 +139,7 @@ record MemoryPlan(Recipe recipe, PlannedModel planned, Device device) {
     private List<MemoryPart> gradient() {
         double bytes = (double) sizes().trained() * Float.BYTES;
         return List.of(
-                new MemoryPart(
-                                device.isGpu() ? When.GRADIENT : When.ALWAYS,
-                                Owner.LANE,
-                                "accumulated gradients",
-                                bytes,
-                                "float32")
+                new MemoryPart(device.isGpu() ? When.GRADIENT : When.ALWAYS, Owner.LANE, GRADIENTS, bytes, "float32")
                         .on(device),
                 ofLane("expanded base weights", rules().expanded(weights(), activations()), "at most"));
     }

@@ -1,6 +1,7 @@
 package org.waggle.driver.memory;
 
 import java.util.Optional;
+import java.util.OptionalLong;
 import org.apache.spark.SparkConf;
 import org.apache.spark.api.java.JavaSparkContext;
 import org.waggle.common.recipe.GradientTransport;
@@ -65,6 +66,15 @@ public final class PlacedRun {
                         TaskGpus.ofTask().orElseThrow(),
                         given.engine().threadsPerLane()))
                 : StateStorage.inMemory(spark, given.engine().gradientTransport());
+    }
+
+    /** Returns each lane's {@link ScoringRoom}; empty on the CPU. */
+    public OptionalLong scoringBytes() {
+        int lanes = Math.min(lanes(), given.engine().rolloutLanes());
+        double taken = need().gpuGenerationBytes(RunMemory.searchesWithRewards(recipe()) ? lanes : 0);
+        return device.isGpu()
+                ? OptionalLong.of((long) (GpuFit.USABLE * gpuBytes() - taken) / lanes)
+                : OptionalLong.empty();
     }
 
     private boolean holdsState() {

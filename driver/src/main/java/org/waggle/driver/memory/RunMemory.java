@@ -8,6 +8,7 @@ import java.util.stream.Stream;
 import org.waggle.common.data.Records;
 import org.waggle.common.recipe.EngineRecipe;
 import org.waggle.common.recipe.Recipe;
+import org.waggle.common.spi.Sampler;
 import org.waggle.common.storage.Storage;
 import org.waggle.driver.memory.MemoryPart.Owner;
 import org.waggle.driver.memory.MemoryPart.When;
@@ -28,7 +29,12 @@ public final class RunMemory {
     record Loaded(List<PlannedModel> nodes, List<JudgeFootprint> judges, double otherBytes) {
         private Stream<MemoryNeed.Stage> stages(Recipe part, Device device) {
             List<List<MemoryPart>> models = new ArrayList<>();
-            nodes.forEach(node -> models.add(new MemoryPlan(part, node, device).parts()));
+            // A search calls its rewards while the policy's KV cache exists.
+            double nested = device.isGpu() && searchesWithRewards(part) ? JudgeFootprint.laneBytes(judges) : 0;
+            MemoryPart scoring = new MemoryPart(When.GENERATION, Owner.ROLLOUT_LANE, "scoring", nested, "").on(device);
+            nodes.forEach(node ->
+                    models.add(Stream.concat(new MemoryPlan(part, node, device).parts().stream(), Stream.of(scoring))
+                            .toList()));
             judges.forEach(judge -> models.add(judge.parts(device)));
             models.add(List.of(new MemoryPart(When.ALWAYS, Owner.PROCESS, "other models", otherBytes, "").on(device)));
             return MemoryNeed.Stage.of(models);
@@ -44,6 +50,11 @@ public final class RunMemory {
     public static RunMemory of(Recipe recipe, Storage storage) {
         JudgePlan judges = new JudgePlan(recipe, storage);
         return new RunMemory(recipe, recipe.parts().stream().map(judges::loaded).toList());
+    }
+
+    /** Returns whether a recipe's rewards run during decoding. */
+    public static boolean searchesWithRewards(Recipe recipe) {
+        return SlotRange.samplers(recipe).stream().anyMatch(Sampler::usesRewards);
     }
 
     Recipe recipe() {

@@ -1,12 +1,12 @@
 package org.waggle.driver.memory;
 
 import java.util.List;
-import java.util.function.IntPredicate;
 import java.util.stream.LongStream;
 import java.util.stream.Stream;
 import org.waggle.common.recipe.Recipe;
 import org.waggle.common.spi.Sampler;
 import org.waggle.driver.phase.Reinforcement;
+import org.waggle.executor.policy.SlotPlanner;
 import org.waggle.executor.sampler.PlainSampler;
 
 /**
@@ -14,18 +14,11 @@ import org.waggle.executor.sampler.PlainSampler;
  * search. The maximum fits all sequences that one lane samples.
  */
 record SlotRange(int min, int max) {
-    /** A batch is padded to a multiple of this many rows. */
-    static final int STEP = 4;
 
     /** Returns a run's range, capped at its current {@code engine.slots}. */
     static SlotRange of(RunMemory run) {
         Recipe recipe = run.recipe();
-        List<Sampler> samplers = Stream.concat(
-                        recipe.phases().stream()
-                                .filter(Reinforcement.class::isInstance)
-                                .map(phase -> ((Reinforcement) phase).sampler()),
-                        recipe.evaluators().values().stream().flatMap(evaluator -> evaluator.search().stream()))
-                .toList();
+        List<Sampler> samplers = samplers(recipe);
         int widest = samplers.stream().mapToInt(Sampler::slotsNeeded).max().orElse(1);
         // A search uses several slots per completion.
         long completions = samplers.stream().allMatch(PlainSampler.class::isInstance) ? sequencesPerLane(recipe) : 0;
@@ -37,22 +30,14 @@ record SlotRange(int min, int max) {
         return new SlotRange(padded(widest, limit), sequences == 0 ? limit : padded(sequences, limit));
     }
 
-    /**
-     * Returns the largest slot count that fits, but at least {@link #min}. If a count fits, all smaller counts must fit
-     * too.
-     */
-    int largest(IntPredicate fits) {
-        int low = min;
-        int high = max;
-        while (low < high) {
-            int middle = padded((low + high) / 2 + 1L, high);
-            if (fits.test(middle)) {
-                low = middle;
-            } else {
-                high = middle - STEP;
-            }
-        }
-        return low;
+    /** Returns the samplers of a recipe's phases and evaluators. */
+    static List<Sampler> samplers(Recipe recipe) {
+        return Stream.concat(
+                        recipe.phases().stream()
+                                .filter(Reinforcement.class::isInstance)
+                                .map(phase -> ((Reinforcement) phase).sampler()),
+                        recipe.evaluators().values().stream().flatMap(evaluator -> evaluator.search().stream()))
+                .toList();
     }
 
     /**
@@ -73,7 +58,7 @@ record SlotRange(int min, int max) {
     }
 
     private static int padded(long slots, int limit) {
-        return (int) Math.min(limit, STEP * ceilDiv(slots, STEP));
+        return (int) Math.min(limit, SlotPlanner.STEP * ceilDiv(slots, SlotPlanner.STEP));
     }
 
     private static long ceilDiv(long dividend, long divisor) {

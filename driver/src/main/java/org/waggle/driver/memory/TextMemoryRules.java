@@ -11,6 +11,7 @@ import org.waggle.executor.engine.Activations;
 import org.waggle.executor.engine.GpuMemory;
 import org.waggle.executor.engine.TextShape;
 import org.waggle.executor.policy.ModelSpec;
+import org.waggle.executor.policy.SlotPlanner;
 
 /** The memory rules for a text model, which has a KV cache and a head, and whose adapters share one frozen base. */
 record TextMemoryRules(TextShape shape) implements MemoryRules {
@@ -28,7 +29,10 @@ record TextMemoryRules(TextShape shape) implements MemoryRules {
     public List<MemoryPart> generation(MemoryPlan plan, int slots, int tokens) {
         GpuMemory memory = plan.sizes().gpu(plan.precision());
         double cache = memory.cache().cache(slots, tokens);
-        double working = memory.decoding(slots, Math.min(tokens, plan.planned().longestPrompt()), tokens);
+        double working = SlotPlanner.workingBytes(
+                shape,
+                memory,
+                new SlotPlanner.Demand(slots, Math.min(tokens, plan.planned().longestPrompt()), tokens));
         WeightMemory weights = plan.weights();
         DecodingPrecision type = plan.engine().decodingWeights();
         return List.of(

@@ -22,6 +22,7 @@ import org.waggle.executor.environment.PythonEnvironment;
 import org.waggle.executor.gradient.CriticValues;
 import org.waggle.executor.gradient.GradientNorms;
 import org.waggle.executor.gradient.TrainerScores;
+import org.waggle.executor.policy.SlotPlanner;
 import org.waggle.executor.rollout.RolloutRequest;
 import org.waggle.executor.rollout.RolloutWorker;
 import org.waggle.executor.score.ScoreWorker;
@@ -118,7 +119,7 @@ final class RolloutRounds {
                         environment -> phase.allocator().environment(withRewards(environment, node, step))),
                 context.seed(node),
                 context.seed().at("rollout"),
-                context.engine().slots(),
+                SlotPlanner.fixed(context.engine().slots()),
                 judges.get(node).guiding(phase.sampler()).orElse(null)));
     }
 

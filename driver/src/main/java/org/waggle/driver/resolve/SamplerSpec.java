@@ -20,6 +20,7 @@ import org.waggle.driver.phase.RunRules;
 import org.waggle.executor.BuiltinPlugin;
 import org.waggle.executor.inference.ComponentModels;
 import org.waggle.executor.policy.ModelSpec;
+import org.waggle.executor.policy.SlotPlanner;
 import org.waggle.executor.score.SamplerRunner;
 import org.waggle.executor.score.ScoreWorker;
 
@@ -62,7 +63,7 @@ public record SamplerSpec(String samplerName, String sampler, String rewardName,
                 .filter(spec -> !spec.isEmpty())
                 .map(spec -> yaml(context.storage(), rewardName, spec, reader::rewards));
         Set<String> channels = rewards.map(recipe -> recipe.rewards().keySet()).orElse(Set.of());
-        new SamplerFit(SamplerRunner.MAX_SLOTS, samples, channels)
+        new SamplerFit(SlotPlanner.MAX_SLOTS, samples, channels)
                 .contradictions(samplerName, read).stream().findFirst().ifPresent(sentence -> {
                     throw RunException.input("%s", sentence);
                 });

@@ -11,14 +11,18 @@ import org.waggle.common.checkpoint.CheckpointStore;
 import org.waggle.common.checkpoint.RunFolder;
 import org.waggle.common.recipe.Recipe;
 import org.waggle.common.recipe.RolloutsRecipe;
+import org.waggle.common.spi.Evaluator;
 import org.waggle.common.storage.Storage;
 import org.waggle.driver.dataset.Datasets;
 import org.waggle.driver.dataset.TemporaryData;
 import org.waggle.driver.dataset.tables.TableSnapshots;
 import org.waggle.driver.files.ClusterResources;
 import org.waggle.driver.files.DriverFiles;
+import org.waggle.driver.memory.InferencePlan;
 import org.waggle.driver.memory.PlacedRun;
 import org.waggle.driver.memory.RunMemory;
+import org.waggle.driver.memory.ScoringRoom;
+import org.waggle.driver.memory.SharedGpu;
 import org.waggle.driver.plan.Lengths;
 import org.waggle.driver.spark.GpuSize;
 import org.waggle.driver.spark.HadoopSettings;
@@ -31,6 +35,7 @@ import org.waggle.driver.state.Policies;
 import org.waggle.driver.state.StateStorage;
 import org.waggle.executor.model.Model;
 import org.waggle.executor.model.Models;
+import org.waggle.executor.policy.ModelSpec;
 import org.waggle.executor.python.PythonCode;
 
 /** Measures a model with the evaluators and the validation loss of a recipe, through the same stages as training. */
@@ -129,14 +134,31 @@ public final class Evaluation {
                 () -> List.of(initial(context.recipe(), subject.model().spec().name(), session.storage()));
         Policies policies = session.initial().fresh(List.of(subject.model().weights()));
         try {
-            SortedMap<String, Measurement> measured = new EvaluationStage(context, initial)
-                    .run(subject.step(), policies)
+            InferencePlan plan = plan(context, subject.model().spec(), session.storage());
+            EvaluationStage stage = new EvaluationStage(
+                    context, initial, plan.slotsUpTo(context.engine().slots()));
+            SortedMap<String, Measurement> measured = ScoringRoom.inJobs(
+                            context.spark(), plan.scoringBytes(), () -> stage.run(subject.step(), policies))
                     .get(0);
             subject.loss().ifPresent(loss -> measured.putAll(loss.measure(session, policies, initial, scratch)));
             return measured;
         } finally {
             session.update().release(policies);
         }
+    }
+
+    /** Plans for the executors' GPUs, which may be smaller than those that the recipe was resolved for. */
+    private static InferencePlan plan(RunContext context, ModelSpec model, Storage storage) {
+        Recipe recipe = context.recipe();
+        boolean usesInitial = recipe.evaluators().values().stream().anyMatch(Evaluator::usesInitialModel);
+        InferencePlan plan = InferencePlan.of(
+                usesInitial ? List.of(model, model) : List.of(model),
+                recipe.engine().precision(),
+                SharedGpu.ofExecutors(context.spark(), recipe.engine().rolloutLanes()));
+        Object rewards = recipe.evaluators().isEmpty() ? List.of() : recipe.rewards();
+        return RunMemory.searchesWithRewards(recipe)
+                ? plan.guidedBy(rewards, storage)
+                : plan.scoredBy(rewards, storage);
     }
 
     /**

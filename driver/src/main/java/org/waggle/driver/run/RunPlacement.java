@@ -1,6 +1,8 @@
 package org.waggle.driver.run;
 
 import java.util.Optional;
+import java.util.OptionalLong;
+import java.util.function.Supplier;
 import org.apache.spark.api.java.JavaSparkContext;
 import org.waggle.common.failure.RunException;
 import org.waggle.common.failure.Secrets;
@@ -10,6 +12,7 @@ import org.waggle.driver.memory.MemoryCheck;
 import org.waggle.driver.memory.MemoryReport;
 import org.waggle.driver.memory.PlacedRun;
 import org.waggle.driver.memory.RunMemory;
+import org.waggle.driver.memory.ScoringRoom;
 import org.waggle.driver.progress.RunConsole;
 import org.waggle.driver.spark.HadoopSettings;
 import org.waggle.driver.state.StateStorage;
@@ -40,6 +43,11 @@ record RunPlacement(Recipe recipe, Optional<PlacedRun> placed) {
         new MemoryCheck(placed).requireGpu();
         new MemoryReport(placed).atStart().forEach(console::info);
         return new RunPlacement(placed.recipe(), Optional.of(placed));
+    }
+
+    /** Runs work whose tasks know how much GPU memory the plan leaves to LLM judges. */
+    <R> R during(JavaSparkContext spark, Supplier<R> work) {
+        return ScoringRoom.inJobs(spark, placed.map(PlacedRun::scoringBytes).orElse(OptionalLong.empty()), work);
     }
 
     /** Returns the strategy for storing one session's training state. */

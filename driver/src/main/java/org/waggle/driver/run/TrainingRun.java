@@ -181,7 +181,8 @@ public final class TrainingRun {
             recipe = new RunResources(spark, folder).prepare(recipe, Lengths.of(store), newest(store));
             placement = RunPlacement.of(spark, recipe, console);
 
-            Finished finished = recovery.run(() -> attempt(lease, store, start, trackers));
+            Finished finished =
+                    placement.during(spark, () -> recovery.run(() -> attempt(lease, store, start, trackers)));
             end = RunEnd.FINISHED;
             return finished;
         } catch (Exception e) {

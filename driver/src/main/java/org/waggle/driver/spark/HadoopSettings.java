@@ -40,7 +40,7 @@ public final class HadoopSettings {
     }
 
     /** Returns the settings for a process without a session: Spark's, overridden by those that the driver last used. */
-    static Configuration of(SparkEnv env) {
+    public static Configuration of(SparkEnv env) {
         Configuration merged = SparkHadoopUtil.get().newConfiguration(env.conf());
         SettingsEndpoint.fetch(env).forEach((key, value) -> merged.set((String) key, (String) value));
         return merged;

@@ -25,7 +25,14 @@ public final class TaskGpus {
     /** The GPUs of the task that a helper thread works for. */
     private static final ThreadLocal<List<String>> INHERITED = ThreadLocal.withInitial(List::of);
 
+    private static volatile String requestedByCommand = "";
+
     private TaskGpus() {}
+
+    /** Records a command's {@code --gpu}, for the models that it loads without a session that has this setting. */
+    public static void request(String gpu) {
+        requestedByCommand = gpu;
+    }
 
     /** Returns the maximum number of tasks that use one GPU at once. */
     public static int tasksPerGpu(SparkConf conf) {
@@ -35,7 +42,7 @@ public final class TaskGpus {
     }
 
     /** Wraps {@code work} so that {@link #addresses} returns the given GPUs even on a thread that has no Spark task. */
-    static <R> Callable<R> with(List<String> addresses, Callable<R> work) {
+    public static <R> Callable<R> with(List<String> addresses, Callable<R> work) {
         return () -> {
             List<String> before = INHERITED.get();
             INHERITED.set(addresses);
@@ -53,13 +60,18 @@ public final class TaskGpus {
     }
 
     /**
-     * Returns the current task's GPU: the one that Spark assigned or, in local mode, the one requested.
+     * Returns the current task's GPU: the one that Spark assigned or, in local mode and without a session, the one
+     * requested.
      *
      * @return empty to use the CPU, including when libtorch cannot use the assigned GPU
      */
     public static OptionalInt ofTask() {
-        SparkConf conf = SparkEnv.get().conf();
-        String requested = conf.get(GPU_SETTING, "");
+        SparkEnv env = SparkEnv.get();
+        if (env == null) {
+            return Libtorch.gpu(requestedByCommand);
+        }
+        SparkConf conf = env.conf();
+        String requested = conf.get(GPU_SETTING, requestedByCommand);
         if (SparkSessions.isOneProcess(conf)) {
             return Libtorch.gpu(requested);
         }

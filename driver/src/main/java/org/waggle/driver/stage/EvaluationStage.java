@@ -25,6 +25,7 @@ import org.waggle.executor.environment.PythonEnvironment;
 import org.waggle.executor.evaluator.EvaluatorTask;
 import org.waggle.executor.guard.Guarded;
 import org.waggle.executor.model.Model;
+import org.waggle.executor.policy.SlotPlanner;
 import org.waggle.executor.rollout.RolloutRequest;
 import org.waggle.executor.rollout.RolloutWorker;
 import org.waggle.executor.sampler.PlainSampler;
@@ -42,6 +43,7 @@ public final class EvaluationStage {
     public static final String DROPPED = "dropped";
 
     private final RunContext context;
+    private final SlotPlanner slots;
     private final HeldOutSampling sampling;
     private final RolloutStage.Notes initialScores;
 
@@ -51,7 +53,13 @@ public final class EvaluationStage {
      * @param initial reads the models that training began with, [nodes]; called only if an evaluator uses them
      */
     public EvaluationStage(RunContext context, Supplier<List<Model>> initial) {
+        this(context, initial, SlotPlanner.fixed(context.engine().slots()));
+    }
+
+    /** Creates the stage for GPUs that the recipe's slots may not have been chosen for. */
+    public EvaluationStage(RunContext context, Supplier<List<Model>> initial, SlotPlanner slots) {
         this.context = context;
+        this.slots = slots;
         this.sampling = new HeldOutSampling(context);
         this.initialScores = context.recipe().evaluators().values().stream().anyMatch(Evaluator::usesInitialModel)
                 ? InitialModels.of(context, initial.get())
@@ -113,7 +121,7 @@ public final class EvaluationStage {
                         environment -> PythonEnvironment.withRewards(environment, rewards, columns)),
                 context.seed(),
                 seed,
-                context.engine().slots(),
+                slots.atLeast(sampler.slotsNeeded()),
                 sampler.usesRewards() ? ScoreWorker.summing(channels, sampler.rewardChannel()) : null);
         EvaluationWorker worker =
                 new EvaluationWorker(new Guarded<>("evaluator " + name, evaluator, timeout), channels);

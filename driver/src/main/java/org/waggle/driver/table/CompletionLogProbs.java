@@ -8,11 +8,16 @@ import org.waggle.common.data.TrainingSequence;
 import org.waggle.common.failure.RunException;
 import org.waggle.driver.dataset.format.InferenceRows;
 import org.waggle.driver.dataset.schema.BadRow;
+import org.waggle.driver.memory.MemoryAdvice;
 import org.waggle.driver.table.RowsWithColumns.Input;
 import org.waggle.driver.table.RowsWithColumns.Result;
+import org.waggle.executor.engine.Activations;
+import org.waggle.executor.engine.GpuMemory;
 import org.waggle.executor.engine.TokenBatch;
 import org.waggle.executor.gradient.CompletionEncoder;
+import org.waggle.executor.inference.InferenceModel;
 import org.waggle.executor.policy.OpenPolicy;
+import org.waggle.executor.policy.SlotPlanner;
 import org.waggle.executor.tokenizer.ReservedExtra;
 
 /**
@@ -24,12 +29,19 @@ import org.waggle.executor.tokenizer.ReservedExtra;
  */
 record CompletionLogProbs(InferenceRows prompts, String reply, boolean isDocument) implements RowsWithColumns.Work {
     @Override
-    public List<List<Result>> of(OpenPolicy policy, List<Input> rows, int slots) {
-        return rows.stream().map(row -> List.of(of(policy, row.values()))).toList();
+    public List<List<Result>> of(OpenPolicy policy, List<Input> rows, SlotPlanner slots) {
+        return rows.stream()
+                .map(row -> List.of(of(policy, row.values(), slots)))
+                .toList();
+    }
+
+    @Override
+    public MemoryAdvice advice() {
+        return MemoryAdvice.SCORING_TABLE;
     }
 
     /** Scores one row. Rows are not batched, because rounding would then depend on the rest of the batch. */
-    private Result of(OpenPolicy policy, JsonNode row) {
+    private Result of(OpenPolicy policy, JsonNode row, SlotPlanner slots) {
         TrainingSequence sequence;
         try {
             sequence = sequence(policy, row);
@@ -43,7 +55,14 @@ record CompletionLogProbs(InferenceRows prompts, String reply, boolean isDocumen
         }
         TokenBatch batch =
                 TokenBatch.of(List.of(new TokenBatch.Family(sequence.promptTokens(), List.of(sequence.tokens()))));
-        float[] logp = policy.policy().score(batch, 1).logp();
+        GpuMemory memory = policy.spec().shape().gpuMemory(slots.precision());
+        long bytes = memory.training(
+                Activations.RECOMPUTED,
+                memory.microBatchTokens(1, 1, sequence.totalLength()),
+                InferenceModel.HEAD_CHUNK_TOKENS);
+        float[] logp = slots.share()
+                .inTurn(bytes, () -> policy.policy().score(batch, 1))
+                .logp();
         double sum = 0;
         for (int token = 0; token < logp.length; token++) {
             sum += sequence.trained()[token] ? logp[token] : 0;

@@ -5,12 +5,13 @@ import org.waggle.common.data.SamplingSettings;
 import org.waggle.driver.table.RowsWithColumns.Input;
 import org.waggle.driver.table.RowsWithColumns.Result;
 import org.waggle.executor.policy.OpenPolicy;
+import org.waggle.executor.policy.SlotPlanner;
 import org.waggle.executor.rollout.CollectedRollout;
 
 /** Generates the completions of each row. */
 record RowCompletions(Requests requests, SamplingSettings settings) implements RowsWithColumns.Work {
     @Override
-    public List<List<Result>> of(OpenPolicy policy, List<Input> rows, int slots) {
+    public List<List<Result>> of(OpenPolicy policy, List<Input> rows, SlotPlanner slots) {
         return requests.sampled(
                 policy,
                 rows,

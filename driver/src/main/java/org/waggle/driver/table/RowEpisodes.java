@@ -8,17 +8,28 @@ import org.waggle.driver.table.RowsWithColumns.Input;
 import org.waggle.driver.table.RowsWithColumns.Result;
 import org.waggle.executor.inference.EpisodeRunner;
 import org.waggle.executor.policy.OpenPolicy;
+import org.waggle.executor.policy.SlotPlanner;
 
 /** Runs the episodes of each row. An episode's last turn is its answer. */
 record RowEpisodes(Requests requests, SamplingSettings settings, EpisodeRunner runner) implements RowsWithColumns.Work {
     @Override
-    public List<List<Result>> of(OpenPolicy policy, List<Input> rows, int slots) {
+    public List<List<Result>> of(OpenPolicy policy, List<Input> rows, SlotPlanner slots) {
         return requests.sampled(
                 policy,
                 rows,
                 request -> settings.maxTokens(),
-                valid -> runner.run(policy, valid, settings),
+                valid -> runner.run(policy, valid, settings, slots),
                 RowEpisodes::result);
+    }
+
+    @Override
+    public Object components() {
+        return runner.environment().component();
+    }
+
+    @Override
+    public SlotPlanner.Workload workload() {
+        return SlotPlanner.Workload.TEXTS;
     }
 
     private static Result result(Completion completion) {

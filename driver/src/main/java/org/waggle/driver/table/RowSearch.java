@@ -19,6 +19,7 @@ import org.waggle.driver.dataset.validation.RequiredColumns;
 import org.waggle.driver.table.RowsWithColumns.Input;
 import org.waggle.driver.table.RowsWithColumns.Result;
 import org.waggle.executor.policy.OpenPolicy;
+import org.waggle.executor.policy.SlotPlanner;
 import org.waggle.executor.prompt.ForcedText;
 import org.waggle.executor.score.SamplerRunner;
 import org.waggle.executor.task.RowTask;
@@ -26,7 +27,7 @@ import org.waggle.executor.task.RowTask;
 /** Generates the completions of each row with a sampler of the user's choice. */
 record RowSearch(Requests requests, SamplerRunner runner) implements RowsWithColumns.Work {
     @Override
-    public List<List<Result>> of(OpenPolicy policy, List<Input> rows, int slots) {
+    public List<List<Result>> of(OpenPolicy policy, List<Input> rows, SlotPlanner slots) {
         Map<Integer, Sampler> byLastToken = new HashMap<>();
         Function<Request, Sampler> fitted = request -> byLastToken.computeIfAbsent(
                 request.prompt().length == 0 ? -1 : request.prompt()[request.prompt().length - 1],
@@ -40,6 +41,11 @@ record RowSearch(Requests requests, SamplerRunner runner) implements RowsWithCol
                 },
                 valid -> run(policy, valid, fitted, slots),
                 completion -> Result.of(completion.text()));
+    }
+
+    @Override
+    public Object components() {
+        return runner.parts();
     }
 
     /** Returns the name of a reward that requires the ground truth, if there is one. */
@@ -66,7 +72,7 @@ record RowSearch(Requests requests, SamplerRunner runner) implements RowsWithCol
 
     /** Runs the requests that share a sampler together, and returns [requests][samples]. */
     private List<List<Completion>> run(
-            OpenPolicy policy, List<Request> valid, Function<Request, Sampler> fitted, int slots) {
+            OpenPolicy policy, List<Request> valid, Function<Request, Sampler> fitted, SlotPlanner slots) {
         Map<Sampler, List<Integer>> indices = new LinkedHashMap<>();
         for (int i = 0; i < valid.size(); i++) {
             indices.computeIfAbsent(fitted.apply(valid.get(i)), sampler -> new ArrayList<>())

@@ -18,10 +18,14 @@ import org.apache.spark.util.TaskCompletionListener;
 import org.jspecify.annotations.Nullable;
 import org.waggle.driver.dataset.reader.RowDecoder;
 import org.waggle.driver.dataset.schema.BadRow;
+import org.waggle.driver.memory.InferencePlan;
+import org.waggle.driver.memory.MemoryAdvice;
+import org.waggle.driver.memory.SharedGpu;
 import org.waggle.executor.inference.InferenceModel;
 import org.waggle.executor.inference.SharedModels;
 import org.waggle.executor.policy.OpenPolicy;
 import org.waggle.executor.policy.PolicyCache;
+import org.waggle.executor.policy.SlotPlanner;
 
 /**
  * The rows of a partition with the columns of a {@link Result} appended. Only one batch of rows is held at a time,
@@ -29,27 +33,41 @@ import org.waggle.executor.policy.PolicyCache;
  * adds, and is dropped.
  */
 final class RowsWithColumns implements Iterator<Row> {
-    private static final int SLOTS = 64;
-    private static final int SLOTS_PER_GPU = 256;
+
     private static final int ROUNDS = 8;
     private static final long HELD_CHARACTERS = 32 << 20;
 
     private final Iterator<Row> rows;
     private final Work work;
     private final PolicyCache.Held<OpenPolicy> held;
-    private final int slots;
+    private final InferencePlan plan;
+    private final SlotPlanner slots;
     private final Layout layout;
     private final Queue<Row> done = new ArrayDeque<>();
 
     /** Computes the results for a batch of rows. */
-    @FunctionalInterface
     interface Work extends Serializable {
         /**
          * Returns the results, [rows][samples]. A row's results must not depend on the other rows.
          *
-         * @param slots maximum number of sequences decoded at once
+         * @param slots chooses the number of sequences decoded at once
          */
-        List<List<Result>> of(OpenPolicy policy, List<Input> rows, int slots);
+        List<List<Result>> of(OpenPolicy policy, List<Input> rows, SlotPlanner slots);
+
+        /** Returns the components that run beside the model, and may load models of their own. */
+        default Object components() {
+            return List.of();
+        }
+
+        /** Returns what the work generates. */
+        default SlotPlanner.Workload workload() {
+            return SlotPlanner.Workload.ROWS;
+        }
+
+        /** Returns the settings that lower the work's memory. */
+        default MemoryAdvice advice() {
+            return MemoryAdvice.GENERATING_TABLE;
+        }
     }
 
     /**
@@ -92,14 +110,18 @@ final class RowsWithColumns implements Iterator<Row> {
      * Wraps a partition's rows. The model stays loaded in this JVM after the task.
      *
      * @param key the model's key in this JVM's cache
+     * @param setting the user's number of slots, or {@link SlotPlanner#AUTO}
      */
-    RowsWithColumns(Iterator<Row> rows, InferenceModel model, String key, Work work, Layout layout) {
+    RowsWithColumns(Iterator<Row> rows, InferenceModel model, String key, Work work, Layout layout, int setting) {
         this.layout = layout;
         this.rows = rows;
         this.work = work;
         SharedModels models = SharedModels.ofProcess();
-        this.slots = models.host().gpu().isPresent() ? SLOTS_PER_GPU : SLOTS;
-        this.held = models.holdAlone(key, TaskContext.get().cpus(), model);
+        this.plan = InferencePlan.of(model, SharedGpu.ofTask())
+                .guidedBy(work.components(), models.host().storage());
+        this.slots = plan.slots(setting, work.workload());
+        this.held = plan.run(
+                work.advice(), () -> models.holdAlone(key, TaskContext.get().cpus(), model));
         TaskContext.get().addTaskCompletionListener((TaskCompletionListener) task -> held.close());
     }
 
@@ -125,7 +147,7 @@ final class RowsWithColumns implements Iterator<Row> {
         List<Input> inputs = new ArrayList<>();
         int samples = layout.draws().samples();
         long characters = 0;
-        while (rows.hasNext() && taken.size() * samples < slots * ROUNDS && characters < HELD_CHARACTERS) {
+        while (rows.hasNext() && (long) taken.size() * samples < (long) slots.max() * ROUNDS && characters < HELD_CHARACTERS) {
             Row row = rows.next();
             taken.add(row);
             characters += characters(row) + characters(row.getStruct(row.size() - 1));
@@ -136,7 +158,8 @@ final class RowsWithColumns implements Iterator<Row> {
                 refusals.add(e.reason());
             }
         }
-        Iterator<List<Result>> results = work.of(held.model(), inputs, slots).iterator();
+        Iterator<List<Result>> results = plan.run(work.advice(), () -> work.of(held.model(), inputs, slots))
+                .iterator();
         for (int i = 0; i < taken.size(); i++) {
             String refusal = refusals.get(i);
             List<Result> own = refusal == null ? results.next() : Collections.nCopies(samples, Result.none(refusal));

@@ -46,6 +46,7 @@ import org.waggle.executor.inference.ModelLoader;
 import org.waggle.executor.model.ModelChoice;
 import org.waggle.executor.model.StoredWeights;
 import org.waggle.executor.model.export.ModelExport;
+import org.waggle.executor.policy.SlotPlanner;
 import org.waggle.executor.policy.TokenizerCache;
 import org.waggle.executor.prompt.ForcedText;
 import org.waggle.executor.score.SamplerRunner;
@@ -60,8 +61,9 @@ import org.waggle.executor.task.RolloutTurns;
  * @param key the model's cache key on executors, where it stays loaded between tables
  * @param model the model that executors load
  * @param writtenMillis the last modification time of its files in epoch milliseconds; 0 if unknown
+ * @param slots sequences that a task decodes at once, or {@link SlotPlanner#AUTO}
  */
-public record TableModel(String key, InferenceModel model, long writtenMillis) {
+public record TableModel(String key, InferenceModel model, long writtenMillis, int slots) {
     /** Suffix of the column that explains why a row has no result. */
     public static final String REASON = "_reason";
 
@@ -73,6 +75,11 @@ public record TableModel(String key, InferenceModel model, long writtenMillis) {
 
     /** A placeholder prompt for validating a sampler before any row is read. */
     private static final Problem ANY_PROMPT = new Problem("", "\n", "", Map.of());
+
+    /** Creates a model whose slots are chosen automatically. */
+    public TableModel(String key, InferenceModel model, long writtenMillis) {
+        this(key, model, writtenMillis, SlotPlanner.AUTO);
+    }
 
     /**
      * Reads a model without its weights, in the precision that {@code waggle generate} would use.
@@ -121,14 +128,23 @@ public record TableModel(String key, InferenceModel model, long writtenMillis) {
                         .findFirst()
                         .orElseThrow(() ->
                                 RunException.input("Invalid precision: %s (must be float32 or bfloat16)", precision));
-        return chosen == model.precision() ? this : new TableModel(key + "-" + chosen, model.in(chosen), writtenMillis);
+        return chosen == model.precision()
+                ? this
+                : new TableModel(key + "-" + chosen, model.in(chosen), writtenMillis, slots);
     }
 
     /** Returns the model with another quantization: nf4, none, or auto to keep the model's own. */
     public TableModel quantized(String quantization) {
         InferenceModel other = model.in(Quantization.parse(quantization));
         Quantization chosen = other.spec().quantization();
-        return chosen == model.spec().quantization() ? this : new TableModel(key + "-" + chosen, other, writtenMillis);
+        return chosen == model.spec().quantization()
+                ? this
+                : new TableModel(key + "-" + chosen, other, writtenMillis, slots);
+    }
+
+    /** Returns the model with the sequences that a task decodes at once; 0 chooses them automatically. */
+    public TableModel withSlots(int count) {
+        return new TableModel(key, model, writtenMillis, SlotPlanner.validated("slots", count));
     }
 
     /** Returns the model's context length in tokens. */
@@ -365,11 +381,12 @@ public record TableModel(String key, InferenceModel model, long writtenMillis) {
         new ClusterResources(context(table)).prepareWeights(model.model());
         Broadcast<InferenceModel> sent = Transfers.broadcast(context(table), model);
         String name = key;
+        int setting = slots;
         Layout layout = new Layout(encoded.decoder(), draws, work instanceof RowEpisodes);
         return encoded.rows()
                 .mapPartitions(
                         (MapPartitionsFunction<Row, Row>)
-                                rows -> new RowsWithColumns(rows, sent.value(), name, work, layout),
+                                rows -> new RowsWithColumns(rows, sent.value(), name, work, layout, setting),
                         Encoders.row(result));
     }
 }

@@ -138,8 +138,14 @@ class GpuFitTest {
                 table.append(row(model, "LoRA", LORA)).append(row(model, "QLoRA", LORA, NF4));
             }
         }
-        assertThat(Files.readString(Path.of("../docs/deploy/gpu.md")))
-                .withFailMessage("docs/deploy/gpu.md must have these rows:%n%s", table)
+        Path manual = Path.of("../docs/deploy/gpu.md");
+        if (Boolean.getBoolean("waggle.docs.write")) {
+            String rows = "(?m)(^\\| [\\w.-]+ \\| (Full|LoRA|QLoRA) \\|.*\\n)+";
+            Files.writeString(manual, Files.readString(manual).replaceFirst(rows, table.toString()));
+        }
+        assertThat(Files.readString(manual))
+                .withFailMessage(
+                        "docs/deploy/gpu.md must have these rows; -Dwaggle.docs.write=true writes them:%n%s", table)
                 .contains(table);
     }
 

@@ -63,7 +63,7 @@ class MemoryCheckTest {
     @Test
     void aRunWarnsOfHeapOverheadAndGpuMemory() throws IOException {
         SparkConf conf = cluster(8).set("spark.executor.memoryOverhead", "256m");
-        MemoryCheck check = check(models.recipe("qwen2.5-7b", conf), conf, new Hardware(16 * GIB, 999 * GIB, 40 * GIB));
+        MemoryCheck check = check(models.recipe("qwen2.5-7b", conf), conf, new Hardware(16 * GIB, 999 * GIB, 44 * GIB));
         check.requireGpu();
 
         assertThat(String.join("\n", new MemoryReport(check.run()).atStart()))
@@ -71,7 +71,7 @@ class MemoryCheckTest {
                         "raise spark.executor.memory,",
                         "raise spark.executor.memoryOverhead",
                         "(has 256)",
-                        "GPU memory (has 40.0");
+                        "GPU memory (has 44.0");
     }
 
     @Test

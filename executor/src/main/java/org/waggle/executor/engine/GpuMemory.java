@@ -147,6 +147,17 @@ public final class GpuMemory {
         return Math.max(append, Math.max(prefill, step) + Math.max(layer, moved));
     }
 
+    /**
+     * Returns an upper bound on the pool in which a session's CUDA graphs keep the temporary tensors of a step. Nothing
+     * else can use that memory, so it comes on top of {@link #decoding}.
+     */
+    public long graphPool(int slots, int tokens) {
+        long step = layers.inference() + 2 * stream() + INDICES + 14 * FLOAT * widths.vocabulary();
+        // In bfloat16, a graph uses FlashAttention, which neither copies a layer of the cache nor stores scores.
+        long layer = Padding.cache(tokens + 1) * FLOAT * (layers.keyWidth() * 2 + 4L * layers.heads());
+        return Padding.rows(slots) * (step + (precision == Precision.BFLOAT16 ? 0 : layer));
+    }
+
     private long stream() {
         return FLOAT * widths.hidden();
     }

@@ -10,13 +10,13 @@ import org.waggle.common.failure.Check;
 import org.waggle.common.failure.RunException;
 import org.waggle.common.recipe.EnvironmentRecipe;
 import org.waggle.common.recipe.EpisodeRecipe;
-import org.waggle.common.spi.DecodingSession;
 import org.waggle.common.spi.Environment;
 import org.waggle.common.spi.Sampler;
 import org.waggle.executor.episode.Episodes;
 import org.waggle.executor.guard.Guarded;
 import org.waggle.executor.policy.ModelSpec;
 import org.waggle.executor.policy.OpenPolicy;
+import org.waggle.executor.policy.SlotPlanner;
 import org.waggle.executor.prompt.ChatTemplate;
 import org.waggle.executor.rollout.CollectedRollout;
 import org.waggle.executor.rollout.GroupSampler;
@@ -28,11 +28,6 @@ import org.waggle.executor.rollout.GroupSampler;
  */
 public record EpisodeRunner(Guarded<Environment> environment, EpisodeRecipe limits) implements Serializable {
     private static final int MAX_TOKENS = 1024;
-    /**
-     * Maximum number of concurrent episodes. Each needs a thread, and a decoding slot sized for the longest prompt
-     * allowed.
-     */
-    private static final int MAX_SLOTS = 32;
 
     /**
      * Returns the runner of an environment.
@@ -79,22 +74,30 @@ public record EpisodeRunner(Guarded<Environment> environment, EpisodeRecipe limi
                 "must be less than %d, the model's context length".formatted(positions));
     }
 
-    /** Returns the sampler of a model's episodes, after {@link #validate}. */
-    public GroupSampler sampler(ModelSpec model, SamplingSettings settings) {
+    /**
+     * Returns the sampler of a model's episodes, after {@link #validate}. It opens as many at once as there are slots,
+     * each sized for the longest prompt allowed.
+     */
+    public GroupSampler sampler(ModelSpec model, SamplingSettings settings, SlotPlanner slots) {
         validate(model, settings);
-        return new Episodes(environment, limits, settings, MAX_SLOTS);
+        int longest = limits.longestPrompt(model.text().maxPositions(), settings.maxTokens());
+        SlotPlanner.Demand unlimited =
+                new SlotPlanner.Demand(Integer.MAX_VALUE, longest, longest + settings.maxTokens());
+        return new Episodes(environment, limits, settings, slots.slots(model.shape(), unlimited));
     }
 
     /** Returns the episodes, [requests][samples]. A failed one has {@link Completion#EPISODE_FAILURE}. */
-    public List<List<Completion>> run(OpenPolicy policy, List<Sampler.Request> requests, SamplingSettings settings) {
-        return groups(policy, requests, settings).stream()
+    public List<List<Completion>> run(
+            OpenPolicy policy, List<Sampler.Request> requests, SamplingSettings settings, SlotPlanner slots) {
+        return groups(policy, requests, settings, slots).stream()
                 .map(Group::completions)
                 .toList();
     }
 
     /** As {@link #run}, with a group for each request. */
-    public List<Group> groups(OpenPolicy policy, List<Sampler.Request> requests, SamplingSettings settings) {
-        GroupSampler sampler = sampler(policy.spec(), settings);
+    public List<Group> groups(
+            OpenPolicy policy, List<Sampler.Request> requests, SamplingSettings settings, SlotPlanner slots) {
+        GroupSampler sampler = sampler(policy.spec(), settings, slots);
         int episodes = requests.stream().mapToInt(Sampler.Request::samples).sum();
         if (episodes == 0) {
             return List.of();
@@ -103,9 +106,9 @@ public record EpisodeRunner(Guarded<Environment> environment, EpisodeRecipe limi
                 .map(request ->
                         new Group(new GroupId(1, 0, 0), request.problem(), request.prompt(), 0, settings, List.of()))
                 .toList();
-        int length = sampler.longestPrompt(policy.spec(), requests) + settings.maxTokens();
-        try (DecodingSession session = policy.decoding(Math.min(MAX_SLOTS, episodes), length)) {
-            return sampler.sample(policy.spec(), new CollectedRollout(requests, session), empty);
-        }
+        return slots.decode(
+                policy,
+                sampler.demand(policy.spec(), requests),
+                session -> sampler.sample(policy.spec(), new CollectedRollout(requests, session), empty));
     }
 }

@@ -19,6 +19,7 @@ import org.waggle.common.spi.DecodingSession;
 import org.waggle.common.spi.Sampler;
 import org.waggle.executor.model.ModelFolder;
 import org.waggle.executor.policy.OpenPolicy;
+import org.waggle.executor.policy.SlotPlanner;
 import org.waggle.executor.prompt.ChatTemplate;
 import org.waggle.executor.rollout.CollectedRollout;
 import org.waggle.executor.tokenizer.Tokenizer;
@@ -30,9 +31,6 @@ import org.waggle.executor.tokenizer.Tokenizer;
  */
 public record InferenceGenerator(OpenPolicy policy) implements AutoCloseable {
     private static final ObjectMapper JSON = new ObjectMapper();
-
-    /** Number of sequences decoded at once. */
-    public static final int SLOTS = 32;
 
     /**
      * Opens a language model on all CPU cores, or on a GPU.
@@ -78,25 +76,34 @@ public record InferenceGenerator(OpenPolicy policy) implements AutoCloseable {
     }
 
     /** Samples completions, [problems][samples], in the order of the problems. */
-    public List<List<Completion>> complete(List<Problem> problems, int samples, SamplingSettings settings, Seed seed) {
-        return sampled(problems, samples, settings, seed, session -> session);
+    public List<List<Completion>> complete(
+            List<Problem> problems, int samples, SamplingSettings settings, Seed seed, SlotPlanner slots) {
+        return sampled(problems, samples, settings, seed, slots, session -> session);
     }
 
     /** Runs episodes and returns them, [problems][samples], in the order of the problems. */
     public List<List<Completion>> play(
-            List<Problem> problems, int samples, SamplingSettings settings, Seed seed, EpisodeRunner runner) {
-        return runner.run(policy, requests(problems, samples, settings, seed), settings);
+            List<Problem> problems,
+            int samples,
+            SamplingSettings settings,
+            Seed seed,
+            EpisodeRunner runner,
+            SlotPlanner slots) {
+        return runner.run(policy, requests(problems, samples, settings, seed), settings, slots);
     }
 
     /** Generates one completion and streams its text to the sink; the result equals that of {@link #complete}. */
     public void stream(Problem problem, SamplingSettings settings, Seed seed, Consumer<String> sink) {
         List<StreamedDecoding> streamed = new ArrayList<>();
-        List<List<Completion>> completions = sampled(List.of(problem), 1, settings, seed, session -> {
-            int longest =
-                    settings.stop().stream().mapToInt(String::length).max().orElse(0);
-            streamed.add(new StreamedDecoding(session, sink, longest));
-            return streamed.get(0);
-        });
+        List<List<Completion>> completions =
+                sampled(List.of(problem), 1, settings, seed, SlotPlanner.fixed(1), session -> {
+                    int longest = settings.stop().stream()
+                            .mapToInt(String::length)
+                            .max()
+                            .orElse(0);
+                    streamed.add(new StreamedDecoding(session, sink, longest));
+                    return streamed.get(0);
+                });
         streamed.get(0).finish(completions.get(0).get(0).text());
     }
 
@@ -105,8 +112,9 @@ public record InferenceGenerator(OpenPolicy policy) implements AutoCloseable {
             int samples,
             SamplingSettings settings,
             Seed seed,
+            SlotPlanner slots,
             UnaryOperator<DecodingSession> around) {
-        return CollectedRollout.of(policy, requests(problems, samples, settings, seed), settings, SLOTS, around);
+        return CollectedRollout.of(policy, requests(problems, samples, settings, seed), settings, slots, around);
     }
 
     /** Returns a request for each problem, and validates that its prompt fits. */

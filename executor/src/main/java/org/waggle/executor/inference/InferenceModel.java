@@ -23,7 +23,8 @@ import org.waggle.executor.policy.OpenPolicy;
  * @param columns the columns of its training data by role; empty if they are unknown
  */
 public record InferenceModel(Model model, Precision precision, Map<String, String> columns) implements Serializable {
-    private static final int HEAD_CHUNK_TOKENS = 1024;
+    /** Tokens whose logits are held at once. */
+    public static final int HEAD_CHUNK_TOKENS = 1024;
 
     /** Returns the model's shape, files and prompt settings. */
     public ModelSpec spec() {

@@ -10,6 +10,7 @@ import org.waggle.common.recipe.PromptRecipe;
 import org.waggle.common.recipe.Quantization;
 import org.waggle.common.storage.Storage;
 import org.waggle.executor.engine.TextShape;
+import org.waggle.executor.engine.runtime.OutOfMemory;
 import org.waggle.executor.model.ModelChoice;
 import org.waggle.executor.model.RunFolders;
 import org.waggle.executor.policy.ModelSpec;
@@ -35,8 +36,6 @@ public record JudgeModel(
         Precision precision,
         Quantization quantization,
         int threads) {
-    /** Sequences that an LLM judge decodes at once. */
-    public static final int SLOTS = 32;
 
     /** Tokens of one forward pass of a reward model. */
     public static final int MICRO_BATCH_TOKENS = 4096;
@@ -129,8 +128,18 @@ public record JudgeModel(
 
     /** Calls a function with the open model, on the calling task's device. */
     public <R> R use(Function<OpenPolicy, R> work) {
-        try (PolicyCache.Held<OpenPolicy> held = SharedModels.ofProcess().hold(toString(), threads, this::read)) {
-            return work.apply(held.model());
-        }
+        return OutOfMemory.advising(memoryAdvice(), () -> {
+            try (PolicyCache.Held<OpenPolicy> held = SharedModels.ofProcess().hold(toString(), threads, this::read)) {
+                return work.apply(held.model());
+            }
+        });
+    }
+
+    private String memoryAdvice() {
+        return "in the reward that loads %s, %sset %squantization: nf4, or use a smaller model"
+                .formatted(
+                        source,
+                        answer == Answer.WORDS ? "lower slots or sampling.max-tokens, " : "",
+                        precision == Precision.FLOAT32 ? "precision: bfloat16 or " : "");
     }
 }

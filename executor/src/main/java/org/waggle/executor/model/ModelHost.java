@@ -6,8 +6,11 @@ import java.util.OptionalInt;
 import java.util.ServiceLoader;
 import java.util.concurrent.Callable;
 import org.apache.hadoop.conf.Configuration;
+import org.waggle.common.data.Precision;
 import org.waggle.common.storage.Storage;
 import org.waggle.executor.hub.ShippedSnapshots;
+import org.waggle.executor.policy.GpuShare;
+import org.waggle.executor.policy.ModelSpec;
 
 /**
  * The file systems and the device of the process that opens a model. This module doesn't depend on Spark, so the driver
@@ -19,6 +22,11 @@ public interface ModelHost {
 
     /** Returns the index of the calling task's GPU; empty for the CPU. */
     OptionalInt gpu();
+
+    /** Returns the GPU memory that the calling task may use to run a model that a reward has loaded. */
+    default GpuShare share(ModelSpec model, Precision precision) {
+        return GpuShare.NONE;
+    }
 
     /** Wraps work so that it uses the calling task's GPU even when it runs on another thread. */
     default <R> Callable<R> onCallersDevice(Callable<R> work) {

@@ -32,7 +32,10 @@ public final class CudaDriver {
             ":4096:8",
             // Without TF32, the float32 outer layers take as long as all the others together.
             TF32,
-            "1");
+            "1",
+            // Otherwise a model that is loaded into the memory of a freed KV cache keeps all of it from being reused.
+            "PYTORCH_CUDA_ALLOC_CONF",
+            "expandable_segments:True");
 
     private static final Found FOUND = found();
 
@@ -66,16 +69,14 @@ public final class CudaDriver {
         return FOUND.gpus();
     }
 
-    /**
-     * Returns default values for the environment variables of CUDA and libtorch. A default applies only if its variable
-     * is not set.
-     */
+    /** Returns default values for those environment variables of CUDA and libtorch that are not set. */
     static Map<String, String> defaults(Map<String, String> environment) {
         Map<String, String> defaults = new HashMap<>(SETTINGS);
         if ("0".equals(environment.get(TF32))) {
             // PyTorch's variable leaves cuDNN's convolutions in TF32. NVIDIA's own covers them.
             defaults.put("NVIDIA_TF32_OVERRIDE", "0");
         }
+        defaults.keySet().removeAll(environment.keySet());
         return defaults;
     }
 

@@ -21,6 +21,7 @@ import org.waggle.common.spi.Sampler;
 import org.waggle.common.spi.StepContext;
 import org.waggle.executor.policy.ModelSpec;
 import org.waggle.executor.policy.OpenPolicy;
+import org.waggle.executor.policy.SlotPlanner;
 import org.waggle.executor.policy.TokenizerCache;
 import org.waggle.executor.prompt.ForcedText;
 import org.waggle.executor.sampler.ContinuousBatch;
@@ -54,14 +55,14 @@ public final class CollectedRollout implements Sampler.Rollout {
     /**
      * Samples completions from a policy, [requests][completions].
      *
-     * @param slots maximum number of sequences decoded at once
+     * @param slots chooses the number of sequences decoded at once
      * @param around wraps the decoding session before the sampler uses it
      */
     public static List<List<Completion>> of(
             OpenPolicy policy,
             List<Sampler.Request> requests,
             SamplingSettings settings,
-            int slots,
+            SlotPlanner slots,
             UnaryOperator<DecodingSession> around) {
         int longest = requests.stream()
                 .mapToInt(request -> request.prompt().length)
@@ -71,12 +72,12 @@ public final class CollectedRollout implements Sampler.Rollout {
         if (sequences == 0) {
             return List.of();
         }
-        try (DecodingSession session =
-                around.apply(policy.decoding(Math.min(slots, sequences), longest + settings.maxTokens()))) {
-            CollectedRollout rollout = new CollectedRollout(requests, session);
-            new PlainSampler(settings).sample(rollout);
-            return rollout.completions();
-        }
+        return slots.decode(
+                policy, new SlotPlanner.Demand(sequences, longest, longest + settings.maxTokens()), session -> {
+                    CollectedRollout rollout = new CollectedRollout(requests, around.apply(session));
+                    new PlainSampler(settings).sample(rollout);
+                    return rollout.completions();
+                });
     }
 
     @Override

@@ -6,6 +6,7 @@ import org.waggle.common.data.Group;
 import org.waggle.common.data.SamplingSettings;
 import org.waggle.common.spi.Sampler;
 import org.waggle.executor.policy.ModelSpec;
+import org.waggle.executor.policy.SlotPlanner;
 
 /** Fills groups with completions: single turns, or episodes in an environment. */
 public interface GroupSampler extends Serializable {
@@ -18,6 +19,13 @@ public interface GroupSampler extends Serializable {
     /** Returns an upper bound on the number of sequences that this sampler keeps open at once. */
     default int maxSequences(List<Sampler.Request> requests) {
         return requests.stream().mapToInt(Sampler.Request::samples).sum();
+    }
+
+    /** Returns what a session must hold for these requests. */
+    default SlotPlanner.Demand demand(ModelSpec model, List<Sampler.Request> requests) {
+        int longest = longestPrompt(model, requests);
+        return new SlotPlanner.Demand(
+                maxSequences(requests), longest, longest + settings().maxTokens());
     }
 
     /**

@@ -5,42 +5,42 @@ import java.util.Optional;
 import java.util.stream.IntStream;
 import org.waggle.common.data.Group;
 import org.waggle.common.data.GroupId;
-import org.waggle.common.spi.DecodingSession;
 import org.waggle.common.spi.Generator;
 import org.waggle.common.spi.Sampler;
 import org.waggle.executor.policy.GeneratorSpec;
 import org.waggle.executor.policy.ModelSpec;
 import org.waggle.executor.policy.OpenPolicy;
+import org.waggle.executor.policy.SlotPlanner;
 
 /**
  * Samples groups for prompts that are tokenized already.
  *
- * @param slots sequences generated at once
+ * @param slots chooses the number of sequences generated at once
  * @param scorer scores candidates for a sampler that {@link Sampler#usesRewards}
  */
-public record GroupSampling(GroupSampler sampler, int slots, Optional<CandidateScorer> scorer) {
+public record GroupSampling(GroupSampler sampler, SlotPlanner slots, Optional<CandidateScorer> scorer) {
     /** Returns a group for each request, with the id at the same index. */
     public List<Group> run(OpenPolicy policy, long version, List<GroupId> ids, List<Sampler.Request> requests) {
         return policy.spec()
                 .modality()
                 .select(
                         text -> decode(policy, version, ids, requests),
-                        media -> run(
-                                policy.spec(),
-                                policy.policy().session(new GeneratorSpec(slots)),
-                                version,
-                                ids,
-                                requests));
+                        media -> generate(policy, version, ids, requests));
     }
 
     private List<Group> decode(OpenPolicy policy, long version, List<GroupId> ids, List<Sampler.Request> requests) {
-        int longest = sampler.longestPrompt(policy.spec(), requests);
-        // The KV cache has a row for every slot, used or not.
-        int used = Math.max(1, Math.min(slots, sampler.maxSequences(requests)));
-        try (DecodingSession session =
-                policy.decoding(used, longest + sampler.settings().maxTokens())) {
-            return sample(policy.spec(), new CollectedRollout(requests, session), version, ids);
-        }
+        return slots.decode(
+                policy,
+                sampler.demand(policy.spec(), requests),
+                session -> sample(policy.spec(), new CollectedRollout(requests, session), version, ids));
+    }
+
+    private List<Group> generate(OpenPolicy policy, long version, List<GroupId> ids, List<Sampler.Request> requests) {
+        // A media model caches no tokens, and one of its outputs can use several slots.
+        return slots.withSlots(
+                policy.spec().shape(),
+                new SlotPlanner.Demand(Integer.MAX_VALUE, 0, 0),
+                count -> run(policy.spec(), policy.policy().session(new GeneratorSpec(count)), version, ids, requests));
     }
 
     /** Samples a group for each request from a generator instead of a loaded policy. */

@@ -16,6 +16,7 @@ import org.waggle.common.spi.Task;
 import org.waggle.executor.guard.Guarded;
 import org.waggle.executor.policy.ModelSpec;
 import org.waggle.executor.policy.OpenPolicy;
+import org.waggle.executor.policy.SlotPlanner;
 import org.waggle.executor.policy.TokenizerCache;
 import org.waggle.executor.prompt.Prompts;
 
@@ -26,7 +27,7 @@ import org.waggle.executor.prompt.Prompts;
  * @param runSeed seed of the run, for the task
  * @param drawSeed sampling seed; a token's seed is derived from it by (step, node, problem's index in the batch,
  *     sample, token)
- * @param slots sequences decoded at once
+ * @param slots chooses the number of sequences decoded at once
  * @param scorer scores candidates; null unless the sampler uses rewards
  */
 public record RolloutWorker(
@@ -35,14 +36,14 @@ public record RolloutWorker(
         GroupSampler sampler,
         Seed runSeed,
         Seed drawSeed,
-        int slots,
+        SlotPlanner slots,
         @Nullable CandidateScorer scorer)
         implements Serializable {
 
-    /** A worker whose sampler calls no reward. */
+    /** A worker with a fixed number of slots, whose sampler calls no reward. */
     public RolloutWorker(
             Guarded<Task> task, Split split, GroupSampler sampler, Seed runSeed, Seed drawSeed, int slots) {
-        this(task, split, sampler, runSeed, drawSeed, slots, null);
+        this(task, split, sampler, runSeed, drawSeed, SlotPlanner.fixed(slots), null);
     }
 
     /** Samples the groups from a loaded policy, and returns them in request order. */

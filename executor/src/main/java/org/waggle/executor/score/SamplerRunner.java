@@ -17,6 +17,7 @@ import org.waggle.common.spi.Reward;
 import org.waggle.common.spi.Sampler;
 import org.waggle.executor.guard.Guarded;
 import org.waggle.executor.policy.OpenPolicy;
+import org.waggle.executor.policy.SlotPlanner;
 import org.waggle.executor.reward.external.PythonReward;
 import org.waggle.executor.reward.external.TrlReward;
 import org.waggle.executor.rollout.GroupSampling;
@@ -28,11 +29,6 @@ import org.waggle.executor.rollout.SingleTurns;
  * @param scorer holds the rewards that the user specified for the sampler; null if there are none
  */
 public record SamplerRunner(Sampler sampler, @Nullable ScoreWorker scorer) implements Serializable {
-    /**
-     * Maximum number of decoding slots that a sampler may need outside a run, where there is no recipe to plan memory
-     * from.
-     */
-    public static final int MAX_SLOTS = 256;
 
     /** Returns the worker that computes the sampler's rewards; empty if there are no rewards. */
     public Optional<ScoreWorker> rewards() {
@@ -85,18 +81,18 @@ public record SamplerRunner(Sampler sampler, @Nullable ScoreWorker scorer) imple
                         .orElse(null));
     }
 
-    /** Returns the group sampling setup with {@code slots} decoding slots, or more if the sampler needs more. */
-    public GroupSampling sampling(int slots) {
+    /** Returns the group sampling setup with the planner's slots, or more if the sampler needs more. */
+    public GroupSampling sampling(SlotPlanner slots) {
         return new GroupSampling(
                 new SingleTurns(new Guarded<>("sampler", sampler, Integer.MAX_VALUE)),
-                Math.max(slots, sampler.slotsNeeded()),
+                slots.atLeast(sampler.slotsNeeded()),
                 rewards().flatMap(worker -> worker.guiding(sampler)));
     }
 
     /**
      * Samples a group for each request. All groups share one id, so that no reward's seed depends on a request's index.
      */
-    public List<Group> run(OpenPolicy policy, List<Sampler.Request> requests, int slots) {
+    public List<Group> run(OpenPolicy policy, List<Sampler.Request> requests, SlotPlanner slots) {
         List<GroupId> ids = Collections.nCopies(requests.size(), new GroupId(1, 0, 0));
         return requests.isEmpty() ? List.of() : sampling(slots).run(policy, 0, ids, requests);
     }

@@ -289,6 +289,12 @@ public final class PolicyModel extends SamplingParams implements DefaultParamsWr
         return this;
     }
 
+    /** Sets {@link #slots}. */
+    public PolicyModel setSlots(int value) {
+        set(slots(), value);
+        return this;
+    }
+
     /** Sets {@link #precision}. */
     public PolicyModel setPrecision(String value) {
         set(precision(), value);
@@ -311,7 +317,9 @@ public final class PolicyModel extends SamplingParams implements DefaultParamsWr
      * calls.
      */
     public Dataset<Row> transformWith(TableModel opened, Dataset<?> table) {
-        TableModel model = opened.in(getOrDefault(precision())).quantized(getOrDefault(quantization()));
+        TableModel model = opened.in(getOrDefault(precision()))
+                .quantized(getOrDefault(quantization()))
+                .withSlots((Integer) getOrDefault(slots()));
         String input = input(table.schema());
         String output = output(table.schema());
         RowSampling draws = draws();

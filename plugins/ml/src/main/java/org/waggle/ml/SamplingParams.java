@@ -26,6 +26,7 @@ public abstract sealed class SamplingParams extends Model<PolicyModel> permits P
     private final LongParam seed;
     private final Param<String> seedCol;
     private final IntParam n;
+    private final IntParam slots;
     private final Param<String> precision;
     private final Param<String> quantization;
 
@@ -42,10 +43,12 @@ public abstract sealed class SamplingParams extends Model<PolicyModel> permits P
         seed = new LongParam(this, "seed", "random seed");
         seedCol = text("seedCol", "column whose value is part of a row's seed; empty for none");
         n = new IntParam(this, "n", "completions of each row, each in a row of its own");
+        slots = new IntParam(this, "slots", "sequences that a task decodes at once; 0 chooses them automatically");
         precision = text("precision", "float32 or bfloat16; empty for that of training, else float32");
         quantization = text("quantization", "nf4, none, or auto for that of training or of the folder");
         setDefault(seedCol, "");
         setDefault(n, 1);
+        setDefault(slots, 0);
         setDefault(precision, "");
         setDefault(quantization, "auto");
         setDefault(sampler, "");
@@ -130,6 +133,11 @@ public abstract sealed class SamplingParams extends Model<PolicyModel> permits P
      */
     public IntParam n() {
         return n;
+    }
+
+    /** Sequences that a task decodes at once. With 0, these are as many as fit a GPU, up to 256, or 64 on CPUs. */
+    public IntParam slots() {
+        return slots;
     }
 
     /** Compute dtype, float32 or bfloat16. If empty, the model's training dtype is used, or else float32. */

@@ -7,6 +7,7 @@ import java.util.Set;
 import java.util.SortedMap;
 import java.util.concurrent.Callable;
 import java.util.function.Function;
+import java.util.function.Supplier;
 import org.apache.spark.api.java.JavaSparkContext;
 import org.jspecify.annotations.Nullable;
 import org.waggle.common.checkpoint.CheckpointStore;
@@ -21,10 +22,14 @@ import org.waggle.driver.cli.option.ModelOptions;
 import org.waggle.driver.cli.option.PrecisionOption;
 import org.waggle.driver.cli.option.RecipeOptions;
 import org.waggle.driver.cli.option.RecipeText;
+import org.waggle.driver.cli.option.SlotsOption;
 import org.waggle.driver.cli.option.SparkOptions;
 import org.waggle.driver.cli.option.TaskFiles;
 import org.waggle.driver.evaluation.Measurements;
 import org.waggle.driver.evaluation.TaskEvaluation;
+import org.waggle.driver.memory.InferencePlan;
+import org.waggle.driver.memory.MemoryAdvice;
+import org.waggle.driver.memory.SharedGpu;
 import org.waggle.driver.resolve.EnvironmentSpec;
 import org.waggle.driver.resolve.LazySpark;
 import org.waggle.driver.run.Evaluation;
@@ -37,6 +42,7 @@ import org.waggle.executor.inference.InferenceGenerator;
 import org.waggle.executor.inference.InferenceModel;
 import org.waggle.executor.model.Model;
 import org.waggle.executor.model.RunFolders;
+import org.waggle.executor.policy.SlotPlanner;
 import org.waggle.executor.score.SamplerRunner;
 import org.waggle.executor.task.DerivedTask;
 import org.waggle.executor.task.RowTask;
@@ -113,6 +119,9 @@ public final class EvaluateCommand implements Callable<Integer> {
 
     @Mixin
     private PrecisionOption precision = new PrecisionOption();
+
+    @Mixin
+    private SlotsOption slots = new SlotsOption();
 
     @Spec
     private CommandSpec command;
@@ -252,13 +261,20 @@ public final class EvaluateCommand implements Callable<Integer> {
 
     private int measure(InferenceModel opened, TaskRecipe spec, Optional<EpisodeRunner> episodes) {
         Seed seed = new Seed(recipes.seed().orElse(0));
-        try (InferenceGenerator local = InferenceGenerator.open(opened, spark.gpu(), ModelOptions::printHint)) {
+        InferencePlan alone = InferencePlan.of(opened, SharedGpu.ofCommand(spark.gpu(), spark.conf()));
+        Supplier<InferenceGenerator> load = () -> InferenceGenerator.open(opened, spark.gpu(), ModelOptions::printHint);
+        try (InferenceGenerator local = alone.run(MemoryAdvice.GENERATING_COMMAND, load)) {
             CombinedEvaluator evaluator = task.evaluator(spec, local, seed);
             Optional<SamplerRunner> search =
                     task.sampler(spark.resolutionContext(), opened.spec(), evaluator.sampling(), seed);
-            SortedMap<String, Measurement> measured = new TaskEvaluation(
-                            spec, evaluator, seed, task.timeout(), episodes, search)
-                    .of(local.policy(), done -> System.err.printf("%,d of %,d problems%n", done, evaluator.problems()));
+            TaskEvaluation evaluation = new TaskEvaluation(spec, evaluator, seed, task.timeout(), episodes, search);
+            InferencePlan plan = evaluation.planned(alone, spark.storage());
+            SortedMap<String, Measurement> measured = plan.run(
+                    MemoryAdvice.GENERATING_COMMAND,
+                    () -> evaluation.of(
+                            local.policy(),
+                            slots.planner(plan, SlotPlanner.Workload.TEXTS),
+                            done -> System.err.printf("%,d of %,d problems%n", done, evaluator.problems())));
             System.out.print(task.json() ? Measurements.json(measured) : Measurements.table(measured));
         }
         return 0;
@@ -283,7 +299,7 @@ public final class EvaluateCommand implements Callable<Integer> {
     }
 
     private Recipe recipe(String source, RunFolders folders) {
-        List<String> overrides = precision.after(recipes.overrides());
+        List<String> overrides = slots.after(precision.after(recipes.overrides()));
         return recipe == null
                 ? RecipeOptions.complete(source + "/recipe.yaml", folders.recipe(source), overrides)
                 : RecipeOptions.read(

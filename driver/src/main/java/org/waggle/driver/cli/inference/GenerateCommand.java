@@ -7,7 +7,9 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.Callable;
+import java.util.function.Function;
 import java.util.stream.Stream;
+import org.apache.spark.SparkConf;
 import org.jspecify.annotations.Nullable;
 import org.waggle.common.data.Chat;
 import org.waggle.common.data.Completion;
@@ -27,8 +29,12 @@ import org.waggle.driver.cli.option.GenerationOptions;
 import org.waggle.driver.cli.option.GpuOption;
 import org.waggle.driver.cli.option.ModelOptions;
 import org.waggle.driver.cli.option.PrecisionOption;
+import org.waggle.driver.cli.option.SlotsOption;
 import org.waggle.driver.cli.option.SparkOptions;
 import org.waggle.driver.cli.option.Storages;
+import org.waggle.driver.memory.InferencePlan;
+import org.waggle.driver.memory.MemoryAdvice;
+import org.waggle.driver.memory.SharedGpu;
 import org.waggle.driver.phase.MediaCheck;
 import org.waggle.driver.report.TranscriptLine;
 import org.waggle.driver.resolve.EnvironmentSpec;
@@ -38,6 +44,8 @@ import org.waggle.executor.inference.InferenceGenerator;
 import org.waggle.executor.inference.InferenceModel;
 import org.waggle.executor.policy.MediaShape;
 import org.waggle.executor.policy.OpenPolicy;
+import org.waggle.executor.policy.SlotPlanner;
+import org.waggle.executor.policy.SlotPlanner.Workload;
 import org.waggle.executor.score.SamplerRunner;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -118,6 +126,9 @@ public final class GenerateCommand implements Callable<Integer> {
     private PrecisionOption precision = new PrecisionOption();
 
     @Mixin
+    private SlotsOption slots = new SlotsOption();
+
+    @Mixin
     private GpuOption gpu = new GpuOption();
 
     @Option(
@@ -139,10 +150,15 @@ public final class GenerateCommand implements Callable<Integer> {
         outputs.requireNone();
         List<Problem> problems = problems();
         Optional<EnvironmentSpec> named = environment.read(new SparkOptions(), source());
-        if (named.isPresent()) {
-            play(saved, problems, named.get());
+        InferencePlan plan = InferencePlan.of(saved, sharedGpu());
+        return plan.run(MemoryAdvice.GENERATING_COMMAND, () -> {
+            named.ifPresentOrElse(spec -> play(saved, problems, spec, plan), () -> complete(saved, problems, plan));
             return 0;
-        }
+        });
+    }
+
+    private void complete(InferenceModel saved, List<Problem> problems, InferencePlan plan) {
+        SlotPlanner plain = slots.planner(plan, Workload.TEXTS);
         try (InferenceGenerator open = open(chats.isEmpty() ? saved.plain() : saved.chat(system, Map.of()))) {
             SamplingSettings settings =
                     sampling.settings(open.generation(), open.remainingContext(problems), search.areGiven() ? 1 : 0);
@@ -151,14 +167,23 @@ public final class GenerateCommand implements Callable<Integer> {
                 SamplerRunner runner = search.read(open.policy().spec(), settings, samples, draws);
                 List<Sampler.Request> requests = open.requests(
                         asConversations(problems), samples, runner.sampler().settings(), draws);
-                printSearched(runner.run(open.policy(), requests, InferenceGenerator.SLOTS));
+                printSearched(guided(plan, runner.parts(), planner -> runner.run(open.policy(), requests, planner)));
             } else if (problems.size() * samples == 1) {
                 stream(open, problems.get(0), settings, draws);
             } else {
-                print(problems, open.complete(problems, samples, settings, draws));
+                print(problems, open.complete(problems, samples, settings, draws, plain));
             }
         }
-        return 0;
+    }
+
+    /** Generates text beside the models that a search or an environment loads. */
+    private <R> R guided(InferencePlan alone, Object components, Function<SlotPlanner, R> work) {
+        InferencePlan plan = alone.guidedBy(components, Storages.open());
+        return plan.run(MemoryAdvice.GENERATING_COMMAND, () -> work.apply(slots.planner(plan, Workload.TEXTS)));
+    }
+
+    private SharedGpu sharedGpu() {
+        return SharedGpu.ofCommand(gpu.ofThisProcess(), new SparkConf());
     }
 
     /** Generates media files, using the empty prompt if none is given. */
@@ -180,11 +205,14 @@ public final class GenerateCommand implements Callable<Integer> {
         }
         OutputFiles files = outputs.files(shape, runner);
         saved.model().hints().forEach(ModelOptions::printHint);
-        try (OpenPolicy open =
-                saved.open(gpu.ofThisProcess(), Runtime.getRuntime().availableProcessors())) {
-            files.write(open, problems, samples, draws);
-        }
-        return 0;
+        InferencePlan plan = InferencePlan.of(saved, sharedGpu()).guidedBy(runner.parts(), Storages.open());
+        return plan.run(MemoryAdvice.MEDIA_COMMAND, () -> {
+            try (OpenPolicy open =
+                    saved.open(gpu.ofThisProcess(), Runtime.getRuntime().availableProcessors())) {
+                files.write(open, problems, samples, draws, slots.planner(plan, Workload.MEDIA));
+            }
+            return 0;
+        });
     }
 
     private InferenceGenerator open(InferenceModel formatted) {
@@ -192,7 +220,7 @@ public final class GenerateCommand implements Callable<Integer> {
                 .today();
     }
 
-    private void play(InferenceModel saved, List<Problem> problems, EnvironmentSpec named) {
+    private void play(InferenceModel saved, List<Problem> problems, EnvironmentSpec named, InferencePlan plan) {
         if (search.areGiven()) {
             throw RunException.input(
                     "Invalid --environment: cannot be combined with --sampler or --reward (episodes are sampled"
@@ -202,7 +230,12 @@ public final class GenerateCommand implements Callable<Integer> {
         try (LazySpark spark = new SparkOptions().lazily("generate");
                 InferenceGenerator open = open(saved.chat(system, Map.of()))) {
             Seed draws = new Seed(seed).at("generate");
-            printEpisodes(open.play(problems, samples, sampling.ofEpisodes(open, 0), draws, named.runner(spark)));
+            SamplingSettings settings = sampling.ofEpisodes(open, 0);
+            EpisodeRunner runner = named.runner(spark);
+            printEpisodes(guided(
+                    plan,
+                    runner.environment().component(),
+                    planner -> open.play(problems, samples, settings, draws, runner, planner)));
         }
     }
 

@@ -7,6 +7,7 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import java.util.Arrays;
 import java.util.List;
 import java.util.concurrent.Callable;
+import org.apache.spark.SparkConf;
 import org.waggle.common.failure.FailureKind;
 import org.waggle.common.failure.RunException;
 import org.waggle.driver.cli.option.GpuOption;
@@ -14,9 +15,13 @@ import org.waggle.driver.cli.option.ModelOptions;
 import org.waggle.driver.cli.option.PrecisionOption;
 import org.waggle.driver.cli.option.Storages;
 import org.waggle.driver.evaluation.JsonLine;
+import org.waggle.driver.memory.InferencePlan;
+import org.waggle.driver.memory.MemoryAdvice;
+import org.waggle.driver.memory.SharedGpu;
 import org.waggle.executor.engine.TokenBatch;
 import org.waggle.executor.engine.TokenScores;
 import org.waggle.executor.inference.InferenceGenerator;
+import org.waggle.executor.inference.InferenceModel;
 import org.waggle.executor.policy.OpenPolicy;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -61,10 +66,13 @@ public final class LogprobsCommand implements Callable<Integer> {
 
     @Override
     public Integer call() {
-        try (InferenceGenerator model = InferenceGenerator.open(
-                precision.applyTo(choice.read(Storages.open(), source)),
-                gpu.ofThisProcess(),
-                ModelOptions::printHint)) {
+        InferenceModel saved = precision.applyTo(choice.read(Storages.open(), source));
+        return InferencePlan.of(saved, SharedGpu.ofCommand(gpu.ofThisProcess(), new SparkConf()))
+                .run(MemoryAdvice.SCORING_COMMAND, () -> scoreLines(saved));
+    }
+
+    private int scoreLines(InferenceModel saved) {
+        try (InferenceGenerator model = InferenceGenerator.open(saved, gpu.ofThisProcess(), ModelOptions::printHint)) {
             JsonLine.each(System.in, line -> System.out.println(scored(model.policy(), line)));
         }
         return 0;

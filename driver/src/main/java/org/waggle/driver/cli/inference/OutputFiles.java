@@ -19,6 +19,7 @@ import org.waggle.common.failure.RunException;
 import org.waggle.common.spi.Sampler.Request;
 import org.waggle.common.storage.Storage;
 import org.waggle.executor.policy.OpenPolicy;
+import org.waggle.executor.policy.SlotPlanner;
 import org.waggle.executor.rollout.ContextLengthCheck;
 import org.waggle.executor.rollout.GroupSampling;
 import org.waggle.executor.score.SamplerRunner;
@@ -29,14 +30,13 @@ import org.waggle.executor.score.SamplerRunner;
  * @param index the file with a line of JSON for each output; the outputs go into the same folder
  */
 record OutputFiles(Storage storage, Path index, SamplerRunner runner) {
-    private static final int SLOTS = 16;
 
     /**
      * Writes the files, and prints a line for each. The index is rewritten as it grows, so a stopped command keeps its
      * work.
      */
-    void write(OpenPolicy policy, List<Problem> problems, int samples, Seed seed) {
-        GroupSampling sampling = runner.sampling(SLOTS);
+    void write(OpenPolicy policy, List<Problem> problems, int samples, Seed seed, SlotPlanner slots) {
+        GroupSampling sampling = runner.sampling(slots);
         List<String> lines = new ArrayList<>();
         storage.makeFolder(index.getParent());
         for (int i = 0; i < problems.size(); i++) {

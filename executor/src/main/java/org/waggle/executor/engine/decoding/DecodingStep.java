@@ -23,6 +23,9 @@ final class DecodingStep implements AutoCloseable {
     private static final int FED = 5;
     private static final int DRAWN = 4;
 
+    /** Lanes take turns to capture: they share one stream, and the allocator frees nothing during any capture. */
+    private static final Object CAPTURING = new Object();
+
     private final GeneratingPolicy policy;
     private final IValue weights;
     private final SlotCache cache;
@@ -88,9 +91,10 @@ final class DecodingStep implements AutoCloseable {
                         .tensor(recording.places());
                 policy.decode("replay_step", arguments);
             }
+        } else if (recording == null) {
+            recordings.put(kind, new Recording(call(whole, out, none, scope), none));
         } else {
-            PtNDArray places = recording == null ? none : places(rows);
-            recordings.put(kind, new Recording(call(whole, out, places, scope), places));
+            recordings.put(kind, captured(whole, out, scope));
         }
         return out;
     }
@@ -110,6 +114,26 @@ final class DecodingStep implements AutoCloseable {
             policy.decode("biased_step", sampling(order, arguments, out, scope));
         }
         return out;
+    }
+
+    private Recording captured(Order order, PtNDArray out, PtNDManager scope) {
+        PtNDArray places = places(order.rows());
+        synchronized (CAPTURING) {
+            try {
+                return new Recording(call(order, out, places, scope), places);
+            } catch (RuntimeException e) {
+                // A capture that stayed open, as after running out of memory, would make all later work fail.
+                forget(DecodingPath.NO_GRAPH);
+                throw e;
+            }
+        }
+    }
+
+    /** Frees a graph, and discards a capture that a failure has interrupted. */
+    private void forget(long number) {
+        try (TorchArguments arguments = new TorchArguments()) {
+            policy.decode("forget_step", arguments.integer(number));
+        }
     }
 
     private long call(Order order, PtNDArray out, PtNDArray places, PtNDManager scope) {
@@ -139,9 +163,7 @@ final class DecodingStep implements AutoCloseable {
     public void close() {
         for (Recording recording : recordings.values()) {
             if (recording.number() != DecodingPath.NO_GRAPH) {
-                try (TorchArguments arguments = new TorchArguments()) {
-                    policy.decode("forget_step", arguments.integer(recording.number()));
-                }
+                forget(recording.number());
             }
         }
         manager.close();

@@ -18,7 +18,6 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.function.Supplier;
 import org.waggle.common.failure.FailureKind;
-import org.waggle.common.failure.OneLine;
 import org.waggle.common.failure.RunException;
 import org.waggle.executor.natives.CudaErrors;
 
@@ -113,20 +112,9 @@ public final class TorchScript {
                 throw new RunException(
                         FailureKind.RESOURCE, "Cannot use the GPU: %s (%s)".formatted(reason, fix.get()), e);
             }
-            String message = String.valueOf(e.getMessage());
-            String remedy = message.contains("CUDA out of memory")
-                    ? "lower engine.slots or engine.micro-batch-tokens; waggle check prints the memory plan, and"
-                            + " nvidia-smi shows the memory use of other processes"
-                    : message.contains("allocate memory") || message.contains("out of memory")
-                            ? "lower engine.slots or engine.micro-batch-tokens, or add off-heap memory"
-                            : "";
-            throw remedy.isEmpty()
-                    ? new RunException(FailureKind.INTERNAL, "Cannot compute %s: %s".formatted(method, message), e)
-                    : new RunException(
-                            FailureKind.RESOURCE,
-                            "Cannot compute %s: libtorch is out of memory (%s): %s"
-                                    .formatted(method, remedy, OneLine.of(message)),
-                            e);
+            throw OutOfMemory.explain(e)
+                    .orElseGet(() -> new RunException(
+                            FailureKind.INTERNAL, "Cannot compute %s: %s".formatted(method, e.getMessage()), e));
         }
     }
 

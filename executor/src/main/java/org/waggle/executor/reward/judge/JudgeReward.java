@@ -30,6 +30,7 @@ import org.waggle.executor.http.Service;
 import org.waggle.executor.inference.JudgeModel;
 import org.waggle.executor.inference.ModelJudge;
 import org.waggle.executor.inference.Prompting;
+import org.waggle.executor.policy.SlotPlanner;
 
 /**
  * An LLM judge, whose response ends with a verdict line. With {@code n} parseable votes v, the score is {@code (v₁ + …
@@ -134,7 +135,12 @@ public record JudgeReward(
         @Default("auto")
         @Doc(
                 "Quantization of a local judge's linear layers: nf4, none, or auto (as the model is declared, stored or trained).")
-        Quantization quantization)
+        Quantization quantization,
+
+        @Later
+        @Default("0")
+        @Doc("Sequences that a local judge decodes at once; 0 is 32 on CPUs, and on a GPU as many as fit, up to 256.")
+        int slots)
         implements ModelJudge, GeneratingReward {
     private static final ObjectMapper JSON = new ObjectMapper();
 
@@ -169,6 +175,59 @@ public record JudgeReward(
         variables = Collections.unmodifiableMap(new TreeMap<>(variables));
         variables.forEach(JudgeReward::json);
         Check.that(threads >= 1, "threads", threads, "must be >= 1");
+        SlotPlanner.validated("slots", slots);
+    }
+
+    /** Creates a judge whose slots are chosen automatically. */
+    public JudgeReward(
+            String model,
+            String question,
+            String server,
+            Map<String, String> headers,
+            ObjectNode extraBody,
+            int timeoutSeconds,
+            int retries,
+            int concurrency,
+            VerdictForm verdict,
+            boolean compares,
+            boolean criteria,
+            String separator,
+            int votes,
+            SamplingSettings sampling,
+            boolean showsAnswer,
+            String prompt,
+            String criteriaPrompt,
+            Prompting prompting,
+            Map<String, String> variables,
+            Precision precision,
+            int threads,
+            JudgeReasoning reasoning,
+            Quantization quantization) {
+        this(
+                model,
+                question,
+                server,
+                headers,
+                extraBody,
+                timeoutSeconds,
+                retries,
+                concurrency,
+                verdict,
+                compares,
+                criteria,
+                separator,
+                votes,
+                sampling,
+                showsAnswer,
+                prompt,
+                criteriaPrompt,
+                prompting,
+                variables,
+                precision,
+                threads,
+                reasoning,
+                quantization,
+                SlotPlanner.AUTO);
     }
 
     /** Parses the JSON value of a chat template variable. */
@@ -234,7 +293,7 @@ public record JudgeReward(
     /** Returns the generator for the judge's language model, which runs in this process or on a server. */
     public TextGenerator generator() {
         return localModel()
-                .<TextGenerator>map(LocalGenerator::new)
+                .<TextGenerator>map(local -> new LocalGenerator(local, slots))
                 .orElseGet(() -> new ServedGenerator(
                         new Service(server, headers, timeoutSeconds, retries),
                         new ChatRequests(model, variables, extraBody),

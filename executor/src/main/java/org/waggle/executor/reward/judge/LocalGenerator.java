@@ -10,18 +10,25 @@ import org.waggle.common.data.SamplingSettings;
 import org.waggle.common.data.StopReason;
 import org.waggle.common.spi.Sampler;
 import org.waggle.executor.inference.JudgeModel;
+import org.waggle.executor.inference.SharedModels;
+import org.waggle.executor.policy.GpuShare;
 import org.waggle.executor.policy.OpenPolicy;
+import org.waggle.executor.policy.SlotPlanner;
 import org.waggle.executor.rollout.CollectedRollout;
 
-/** Generates with a model loaded in this process. All prompts are decoded together, with continuous batching. */
-record LocalGenerator(JudgeModel model) implements TextGenerator {
+/**
+ * Generates with a model loaded in this process. All prompts are decoded together, with continuous batching.
+ *
+ * @param slots the user's number of sequences decoded at once, or {@link SlotPlanner#AUTO}
+ */
+record LocalGenerator(JudgeModel model, int slots) implements TextGenerator {
 
     @Override
     public List<List<GenerationResponse>> responses(List<GenerationRequest> requests, SamplingSettings settings) {
         return model.use(policy -> responses(policy, requests, settings));
     }
 
-    private static List<List<GenerationResponse>> responses(
+    private List<List<GenerationResponse>> responses(
             OpenPolicy policy, List<GenerationRequest> questions, SamplingSettings settings) {
         List<List<GenerationResponse>> responses = new ArrayList<>();
         List<Sampler.Request> requests = new ArrayList<>();
@@ -41,8 +48,10 @@ record LocalGenerator(JudgeModel model) implements TextGenerator {
             responses.add(List.of());
             requests.add(new Sampler.Request(problem, tokens, 0, request.replies(), request.seed(), 0));
         }
+        GpuShare share = SharedModels.ofProcess().host().share(policy.spec(), model.precision());
+        SlotPlanner planner = SlotPlanner.of(slots, SlotPlanner.Workload.TEXTS, model.precision(), share);
         List<List<Completion>> completions =
-                CollectedRollout.of(policy, requests, settings, JudgeModel.SLOTS, session -> session);
+                CollectedRollout.of(policy, requests, settings, planner, session -> session);
         for (int i = 0; i < completions.size(); i++) {
             responses.set(
                     indices.get(i),

@@ -1,19 +1,27 @@
-package org.waggle.driver.spark;
+package org.waggle.driver.memory;
 
 import java.nio.file.Path;
+import java.util.List;
 import java.util.Optional;
 import java.util.OptionalInt;
+import java.util.OptionalLong;
 import java.util.concurrent.Callable;
 import org.apache.hadoop.conf.Configuration;
 import org.apache.spark.SparkEnv;
 import org.apache.spark.SparkFiles;
+import org.waggle.common.data.Precision;
 import org.waggle.common.storage.Storage;
+import org.waggle.driver.spark.HadoopSettings;
+import org.waggle.driver.spark.SparkSessions;
+import org.waggle.driver.spark.TaskGpus;
 import org.waggle.executor.hub.ShippedSnapshots;
 import org.waggle.executor.model.ModelHost;
+import org.waggle.executor.policy.GpuShare;
+import org.waggle.executor.policy.ModelSpec;
 
 /**
  * Supplies the file systems and the device for loading models. Under Spark, these are the session's file systems and
- * the task's GPU. Without a session, they are the default file systems and the CPU.
+ * the task's GPU. Without a session, they are the default file systems and the GPU that {@code --gpu} selects.
  */
 public final class SparkModelHost implements ModelHost {
     @Override
@@ -27,12 +35,24 @@ public final class SparkModelHost implements ModelHost {
 
     @Override
     public OptionalInt gpu() {
-        return SparkEnv.get() == null ? OptionalInt.empty() : TaskGpus.ofTask();
+        return TaskGpus.ofTask();
+    }
+
+    @Override
+    public GpuShare share(ModelSpec model, Precision precision) {
+        if (gpu().isEmpty()) {
+            return GpuShare.NONE;
+        }
+        InferencePlan alone = InferencePlan.of(List.of(model), precision, SharedGpu.ofTask());
+        OptionalLong reserved = ScoringRoom.ofCaller();
+        return reserved.isPresent()
+                ? GpuShare.reserved(reserved.getAsLong() - alone.expandedBytes())
+                : alone.besideUnknownModels();
     }
 
     @Override
     public <R> Callable<R> onCallersDevice(Callable<R> work) {
-        return TaskGpus.with(TaskGpus.addresses(), work);
+        return TaskGpus.with(TaskGpus.addresses(), ScoringRoom.inherited(work));
     }
 
     @Override
