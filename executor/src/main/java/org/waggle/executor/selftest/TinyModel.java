@@ -34,15 +34,16 @@ record TinyModel(String name, ModelSpec spec, Activations activations, Offload o
             {"model_type": "gpt2", "vocab_size": 64, "n_embd": 64, "n_layer": 5, "n_head": 2, "n_inner": 128,
              "n_positions": 64}""";
 
+    /** With the usual epsilon, normalizing a random recurrent layer's tiny outputs would amplify any GPU's rounding. */
     private static final String QWEN35 = """
             {"model_type": "qwen3_5_text", "vocab_size": 64, "hidden_size": 32, "intermediate_size": 64,
              "num_hidden_layers": 2, "full_attention_interval": 2, "num_attention_heads": 2, "num_key_value_heads": 1,
              "head_dim": 16, "linear_num_key_heads": 2, "linear_key_head_dim": 16, "linear_num_value_heads": 4,
-             "linear_value_head_dim": 8}""";
+             "linear_value_head_dim": 8, "rms_norm_eps": 0.01}""";
 
     /**
-     * Returns the test models, which cover the engine's tuned and general paths. The Llama has five layers, because the
-     * outer four always train in float32.
+     * Returns the test models, which cover the engine's tuned and general paths. The Llama has five layers, because a
+     * CPU always trains the outer four in float32.
      */
     static List<TinyModel> all() {
         ModelSpec llama = specOf(new DecoderShape(VOCABULARY, 64, 128, 5, 4, 2, 32, 64, 10_000, 1e-5, false));
