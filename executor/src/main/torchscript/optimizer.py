@@ -1,9 +1,18 @@
 """What is done with a gradient where it was computed: lanes are added and measured, AdamW updates a shard (optimizer.AdamW has the formula)."""
 
-from typing import List
+from typing import List, NamedTuple
 
 import torch
 from torch import Tensor
+
+
+class Step(NamedTuple):
+    number: float  # counted from 1
+    rate: float
+    scale: float  # multiplies the gradient
+    beta1: float
+    beta2: float
+    epsilon: float
 
 
 def measure_gradient(gradient: Tensor, out: Tensor) -> None:
@@ -26,25 +35,40 @@ def update_shard(
     decaying: Tensor,  # [n, 2]: where stretches that decay begin and end, counted from the shard's first value
     settings: Tensor,  # [9], float64, named below; weights from head_from on are the value head's
 ) -> None:
-    """Each operation rounds as Java's does, so that a run may go on in either way."""
+    """Decays the weights, then takes Adam's step. A GPU leaves the scaled gradient in place of the given one."""
     numbers: List[float] = settings.tolist()
     number, rate, scale, decay, beta1, beta2, epsilon, head_from, head_rate = numbers
-    correction = (1 - beta2**number) ** 0.5
     places: List[List[int]] = decaying.tolist()
     for begin, end in places:
         begin, end = max(begin, 0), min(end, weights.size(0))
-        if begin < end:
+        if begin < end and decay != 0:
             weights[begin:end].mul_(1 - rate * decay)
-    size = 4194304
     head = int(head_from)
     for begin, end, own_rate in [(0, head, rate), (head, weights.size(0), head_rate)]:
-        step = -own_rate / (1 - beta1**number)
-        for start in range(begin, end, size):
-            stop = min(start + size, end)
-            w, m, v = weights[start:stop], first[start:stop], second[start:stop]
-            g = gradient[start:stop] * scale
-            m.add_((g - m).mul_(1 - beta1))
-            v.mul_(beta2).add_((g * (1 - beta2)).mul_(g))
-            # On CPUs libtorch's root of float32 isn't the nearest one.
-            root = v.double().sqrt().float()
-            w.add_((m * step).div_(root.div_(correction).add_(epsilon)))
+        if begin < end:
+            w, m, v, g = [part[begin:end] for part in [weights, first, second, gradient]]
+            step = Step(number, own_rate, scale, beta1, beta2, epsilon)
+            if w.is_cuda:
+                fused_step([w], m, v, g, step)
+            else:
+                step_as_java(w, m, v, g, step)
+
+
+def fused_step(weights: List[Tensor], m: Tensor, v: Tensor, g: Tensor, step: Step) -> None:
+    """One kernel. TorchScript would remove it as dead code if the list that it writes to were made here."""
+    torch._fused_adamw_(
+        weights, [g], [m], [v], weights[:0], [g.new_full([1], step.number)],
+        lr=step.rate, beta1=step.beta1, beta2=step.beta2, weight_decay=0.0, eps=step.epsilon, amsgrad=False, maximize=False,
+        grad_scale=None if step.scale == 1.0 else g.new_full([1], 1 / step.scale),
+    )  # fmt: skip
+
+
+def step_as_java(w: Tensor, m: Tensor, v: Tensor, gradient: Tensor, step: Step) -> None:
+    """Each operation rounds as Java's does, so that the two ways of keeping the state can be compared bitwise."""
+    number, rate, scale, beta1, beta2, epsilon = step
+    g = gradient * scale
+    m.add_((g - m).mul_(1 - beta1))
+    v.mul_(beta2).add_((g * (1 - beta2)).mul_(g))
+    # On CPUs libtorch's root of float32 isn't the nearest one.
+    root = v.double().sqrt().float()
+    w.add_((m * (-rate / (1 - beta1**number))).div_(root.div_((1 - beta2**number) ** 0.5).add_(epsilon)))
