@@ -71,6 +71,7 @@ class Setup:
             common.data.Precision.valueOf(self.precision.upper()),
             common.recipe.DecodingPrecision.EXACT,
             common.recipe.Offload.valueOf(self.offload.upper()),
+            True,
         )
         quantization = common.recipe.Quantization.valueOf(self.quantization.upper())
         return machine.jvm.org.waggle.driver.memory.GpuWorkload(json.dumps(self.config), self.lora, quantization, settings)

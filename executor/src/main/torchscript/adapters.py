@@ -5,17 +5,16 @@ from typing import List, NamedTuple
 import torch
 from torch import Tensor
 
+from matrix import Factors
 from weights import cut
 
 
 class LowRank(NamedTuple):
-    """What is added to some rows of a matrix, and where its gradient is added."""
+    """Where the gradient of the adapter of some rows of a matrix is added."""
 
     first: int  # row
-    a: Tensor  # [r, M]
-    b: Tensor  # [N, r]
-    da: Tensor  # as a
-    db: Tensor  # as b
+    da: Tensor  # [r, M]
+    db: Tensor  # [N, r]
     scale: float
 
 
@@ -27,12 +26,16 @@ def joined_factors(adapter: Tensor, cuts: Tensor, joins: Tensor, scale: float, t
     a_s, bs = cut(adapter, cuts[:, 3:6]), cut(adapter, cuts[:, 6:])
     places: List[List[int]] = joins.tolist()
     found: List[Tensor] = []
-    for i, (index, first, rows) in enumerate(places):
-        a, b = a_s[i].to(to), torch.constant_pad_nd(bs[i] * scale, [0, 0, first, rows - first - bs[i].size(0)]).to(to)
-        if i > 0 and places[i - 1][0] == index:
-            b = torch.cat([found.pop(), b], 1)
-            a = torch.cat([found.pop(), a])
-        found.extend([a, b])
+    start = 0
+    for end in range(1, len(places) + 1):
+        if end == len(places) or places[end][0] != places[start][0]:
+            a = (a_s[start] if end == start + 1 else torch.cat(a_s[start:end])).to(to)
+            b = a.new_zeros([places[start][2], a.size(0)])
+            for i, columns in enumerate(b.chunk(end - start, 1)):
+                own = bs[start + i]
+                torch.mul(own, torch.tensor(scale), out=columns.narrow(0, places[start + i][1], own.size(0)))
+            found.extend([a, b])
+            start = end
     return found
 
 
@@ -68,22 +71,32 @@ def no_adapters(layers: int) -> List[List[LowRank]]:
     return found
 
 
-def by_matrix(adapter: Tensor, dadapter: Tensor, cuts: Tensor, rows: Tensor, scale: float, layers: int) -> List[List[LowRank]]:
+def by_matrix(dadapter: Tensor, cuts: Tensor, rows: Tensor, scale: float, layers: int) -> List[List[LowRank]]:
     """What is added to each matrix of the layers, in the order of no_adapters().
 
     rows [n, 2]: the number of the matrix that cuts [n, 9] are of, and the row at which it begins.
     """
     found = no_adapters(layers)
-    a_s, bs = cut(adapter, cuts[:, 3:6]), cut(adapter, cuts[:, 6:])
     das, dbs = cut(dadapter, cuts[:, 3:6]), cut(dadapter, cuts[:, 6:])
     places: List[List[int]] = rows.tolist()
     for i in range(len(places)):
-        found[places[i][0]].append(LowRank(places[i][1], a_s[i], bs[i], das[i], dbs[i], scale))
+        found[places[i][0]].append(LowRank(places[i][1], das[i], dbs[i], scale))
     return found
 
 
-def low_rank_backward(x: Tensor, dy: Tensor, to: LowRank) -> None:
-    """For y = x (W + scale B A)ᵀ: dL/dA = scale (dy B)ᵀ x and dL/dB = scale dyᵀ (x Aᵀ), without dL/dW."""
-    own = dy.narrow(1, to.first, to.b.size(0))
-    to.da.add_((own @ to.b.type_as(x)).t().contiguous() @ x, alpha=to.scale)
-    to.db.add_(((x @ to.a.type_as(x).t()).t().contiguous() @ own).t(), alpha=to.scale)
+def low_rank_backward(x: Tensor, dy: Tensor, factors: Factors, adapters: List[LowRank]) -> Tensor:
+    """For y = x (W + scale B A)ᵀ: adds dL/dA = scale (dy B)ᵀ x and dL/dB = scale dyᵀ (x Aᵀ), and returns scale dy B.
+
+    The factors join all the adapters of a fused matrix, so that x is read twice however many there are.
+    """
+    dlow = dy @ factors.b
+    das, lows = (transposed_factor(dlow) @ x).chunk(len(adapters)), transposed_factor(x @ factors.a.t()).chunk(len(adapters))
+    for i, to in enumerate(adapters):
+        to.da.add_(das[i])
+        to.db.add_((lows[i] @ dy.narrow(1, to.first, to.db.size(0))).t(), alpha=to.scale)
+    return dlow
+
+
+def transposed_factor(x: Tensor) -> Tensor:
+    """xᵀ for the left side of a product, which oneDNN multiplies twice as fast if it is stored row by row."""
+    return x.t() if x.is_cuda else x.t().contiguous()

@@ -168,7 +168,6 @@ def adapter_backward_pass(
     dscores: Tensor,
     weights: List[Tensor],
     extras: Dict[str, Tensor],
-    adapter: Tensor,
     dadapter: Tensor,  # as the adapter: gets the gradient of the loss added
     cuts: Tensor,  # see by_matrix(), as rows
     rows: Tensor,
@@ -179,7 +178,7 @@ def adapter_backward_pass(
 ) -> Tensor:
     """backward_pass() for an adapter alone: no weight of the model has a gradient but the values' rows."""
     model = decoder(weights, with_scratch(extras), frequencies, numbers, float(reals[0]))
-    adapters = by_matrix(adapter, dadapter, cuts, rows, float(reals[2]), len(model.layers))
+    adapters = by_matrix(dadapter, cuts, rows, float(reals[2]), len(model.layers))
     backward(
         model,
         frozen(model, adapters, values_gradient(dadapter, wholes)),

@@ -3,7 +3,7 @@
 In training, tokens are packed one after the other without padding (decision 0017).
 First come R roots (prompts, or whole sequences), then C branches, each of which goes on where a root ends: the
 completions of a group share their prompt. A token attends to what precedes it in its own row and, in a branch, to the
-whole root. On CPUs, attention sees rows of one length: P for roots, L for branches. GPUs use blockwise.py.
+whole root. On CPUs, attention sees rows of one length: P for roots, L for branches. GPUs use gpu_attention.py.
 """
 
 from typing import Dict, List, NamedTuple, Optional, Tuple

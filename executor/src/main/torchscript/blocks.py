@@ -7,8 +7,8 @@ from torch import Tensor
 from attention import Attention
 from attention import attend as attend_packed
 from batch import Batch, packed_rows
-from blockwise import blockwise_attention
 from cached import attend_cached
+from gpu_attention import attention_type, gpu_attention
 from layers import rotate
 from query_blocks import QueryBlocks
 from tape import Net, dense, has, layer_setting, param, record, setting
@@ -76,4 +76,6 @@ def attend(q: Tensor, k: Tensor, v: Tensor, net: Net, i: int, batch: Batch) -> T
 
 def attend_blocks(qkv: Tensor, net: Net, i: int, blocks: QueryBlocks, kind: str) -> Tensor:
     """Causal or bidirectional attention of layer i on a GPU: [T, Q + 2 K, D] -> [T, Q D]."""
-    return record(net, kind, str(i), qkv, blockwise_attention(qkv, blocks, attention_of(net, i), kind == "causal"))
+    how = attention_of(net, i)
+    qkv = qkv.to(attention_type(qkv.new_empty([0], dtype=net.dtype), qkv.size(2), blocks, how))
+    return record(net, kind, str(i), qkv, gpu_attention(qkv.detach(), blocks, how, kind == "causal")[0].float())

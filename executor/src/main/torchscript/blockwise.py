@@ -1,4 +1,4 @@
-"""Attention for training and scoring on a GPU, where the gradient of libtorch's fused attention is not deterministic.
+"""Attention for training and scoring on a GPU, where FlashAttention does not apply (gpu_attention.py).
 
 It reads packed tokens without padding, B queries at a time, with the N keys that they can attend to. The backward pass
 recomputes each block's weights and adds the blocks in order, so memory is linear in tokens and no sum is atomic.

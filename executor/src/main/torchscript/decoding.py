@@ -20,7 +20,7 @@ def layer_heads(x: Tensor, w: Layer, config: Config, i: int, cos: Tensor, sin: T
     qkv = torch.unflatten(product(rms_norm(x, w.input_norm, config.eps), w.qkv, w.qkv_bias), -1, [-1, config.head_size])
     qk, v = qkv.split([config.heads + config.kv_heads, config.kv_heads], -2)
     qk = head_norms(qk, w, config)
-    q, k = (rotate(qk, cos, sin) if config.rotates[i] else qk).split([config.heads, config.kv_heads], -2)
+    q, k = (rotate(qk, cos, sin) if config.rotates[i] else qk).type_as(v).split([config.heads, config.kv_heads], -2)
     return q, k, v
 
 

@@ -1,4 +1,4 @@
-"""Generation on a GPU, where a step costs what it launches and each wait for it: at most 20 kernels a layer, no wait.
+"""Generation on a GPU, where a step costs what it launches and each wait for it: few kernels a layer, and no wait.
 
 The cache [layers, S slots, M places, 2, K, D] holds the keys of a place and then its values, so that one kernel writes both.
 It has its whole length from the start, where a recorded step finds it again.
@@ -10,7 +10,8 @@ import torch
 from torch import Tensor
 
 from attention import Attention, cache_attention, cache_masks, layer_attention
-from layers import feed_forward, head_norms, rotary_angles
+from flash import has_flash
+from layers import feed_forward, head_norms, rotary_angles, rotate_back_into
 from matrix import product
 from model import Decoder
 
@@ -18,7 +19,7 @@ from model import Decoder
 def decode_into(cache: Tensor, ids: Tensor, positions: Tensor, used: int, flash: bool, model: Decoder) -> Tensor:
     """decode_tokens() of decoding.py with a cache of fixed length.
 
-    flash: attention reads what each slot has, not all places up to used; bfloat16 only.
+    flash: attention reads what each slot has, not all places up to used; ignored where has_flash() is false.
     """
     config = model.config
     R, H, M = ids.size(0), model.embeddings.size(1), cache.size(2)
@@ -32,13 +33,15 @@ def decode_into(cache: Tensor, ids: Tensor, positions: Tensor, used: int, flash:
         stream.mul_(config.embedding_scale)
     zero = torch.zeros([1], dtype=torch.float32, device=device)
     cos, sin = rotary_angles(positions, model.frequencies, config.rotary_scale)
+    opposite = -sin
     places = torch.arange(R, device=device) * M + positions
+    flash = flash and has_flash(D, cache)
     sequences = varying_lengths(positions, M) if flash else []
     masks = cache_masks(positions, used, config.windows, cache)
     for i, w in enumerate(model.layers):
         qkv = product(stream_norm(x, w.input_norm, zero), w.qkv, w.qkv_bias).view(R, Q + 2 * K, D)
         qk = qkv[:, : Q + K]
-        rotate_into(qk, head_norms(qk, w, config), cos, sin, cos.size(-1) if config.rotates[i] else 0)
+        rotate_back_into(qk, head_norms(qk, w, config), cos, opposite, config.rotates[i])
         how = layer_attention(config, i)
         own = cache[i]
         own.view(-1, 2 * K, D).index_copy_(0, places, qkv[:, Q:])
@@ -50,15 +53,6 @@ def decode_into(cache: Tensor, ids: Tensor, positions: Tensor, used: int, flash:
         stream.add_(product(attended, w.output, w.output_bias), alpha=config.residual_scale)
         stream.add_(feed_forward(stream_norm(x, w.post_norm, zero), w), alpha=config.residual_scale)
     return stream_norm(x, model.norm, zero)
-
-
-def rotate_into(out: Tensor, x: Tensor, cos: Tensor, sin: Tensor, size: int) -> None:
-    """Writes heads x [R, Q + K, D] to out, which may be x, with their first size features rotated as by rotate()."""
-    if size < x.size(2):
-        out.copy_(x)
-    if size > 0:
-        y = x[:, :, :size]
-        torch.addcmul(y * cos, torch.roll(y, [size // 2], [-1]), sin, out=out[:, :, :size])
 
 
 def stream_norm(x: Tensor, weight: Tensor, zero: Tensor) -> Tensor:

@@ -69,9 +69,9 @@ def head_backward(
         ):
             z = to_logits(product, shift, head)
             slope = cap_slope(z, head.cap) if head.cap > 0 else None
-            dz = logits_backward(z, target, score, dscore, with_entropy, temperature)
-            product.copy_(scaled(dz if slope is None else dz.mul_(slope), head.scale))
-        own_dh.copy_(products @ head.matrix.weight)
+            dz, factor = logits_backward(z, target, score, dscore, with_entropy, temperature)
+            torch.mul(dz if slope is None else dz.mul_(slope), scaled(factor, head.scale), out=product)
+        torch.mm(products, head.matrix.weight, out=own_dh)
         add_outer(dw, products, own_h)
     return dh
 
@@ -86,7 +86,9 @@ def shifted_products(h: Tensor, w: Tensor, targets: Tensor) -> Tuple[Tensor, Ten
 
 
 def to_logits(products: Tensor, shift: Tensor, head: Head) -> Tensor:
-    """Float32 logits, which may overwrite shifted_products(). Softmax ignores the shift, so only a soft cap needs it removed."""
+    """The logits, which may be or overwrite shifted_products(). Softmax ignores the shift, so only a soft cap removes it."""
+    if head.scale == 1.0 and head.cap == 0:
+        return products
     z = products.float()
     return soft_cap(scaled(z.sub_(shift) if head.cap > 0 else z, head.scale), head.cap)
 
@@ -96,43 +98,41 @@ def cap_slope(capped: Tensor, cap: float) -> Tensor:
     return (capped / cap).square_().neg_().add_(1)
 
 
-def temper(z: Tensor, temperature: float) -> Tensor:
-    """Divides logits by the temperature, in place."""
-    return z if temperature == 1.0 else z.div_(temperature)
+def tempered_from(z: Tensor, origin: Tensor, temperature: float) -> Tensor:
+    """(z - origin) / temperature in float32, for logits z [N, V], which it may overwrite, and a float32 origin [N, 1]."""
+    y = z.sub_(origin) if z.dtype == torch.float32 else z - origin
+    return y if temperature == 1.0 else y.div_(temperature)
 
 
 def score_rows(z: Tensor, targets: Tensor, temperature: float, out: Tensor) -> None:
-    """Writes log p(target) = y - log W and ent = log W - sum(e^y y) / W, with y = z / temperature - max and W = sum(e^y).
+    """Writes log p(target) = y - log W and ent = log W - sum(e^y y) / W, with y = (z - max) / temperature and W = sum(e^y).
 
-    The third row is 1 where the target has the largest logit. Overwrites z.
+    The third row is 1 where the target has the largest logit. May overwrite z.
     """
-    y = temper(z, temperature)
-    y.sub_(y.amax(-1, keepdim=True))
+    y = tempered_from(z, z.amax(-1, keepdim=True).float(), temperature)
     target = y.gather(1, targets.unsqueeze(1)).squeeze(1)
     e = torch.exp(y)
     total = e.sum(-1)
-    out[0].copy_(target - torch.log(total))
-    out[1].copy_(torch.log(total) - e.mul_(y).sum(-1) / total)
+    log_total = torch.log(total)
+    torch.sub(target, log_total, out=out[0])
+    torch.sub(log_total, e.mul_(y).sum(-1) / total, out=out[1])
     out[2].copy_(target == 0)
 
 
 def logits_backward(
     z: Tensor, targets: Tensor, scores: Tensor, dscores: Tensor, with_entropy: bool, temperature: float
-) -> Tensor:
-    """dL/dz for logits z [N, V], which it overwrites.
+) -> Tuple[Tensor, Tensor]:
+    """dL/dz for logits z [N, V], which it may overwrite, as the factors [N, V] and [N, 1] of a product.
 
     d(log p(target))/dz = (onehot(target) - p) / temperature and d(ent)/dz = -p (log p + ent) / temperature.
     """
-    logp = temper(z, temperature)
     target = targets.unsqueeze(1)
-    logp.add_(scores[0].unsqueeze(1) - logp.gather(1, target))
-    dlogp = (dscores[0] / temperature).unsqueeze(1)
+    logp = tempered_from(z, z.gather(1, target).float().sub_(scores[0].unsqueeze(1), alpha=temperature), temperature)
+    dlogp = dscores[0].unsqueeze(1)
     if with_entropy:
-        dentropy = (dscores[1] / temperature).unsqueeze(1)
-        dz = torch.exp(logp).mul_(logp.add_(scores[1].unsqueeze(1)).mul_(dentropy).add_(dlogp)).neg_()
-    else:
-        dz = logp.exp_().mul_(-dlogp)
-    return dz.scatter_add_(1, target, dlogp)
+        dz = torch.exp(logp).mul_(logp.add_(scores[1].unsqueeze(1)).mul_(dscores[1].unsqueeze(1)).add_(dlogp))
+        return dz.scatter_add_(1, target, -dlogp), torch.full_like(dlogp, -1 / temperature)
+    return logp.exp_().scatter_add_(1, target, torch.full_like(dlogp, -1.0)), dlogp / -temperature
 
 
 def gradient_norms(h: Tensor, head: Head, targets: Tensor, logp: Tensor, lengths: Tensor, temperature: float) -> Tensor:

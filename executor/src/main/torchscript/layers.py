@@ -17,15 +17,26 @@ def temporary_values() -> int:
 
 def normalized(x: Tensor, eps: float) -> Tuple[Tensor, Tensor]:
     """x / rms(x) in float32, and 1 / rms(x) [..., 1], where rms(x) = sqrt(mean(x²) + eps)."""
+    size = x.size(-1)
+    if x.is_cuda:
+        # This writes no squares of x, but on CPUs it is the slower reduction.
+        norm = torch.ops.aten.linalg_vector_norm(x, 2, [-1], True, dtype=torch.float32)
+        scale = torch.add(torch.tensor(eps), norm * norm, alpha=1 / size).rsqrt()
+        return x * scale, scale
     y = x.float()
-    scale = (y * y).sum(-1, keepdim=True).div_(y.size(-1)).add_(eps).rsqrt()
+    scale = (y * y).sum(-1, keepdim=True).div_(size).add_(eps).rsqrt()
     return y * scale, scale
 
 
 def rms_norm(x: Tensor, weight: Tensor, eps: float) -> Tensor:
     """RMSNorm (arXiv:1910.07467), rounded once, to the type of the weight."""
     y, _ = normalized(x, eps)
-    return y.mul_(weight.float()).type_as(weight)
+    return y.mul_(weight) if y.dtype == weight.dtype else weighted(y, weight)
+
+
+def weighted(y: Tensor, weight: Tensor) -> Tensor:
+    """y weight, computed in float32 and written in the type of the weight."""
+    return torch.mul(y, weight, out=torch.empty_like(y, dtype=weight.dtype))
 
 
 def scaled(x: Tensor, factor: float) -> Tensor:
@@ -61,13 +72,31 @@ def rotate(x: Tensor, cos: Tensor, sin: Tensor) -> Tensor:
     return torch.cat([rotated, x[..., size:]], -1) if partial else rotated
 
 
+def rotate_back_into(out: Tensor, x: Tensor, cos: Tensor, sin: Tensor, rotates: bool) -> None:
+    """Writes rotate(x, cos, -sin) to out, which may be x or of another type; or x itself in a layer that does not rotate.
+
+    Unlike rotate(), it copies nothing, and autograd cannot follow it.
+    """
+    size = cos.size(-1) if rotates else 0
+    if size < x.size(-1):
+        out.copy_(x)
+    if size > 0:
+        y = x[..., :size]
+        crossed, halves, targets = (y * sin).chunk(2, -1), y.chunk(2, -1), out[..., :size].chunk(2, -1)
+        for half in range(2):
+            torch.addcmul(crossed[1 - half], halves[half], cos[..., : size // 2], out=targets[half])
+
+
 def head_norms(qk: Tensor, w: Layer, config: Config) -> Tensor:
-    """Queries and keys [..., Q + K, D], each head normalised where the model does so (Qwen3)."""
+    """Queries and keys [..., Q + K, D], each head normalised where the model does so (Qwen3), and then in float32."""
     q_norm, k_norm = w.q_norm, w.k_norm
     if q_norm is None or k_norm is None:
         return qk
-    q, k = qk.split([config.heads, config.kv_heads], -2)
-    return torch.cat([rms_norm(q, q_norm, config.eps), rms_norm(k, k_norm, config.eps)], -2)
+    y, _ = normalized(qk, config.eps)
+    q, k = y.split([config.heads, config.kv_heads], -2)
+    q.mul_(q_norm)
+    k.mul_(k_norm)
+    return y
 
 
 def feed_forward(x: Tensor, w: Layer) -> Tensor:

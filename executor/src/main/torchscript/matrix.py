@@ -68,10 +68,10 @@ def linear(x: Tensor, w: Tensor, bias: Optional[Tensor]) -> Tensor:
 
 
 def linear_add(x: Tensor, w: Tensor, other: Tensor) -> Tensor:
-    """x wᵀ + other, rounded once."""
+    """x wᵀ + other, rounded once. It may overwrite other."""
     if w.is_mkldnn:
         return reordered_linear_add(x, w, other)
-    return torch.addmm(other.flatten(0, -2), x.flatten(0, -2), w.t()).view(other.size())
+    return other.flatten(0, -2).addmm_(x.flatten(0, -2), w.t()).view(other.size())
 
 
 def blockwise_linear(x: Tensor, parts: List[Stored], update: Optional[Tensor]) -> Tensor:
@@ -111,9 +111,3 @@ def product(x: Tensor, w: Matrix, bias: Optional[Tensor]) -> Tensor:
 
 def plus(y: Tensor, other: Optional[Tensor]) -> Tensor:
     return y if other is None else y.add_(other)
-
-
-def input_gradient(dy: Tensor, w: Matrix) -> Tensor:
-    """dL/dx = dy W + (dy B) A for y = product(x, w): [T, N] -> [T, M]."""
-    dx, lora = dy @ expanded(w), w.lora
-    return dx if lora is None else dx.addmm_(dy @ lora.b, lora.a)

@@ -5,6 +5,8 @@ from typing import List, NamedTuple
 import torch
 from torch import Tensor
 
+from flash_calls import FlashCalls, flash_calls
+
 
 class QueryBlock(NamedTuple):
     """Ranges of packed tokens, each without its end."""
@@ -18,8 +20,12 @@ class QueryBlock(NamedTuple):
 
 
 class QueryBlocks(NamedTuple):
+    """How attention on a GPU cuts a batch. gpu_attention.py chooses between the blocks and the calls for each layer."""
+
     ranges: List[QueryBlock]
     tokens: Tensor  # [T, 3]: each token's position, row, and root's row
+    calls: FlashCalls
+    longest: int  # tokens of the longest sequence, with its root
 
 
 def block_length() -> int:
@@ -41,4 +47,6 @@ def query_blocks(positions: Tensor, rows: Tensor, parents: Tensor, roots: int, b
             roots_start, roots_end = starts[int(own.min())], starts[int(own.max()) + 1]
         ranges.append(QueryBlock(start, end, starts[first], starts[last + 1], roots_start, roots_end))
     tokens = torch.stack([positions, rows, torch.cat([torch.arange(roots), parents]).index_select(0, rows)], 1)
-    return QueryBlocks(ranges, tokens.to(device=beside.device, non_blocking=True))
+    branch_roots: List[int] = parents.tolist()
+    calls = flash_calls(starts, branch_roots, beside)
+    return QueryBlocks(ranges, tokens.to(device=beside.device, non_blocking=True), calls, int(positions.max()) + 1)

@@ -8,7 +8,7 @@ from torch import Tensor
 from architecture import embed, finish, layer
 from batch import Batch, packed_rows
 from blocks import attention_of
-from blockwise import blockwise_backward
+from gpu_attention import gpu_attention_backward
 from tape import Graph, Net, Trained, Use, is_attention, pop_graph, pull_back, push_graph, setting, weight_indices, with_tape
 
 
@@ -70,7 +70,7 @@ def stages_backward(net: Net, batch: Batch, saved: List[Tensor], dout: Tensor, t
 def stage_backward(graph: Graph, net: Net, batch: Batch, dout: Tensor, trained: Trained) -> Tensor:
     """Adds a stage's gradients and returns that of its input.
 
-    TorchScript has no custom autograd functions, so autograd stops at each blockwise attention and restarts at its input.
+    TorchScript has no custom autograd functions, so autograd stops at each attention on a GPU and restarts at its input.
     """
     attentions: List[Use] = []
     for use in graph.tape:
@@ -82,7 +82,8 @@ def stage_backward(graph: Graph, net: Net, batch: Batch, dout: Tensor, trained: 
     while len(attentions) > 0:
         last, dattended = attentions.pop(), found.pop()
         if dattended is not None and blocks is not None:
-            dqkv = blockwise_backward(last.x, dattended, blocks, attention_of(net, int(last.name)), last.kind == "causal")
+            how = attention_of(net, int(last.name))
+            dqkv = gpu_attention_backward(last.x.detach(), None, dattended, blocks, how, last.kind == "causal")
             for i, more in enumerate(pull_back(graph.tape, inputs[: len(found)], last.x, dqkv, trained)):
                 found[i] = optional_sum(found[i], more)
     dx = found[0]

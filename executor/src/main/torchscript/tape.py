@@ -11,13 +11,13 @@ from torch import Tensor
 
 from adapters import LowRank, low_rank_backward
 from head import add_outer
-from matrix import Matrix, product
+from matrix import Factors, Matrix, product
 from operands import Operands, matrix_of, no_operands
 from scoring import add_rows
 
 
 class Use(NamedTuple):
-    """One use of a weight, or of blockwise attention, which interrupts autograd's graph."""
+    """One use of a weight, or of attention on a GPU, which interrupts autograd's graph."""
 
     kind: str  # one of use_kinds()
     name: str  # of the weight, or the number of attention's layer
@@ -180,8 +180,11 @@ def add_weight_gradient(use: Use, dy: Tensor, gradients: Dict[str, Tensor]) -> N
 def add_adapter_gradient(use: Use, dy: Tensor, trained: Trained) -> None:
     assert use.kind in ["dense", "transposed"], use.name + " is a LoRA target, so only dense() may use it"
     a, b = sibling(use, "lora_A.weight"), sibling(use, "lora_B.weight")
-    adapter = LowRank(0, trained.weights[a], trained.weights[b], trained.gradients[a], trained.gradients[b], trained.scale)
-    low_rank_backward(as_matrix(use.x), as_matrix(dy).type_as(use.x), adapter)
+    x = as_matrix(use.x)
+    factors = Factors(trained.weights[a].type_as(x), (trained.weights[b] * trained.scale).type_as(x))
+    low_rank_backward(
+        x, as_matrix(dy).type_as(x), factors, [LowRank(0, trained.gradients[a], trained.gradients[b], trained.scale)]
+    )
 
 
 def sibling(use: Use, suffix: str) -> str:

@@ -63,6 +63,12 @@ public record EngineRecipe(
                 + " state. CPUs without bfloat16 instructions compute in float32 on the rounded weights.")
         Precision precision,
 
+        @Later
+        @Default("true")
+        @Doc("Whether a GPU computes a language model's gradients in a fixed order, so that runs are bitwise"
+                + " reproducible. false lets FlashAttention add in any order, which saves it work and memory.")
+        boolean deterministic,
+
         @Later("exact")
         @Default("auto")
         @Doc("Weights for generation on x86 CPUs that compute in float32. float16 rounds the large matrices, which"

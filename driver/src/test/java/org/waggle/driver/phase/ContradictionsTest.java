@@ -94,6 +94,27 @@ class ContradictionsTest {
         return problems(phase, task, Map.of("exact", new ExactMatch()), channel);
     }
 
+    private static EngineRecipe engine() {
+        return new EngineRecipe(
+                1,
+                1,
+                1,
+                1,
+                1,
+                GradientTransport.FLOAT32,
+                4,
+                1,
+                false,
+                Offload.AUTO,
+                1,
+                Precision.FLOAT32,
+                true,
+                DecodingPrecision.EXACT,
+                1,
+                PlacementRecipe.AUTO,
+                "2");
+    }
+
     private static List<String> problems(PhaseRecipe phase, Task task, Map<String, Reward> rewards, String channel) {
         return new Recipe(
                         "run",
@@ -108,23 +129,7 @@ class ContradictionsTest {
                         rewards,
                         Map.of("held-out", new PassAtK(10, 1, List.of(1), channel, 1, SAMPLING)),
                         new ValidationRecipe(ValidationRecipe.Scope.NEVER, 0, 0, 8, ValidationRecipe.Average.EXAMPLES),
-                        new EngineRecipe(
-                                1,
-                                1,
-                                1,
-                                1,
-                                1,
-                                GradientTransport.FLOAT32,
-                                4,
-                                1,
-                                false,
-                                Offload.AUTO,
-                                1,
-                                Precision.FLOAT32,
-                                DecodingPrecision.EXACT,
-                                1,
-                                PlacementRecipe.AUTO,
-                                "2"),
+                        engine(),
                         new CheckpointRecipe(1, 1, "", 0),
                         Map.of(),
                         new ExchangeRecipe.None(),

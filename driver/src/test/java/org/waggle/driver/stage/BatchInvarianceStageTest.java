@@ -31,6 +31,7 @@ class BatchInvarianceStageTest {
                 Offload.AUTO,
                 16,
                 precision,
+                true,
                 DecodingPrecision.EXACT,
                 1,
                 PlacementRecipe.AUTO,

@@ -27,6 +27,7 @@ class PrecisionStageTest {
                 Offload.AUTO,
                 16,
                 precision,
+                true,
                 DecodingPrecision.EXACT,
                 1,
                 PlacementRecipe.AUTO,

@@ -19,6 +19,7 @@ import org.waggle.common.recipe.Offload;
  * @param precision dtype of weights and activations
  * @param decodingWeights dtype of the weight copy used for decoding, if a CPU computes in float32
  * @param offload what stays in host memory; never {@code AUTO}, and {@code NONE} unless activations are recomputed
+ * @param deterministic whether a GPU's backward pass uses libtorch's deterministic algorithms
  */
 public record ComputeSettings(
         OptionalInt gpu,
@@ -28,7 +29,8 @@ public record ComputeSettings(
         Activations activations,
         Precision precision,
         DecodingPrecision decodingWeights,
-        Offload offload) {
+        Offload offload,
+        boolean deterministic) {
     /** Checks every range. */
     public ComputeSettings {
         Check.that(threads >= 1, "threads-per-lane", threads, "must be >= 1");
@@ -37,7 +39,7 @@ public record ComputeSettings(
         offload = offload == Offload.AUTO || activations == Activations.KEPT ? Offload.NONE : offload;
     }
 
-    /** Creates settings that decode with the exact weights and offload nothing. */
+    /** Creates deterministic settings that decode with the exact weights and offload nothing. */
     public ComputeSettings(
             OptionalInt gpu,
             int threads,
@@ -53,7 +55,8 @@ public record ComputeSettings(
                 activations,
                 precision,
                 DecodingPrecision.EXACT,
-                Offload.NONE);
+                Offload.NONE,
+                true);
     }
 
     /** Returns the settings of a recipe's engine section. */
@@ -66,7 +69,8 @@ public record ComputeSettings(
                 engine.gradientCheckpointing() ? Activations.RECOMPUTED : Activations.KEPT,
                 engine.precision(),
                 engine.decodingWeights(),
-                engine.offload());
+                engine.offload(),
+                engine.deterministic());
     }
 
     /** Returns a copy with another precision, and another thread count for all calls. */
@@ -79,13 +83,28 @@ public record ComputeSettings(
                 activations,
                 otherPrecision,
                 decodingWeights,
-                offload);
+                offload,
+                deterministic);
     }
 
     /** Returns a copy with another dtype for the decoding weights. */
     public ComputeSettings with(DecodingPrecision other) {
         return new ComputeSettings(
-                gpu, threads, decodingThreads, headChunkTokens, activations, precision, other, offload);
+                gpu, threads, decodingThreads, headChunkTokens, activations, precision, other, offload, deterministic);
+    }
+
+    /** Returns a copy that keeps something else in host memory. */
+    public ComputeSettings with(Offload other) {
+        return new ComputeSettings(
+                gpu,
+                threads,
+                decodingThreads,
+                headChunkTokens,
+                activations,
+                precision,
+                decodingWeights,
+                other,
+                deterministic);
     }
 
     /** Returns settings for float32 on the CPU, without gradient checkpointing. */

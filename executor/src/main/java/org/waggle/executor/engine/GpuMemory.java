@@ -13,6 +13,15 @@ public final class GpuMemory {
     /** Queries per block of blockwise attention. Must match {@code block_length} in query_blocks.py. */
     private static final long BLOCK_QUERIES = 512;
 
+    /** Sequences per call of FlashAttention. Must match {@code call_sequences} in flash_calls.py. */
+    private static final long FLASH_SEQUENCES = 64;
+
+    /** Tokens by which FlashAttention's backward pass pads each sequence. */
+    private static final long FLASH_PADDING = 128;
+
+    /** At least as many streaming multiprocessors as any supported GPU has. */
+    private static final long MULTIPROCESSORS = 192;
+
     /** Values per piece when a large temporary tensor is split. Must match {@code temporary_values} in layers.py. */
     private static final long TEMPORARY_VALUES = 1 << 25;
 
@@ -34,6 +43,7 @@ public final class GpuMemory {
      * @param inference bytes per token of one layer in a prefill
      * @param weights bytes of temporary copies of one layer's weights or gradients
      * @param heads most query heads of a layer
+     * @param headSize largest size of a head
      * @param keyWidth most values of a token's keys in a layer
      * @param capsLogits whether the LM head has a soft cap
      */
@@ -44,6 +54,7 @@ public final class GpuMemory {
             long inference,
             long weights,
             int heads,
+            int headSize,
             long keyWidth,
             boolean capsLogits) {}
 
@@ -78,7 +89,7 @@ public final class GpuMemory {
      * pass.
      */
     public static GpuMemory linear(ModelShape shape, Precision precision, long bytesPerToken) {
-        return new GpuMemory(shape, precision, new Layers(1, 0, bytesPerToken, 0, 0, 0, 0, false), Widths.NONE);
+        return new GpuMemory(shape, precision, new Layers(1, 0, bytesPerToken, 0, 0, 0, 0, 0, false), Widths.NONE);
     }
 
     /**
@@ -107,7 +118,9 @@ public final class GpuMemory {
         };
         // The final norm's input and output, the scored rows, their gradients, and temporaries.
         long outer = 8 * stream() + INDICES + 4 * FLOAT * widths.values();
-        long layer = tokens * (layers.working() + attention(Math.min(tokens, BLOCK_QUERIES))) + layers.weights();
+        // The GPU and the lengths decide which kind of attention runs.
+        long attention = Math.max(tokens * attention(Math.min(tokens, BLOCK_QUERIES)), flashBackward(tokens));
+        long layer = tokens * layers.working() + attention + layers.weights();
         long head = widths.hasLmHead() ? Math.max(head(Math.min(tokens, headChunkTokens)), gradientNorms(tokens)) : 0;
         return tokens * (saved + outer) + Math.max(layer, head + tokens * layers.inference());
     }
@@ -171,11 +184,22 @@ public final class GpuMemory {
     }
 
     /**
-     * Returns the LM head's bytes: the logits of two chunks, three float32 temporaries (six with a soft cap), and the
+     * Returns the bytes of FlashAttention's deterministic backward pass. It sums the queries' gradient in float32, in
+     * enough copies to give each multiprocessor a head of a sequence, and returns gradients for every query head.
+     */
+    private long flashBackward(long tokens) {
+        long sums = (MULTIPROCESSORS + layers.heads()) * tokens
+                + FLASH_PADDING * (MULTIPROCESSORS + FLASH_SEQUENCES * layers.heads());
+        long paddedHead = (layers.headSize() + 63L) / 64 * 64;
+        return precision == Precision.FLOAT32 ? 0 : FLOAT * paddedHead * (sums + 3 * tokens * layers.heads());
+    }
+
+    /**
+     * Returns the LM head's bytes: the logits of two chunks, two float32 temporaries (six with a soft cap), and the
      * weight's gradient.
      */
     private long head(long chunk) {
-        long perLogit = 2L * precision.bytes() + FLOAT * (layers.capsLogits() ? 6 : 3);
+        long perLogit = 2L * precision.bytes() + FLOAT * (layers.capsLogits() ? 6 : 2);
         return widths.vocabulary() * (chunk * perLogit + (long) widths.hidden() * precision.bytes());
     }
 

@@ -30,7 +30,7 @@ public final class CudaDriver {
             // Keeps matrix multiplications deterministic when streams run concurrently.
             "CUBLAS_WORKSPACE_CONFIG",
             ":4096:8",
-            // Without TF32, the float32 outer layers take as long as all the others together.
+            // Without TF32, products in float32 cannot use the tensor cores.
             TF32,
             "1",
             // Otherwise a model that is loaded into the memory of a freed KV cache keeps all of it from being reused.

@@ -14,18 +14,9 @@ record TinyStep(TinyModel model, Decoded decoded, Backpropagated backpropagated,
 
     static TinyStep on(OptionalInt gpu, Precision precision, TinyModel model) {
         ComputeSettings settings = new ComputeSettings(gpu, 1, 1, HEAD_CHUNK_TOKENS, model.activations(), precision);
-        ComputeSettings offloading = new ComputeSettings(
-                gpu,
-                1,
-                1,
-                HEAD_CHUNK_TOKENS,
-                model.activations(),
-                precision,
-                settings.decodingWeights(),
-                model.offload());
         // An offloaded base never decodes.
         try (OpenPolicy resident = model.open(settings);
-                OpenPolicy policy = model.open(offloading);
+                OpenPolicy policy = model.open(settings.with(model.offload()));
                 GradientAccumulator sum = policy.policy().accumulator()) {
             Decoded decoded = Decoded.by(resident);
             Backpropagated backpropagated = Backpropagated.by(model, sum);

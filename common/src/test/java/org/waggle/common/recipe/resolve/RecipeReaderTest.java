@@ -50,6 +50,7 @@ class RecipeReaderTest {
                         Offload.AUTO,
                         1024,
                         Precision.FLOAT32,
+                        true,
                         DecodingPrecision.EXACT,
                         10,
                         PlacementRecipe.AUTO,

@@ -71,6 +71,7 @@ record NetworkActivationMemory(NetworkShape shape, Precision precision) implemen
                 saved.getMax(),
                 matrix * Float.BYTES,
                 attention.stream().mapToInt(Attention::heads).max().orElse(0),
+                attention.stream().mapToInt(Attention::headSize).max().orElse(0),
                 attention.stream().mapToLong(Attention::keyWidth).max().orElse(0),
                 shape.network().head() instanceof Head.LanguageModel head && head.softCap() > 0);
     }

@@ -114,13 +114,13 @@ public final class Adapter {
     }
 
     /**
-     * Returns the script's arguments for the adapter's gradient: the values, the gradient, the offsets and shapes of
-     * the targets, the location of each base matrix W, and the table of fully trained parameters.
+     * Returns the script's arguments for the adapter's gradient: the gradient, the offsets and shapes of the targets,
+     * the location of each base matrix W, and the table of fully trained parameters.
      */
     public NDList forGradient(FlatVector gradient, ParameterLayout base, PtNDManager owner) {
         long[] rows = layout.places(base);
         PtNDArray places = Tensors.longs(owner, rows, rows.length / 2, 2);
-        return new NDList(values.tensor(), gradient.tensor(), cuts, places, wholes);
+        return new NDList(gradient.tensor(), cuts, places, wholes);
     }
 
     /** Returns the LoRA scaling factor of the product B A. */

@@ -8,6 +8,7 @@ import java.util.ArrayList;
 import java.util.List;
 import org.waggle.common.failure.FailureKind;
 import org.waggle.common.failure.RunException;
+import org.waggle.executor.engine.ComputeSettings;
 import org.waggle.executor.engine.DeviceValues;
 import org.waggle.executor.engine.GradientAccumulator;
 import org.waggle.executor.engine.Policy;
@@ -16,6 +17,7 @@ import org.waggle.executor.engine.TokenDerivatives;
 import org.waggle.executor.engine.TokenLoss;
 import org.waggle.executor.engine.TokenScores;
 import org.waggle.executor.engine.runtime.Tensors;
+import org.waggle.executor.engine.runtime.TorchScript;
 
 /** Accumulates the gradients of a {@link TorchPolicy}. */
 final class TorchGradient implements GradientAccumulator {
@@ -61,7 +63,12 @@ final class TorchGradient implements GradientAccumulator {
     private void backward(NDList kept, NDList tokens, PtNDArray derivatives, NDList settings, PtNDManager scope) {
         NDList inputs = new NDList(kept).addAll(tokens).addAll(new NDList(derivatives));
         inputs.addAll(policy.parameters()).addAll(backward.trained()).addAll(settings);
-        policy.withGradients(backward.method(), inputs, scope);
+        ComputeSettings compute = policy.settings();
+        // The forward pass is reproducible anyway, and so is all that CPUs compute.
+        TorchScript script = compute.gpu().isPresent() && compute.deterministic()
+                ? policy.script().deterministic()
+                : policy.script();
+        script.withGradients(compute.threads(), backward.method(), inputs, scope);
     }
 
     @Override

@@ -30,11 +30,23 @@ import org.waggle.executor.natives.CudaErrors;
 public final class TorchScript {
     private static final String METHOD = "module_method:";
     private static final EngineThreads THREADS = new EngineThreads();
+    private static final Determinism DETERMINISM = Determinism.ofLibtorch();
 
     private final PtSymbolBlock script;
+    private final Determinism.Algorithms algorithms;
 
     public TorchScript(PtSymbolBlock script) {
+        this(script, Determinism.Algorithms.DEFAULT);
+    }
+
+    private TorchScript(PtSymbolBlock script, Determinism.Algorithms algorithms) {
         this.script = script;
+        this.algorithms = algorithms;
+    }
+
+    /** Returns the same script, with calls that use libtorch's deterministic algorithms on a GPU. */
+    public TorchScript deterministic() {
+        return new TorchScript(script, Determinism.Algorithms.DETERMINISTIC);
     }
 
     /** Calls a method of the script and discards the result. */
@@ -102,9 +114,9 @@ public final class TorchScript {
         JniUtils.setNumThreads(threads);
     }
 
-    private static <T> T guarded(String method, Supplier<T> call) {
+    private <T> T guarded(String method, Supplier<T> call) {
         try {
-            return THREADS.run(call);
+            return DETERMINISM.with(algorithms, () -> THREADS.run(call));
         } catch (EngineException e) {
             String reason = CudaErrors.reason(e);
             Optional<String> fix = CudaErrors.remedy(reason);

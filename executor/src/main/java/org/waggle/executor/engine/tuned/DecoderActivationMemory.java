@@ -16,7 +16,7 @@ record DecoderActivationMemory(DecoderShape shape, Precision precision) implemen
     /** Maximum attention scores saved per query, in head sizes. Beyond that, fused attention is used and saves none. */
     private static final long SCORES = 4;
 
-    /** The number of layers at each end of the model that always compute in float32. */
+    /** The number of layers at each end of the model that a CPU always computes in float32. */
     private static final int OUTER = 2;
 
     @Override
@@ -38,16 +38,24 @@ record DecoderActivationMemory(DecoderShape shape, Precision precision) implemen
         return tokens * shape.vocabulary() * precision.bytes();
     }
 
-    /** Returns the layers' memory use on a GPU, where attention saves only its input and output. */
+    /** Returns the layers' memory use on a GPU, where attention saves only its input and output, in float32 at most. */
     GpuMemory.Layers onGpu() {
         long qkv = FLOAT * (queries() + 2 * keys());
         long saved = 2 * stream() + qkv + FLOAT * (queries() + headNorms()) + feed() * precision.bytes();
         // Norms and RoPE; then gate, up, SiLU and their product.
         long inference = 3 * stream() + 4 * qkv + 2 * feed() * precision.bytes();
-        // A layer is recomputed, maybe in float32, before the previous one is released.
-        long working = 2 * saved + inference + 2 * qkv + feed() * precision.bytes();
+        // A recomputed layer, the temporaries of a norm's gradient, and those of the MLP or else of attention.
+        long working = saved + 4 * stream() + Math.max(5 * feed() * precision.bytes() / 2, 4 * qkv);
         return new GpuMemory.Layers(
-                shape.layers(), shape.layers() * saved, working, inference, widened(), shape.heads(), keys(), false);
+                shape.layers(),
+                shape.layers() * saved,
+                working,
+                inference,
+                widened(),
+                shape.heads(),
+                shape.headSize(),
+                keys(),
+                false);
     }
 
     /** Returns the bytes that a layer saves per token, given the element size of its matrix multiplications. */

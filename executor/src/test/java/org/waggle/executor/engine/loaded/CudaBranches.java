@@ -23,7 +23,7 @@ import org.waggle.executor.engine.runtime.TorchArguments;
 import org.waggle.executor.engine.runtime.TorchRuntime;
 import org.waggle.executor.engine.runtime.TorchScript;
 
-/** A policy that scores and trains on the CPU by the scripts' CUDA branches, in blocks of a few tokens. */
+/** A policy that scores and trains on the CPU by the scripts' CUDA branches in float32, in blocks of a few tokens. */
 final class CudaBranches extends TorchPolicy {
     private static final Set<String> ABSENT = Set.of("recording", "onednn");
     private static final Map<TorchScript, TorchScript> SCRIPTS = new ConcurrentHashMap<>();

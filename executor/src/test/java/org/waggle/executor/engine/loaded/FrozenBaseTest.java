@@ -35,7 +35,6 @@ import org.waggle.common.data.Precision;
 import org.waggle.common.data.SamplingSettings;
 import org.waggle.common.data.Seed;
 import org.waggle.common.recipe.AdapterRecipe.Lora;
-import org.waggle.common.recipe.DecodingPrecision;
 import org.waggle.common.recipe.Offload;
 import org.waggle.common.spi.DecodingSession;
 import org.waggle.common.storage.SerializableStorage;
@@ -253,8 +252,7 @@ class FrozenBaseTest {
     }
 
     private static ComputeSettings settings(Precision precision, Offload offload) {
-        return new ComputeSettings(
-                OptionalInt.empty(), 1, 1, 512, Activations.RECOMPUTED, precision, DecodingPrecision.EXACT, offload);
+        return new ComputeSettings(OptionalInt.empty(), 1, 1, 512, Activations.RECOMPUTED, precision).with(offload);
     }
 
     private static Policy flat(TextShape shape, Precision precision, FrozenSource source) {

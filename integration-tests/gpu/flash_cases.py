@@ -1,0 +1,71 @@
+"""Prints how far flash.py is from dense attention in float32 on random batches, as JSON. Runs in the emulator's own PyTorch."""
+
+import json
+import random
+import sys
+
+import torch
+
+torch.ops.load_library(sys.argv[1])
+
+from attention import Attention  # noqa: E402
+from gpu_attention import attention_type, gpu_attention, gpu_attention_backward  # noqa: E402
+from query_blocks import query_blocks  # noqa: E402
+
+SIZE = 16
+
+
+def random_rows(generator, branching):
+    """Returns the lengths of the roots, and each branch's root and length. Some batches need several calls."""
+    most = generator.choice([1, 3, 40])
+    roots = [generator.randint(1, most) for _ in range(generator.choice([1, 4, 70 if most < 40 else 6]))]
+    counts = [generator.choice([0, 1, 2, 5]) if branching else 0 for _ in roots]
+    return roots, [(root, generator.randint(1, most)) for root, count in enumerate(counts) for _ in range(count)]
+
+
+def dense_attention(qkv, positions, rows, roots_of_rows, how, causal):
+    q, k, v = qkv.transpose(0, 1).split([how.heads, how.kv_heads, how.kv_heads])
+    k, v = (x.repeat_interleave(how.heads // how.kv_heads, 0) for x in (k, v))
+    visible = (rows == rows[:, None]) | (rows == roots_of_rows[rows][:, None])
+    distance = positions[:, None] - positions
+    if causal:
+        visible &= (distance >= 0) & (distance < (how.window or len(rows)))
+    return ((q @ k.mT * how.scale).masked_fill(~visible, -torch.inf).softmax(-1) @ v).transpose(0, 1).flatten(1)
+
+
+def error(actual, expected):
+    return float((actual.cpu().float() - expected).abs().max() / expected.abs().max())
+
+
+def case(seed):
+    generator = random.Random(seed)
+    torch.manual_seed(seed)
+    causal = seed % 5 > 0
+    roots, branches = random_rows(generator, causal and seed % 3 > 0)
+    how = Attention(4, generator.choice([1, 2, 4]), 0.3, generator.choice([0, 0, 1, 5, 100]), 0.0)
+    spans = [(0, length) for length in roots] + [(roots[root], roots[root] + length) for root, length in branches]
+    positions = torch.cat([torch.arange(*span) for span in spans])
+    rows = torch.repeat_interleave(torch.tensor([end - start for start, end in spans]))
+    parents = torch.tensor([root for root, _ in branches], dtype=torch.long)
+    qkv = torch.randn(len(rows), how.heads + 2 * how.kv_heads, SIZE).bfloat16()
+    dout = torch.randn(len(rows), how.heads * SIZE).bfloat16()
+
+    leaf = qkv.float().requires_grad_()
+    expected = dense_attention(leaf, positions, rows, torch.cat([torch.arange(len(roots)), parents]), how, causal)
+    expected.backward(dout.float())
+
+    blocks = query_blocks(positions, rows, parents, len(roots), qkv.cuda())
+    given = qkv.cuda().to(attention_type(qkv.cuda(), SIZE, blocks, how))
+    result = gpu_attention(given, blocks, how, causal)
+    gradient = gpu_attention_backward(given, result, dout.cuda(), blocks, how, causal)
+    return {
+        "fused": given.dtype == torch.bfloat16,
+        "slides": causal and 0 < how.window < blocks.longest,
+        "own calls": len(blocks.calls.own),
+        "shared calls": len(blocks.calls.shared),
+        "result": error(result[0], expected.detach()),
+        "gradient": error(gradient, leaf.grad),
+    }
+
+
+print(json.dumps([case(seed) for seed in range(60)]))
