@@ -1,0 +1,91 @@
+"""Counts what a step asks of a GPU, beside transformers with PEFT. These are not times. `pytest -s` prints the figures.
+
+Both train the shape of Qwen3-0.6B with rank-16 LoRA on all linear layers, in bfloat16 and with gradient checkpointing.
+"""
+
+import json
+import os
+import subprocess
+import sys
+from pathlib import Path
+
+import pytest
+
+from gpu.emulator.gpus import Gpus
+from gpu.emulator.log import Counts, Log
+from gpu.models import real_size
+
+ROWS, PROMPT, COMPLETION = 8, 500, 500
+ALTERNATING_REWARD = "def reward(completions, **kwargs):\n    return [float(i % 2) for i in range(len(completions))]\n"
+
+
+def peer_step(method, folder):
+    environment = os.environ | Gpus(memory_mib=(81920,), values=False).environment(folder)
+    arguments = [Path(__file__).with_name("peer.py"), real_size("qwen3-0.6b"), method, ROWS, PROMPT, COMPLETION]
+    subprocess.run([sys.executable, *map(str, arguments)], env=environment, check=True)
+    return Counts(Log(folder).take().of("(Java)").calls[-1:], [])
+
+
+def train(machine, model, prompt, phase, **sections):
+    rows = machine.folder / f"counts-{prompt}.jsonl"
+    rows.write_text(
+        "".join(
+            json.dumps({"prompt": chr(65 + n) + "~" * (prompt - 1), "completion": "~" * (COMPLETION - 1)}) + "\n"
+            for n in range(24)
+        )
+    )
+    recipe = {
+        "models": {"policy": {"path": model, "prompts": "plain", "adapter": "lora"}},
+        "task": {"path": rows, "held-out": 0},
+        "evaluators": {},
+        "phases": [phase],
+    }
+    return machine.train(recipe | sections).outcome.counts
+
+
+def sample_and_update(machine, model, prompt, completion):
+    (machine.folder / "alternating.py").write_text(ALTERNATING_REWARD)
+    phase = {"type": "grpo", "steps": 1, "problems": 1, "allocator": ROWS, "sampler": {"settings": {"max-tokens": completion}}}
+    return train(machine, model, prompt, phase, rewards={"r": {"type": "trl", "file": "alternating.py"}})
+
+
+def starts_of_passes(counts):
+    return [index for index, call in enumerate(counts.calls) if call.method == "forward_pass"]
+
+
+def ratios(name, ours, theirs):
+    found = {}
+    for what in ("launches", "traffic_bytes", "peak_bytes"):
+        found[what] = getattr(ours, what) / getattr(theirs, what)
+        print(f"{name} {what}: {getattr(ours, what):,} against {getattr(theirs, what):,}, {found[what]:.2f} times")
+    print(ours.table())
+    return found
+
+
+@pytest.mark.slice
+def test_an_sft_step_does_less_work_than_transformers_in_half_the_memory(counting, tmp_path):
+    counts = train(counting, real_size("qwen3-0.6b"), PROMPT, {"type": "sft", "batch-size": ROWS, "steps": 3})
+    _, second, third = starts_of_passes(counts)
+    found = ratios("SFT", Counts(counts.calls[second:third], []), peer_step("sft", tmp_path))
+    assert found["launches"] <= 1
+    assert found["traffic_bytes"] <= 1
+    assert found["peak_bytes"] <= 0.5
+
+
+def test_a_grpo_update_moves_fewer_bytes_because_its_prompt_is_computed_once(counting, tmp_path):
+    counts = sample_and_update(counting, real_size("qwen3-0.6b"), PROMPT, COMPLETION)
+    assert len(counts.of("step").calls) == COMPLETION
+    (first,) = starts_of_passes(counts)
+    found = ratios("GRPO", Counts(counts.calls[first:], []), peer_step("grpo", tmp_path))
+    assert found["traffic_bytes"] <= 0.7
+
+
+@pytest.mark.slice
+def test_a_decoding_step_launches_few_kernels_for_each_layer(counting):
+    def launches(layers):
+        model = real_size("qwen3-0.6b", num_hidden_layers=layers)
+        return sample_and_update(counting, model, 16, 4).of("step").calls[-1].launches
+
+    per_layer = (launches(3) - launches(1)) / 2
+    print(f"Decoding: {per_layer} launches per layer")
+    assert per_layer <= 35
