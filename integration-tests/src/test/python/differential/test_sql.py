@@ -50,7 +50,6 @@ def expected_reward(file: Path, case: Case) -> float:
 
 @settings(max_examples=14)
 @given(batch=st.lists(databases(size=25), min_size=3, max_size=3))
-@pytest.mark.slice
 def test_rewards_are_those_of_sqlite(waggle: SharedJvm, tmp_path_factory: pytest.TempPathFactory, batch: list[Database]):
     folder = tmp_path_factory.mktemp("databases")
     files = [database.write(folder, f"db{index}") for index, database in enumerate(batch)]

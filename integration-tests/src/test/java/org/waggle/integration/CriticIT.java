@@ -48,7 +48,6 @@ class CriticIT {
     }
 
     @Test
-    @Tag("slice")
     void aCriticLearnsBesideItsPolicyAndIsNotInTheWay() throws IOException {
         Path recipe = Files.writeString(folder.resolve("ppo.yaml"), RECIPE);
         RunFiles whole = trained(recipe, "whole");

@@ -81,7 +81,6 @@ class TablesIT {
 
     /** By sessions with Waggle's own settings. */
     @Test
-    @Tag("slice")
     void theRunHasTheBytesOfTheSameRecipeOnAFileAndOnAQuery() throws IOException, InterruptedException {
         Path file = folder.resolve("sums.parquet");
         byte[] expected = new RunFiles(Path.of(run("table"))).model(4);

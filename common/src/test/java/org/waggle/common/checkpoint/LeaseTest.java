@@ -25,6 +25,8 @@ import org.waggle.common.storage.Json;
 import org.waggle.common.storage.Storage;
 
 class LeaseTest {
+    private final long startMillis = System.currentTimeMillis();
+
     @TempDir
     private java.nio.file.Path local;
 
@@ -113,17 +115,18 @@ class LeaseTest {
         hold(1, new LeaseHolder("elsewhere", "other", 77, "2001-01-01T00:00:00Z"));
         storage.replace(new Path(folder, "heartbeat-000001"), new byte[0]);
         age("epoch-000001", 3_600_000);
-        age("heartbeat-000001", 20_000);
+        age("heartbeat-000001", 5_000);
 
         assertThatThrownBy(() -> Lease.acquire(storage, folder))
                 .isInstanceOf(RunException.class)
-                .hasMessageMatching(".*last heartbeat (19|20|21|22) s ago.*");
+                .hasMessageContaining("last heartbeat")
+                .satisfies(failure -> assertReportsAge(String.valueOf(failure.getMessage()), 5));
     }
 
     @Test
     void whoInheritsWaitsForTheSilenceOfADeadHolder() throws IOException {
         hold(1, new LeaseHolder("elsewhere", "other", 77, "2001-01-01T00:00:00Z"));
-        age("epoch-000001", 40_000);
+        age("epoch-000001", 5_000);
         List<String> told = new ArrayList<>();
 
         try (Lease lease = Lease.inherit(storage, folder, told::add, pause -> silent("epoch-000001"))) {
@@ -133,8 +136,9 @@ class LeaseTest {
                 .singleElement()
                 .asString()
                 .contains(
-                        "run: process 77 on elsewhere holds its lease, last heartbeat 4",
+                        "run: process 77 on elsewhere holds its lease, last heartbeat ",
                         "s ago (stop that process, or wait");
+        assertReportsAge(told.get(0), 5);
     }
 
     /** As after a long pause. */
@@ -149,7 +153,7 @@ class LeaseTest {
     @Test
     void whoInheritsGivesUpWhenTheHolderIsHeardOf() throws IOException {
         hold(1, new LeaseHolder("elsewhere", "other", 77, "2001-01-01T00:00:00Z"));
-        age("epoch-000001", 40_000);
+        age("epoch-000001", 5_000);
 
         assertThatThrownBy(() -> Lease.inherit(
                         storage,
@@ -157,7 +161,8 @@ class LeaseTest {
                         told -> {},
                         pause -> storage.replace(new Path(folder, "heartbeat-000001"), new byte[0])))
                 .isInstanceOf(RunException.class)
-                .hasMessageContaining("process 77 on elsewhere holds its lease, last heartbeat 0 s ago")
+                .hasMessageContaining("process 77 on elsewhere holds its lease, last heartbeat ")
+                .satisfies(failure -> assertReportsAge(String.valueOf(failure.getMessage()), 0))
                 .extracting(failure -> ((RunException) failure).kind())
                 .isEqualTo(FailureKind.FENCED);
     }
@@ -231,6 +236,13 @@ class LeaseTest {
     private void hold(int epoch, LeaseHolder holder) {
         storage.makeFolder(folder);
         storage.replace(new Path(folder, "epoch-%06d".formatted(epoch)), Json.page(holder));
+    }
+
+    /** The age that a test has planted grows by the time that the test takes, and is rounded to seconds. */
+    private void assertReportsAge(String message, long plantedSeconds) {
+        long reported = Long.parseLong(message.replaceFirst(".*last heartbeat (\\d+) s ago.*", "$1"));
+        long elapsed = (System.currentTimeMillis() - startMillis) / 1000;
+        assertThat(reported).isBetween(plantedSeconds - 1, plantedSeconds + elapsed + 1);
     }
 
     private void age(String name, long milliseconds) throws IOException {
