@@ -7,6 +7,7 @@ import java.util.Locale;
 import java.util.Set;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
+import org.apache.spark.SparkConf;
 import org.waggle.common.failure.FailureKind;
 import org.waggle.common.failure.RunException;
 import org.waggle.common.recipe.EngineRecipe;
@@ -17,6 +18,7 @@ import org.waggle.common.storage.Storage;
 import org.waggle.driver.memory.JudgePlan;
 import org.waggle.driver.memory.MemoryReport;
 import org.waggle.driver.memory.PlacedRun;
+import org.waggle.driver.spark.GpuSize;
 import org.waggle.driver.stage.BatchInvarianceStage;
 import org.waggle.driver.stage.PrecisionStage;
 import org.waggle.executor.model.Model;
@@ -26,6 +28,9 @@ import org.waggle.executor.vllm.Fleet;
 
 /** A readable summary of a recipe's models, memory use and phases, shown before it runs. */
 public final class RunPlan {
+    private static final String HARDWARE = "# precision     %s\n# sampling      %s\n";
+    private static final String ON_A_GPU = "not batch-invariant on a GPU: changing lanes or slots changes the samples";
+
     private RunPlan() {}
 
     /** Returns the plan as YAML comment lines. */
@@ -62,17 +67,19 @@ public final class RunPlan {
         return "# " + String.join("\n# ", lines) + "\n";
     }
 
-    /** Tests the compute precision and batch invariance on this machine, and returns a line for each. */
-    public static String hardwareChecks(Recipe recipe, Storage storage) {
+    /** Returns a line each for the compute precision and batch invariance, which it tests if the run is for CPUs. */
+    public static String hardwareChecks(Recipe recipe, Storage storage, SparkConf conf) {
         ModelSpec model = Models.ofNodes(recipe, storage).get(0).spec();
         EngineRecipe engine = recipe.engine();
         String type = engine.precision().name().toLowerCase(Locale.ROOT);
-        return "# precision     %s\n# sampling      %s\n"
-                .formatted(
-                        runCheck(() -> PrecisionStage.here(engine), type),
-                        runCheck(
-                                () -> BatchInvarianceStage.here(model.modality(), model.adapter(), engine),
-                                model.modality().reproducibility()));
+        if (GpuSize.fromSettings(conf) > 0) {
+            return HARDWARE.formatted(type, model.isEncoder() ? model.modality().reproducibility() : ON_A_GPU);
+        }
+        return HARDWARE.formatted(
+                runCheck(() -> PrecisionStage.here(engine), type),
+                runCheck(
+                        () -> BatchInvarianceStage.here(model.modality(), model.adapter(), engine),
+                        model.modality().reproducibility()));
     }
 
     /** Returns a line for each inference server. One that is down is no error, since it may be started later. */

@@ -33,7 +33,7 @@ record TrainingCheck(RecipeOptions recipes, SparkOptions spark, Launcher.CheckOp
         printRedacted(read);
         PlacedRun placed = PlacedRun.fromSettings(RunMemory.of(read, storage), spark.conf());
         System.out.print(Secrets.redact(resolution.decisions() + RunPlan.of(placed, storage)));
-        System.out.print(RunPlan.hardwareChecks(read, storage));
+        System.out.print(RunPlan.hardwareChecks(read, storage, spark.conf()));
         System.out.print(RunPlan.servers(read));
         tryData(read, storage);
         // Last, so that a cluster's recipe and data can be validated on any machine.
