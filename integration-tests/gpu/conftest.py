@@ -8,15 +8,13 @@ from gpu import plans
 from gpu.emulator.gpus import Gpus
 from gpu.machine import Machine, machine
 
-
-def pytest_configure(config: pytest.Config) -> None:
-    config.addinivalue_line("markers", "slice: part of the short selection that every CI run includes")
+pytest.register_assert_rewrite("gpu.comparison")
 
 
 @pytest.fixture(scope="session")
 def computing(tmp_path_factory: pytest.TempPathFactory) -> Iterator[Machine]:
     """Two GPUs that compute values, in full float32."""
-    with machine(Gpus(memory_mib=(23028, 23028), tf32=False), tmp_path_factory.mktemp("computing")) as started:
+    with machine(Gpus(memory_mib=(23028, 23028), tf32=False), tmp_path_factory.mktemp("computing"), "local[2]") as started:
         yield started
 
 
@@ -30,7 +28,9 @@ def counting(tmp_path_factory: pytest.TempPathFactory) -> Iterator[Machine]:
 @pytest.fixture(scope="session")
 def capturing(tmp_path_factory: pytest.TempPathFactory) -> Iterator[Machine]:
     """Like `computing`, with the CUDA graph extension."""
-    with machine(Gpus(memory_mib=(23028, 23028), tf32=False, graphs=True), tmp_path_factory.mktemp("capturing")) as started:
+    with machine(
+        Gpus(memory_mib=(23028, 23028), tf32=False, graphs=True), tmp_path_factory.mktemp("capturing"), "local[2]"
+    ) as started:
         yield started
 
 

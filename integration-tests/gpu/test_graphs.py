@@ -1,0 +1,35 @@
+"""With the CUDA graph extension, replayed steps compute what eager ones do."""
+
+import pytest
+
+from gpu.comparison import assert_consistent_in_bfloat16, assert_same_training
+from gpu.recipes import FILTERS, KL, LORA, QLORA, episodes, reward_model, rl
+
+LONGER = {"settings": {"max-tokens": 12}}
+IN_FLOAT32 = {
+    "LoRA with a KL reference and filters": lambda: rl(
+        policy=LORA, phase=KL, sampler={"settings": FILTERS["settings"] | {"max-tokens": 8}}
+    ),
+    "QLoRA": lambda: rl(policy=QLORA, sampler=LONGER),
+    "PPO with a reward model": lambda: rl("ppo", rewards={"model": reward_model("llama-classifier")}, sampler=LONGER),
+    "episodes": lambda: episodes(model="qwen3-yarn"),
+}
+IN_BFLOAT16 = {
+    "full attention": lambda: rl(model="qwen3-yarn", policy=LORA, sampler=LONGER),
+    "a sliding window": lambda: rl(model="mistral-window", sampler=LONGER),
+    "episodes": lambda: episodes(model="mistral-window"),
+}
+
+
+def replays(run):
+    return len(run.outcome.counts.of("replay_step").calls)
+
+
+@pytest.mark.parametrize("name", IN_FLOAT32)
+def test_a_run_with_graphs_trains_as_on_the_cpu(capturing, name):
+    assert replays(assert_same_training(capturing, IN_FLOAT32[name]())) > 0
+
+
+@pytest.mark.parametrize("name", IN_BFLOAT16)
+def test_flash_attention_in_a_graph_agrees_with_training(capturing, name):
+    assert replays(assert_consistent_in_bfloat16(capturing, IN_BFLOAT16[name]())) > 0
