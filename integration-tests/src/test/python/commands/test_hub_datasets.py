@@ -2,6 +2,7 @@
 
 import hashlib
 import json
+import shutil
 import subprocess
 import sys
 import threading
@@ -52,8 +53,9 @@ def check(hub, tmp_path):
     variables = {"HF_ENDPOINT": f"http://127.0.0.1:{hub.server_port}", "HF_HUB_CACHE": str(tmp_path / "hub")}
     variables |= {"HF_HUB_OFFLINE": "0", "WAGGLE_PYTHON": sys.executable}
 
-    def check(data):
-        command = [LAUNCHER, "check", "--model", MODEL, "--data", data, "--reward", "math", "--max-tokens", "4", *SPARK]
+    def check(data, *command):
+        parts = ("--model", MODEL, "--data", data, "--reward", "math", "--max-tokens", "4")
+        command = [LAUNCHER, *(command or ["check"]), *parts, *SPARK]
         return subprocess.run(command, cwd=tmp_path, env=environment(**variables), capture_output=True, encoding="utf-8")
 
     return check
@@ -71,6 +73,17 @@ def test_a_dataset_is_used_only_when_complete_and_then_without_a_request(hub, ch
     assert "waggle: Cannot read data sums: there is no such file or folder, and the download" in interrupted.stderr
     for result in (first, second):
         assert "12 rows: 8 to train on, 4 held out" in result.stdout, result.stderr
+    assert hub.requests == []
+
+
+def test_a_run_resumes_from_its_snapshot_when_the_cache_is_gone(hub, check, tmp_path):
+    train = ("train", "--run", "run", "--resume", "auto", "--steps", "1", "--problems", "2", "--set", "evaluators={}")
+    first = check("acme/sums", *train)
+    shutil.rmtree(tmp_path / "hub")
+    hub.requests.clear()
+    second = check("acme/sums", *train)
+
+    assert (first.returncode, second.returncode) == (0, 0), first.stderr + second.stderr
     assert hub.requests == []
 
 

@@ -1,5 +1,6 @@
 package org.waggle.driver.cli.training;
 
+import java.util.function.UnaryOperator;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -72,14 +73,23 @@ final class PartOptions {
         return new RecipeText(name == null ? "run" : name.toString(), "{}");
     }
 
-    /** Returns these options as recipe overrides, followed by {@code others}. */
+    /** Returns these options as recipe overrides, followed by {@code others}. Downloads a Hub dataset if necessary. */
     List<String> with(List<String> others, Storage storage) {
+        return with(others, storage, name -> located(name, storage));
+    }
+
+    /** As {@link #with}, but with the dataset as it was typed, so that a run is recognized without its source data. */
+    List<String> asGiven(List<String> others, Storage storage) {
+        return with(others, storage, UnaryOperator.identity());
+    }
+
+    private List<String> with(List<String> others, Storage storage, UnaryOperator<String> dataPath) {
         List<String> overrides = new ArrayList<>();
         if (model != null) {
             overrides.add("--model models.policy.path=" + quoted(new RunFolders(storage).forRecipe(model)));
         }
         if (data != null) {
-            overrides.add("--data task.path=" + quoted(located(data, storage)));
+            overrides.add("--data task.path=" + quoted(dataPath.apply(data)));
         }
         if (reward != null) {
             overrides.add("--reward rewards=" + (reward.startsWith("{") ? "{reward: %s}".formatted(reward) : reward));

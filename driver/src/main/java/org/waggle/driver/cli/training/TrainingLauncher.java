@@ -40,7 +40,7 @@ final class TrainingLauncher implements Launcher<Recipe> {
 
     @Override
     public Request<Recipe> request(RecipeText text, PartOptions parts) {
-        return new TrainingRequest(text, parts.with(recipes.overrides(), storage));
+        return new TrainingRequest(text, parts);
     }
 
     @Override
@@ -105,13 +105,13 @@ final class TrainingLauncher implements Launcher<Recipe> {
 
     private final class TrainingRequest implements Request<Recipe> {
         private final RecipeText text;
-        private final List<String> overrides;
+        private final PartOptions parts;
         private final RawRecipe given;
 
-        TrainingRequest(RecipeText text, List<String> overrides) {
+        TrainingRequest(RecipeText text, PartOptions parts) {
             this.text = text;
-            this.overrides = overrides;
-            this.given = RecipeOptions.readRaw(text, overrides, spark.resolutionContext());
+            this.parts = parts;
+            this.given = RecipeOptions.readRaw(text, parts.asGiven(recipes.overrides(), storage), spark.resolutionContext());
         }
 
         @Override
@@ -126,7 +126,7 @@ final class TrainingLauncher implements Launcher<Recipe> {
 
         @Override
         public Recipe resolve(LazySpark cluster) {
-            return RecipeOptions.tried(text, overrides, spark.resolutionContext(cluster));
+            return RecipeOptions.tried(text, parts.with(recipes.overrides(), storage), spark.resolutionContext(cluster));
         }
 
         @Override
