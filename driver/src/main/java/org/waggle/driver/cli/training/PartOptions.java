@@ -1,9 +1,9 @@
 package org.waggle.driver.cli.training;
 
-import java.util.function.UnaryOperator;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.waggle.common.failure.RunException;

@@ -111,7 +111,8 @@ final class TrainingLauncher implements Launcher<Recipe> {
         TrainingRequest(RecipeText text, PartOptions parts) {
             this.text = text;
             this.parts = parts;
-            this.given = RecipeOptions.readRaw(text, parts.asGiven(recipes.overrides(), storage), spark.resolutionContext());
+            this.given =
+                    RecipeOptions.readRaw(text, parts.asGiven(recipes.overrides(), storage), spark.resolutionContext());
         }
 
         @Override
@@ -126,7 +127,8 @@ final class TrainingLauncher implements Launcher<Recipe> {
 
         @Override
         public Recipe resolve(LazySpark cluster) {
-            return RecipeOptions.tried(text, parts.with(recipes.overrides(), storage), spark.resolutionContext(cluster));
+            return RecipeOptions.tried(
+                    text, parts.with(recipes.overrides(), storage), spark.resolutionContext(cluster));
         }
 
         @Override
