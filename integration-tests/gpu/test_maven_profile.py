@@ -10,11 +10,13 @@ from support.cli import QUICK_START, ROOT, run
 
 
 def mirror(module: Path, copy: Path) -> None:
-    """Links a module's sources and classes, and leaves the rest of `target` for Maven to write."""
+    """Links a module's sources, and copies its classes, because Maven would put a link into a jar as it is."""
     (copy / "target").mkdir(parents=True)
     shutil.copy(module / "pom.xml", copy)
-    for entry in [*module.iterdir(), *module.glob("target/*classes")]:
-        link = copy / entry.relative_to(module)
+    for classes in module.glob("target/*classes"):
+        shutil.copytree(classes, copy / "target" / classes.name)
+    for entry in module.iterdir():
+        link = copy / entry.name
         if (entry / "pom.xml").exists():
             mirror(entry, link)
         elif not link.exists():
