@@ -3,7 +3,6 @@
 Both train the shape of Qwen3-0.6B with rank-16 LoRA on all linear layers, in bfloat16 and with gradient checkpointing.
 """
 
-import json
 import os
 import subprocess
 import sys
@@ -14,6 +13,7 @@ import pytest
 from gpu.emulator.gpus import Gpus
 from gpu.emulator.log import Counts, Log
 from gpu.models import real_size
+from gpu.recipes import dataset
 
 ROWS, PROMPT, COMPLETION = 8, 500, 500
 ALTERNATING_REWARD = "def reward(completions, **kwargs):\n    return [float(i % 2) for i in range(len(completions))]\n"
@@ -26,14 +26,8 @@ def peer_step(method, folder):
     return Counts(Log(folder).take().of("(Java)").calls[-1:], [])
 
 
-def train(machine, model, prompt, phase, **sections):
-    rows = machine.folder / f"counts-{prompt}.jsonl"
-    rows.write_text(
-        "".join(
-            json.dumps({"prompt": chr(65 + n) + "~" * (prompt - 1), "completion": "~" * (COMPLETION - 1)}) + "\n"
-            for n in range(24)
-        )
-    )
+def train(machine, model, column, tokens, phase, **sections):
+    rows = dataset([{column: chr(65 + n) + "~" * (tokens - 1)} for n in range(3 * ROWS)])
     recipe = {
         "models": {"policy": {"path": model, "prompts": "plain", "adapter": "lora"}},
         "task": {"path": rows, "held-out": 0},
@@ -46,7 +40,7 @@ def train(machine, model, prompt, phase, **sections):
 def sample_and_update(machine, model, prompt, completion):
     (machine.folder / "alternating.py").write_text(ALTERNATING_REWARD)
     phase = {"type": "grpo", "steps": 1, "problems": 1, "allocator": ROWS, "sampler": {"settings": {"max-tokens": completion}}}
-    return train(machine, model, prompt, phase, rewards={"r": {"type": "trl", "file": "alternating.py"}})
+    return train(machine, model, "prompt", prompt, phase, rewards={"r": {"type": "trl", "file": "alternating.py"}})
 
 
 def starts_of_passes(counts):
@@ -64,12 +58,14 @@ def ratios(name, ours, theirs):
 
 @pytest.mark.slice
 def test_an_sft_step_does_less_work_than_transformers_in_half_the_memory(counting, tmp_path):
-    counts = train(counting, real_size("qwen3-0.6b"), PROMPT, {"type": "sft", "batch-size": ROWS, "steps": 3})
+    phase = {"type": "sft", "batch-size": ROWS, "steps": 3}
+    counts = train(counting, real_size("qwen3-0.6b"), "text", PROMPT + COMPLETION, phase)
     _, second, third = starts_of_passes(counts)
     found = ratios("SFT", Counts(counts.calls[second:third], []), peer_step("sft", tmp_path))
     assert found["launches"] <= 1
     assert found["traffic_bytes"] <= 1
     assert found["peak_bytes"] <= 0.5
+    assert counts.of("adapter_backward_pass").waits == 0
 
 
 def test_a_grpo_update_moves_fewer_bytes_because_its_prompt_is_computed_once(counting, tmp_path):

@@ -132,7 +132,8 @@ def logits_backward(
     if with_entropy:
         dz = torch.exp(logp).mul_(logp.add_(scores[1].unsqueeze(1)).mul_(dscores[1].unsqueeze(1)).add_(dlogp))
         return dz.scatter_add_(1, target, -dlogp), torch.full_like(dlogp, -1 / temperature)
-    return logp.exp_().scatter_add_(1, target, torch.full_like(dlogp, -1.0)), dlogp / -temperature
+    # Under deterministic algorithms, scatter_add_ would sort and wait for the GPU. Adding a constant does neither.
+    return logp.exp_().scatter_(1, target, -1.0, reduce="add"), dlogp / -temperature
 
 
 def gradient_norms(h: Tensor, head: Head, targets: Tensor, logp: Tensor, lengths: Tensor, temperature: float) -> Tensor:
