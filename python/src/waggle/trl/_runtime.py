@@ -22,7 +22,7 @@ FIELDS = (
     without_effect("hub_always_push", "no upload is skipped"),
     without_effect("overwrite_output_dir", "each training has a run folder of its own"),
     without_effect("save_only_model save_on_each_node save_safetensors", "checkpoints are resumable safetensors"),
-    without_effect("full_determinism", "runs are always deterministic"),
+    without_effect("full_determinism", "runs are deterministic by default"),
     without_effect(
         "torch_compile torch_compile_backend torch_compile_mode use_liger_kernel use_liger liger_kernel_config tf32 use_cache"
         " torch_empty_cache_steps activation_checkpointing_kwargs gradient_checkpointing_kwargs pad_to_multiple_of padding_free",

@@ -38,6 +38,9 @@ public final class CudaErrors {
                 "unsupported toolchain")) {
             return Optional.of("update the NVIDIA driver on that host");
         }
+        if (mentions(reason, "CUBLAS_WORKSPACE_CONFIG")) {
+            return Optional.of("unset CUBLAS_WORKSPACE_CONFIG, or set engine.deterministic: false");
+        }
         return mentions(reason, "busy or unavailable")
                 ? Optional.of("another process may hold the GPU exclusively; check nvidia-smi")
                 : Optional.empty();
