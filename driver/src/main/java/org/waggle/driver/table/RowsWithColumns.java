@@ -147,7 +147,9 @@ final class RowsWithColumns implements Iterator<Row> {
         List<Input> inputs = new ArrayList<>();
         int samples = layout.draws().samples();
         long characters = 0;
-        while (rows.hasNext() && (long) taken.size() * samples < (long) slots.max() * ROUNDS && characters < HELD_CHARACTERS) {
+        while (rows.hasNext()
+                && (long) taken.size() * samples < (long) slots.max() * ROUNDS
+                && characters < HELD_CHARACTERS) {
             Row row = rows.next();
             taken.add(row);
             characters += characters(row) + characters(row.getStruct(row.size() - 1));

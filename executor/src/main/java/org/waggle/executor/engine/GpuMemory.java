@@ -5,7 +5,8 @@ import org.waggle.common.recipe.Offload;
 
 /**
  * Upper bounds, in bytes, on the tensors that the scripts allocate on a GPU besides weights, gradients and the KV
- * cache. They are linear in tokens, and hold for any mix of lengths. integration-tests/gpu/test_memory_bounds.py checks them.
+ * cache. They are linear in tokens, and hold for any mix of lengths. integration-tests/gpu/test_memory_bounds.py checks
+ * them.
  */
 public final class GpuMemory {
     private static final long FLOAT = Float.BYTES;

@@ -101,6 +101,7 @@ class SelfTestTest {
     @ParameterizedTest
     @CsvSource({
         "no kernel image is available for execution on the device, waggle install-gpu",
+        "you must set CUBLAS_WORKSPACE_CONFIG=:4096:8, engine.deterministic: false",
         "CUDA driver version is insufficient for CUDA runtime version, update the NVIDIA driver",
         "CUDA-capable device(s) is/are busy or unavailable, exclusively",
         "out of memory, free the device's memory",
