@@ -36,7 +36,11 @@ class GuardedVerifierTest {
     }
 
     private static Verdict asked(Function<Problem, Verdict> answer) {
-        return new GuardedVerifier(Guarded.of(new Told(answer), 300)).verdict(PROBLEM);
+        return asked(300, answer);
+    }
+
+    private static Verdict asked(int limitSeconds, Function<Problem, Verdict> answer) {
+        return new GuardedVerifier(Guarded.of(new Told(answer), limitSeconds)).verdict(PROBLEM);
     }
 
     @Test
@@ -52,7 +56,7 @@ class GuardedVerifierTest {
                 .isEqualTo(new Verdict.Refused(
                         Rejection.UNVERIFIABLE,
                         "Cannot continue: task Told threw java.lang.IllegalStateException: odd (a peer's problem)"));
-        assertThat(asked(problem -> {
+        assertThat(asked(1, problem -> {
                     never();
                     return new Verdict.Sound(problem);
                 }))
