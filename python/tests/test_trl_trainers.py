@@ -69,6 +69,18 @@ def test_checkpoints_resume_and_a_rerun_loses_nothing(tmp_path):
     assert sorted(folder.name for folder in tmp_path.glob("run*")) == ["run", "run-2", "run-3"]
 
 
+def test_a_resumed_script_may_lower_its_memory_use(tmp_path):
+    def trainer(**keys):
+        return SFTTrainer(
+            BASE, SFTConfig(tmp_path, **FAST | {"save_strategy": "steps", "save_steps": 1} | keys), train_dataset=TEXTS
+        )
+
+    trainer(max_steps=1).train()
+    smaller = trainer(max_steps=2, recipe_settings={"engine.micro-batch-tokens": 16})
+
+    assert smaller.train(resume_from_checkpoint=True).global_step == 2
+
+
 def test_a_script_that_loads_its_checkpoint_resumes_with_other_intervals(tmp_path):
     def trainer(model, peft_config=None, **keys):
         args = SFTConfig(tmp_path, **FAST | {"max_steps": 4, "save_strategy": "steps", "save_steps": 1} | keys)

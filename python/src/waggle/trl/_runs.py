@@ -36,6 +36,8 @@ _FREE = (
     "engine.state-replicas",
     _CHECKPOINTING,
 )
+# These may change too, but otherwise keep what the run chose for "auto".
+_MEMORY = tuple(f"engine.{key}" for key in ("slots", "micro-batch-tokens", "head-chunk-tokens", "offload", "deterministic"))
 # Code has no stable text, and trackers' names often hold the time.
 _NOT_COMPARED = ("tools", "environment_factory", "report_to", "trackers")
 
@@ -125,14 +127,15 @@ def overrides(run: Folder, step: int, plan: Plan) -> list[str]:
     # The script may load the checkpoint's adapter instead of passing peft_config again.
     if _adapters.is_configured_as(plan.given["model"], (checkpoint(run, step) / "policy").read(_adapters.CONFIG)):
         stored.pop("lora", None)
-    changed = [key for key in sorted(stored | wanted) if stored.get(key) != wanted.get(key) and key not in _FREE]
-    if changed:
+    different = [key for key in sorted(stored | wanted) if stored.get(key) != wanted.get(key)]
+    if changed := [key for key in different if key not in _FREE + _MEMORY]:
         changes = "; ".join(f"{key} was {stored.get(key)}, and is now {wanted.get(key)}" for key in changed)
         raise Error(
-            f"Cannot resume {run} with other settings: {changes} (only the length, gradient_checkpointing, and how often to"
-            " log, evaluate and save may change; or pass a checkpoint as model)"
+            f"Cannot resume {run} with other settings: {changes} (only the length, gradient_checkpointing, the engine's"
+            " memory settings, and how often to log, evaluate and save may change; or pass a checkpoint as model)"
         )
-    return [f"{key}={json.dumps(wanted[key])}" for key in _FREE if key in wanted]
+    keys = [*_FREE, *(key for key in different if key in _MEMORY)]
+    return [f"{key}={json.dumps(wanted[key])}" for key in keys if key in wanted]
 
 
 def continued(output: Folder, run: Folder, step: int) -> Folder:

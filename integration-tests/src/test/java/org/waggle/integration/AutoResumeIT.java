@@ -65,6 +65,28 @@ class AutoResumeIT {
     }
 
     @Test
+    void aResumedRunTakesTheSettingsThatRunningOutOfMemoryAdvises() throws Exception {
+        RunFiles run = Waggle.trained(Waggle.tiny(folder), folder.resolve("run"));
+        String root = run.root().toString();
+
+        Waggle.Outcome longer = Waggle.spark(
+                "local[2]",
+                "train",
+                "--resume",
+                root,
+                "--set=phases.grpo.steps=6",
+                "--set=engine.slots=4",
+                "--set=engine.micro-batch-tokens=16");
+        Waggle.Outcome otherLanes = Waggle.run("train", "--resume", root, "--set=engine.lanes=3");
+
+        assertThat(longer.code()).as(longer.err()).isZero();
+        assertThat(longer.out()).contains("resuming after step " + LAST);
+        assertThat(Waggle.run("audit", root).code()).isZero();
+        assertThat(otherLanes.code()).isEqualTo(2);
+        assertThat(otherLanes.err()).contains("may change only", "--set engine.slots=8");
+    }
+
+    @Test
     void onlyTheStateReplicasMayChange() throws Exception {
         String recipe = Waggle.tiny(folder);
         String run = Waggle.trained(recipe, folder.resolve("run")).root().toString();

@@ -136,7 +136,7 @@ public final class RecipeReader {
      * Reads a run's stored recipe in order to resume it.
      *
      * @param overrides may change only the connection to inference servers, the length of phases, and settings that do
-     *     not affect what is learned
+     *     not affect what is learned, except by rounding
      * @throws RunException of kind {@link FailureKind#INPUT} if they change anything else
      */
     public Recipe resumed(String source, String yamlText, List<String> overrides) {
@@ -148,8 +148,8 @@ public final class RecipeReader {
             throw RunException.input(
                     "Cannot resume with these settings: only urls, api-key, folder, concurrency, timeout-seconds and"
                             + " probe-tolerance of rollouts may change, and steps, passes, evaluate-every,"
-                            + " checkpoints.every and .keep-last, and engine.state-replicas and"
-                            + " .gradient-checkpointing");
+                            + " checkpoints.every and .keep-last, and engine.state-replicas, .gradient-checkpointing,"
+                            + " .slots, .micro-batch-tokens, .head-chunk-tokens, .offload and .deterministic");
         }
         return resumed;
     }
@@ -162,7 +162,8 @@ public final class RecipeReader {
     private static boolean isFree(String override) {
         return String.join(".", SetOption.parse(override).path().steps())
                 .matches("phases\\.[^.]+\\.(steps|passes|evaluate-every)|@steps|@num-train-epochs"
-                        + "|checkpoints\\.(every|keep-last)|engine\\.(state-replicas|gradient-checkpointing)");
+                        + "|checkpoints\\.(every|keep-last)|engine\\.(state-replicas|gradient-checkpointing"
+                        + "|slots|micro-batch-tokens|head-chunk-tokens|offload|deterministic)");
     }
 
     private static Optional<YamlNode> completionLength(List<String> overrides) {
