@@ -23,7 +23,14 @@ class LocalRubricsIT {
             metric: pair_accuracy/judge
             columns: []
             arms:
-              - {name: untrained, recipe: %1$s, set: [phases.learn.steps=1]}
+              # An untrained judge writes no well-formed rubric, and what it makes of its own depends on rounding.
+              - name: fixed-principle
+                recipe: %1$s
+                set:
+                  - phases.learn.steps=1
+                  - phases.test.rewards.judge.criteria=false
+                  - phases.test.rewards.judge.criteria-prompt=''
+                  - phases.test.rewards.judge.prompt='d={completion}{question}'
               - {name: trained, recipe: %1$s, set: []}
             """;
 
@@ -47,7 +54,7 @@ class LocalRubricsIT {
         JsonNode results = new ObjectMapper()
                 .readTree(folder.resolve("compared/comparison.json").toFile())
                 .get("arms");
-        // A random principle ranks 7 of 16 pairs correctly.
+        // One principle for all topics ranks 7 of 16 pairs correctly.
         assertThat(results.get(0).at("/after/mean").doubleValue()).isBetween(0.2, 0.7);
         assertThat(results.get(1).at("/after/mean").doubleValue()).isGreaterThan(0.75);
     }
