@@ -15,7 +15,7 @@ from support.cli import from_jsonl, run, to_jsonl
 
 pytestmark = pytest.mark.usefixtures("inputs")
 
-WITHOUT_SPARK = {"audit", "export", "logprobs", "methods", "report", "swarm-key", "tokenize"}
+WITHOUT_SPARK = {"audit", "export", "install-gpu", "logprobs", "methods", "report", "swarm-key", "tokenize"}
 REWARD = "{type: sql-result, tables: [../shared/sales]}"
 
 
