@@ -51,7 +51,7 @@ def kill_executor_once(record):
 RECIPE = """
 rewards: {correct: math, letters: {type: python, file: reward.py, function: letters}}
 evaluators: {}
-engine: {lanes: 2, rollout-lanes: 2, shards: 2, slots: 4, precision: float32, gradient-checkpointing: false}
+engine: {lanes: 2, rollout-lanes: 2, shards: 2, slots: 4}
 checkpoints: {every: 1, keep-last: 2}
 """
 
