@@ -1,17 +1,17 @@
 """`--data` downloads a dataset with the real client, from a mirror that knows a former name by a redirect."""
 
-import hashlib
 import json
 import shutil
 import subprocess
 import sys
 import threading
-from http.server import BaseHTTPRequestHandler, ThreadingHTTPServer
+from http.server import ThreadingHTTPServer
 from pathlib import Path
 
 import pytest
 
 from support.cli import LAUNCHER, ROOT, SPARK, environment
+from support.hub import HubHandler
 
 MODEL = ROOT / "driver/src/test/resources/reward-models/base"
 ROWS = (Path(__file__).parents[1] / "end_to_end/gsm8k/excerpt.jsonl").read_bytes().splitlines(keepends=True)
@@ -19,24 +19,19 @@ FILES = {"README.md": b"# Sums\n", "main/test.jsonl": b"".join(ROWS[8:]), "main/
 COMMIT = "a" * 40
 
 
-class Mirror(BaseHTTPRequestHandler):
-    def do_HEAD(self):
+class Mirror(HubHandler):
+    commit = COMMIT
+
+    def respond(self):
         path = self.path.partition("?")[0]
         self.server.requests.append(path)
         siblings = [{"rfilename": name, "size": self.server.size or len(content)} for name, content in FILES.items()]
         pages = {f"/datasets/acme/sums/resolve/{COMMIT}/{name}": content for name, content in self.server.files.items()}
         pages["/api/datasets/acme/sums"] = json.dumps({"id": "acme/sums", "sha": COMMIT, "siblings": siblings}).encode()
-        self.body = pages.get(path, b"")
-        self.send_response(307 if path == "/api/datasets/sums" else 200 if self.body else 404)
+        body = pages.get(path, b"")
+        self.send_response(307 if path == "/api/datasets/sums" else 200 if body else 404)
         self.send_header("Location", self.path.replace("/datasets/sums", "/datasets/acme/sums"))
-        self.send_header("X-Repo-Commit", COMMIT)
-        self.send_header("ETag", hashlib.sha1(self.body).hexdigest())
-        self.send_header("Content-Length", str(len(self.body)))
-        self.end_headers()
-
-    def do_GET(self):
-        self.do_HEAD()
-        self.wfile.write(self.body)
+        return body
 
 
 @pytest.fixture

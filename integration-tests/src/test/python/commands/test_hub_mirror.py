@@ -1,35 +1,30 @@
 """Downloads a model with the real client from a mirror that serves files and model information, but no tree listing."""
 
-import hashlib
 import json
 import os
 import subprocess
 import sys
 import threading
-from http.server import BaseHTTPRequestHandler, ThreadingHTTPServer
+from http.server import ThreadingHTTPServer
 
 import pytest
 
 from support.cli import LAUNCHER, ROOT, run
+from support.hub import HubHandler
 
 COMMIT = "a" * 40
 FILES = {file.name: file.read_bytes() for file in (ROOT / "driver/src/test/resources/reward-models/base").iterdir()}
 INFO = {"id": "acme/tiny", "sha": "b" * 40, "siblings": [{"rfilename": name} for name in [*FILES, "unneeded.onnx"]]}
 
 
-class Mirror(BaseHTTPRequestHandler):
-    def do_HEAD(self):
-        is_info = self.path.startswith("/api/models/acme/tiny/revision/")
-        self.body = json.dumps(INFO).encode() if is_info else FILES.get(self.path.rpartition("/")[2], b"")
-        self.send_response(200 if self.body else 404)
-        self.send_header("X-Repo-Commit", COMMIT)
-        self.send_header("ETag", hashlib.sha1(self.body).hexdigest())
-        self.send_header("Content-Length", str(len(self.body)))
-        self.end_headers()
+class Mirror(HubHandler):
+    commit = COMMIT
 
-    def do_GET(self):
-        self.do_HEAD()
-        self.wfile.write(self.body)
+    def respond(self):
+        is_info = self.path.startswith("/api/models/acme/tiny/revision/")
+        body = json.dumps(INFO).encode() if is_info else FILES.get(self.path.rpartition("/")[2], b"")
+        self.send_response(200 if body else 404)
+        return body
 
 
 @pytest.fixture
