@@ -68,6 +68,8 @@ class LabelledPhase(Method):
         rollouts: Component | None = None,
         bf16: bool | None = None,
         report_to: str | Sequence[Component] | None = None,
+        strict: bool | None = None,
+        allow_warnings: str | Sequence[Component] | None = None,
         seed: int | None = None,
         last_batch: Component | None = None,
         separator: str | None = None,
@@ -129,6 +131,8 @@ class LabelledPhase(Method):
             rollouts: Where RL samples: local, or {type: vllm, urls: [URL]}.
             bf16: Compute in bfloat16 rather than float32.
             report_to: Experiment trackers: tensorboard, mlflow, wandb or none.
+            strict: Make warnings errors.
+            allow_warnings: Names of warnings that do not stop a strict run, separated by commas.
             seed: Random seed.
             last_batch: What happens to the rows at the end of a pass that do not fill a batch.
             separator: Separator between reasoning steps, for completions with one label per step.
@@ -203,6 +207,8 @@ class PairsPhase(Method):
         rollouts: Component | None = None,
         bf16: bool | None = None,
         report_to: str | Sequence[Component] | None = None,
+        strict: bool | None = None,
+        allow_warnings: str | Sequence[Component] | None = None,
         seed: int | None = None,
         last_batch: Component | None = None,
         objective: Component | None = None,
@@ -265,6 +271,8 @@ class PairsPhase(Method):
             rollouts: Where RL samples: local, or {type: vllm, urls: [URL]}.
             bf16: Compute in bfloat16 rather than float32.
             report_to: Experiment trackers: tensorboard, mlflow, wandb or none.
+            strict: Make warnings errors.
+            allow_warnings: Names of warnings that do not stop a strict run, separated by commas.
             seed: Random seed.
             last_batch: What happens to the rows at the end of a pass that do not fill a batch.
             objective: Loss function. Must be a pairwise loss.
@@ -358,6 +366,8 @@ class RlPhase(Method):
         rollouts: Component | None = None,
         bf16: bool | None = None,
         report_to: str | Sequence[Component] | None = None,
+        strict: bool | None = None,
+        allow_warnings: str | Sequence[Component] | None = None,
         seed: int | None = None,
         last_batch: Component | None = None,
         allocator: Component | None = None,
@@ -443,6 +453,8 @@ class RlPhase(Method):
             rollouts: Where RL samples: local, or {type: vllm, urls: [URL]}.
             bf16: Compute in bfloat16 rather than float32.
             report_to: Experiment trackers: tensorboard, mlflow, wandb or none.
+            strict: Make warnings errors.
+            allow_warnings: Names of warnings that do not stop a strict run, separated by commas.
             seed: Random seed.
             last_batch: What happens to the rows at the end of a pass that do not fill a batch.
             allocator: Number of completions per prompt (group size), fixed or adaptive.
@@ -532,6 +544,8 @@ class SftPhase(Method):
         rollouts: Component | None = None,
         bf16: bool | None = None,
         report_to: str | Sequence[Component] | None = None,
+        strict: bool | None = None,
+        allow_warnings: str | Sequence[Component] | None = None,
         seed: int | None = None,
         last_batch: Component | None = None,
         objective: Component | None = None,
@@ -596,6 +610,8 @@ class SftPhase(Method):
             rollouts: Where RL samples: local, or {type: vllm, urls: [URL]}.
             bf16: Compute in bfloat16 rather than float32.
             report_to: Experiment trackers: tensorboard, mlflow, wandb or none.
+            strict: Make warnings errors.
+            allow_warnings: Names of warnings that do not stop a strict run, separated by commas.
             seed: Random seed.
             last_batch: What happens to the rows at the end of a pass that do not fill a batch.
             objective: Loss function.

@@ -19,6 +19,7 @@ public record RunFolder(Path root) {
     private static final String DATA = "data";
     private static final String CODE = "reward-code";
     private static final String PATHS = "paths.json";
+    private static final String WARNINGS = "warnings.jsonl";
     private static final String SCORED_TOKEN = "scored-token.txt";
 
     /**
@@ -112,6 +113,11 @@ public record RunFolder(Path root) {
         return new Path(root, "metrics.jsonl");
     }
 
+    /** The run's warnings, with one JSON object each. */
+    public Path warnings() {
+        return new Path(root, WARNINGS);
+    }
+
     /** The snapshot of the recipe's dataset. */
     public Path data() {
         return new Path(root, DATA);
@@ -200,6 +206,7 @@ public record RunFolder(Path root) {
                 && !path.getName().equals(DATA)
                 && !path.getName().equals(CODE)
                 && !path.getName().equals(PATHS)
+                && !path.getName().equals(WARNINGS)
                 && !path.getName().equals(SCORED_TOKEN)
                 && !path.getName().startsWith(DATA + "-")
                 && !path.getName().startsWith(".");

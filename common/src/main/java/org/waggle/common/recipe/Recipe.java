@@ -45,6 +45,7 @@ import org.waggle.common.spi.Tracker;
  * @param scheduled settings for recurring training
  * @param trackers experiment trackers
  * @param rollouts where RL phases sample
+ * @param warnings which warnings stop the run
  * @param phases training phases, in order
  */
 @Doc("The configuration of a post-training run.")
@@ -98,6 +99,9 @@ public record Recipe(
 
         @Later @Default("local") @Doc("Where RL phases sample: on the executors, or from vLLM servers.")
         RolloutsRecipe rollouts,
+
+        @Later @Default("{}") @Doc("Which warnings stop the run.")
+        WarningsRecipe warnings,
 
         @Default("[grpo]") @Doc("Training phases, run in order.")
         List<PhaseRecipe> phases)
@@ -229,6 +233,7 @@ public record Recipe(
                 scheduled,
                 trackers,
                 rollouts,
+                warnings,
                 phases);
     }
 
@@ -295,6 +300,7 @@ public record Recipe(
                 scheduled,
                 trackers,
                 rollouts,
+                warnings,
                 phases);
     }
 
@@ -326,6 +332,7 @@ public record Recipe(
                 some.stream().anyMatch(new AuxiliaryGeneration(this)::usesRollouts)
                         ? rollouts
                         : new RolloutsRecipe.Local(),
+                warnings,
                 some);
         boolean losesBest =
                 measured().contains(checkpoints.best()) && !part.measured().contains(checkpoints.best());

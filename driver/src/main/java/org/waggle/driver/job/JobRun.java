@@ -19,6 +19,7 @@ import org.waggle.common.recipe.JobRecipe;
 import org.waggle.common.spi.Job;
 import org.waggle.common.storage.JsonLinesLog;
 import org.waggle.common.storage.Storage;
+import org.waggle.common.warning.SetupWarning;
 import org.waggle.driver.files.ClusterResources;
 import org.waggle.driver.metrics.MetricsLine;
 import org.waggle.driver.metrics.NumberText;
@@ -86,11 +87,12 @@ public final class JobRun {
     public List<MetricsLine> run(Lease lease) {
         StoredCode stored = new StoredCode(storage, folder);
         stored.store(recipe);
-        stored.hints(recipe).forEach(console::warn);
+        console.open(storage, folder);
+        stored.hints(recipe).forEach(edit -> console.warn(SetupWarning.EDITED_CODE.of(edit)));
         JobCheckpoints checkpoints = new JobCheckpoints(storage, folder, recipe, lease);
         int finished = checkpoints
                 .store()
-                .latestIntact(console::warn)
+                .latestIntact(damage -> console.warn(SetupWarning.DAMAGED_CHECKPOINT.of(damage)))
                 .map(Manifest::step)
                 .orElse(0);
         checkpoints.store().deleteAfter(finished);

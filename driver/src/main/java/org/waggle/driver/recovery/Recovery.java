@@ -7,6 +7,7 @@ import org.apache.spark.SparkConf;
 import org.apache.spark.api.java.JavaSparkContext;
 import org.waggle.common.failure.FailureKind;
 import org.waggle.common.failure.RunException;
+import org.waggle.common.warning.SetupWarning;
 import org.waggle.driver.progress.RunConsole;
 
 /**
@@ -91,9 +92,9 @@ public final class Recovery {
             throw LostState.explain(failure, sign, run);
         }
         losses.rolledBack();
-        console.warn(
+        console.warn(SetupWarning.LOST_STATE.of(
                 "training state was lost with its executors (%s); restoring the checkpoint after step %d: %s repeated (attempt %d of %d for this checkpoint)"
-                        .formatted(sign, step, repeated(step), times, LIMIT));
+                        .formatted(sign, step, repeated(step), times, LIMIT)));
     }
 
     private String repeated(int step) {

@@ -21,6 +21,7 @@ import org.waggle.common.recipe.Recipe;
 import org.waggle.common.spi.RunEnd;
 import org.waggle.common.storage.JsonLinesLog;
 import org.waggle.common.storage.Storage;
+import org.waggle.common.warning.SetupWarning;
 import org.waggle.driver.dataset.incremental.DataIncrement;
 import org.waggle.driver.dataset.tables.ReferenceCheck;
 import org.waggle.driver.loop.Learner;
@@ -178,6 +179,7 @@ public final class TrainingRun {
         ResumeHint resume = ResumeHint.of(folder);
         RunEnd end = RunEnd.FAILED;
         try {
+            console.open(storage, folder);
             recipe = new RunResources(spark, folder).prepare(recipe, Lengths.of(store), newest(store));
             placement = RunPlacement.of(spark, recipe, console);
 
@@ -261,9 +263,11 @@ public final class TrainingRun {
         try (Session session = session(part.recipe())) {
             RunCheckpoints checkpoints =
                     new RunCheckpoints(session.context(), folder, storage, session.checkpoint(), lease, lasting);
-            Manifest manifest = store.latestIntact(console::warn).orElse(null);
+            Manifest manifest = store.latestIntact(damage -> console.warn(SetupWarning.DAMAGED_CHECKPOINT.of(damage)))
+                    .orElse(null);
             int finished = manifest == null ? 0 : manifest.step();
             requireSteps(finished);
+            console.deleteAfter(finished);
             begunAfter = begunAfter < 0 ? finished : begunAfter;
             opening().print(session, finished, (finishedEarly || finished == part.from()) && finished > begunAfter);
             StateProtection protection = new StateProtection(session.context(), losses);

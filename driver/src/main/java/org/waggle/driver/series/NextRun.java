@@ -9,6 +9,7 @@ import org.waggle.common.recipe.ModelRecipe;
 import org.waggle.common.recipe.Recipe;
 import org.waggle.common.recipe.ScheduledRecipe;
 import org.waggle.common.recipe.StartRecipe;
+import org.waggle.common.warning.TableWarning;
 import org.waggle.driver.dataset.incremental.DataIncrement;
 import org.waggle.driver.dataset.incremental.Watermark;
 import org.waggle.driver.progress.RunConsole;
@@ -30,7 +31,7 @@ record NextRun(JavaSparkContext spark, Recipe recipe, RecipeTexts texts, SeriesH
      */
     Optional<SeriesResult> begin(Instant now, RunConsole console) {
         DataIncrement added = arrivals(history.last(), now);
-        added.warnings().forEach(console::warn);
+        added.warnings().forEach(skipped -> console.warn(TableWarning.SKIPPED_NEW_DATA.of(skipped)));
         if (added.isEmpty()) {
             return Optional.of(nothing(
                     "no %s was added since %s".formatted(recipe.task() instanceof Table ? "row" : "file", since())));

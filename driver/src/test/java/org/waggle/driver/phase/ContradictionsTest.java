@@ -34,6 +34,7 @@ import org.waggle.common.recipe.RolloutsRecipe;
 import org.waggle.common.recipe.ScheduleRecipe;
 import org.waggle.common.recipe.ScheduledRecipe;
 import org.waggle.common.recipe.ValidationRecipe;
+import org.waggle.common.recipe.WarningsRecipe;
 import org.waggle.common.spi.Environment;
 import org.waggle.common.spi.Objective;
 import org.waggle.common.spi.Reward;
@@ -136,6 +137,7 @@ class ContradictionsTest {
                         new ScheduledRecipe.None(),
                         List.of(),
                         new RolloutsRecipe.Local(),
+                        WarningsRecipe.LENIENT,
                         List.of(phase))
                 .contradictions();
     }

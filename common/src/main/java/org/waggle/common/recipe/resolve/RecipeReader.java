@@ -147,7 +147,7 @@ public final class RecipeReader {
                 || !resumed.rollouts().equals(changed.rollouts())) {
             throw RunException.input(
                     "Cannot resume with these settings: only urls, api-key, folder, concurrency, timeout-seconds and"
-                            + " probe-tolerance of rollouts may change, and steps, passes, evaluate-every,"
+                            + " probe-tolerance of rollouts may change, and steps, passes, evaluate-every, warnings,"
                             + " checkpoints.every and .keep-last, and engine.state-replicas, .gradient-checkpointing,"
                             + " .slots, .micro-batch-tokens, .head-chunk-tokens, .offload and .deterministic");
         }
@@ -162,6 +162,7 @@ public final class RecipeReader {
     private static boolean isFree(String override) {
         return String.join(".", SetOption.parse(override).path().steps())
                 .matches("phases\\.[^.]+\\.(steps|passes|evaluate-every)|@steps|@num-train-epochs"
+                        + "|@strict|@allow-warnings|warnings(\\.strict|\\.allow)?"
                         + "|checkpoints\\.(every|keep-last)|engine\\.(state-replicas|gradient-checkpointing"
                         + "|slots|micro-batch-tokens|head-chunk-tokens|offload|deterministic)");
     }

@@ -72,6 +72,11 @@ public record Setting(List<String> names, Class<?> type, Scope scope, List<Strin
             run("bf16", boolean.class, "engine.precision", "Compute in bfloat16 rather than float32.");
     static final Setting REPORT_TO =
             run("report-to", List.class, "trackers", "Experiment trackers: tensorboard, mlflow, wandb or none.");
+    static final Setting ALLOW_WARNINGS = run(
+            "allow-warnings",
+            List.class,
+            "warnings.allow",
+            "Names of warnings that do not stop a strict run, separated by commas.");
     static final Setting LORA = new Setting(
             List.of("lora"),
             AdapterRecipe.class,
@@ -181,6 +186,8 @@ public record Setting(List<String> names, Class<?> type, Scope scope, List<Strin
             run("rollouts", RolloutsRecipe.class, "rollouts", "Where RL samples: local, or {type: vllm, urls: [URL]}."),
             BF16,
             REPORT_TO,
+            run("strict", boolean.class, "warnings.strict", "Make warnings errors."),
+            ALLOW_WARNINGS,
             SEED);
 
     /** The part of a recipe that a setting's keys are relative to. */

@@ -5,6 +5,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.UnaryOperator;
+import java.util.regex.Pattern;
 import org.waggle.common.recipe.Interval;
 import org.waggle.common.recipe.yaml.RecordReader;
 import org.waggle.common.recipe.yaml.ScalarReader;
@@ -16,6 +17,7 @@ final class SettingValues {
             Map.entry(Setting.LORA, SettingValues::adapter),
             Map.entry(Setting.TEXT_FIELD, value -> ShortForms.map("text", value)),
             Map.entry(Setting.REPORT_TO, SettingValues::trackers),
+            Map.entry(Setting.ALLOW_WARNINGS, SettingValues::names),
             Map.entry(
                     Setting.SCHEDULE,
                     value -> replaced(value, "^(constant)_with_warmup$|^(cosine)_with_min_lr$", "$1$2")),
@@ -66,6 +68,18 @@ final class SettingValues {
         }
         String text = scalar.text().replaceAll(pattern, replacement);
         return is(value, text) ? value : word(text, value);
+    }
+
+    private static YamlNode names(YamlNode value) {
+        if (!(value instanceof YamlNode.Scalar scalar)) {
+            return value;
+        }
+        List<YamlNode> names = new ArrayList<>();
+        Pattern.compile("[^,\\s]+")
+                .matcher(scalar.text())
+                .results()
+                .forEach(name -> names.add(word(name.group(), value)));
+        return new YamlNode.Items(names, value.place());
     }
 
     private static YamlNode trackers(YamlNode value) {

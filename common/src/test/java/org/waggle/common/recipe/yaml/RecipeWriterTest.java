@@ -145,6 +145,7 @@ class RecipeWriterTest {
                 recipe.scheduled(),
                 recipe.trackers(),
                 recipe.rollouts(),
+                recipe.warnings(),
                 recipe.phases());
         Recipe read = new TestRecipes(writer.write(changed)).read();
         return Objects.requireNonNull(read.models().get("policy"));

@@ -1,0 +1,39 @@
+package org.waggle.common.recipe;
+
+import java.io.Serializable;
+import java.util.List;
+import org.waggle.common.data.Default;
+import org.waggle.common.data.Doc;
+import org.waggle.common.failure.Check;
+import org.waggle.common.warning.WarningKinds;
+
+/** Which warnings stop a run. */
+@Doc("Which warnings stop a run. Every warning is printed, and stored with the run.")
+public record WarningsRecipe(
+        @Default("false") @Doc("Make warnings errors, except for those in allow.")
+        boolean strict,
+
+        @Default("[]") @Doc("Names of warnings that do not stop a strict run.")
+        List<String> allow)
+        implements Serializable {
+
+    /** The default, with which no warning stops a run. */
+    public static final WarningsRecipe LENIENT = new WarningsRecipe(false, List.of());
+
+    /** Rejects unknown names, since a misspelled one would stop a later run. */
+    public WarningsRecipe {
+        allow = List.copyOf(allow);
+        for (String name : allow) {
+            Check.that(
+                    WarningKinds.named(name).isPresent(),
+                    "allow",
+                    name,
+                    "must be the name of a warning; docs/reference/warnings.md lists them");
+        }
+    }
+
+    /** Returns whether a warning of this name stops the run. */
+    public boolean forbids(String name) {
+        return strict && !allow.contains(name);
+    }
+}

@@ -1,0 +1,15 @@
+package org.waggle.common.warning;
+
+import java.util.function.Consumer;
+
+/**
+ * Receives lines of information, and warnings. A run's log also stores its warnings, so pass a log on as it is: a
+ * lambda around it would reduce them to lines.
+ */
+@FunctionalInterface
+public interface Log extends Consumer<String> {
+    /** Reports a warning, by default as its printed line. */
+    default void warn(Warning warning) {
+        accept(warning.line());
+    }
+}
