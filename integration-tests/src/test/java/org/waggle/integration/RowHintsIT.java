@@ -85,9 +85,9 @@ class RowHintsIT {
         List<String> log = new ArrayList<>();
         String snapshot = Files.createTempDirectory(folder, "snapshot").toString();
         Recipe read = Datasets.opened(spark, recipe, opened.get(0).spec(), storage.qualified(snapshot), log::add);
-        log.addAll(PhaseExamples.of(read, read.phases().get(0), opened.get(0).spec(), read.task(), Optional.empty())
+        PhaseExamples.of(read, read.phases().get(0), opened.get(0).spec(), read.task(), Optional.empty())
                 .orElseThrow()
-                .lines());
+                .show(log::add);
         return String.join("\n", log);
     }
 

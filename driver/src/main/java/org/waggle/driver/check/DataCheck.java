@@ -5,7 +5,6 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.function.Consumer;
 import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
@@ -17,6 +16,7 @@ import org.waggle.common.recipe.Recipe;
 import org.waggle.common.spi.Environment;
 import org.waggle.common.spi.Task;
 import org.waggle.common.storage.Storage;
+import org.waggle.common.warning.Log;
 import org.waggle.driver.dataset.Datasets;
 import org.waggle.driver.dataset.tables.ReferenceCheck;
 import org.waggle.driver.dataset.tables.TableSnapshots;
@@ -44,7 +44,7 @@ import org.waggle.executor.task.RowTask;
 public final class DataCheck implements AutoCloseable {
     private final LazySpark spark;
     private final Storage storage;
-    private final Consumer<String> log;
+    private final Log log;
 
     /**
      * Creates a check.
@@ -52,7 +52,7 @@ public final class DataCheck implements AutoCloseable {
      * @param starter starts Spark; called at most once
      * @param log receives the summary of each dataset, an example of each phase, and hints
      */
-    public DataCheck(Supplier<JavaSparkContext> starter, Storage storage, Consumer<String> log) {
+    public DataCheck(Supplier<JavaSparkContext> starter, Storage storage, Log log) {
         this.spark = new LazySpark(starter, log);
         this.storage = storage;
         this.log = log;
@@ -105,7 +105,7 @@ public final class DataCheck implements AutoCloseable {
                     ownTasks.getOrDefault(phase.name(), part.node(model.name()).task());
             RowCounts.check(part, phase, task).ifPresent(log);
             PhaseExamples.of(part, phase, model, task, environment).ifPresent(examples -> {
-                examples.lines().forEach(log);
+                examples.show(log);
                 all.add(examples);
             });
         }

@@ -1,6 +1,5 @@
 package org.waggle.driver.dataset;
 
-import java.util.function.Consumer;
 import java.util.stream.Collectors;
 import org.apache.hadoop.fs.Path;
 import org.apache.spark.api.java.JavaSparkContext;
@@ -13,6 +12,7 @@ import org.waggle.common.recipe.TrainingSignal;
 import org.waggle.common.spi.Task;
 import org.waggle.common.storage.SerializableStorage;
 import org.waggle.common.storage.Storage;
+import org.waggle.common.warning.Log;
 import org.waggle.driver.dataset.incremental.DataIncrement;
 import org.waggle.driver.dataset.snapshot.DataCounts;
 import org.waggle.driver.dataset.snapshot.Snapshot;
@@ -36,11 +36,10 @@ public final class Datasets {
      * @param model the model whose tokenizer measures lengths
      * @param folder the snapshot folder, which is written unless it holds a complete snapshot. A started run therefore
      *     never rereads its source files, even after an upgrade that would parse them differently.
-     * @param log receives a summary of the kept and dropped rows
+     * @param log receives a summary of the kept and dropped rows, and warnings about the data
      * @throws RunException if the data is unusable, or the recipe needs more data than there is
      */
-    public static Recipe opened(
-            JavaSparkContext spark, Recipe recipe, ModelSpec model, Path folder, Consumer<String> log) {
+    public static Recipe opened(JavaSparkContext spark, Recipe recipe, ModelSpec model, Path folder, Log log) {
         if (!(DerivedTask.source(recipe.task()) instanceof RowTask)) {
             return recipe;
         }
@@ -57,7 +56,7 @@ public final class Datasets {
      * @param model the model whose tokenizer measures lengths, or null to skip length checks
      * @param required the requirements that rows must meet
      * @param folder the snapshot folder, which is written unless it holds a complete snapshot
-     * @param log receives a summary of the kept and dropped rows
+     * @param log receives a summary of the kept and dropped rows, and warnings about the data
      * @throws RunException if the data is unusable
      */
     public static Task opened(
@@ -66,7 +65,7 @@ public final class Datasets {
             @Nullable ModelSpec model,
             RequiredColumns required,
             Path folder,
-            Consumer<String> log) {
+            Log log) {
         if (!(DerivedTask.source(task) instanceof RowTask settings)) {
             return task;
         }
@@ -87,7 +86,8 @@ public final class Datasets {
                             .collect(Collectors.joining()));
         }
         log.accept("data: " + DataCounts.of(manifest));
-        manifest.summary().forEach(line -> log.accept(line.startsWith("hint: ") ? line : "  " + line));
+        manifest.summary().forEach(line -> log.accept("  " + line));
+        manifest.warnings().forEach(log::warn);
         return DerivedTask.withSource(
                 task,
                 new SnapshotTask(

@@ -13,6 +13,7 @@ import org.waggle.common.recipe.Recipe;
 import org.waggle.common.recipe.RolloutsRecipe;
 import org.waggle.common.spi.Sampler;
 import org.waggle.common.spi.Task;
+import org.waggle.common.warning.Warning;
 import org.waggle.executor.gradient.ItemMaker;
 import org.waggle.executor.gradient.MediaDemonstrationWorker;
 import org.waggle.executor.guard.Guarded;
@@ -89,7 +90,7 @@ record MediaRunRules(MediaShape shape) implements RunRules {
     }
 
     @Override
-    public List<String> hints(PhaseExamples examples, List<Problem> probed) {
+    public List<Warning> hints(PhaseExamples examples, List<Problem> probed) {
         return List.of();
     }
 

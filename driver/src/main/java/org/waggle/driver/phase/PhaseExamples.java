@@ -19,6 +19,9 @@ import org.waggle.common.recipe.Recipe;
 import org.waggle.common.recipe.TrainingSignal;
 import org.waggle.common.spi.Environment;
 import org.waggle.common.spi.Task;
+import org.waggle.common.warning.DataWarning;
+import org.waggle.common.warning.Log;
+import org.waggle.common.warning.Warning;
 import org.waggle.driver.dataset.Datasets;
 import org.waggle.driver.dataset.snapshot.SnapshotTask;
 import org.waggle.driver.spark.OnExecutor;
@@ -76,20 +79,34 @@ public record PhaseExamples(
                 environment.filter(any -> phase.sampling().isPresent()).orElse(null)));
     }
 
-    /** Returns the {@link #lines} of a phase of a run. An environment is opened where it trains: on an executor. */
-    public static List<String> lines(RunContext context, PhaseRecipe phase, Task task) {
-        return of(context.recipe(), phase, context.specs().get(0), task, context.environment())
-                .map(examples ->
-                        examples.opensEpisodes() ? OnExecutor.run(context.spark(), examples::lines) : examples.lines())
-                .orElse(List.of());
+    /** The lines that show a first example, and the warnings about the first problems. */
+    private record Findings(List<String> lines, List<Warning> warnings) implements Serializable {
+        void show(Log log) {
+            lines.forEach(log);
+            warnings.forEach(log::warn);
+        }
+    }
+
+    /** As {@link #show(Log)}, for a phase of a run. An environment is opened where it trains: on an executor. */
+    public static void show(RunContext context, PhaseRecipe phase, Task task, Log log) {
+        of(context.recipe(), phase, context.specs().get(0), task, context.environment())
+                .map(examples -> examples.opensEpisodes()
+                        ? OnExecutor.run(context.spark(), () -> List.of(examples.findings()))
+                                .get(0)
+                        : examples.findings())
+                .ifPresent(findings -> findings.show(log));
+    }
+
+    /** Shows the first example, and warns of data that the model does not see. */
+    public void show(Log log) {
+        findings().show(log);
     }
 
     private boolean opensEpisodes() {
         return environment != null || task.component() instanceof ExpertTask;
     }
 
-    /** Returns lines that show the first example, and hints about data that the model does not see. */
-    public List<String> lines() {
+    private Findings findings() {
         Prompts prompts = TokenizerCache.prompts(model);
         List<String> lines = new ArrayList<>(List.of("example of phase %s, %s:".formatted(phase.name(), legend())));
         Problem first = problem(0);
@@ -98,18 +115,22 @@ public record PhaseExamples(
         if (sequences.size() > 2) {
             lines.add("  and %,d more in the same pack".formatted(sequences.size() - 2));
         }
+        return new Findings(lines, warnings(prompts, first));
+    }
+
+    private List<Warning> warnings(Prompts prompts, Problem first) {
         List<Problem> probed = Stream.concat(
                         Stream.of(first),
                         indices(first.chat().isEmpty() || opensEpisodes() ? 1 : PROBED)
                                 .skip(1)
                                 .map(this::problem))
                 .toList();
-        probed.stream()
+        Stream<Warning> omitted = probed.stream()
                 .flatMap(problem -> omitted(prompts, problem).stream())
                 .distinct()
-                .forEach(part -> lines.add("hint: the model's chat template leaves out " + part));
-        RunRules.of(model).hints(this, probed).forEach(hint -> lines.add("hint: " + hint));
-        return lines;
+                .map(part -> DataWarning.TEMPLATE_OMITS_PART.of("the model's chat template leaves out " + part));
+        return Stream.concat(omitted, RunRules.of(model).hints(this, probed).stream())
+                .toList();
     }
 
     /**

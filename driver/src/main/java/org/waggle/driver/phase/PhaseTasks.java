@@ -2,7 +2,6 @@ package org.waggle.driver.phase;
 
 import java.util.List;
 import java.util.Map;
-import java.util.function.Consumer;
 import java.util.function.UnaryOperator;
 import org.apache.spark.sql.Dataset;
 import org.apache.spark.sql.Row;
@@ -16,6 +15,8 @@ import org.waggle.common.recipe.Recipe;
 import org.waggle.common.spi.Reward;
 import org.waggle.common.spi.Task;
 import org.waggle.common.storage.Storage;
+import org.waggle.common.warning.DataWarning;
+import org.waggle.common.warning.Log;
 import org.waggle.driver.dataset.Datasets;
 import org.waggle.driver.dataset.source.TableSchemaInference;
 import org.waggle.driver.dataset.validation.RequiredColumns;
@@ -35,8 +36,7 @@ import org.waggle.executor.task.RowTask;
  * @param judges binds a recipe's rewards to the reward models and judges that this run has trained
  * @param log receives a summary of the kept and dropped rows
  */
-public record PhaseTasks(
-        RunContext context, RunFolder folder, Storage storage, UnaryOperator<Recipe> judges, Consumer<String> log) {
+public record PhaseTasks(RunContext context, RunFolder folder, Storage storage, UnaryOperator<Recipe> judges, Log log) {
     /**
      * Deletes the snapshots of phases that will start from scratch, unless their row counts were used to plan the
      * steps.
@@ -56,7 +56,7 @@ public record PhaseTasks(
             return judged.with(Datasets.forPhase(judged.recipe(), phase));
         }
         Task task = opened(phase);
-        PhaseExamples.lines(context, phase, task).forEach(log);
+        PhaseExamples.show(context, phase, task, log);
         return judged.with(Datasets.forPhase(task, phase));
     }
 
@@ -104,9 +104,9 @@ public record PhaseTasks(
             return query.withChat();
         }
         if (!rows(rollouts).where("chat <> ''").isEmpty()) {
-            log.accept(
-                    "hint: the query of phase %s selects prompt without chat, so only the last user message of each conversation is trained on; select chat too, and add it to GROUP BY"
-                            .formatted(phase.name()));
+            log.warn(DataWarning.QUERY_WITHOUT_CHAT.of(
+                    "the query of phase %s selects prompt without chat, so only the last user message of each conversation is trained on; select chat too, and add it to GROUP BY"
+                            .formatted(phase.name())));
         }
         return query;
     }

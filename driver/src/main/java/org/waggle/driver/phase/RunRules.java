@@ -11,6 +11,7 @@ import org.waggle.common.recipe.PromptRecipe;
 import org.waggle.common.recipe.Recipe;
 import org.waggle.common.spi.Sampler;
 import org.waggle.common.spi.Task;
+import org.waggle.common.warning.Warning;
 import org.waggle.executor.gradient.ItemMaker;
 import org.waggle.executor.guard.Guarded;
 import org.waggle.executor.policy.ModelSpec;
@@ -52,7 +53,7 @@ public sealed interface RunRules permits TextRunRules, MediaRunRules {
     String legend(PhaseRecipe phase);
 
     /** Returns hints about the tokens of a phase's first problems. */
-    List<String> hints(PhaseExamples examples, List<Problem> probed);
+    List<Warning> hints(PhaseExamples examples, List<Problem> probed);
 
     /** Returns the arguments with which {@code waggle generate} tries the trained model on a prompt. */
     Stream<String> generateArguments(PromptRecipe format, String prompt);

@@ -11,6 +11,8 @@ import org.waggle.common.recipe.PromptRecipe;
 import org.waggle.common.recipe.Recipe;
 import org.waggle.common.spi.Sampler;
 import org.waggle.common.spi.Task;
+import org.waggle.common.warning.DataWarning;
+import org.waggle.common.warning.Warning;
 import org.waggle.executor.engine.TextShape;
 import org.waggle.executor.gradient.DemonstrationWorker;
 import org.waggle.executor.gradient.ItemMaker;
@@ -68,11 +70,11 @@ record TextRunRules(TextShape shape) implements RunRules {
     }
 
     @Override
-    public List<String> hints(PhaseExamples examples, List<Problem> probed) {
+    public List<Warning> hints(PhaseExamples examples, List<Problem> probed) {
         PromptInspection inspection = new PromptInspection(TokenizerCache.prompts(examples.model()));
         return Stream.concat(
-                        examples.controlToken(inspection, probed).stream(),
-                        examples.missingStop(inspection, probed).stream())
+                        examples.controlToken(inspection, probed).map(DataWarning.CONTROL_TOKENS::of).stream(),
+                        examples.missingStop(inspection, probed).map(DataWarning.MISSING_STOP_TOKEN::of).stream())
                 .toList();
     }
 

@@ -2,12 +2,12 @@ package org.waggle.driver.run;
 
 import java.util.List;
 import java.util.Optional;
-import java.util.function.Consumer;
 import org.apache.spark.api.java.JavaSparkContext;
 import org.waggle.common.checkpoint.RunFolder;
 import org.waggle.common.recipe.Recipe;
 import org.waggle.common.spi.Task;
 import org.waggle.common.storage.Storage;
+import org.waggle.common.warning.Log;
 import org.waggle.driver.dataset.Datasets;
 import org.waggle.driver.dataset.tables.TableSnapshots;
 import org.waggle.driver.dataset.validation.RequiredColumns;
@@ -23,7 +23,7 @@ final class RunData {
     private RunData() {}
 
     /** Returns the recipe bound to the run's snapshots, which are written if they are missing. */
-    static Recipe opened(JavaSparkContext spark, Recipe recipe, RunFolder folder, Consumer<String> log) {
+    static Recipe opened(JavaSparkContext spark, Recipe recipe, RunFolder folder, Log log) {
         Storage storage = new Storage(HadoopSettings.of(spark));
         List<Model> models = Models.ofRun(recipe, storage, folder);
         Recipe bound = new TableSnapshots(spark, folder.tables(), Optional.empty(), log).bind(recipe);

@@ -84,11 +84,8 @@ record StartupSummary(JavaSparkContext spark, Recipe recipe, RunFolder folder, S
         Set<Set<TrainingSignal>> shown = new HashSet<>();
         for (PhaseRecipe phase : opened.phases()) {
             if (!phase.hasOwnTask() && ahead.contains(phase.name()) && shown.add(phase.signals())) {
-                PhaseExamples.lines(
-                                session.context(),
-                                phase,
-                                opened.node(model.name()).task())
-                        .forEach(console::info);
+                PhaseExamples.show(
+                        session.context(), phase, opened.node(model.name()).task(), console);
             }
         }
     }

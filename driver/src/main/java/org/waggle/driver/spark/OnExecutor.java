@@ -14,40 +14,41 @@ import org.waggle.common.failure.RunException;
 public final class OnExecutor {
     private OnExecutor() {}
 
-    /** A check that returns lines of text for the user. */
+    /** A check that returns what it found, such as lines of text or warnings. */
     @FunctionalInterface
-    public interface Lines extends Serializable {
+    public interface Check<T> extends Serializable {
         /** Runs the check. */
-        List<String> get();
+        List<T> get();
     }
 
-    private record Result(List<String> lines, @Nullable RunException failure) implements Serializable {}
+    private record Result<T>(List<T> found, @Nullable RunException failure) implements Serializable {}
 
     /**
-     * Runs a check on an executor and returns its output lines.
+     * Runs a check on an executor and returns what it found.
      *
      * @throws RunException if the check throws one; the check is not retried
      */
-    public static List<String> run(JavaSparkContext spark, Lines check) {
+    public static <T extends Serializable> List<T> run(JavaSparkContext spark, Check<T> check) {
         // A tokenizer is too large for a task's closure.
-        Broadcast<Lines> sent = Transfers.broadcast(spark, check);
+        Broadcast<Check<T>> sent = Transfers.broadcast(spark, check);
         try {
-            Result result = Transfers.collect(spark.parallelize(List.of(0), 1).map(any -> result(sent.value())))
+            Result<T> result = Transfers.collect(
+                            spark.parallelize(List.of(0), 1).map(any -> result(sent.value())))
                     .get(0);
             if (result.failure() != null) {
                 throw result.failure();
             }
-            return result.lines();
+            return result.found();
         } finally {
             sent.destroy();
         }
     }
 
-    private static Result result(Lines check) {
+    private static <T> Result<T> result(Check<T> check) {
         try {
-            return new Result(List.copyOf(check.get()), null);
+            return new Result<>(List.copyOf(check.get()), null);
         } catch (RunException e) {
-            return new Result(List.of(), new RunException(e.kind(), String.valueOf(e.getMessage())));
+            return new Result<>(List.of(), new RunException(e.kind(), String.valueOf(e.getMessage())));
         }
     }
 }

@@ -22,6 +22,7 @@ import org.jspecify.annotations.Nullable;
 import org.waggle.common.data.Split;
 import org.waggle.common.storage.SerializableStorage;
 import org.waggle.common.storage.Storage;
+import org.waggle.common.warning.Warning;
 import org.waggle.driver.dataset.decontamination.Contamination;
 import org.waggle.driver.dataset.incremental.DataIncrement;
 import org.waggle.driver.dataset.reader.ReadFailure;
@@ -254,15 +255,19 @@ public record Snapshot(
                 sources.stream().flatMap(source -> source.files().stream()).toList(),
                 dropped(summaries),
                 absent,
-                Stream.of(
-                                fileSummary,
-                                columns.lines(content()),
-                                lengths(summaries),
-                                observed.hintLines(settings, required, storage(), sources.get(0)),
-                                rules().map(rules -> rules.fileHints(storage())).orElse(List.of()))
+                Stream.of(fileSummary, columns.lines(content()), lengths(summaries))
                         .flatMap(List::stream)
                         .toList(),
-                columns.sourceColumns());
+                columns.sourceColumns(),
+                warnings(sources.get(0)));
+    }
+
+    private List<Warning> warnings(DataOrigin trained) {
+        return Stream.of(
+                        observed.warnings(settings, required, storage(), trained),
+                        rules().map(rules -> rules.fileHints(storage())).orElse(List.of()))
+                .flatMap(List::stream)
+                .toList();
     }
 
     private List<String> lengths(List<Row> summaries) {

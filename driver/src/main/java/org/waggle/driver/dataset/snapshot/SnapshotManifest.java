@@ -5,6 +5,7 @@ import com.fasterxml.jackson.databind.DeserializationFeature;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.PropertyNamingStrategies;
+import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import java.io.IOException;
 import java.io.Serializable;
@@ -15,6 +16,8 @@ import org.apache.hadoop.fs.Path;
 import org.waggle.common.data.Split;
 import org.waggle.common.failure.RunException;
 import org.waggle.common.storage.Storage;
+import org.waggle.common.warning.DataWarning;
+import org.waggle.common.warning.Warning;
 import org.waggle.driver.dataset.source.SourceFile;
 import org.waggle.driver.dataset.validation.RowStatus;
 
@@ -30,6 +33,7 @@ import org.waggle.driver.dataset.validation.RowStatus;
  * @param absent the number of problems that lack each column, by its name in the recipe
  * @param summary lines that describe the files, the format and the columns
  * @param sourceColumns the columns that rewards receive under their own names
+ * @param warnings what was found about the files, columns and rows
  */
 public record SnapshotManifest(
         int version,
@@ -40,7 +44,8 @@ public record SnapshotManifest(
         List<Dropped> dropped,
         SortedMap<String, Long> absent,
         List<String> summary,
-        SourceColumns sourceColumns) {
+        SourceColumns sourceColumns,
+        List<Warning> warnings) {
     static final int VERSION = 1;
 
     /** The prefix of the dataset summary's line that lists the length limits for rows. */
@@ -72,6 +77,7 @@ public record SnapshotManifest(
         parts = List.copyOf(parts);
         sources = List.copyOf(sources);
         dropped = List.copyOf(dropped);
+        warnings = List.copyOf(warnings);
     }
 
     /** Returns whether any row remains to train on. Packed sequences with no token in the loss do not count. */
@@ -110,11 +116,30 @@ public record SnapshotManifest(
                 older.putArray("summary");
                 older.set("source_columns", JSON.valueToTree(SourceColumns.NONE));
             }
+            if (json instanceof ObjectNode older && !older.has("warnings")) {
+                separateWarnings(older);
+            }
             SnapshotManifest manifest = JSON.treeToValue(json, SnapshotManifest.class);
             manifest.parts.forEach(part -> verify(storage, folder, part));
             return Optional.of(manifest);
         } catch (IOException e) {
             throw RunException.input("Cannot read %s: it is corrupt (restore the file)", file);
+        }
+    }
+
+    /** Converts a manifest of an earlier release, whose summary holds each warning as its printed line. */
+    private static void separateWarnings(ObjectNode manifest) {
+        String prefix = DataWarning.EARLIER_DATA_HINT.of("").line();
+        JsonNode lines = manifest.path("summary");
+        ArrayNode summary = manifest.putArray("summary");
+        ArrayNode warnings = manifest.putArray("warnings");
+        for (JsonNode line : lines) {
+            if (line.asText().startsWith(prefix)) {
+                warnings.add(JSON.<JsonNode>valueToTree(
+                        DataWarning.EARLIER_DATA_HINT.of(line.asText().substring(prefix.length()))));
+            } else {
+                summary.add(line);
+            }
         }
     }
 

@@ -5,6 +5,8 @@ import java.util.Optional;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.waggle.common.storage.Storage;
+import org.waggle.common.warning.DataWarning;
+import org.waggle.common.warning.Warning;
 import org.waggle.executor.task.DataFormat;
 import org.waggle.executor.task.Dataset;
 
@@ -18,14 +20,14 @@ public final class ImageHints {
 
     private ImageHints() {}
 
-    /** Returns the hint lines; none for data that are no image folder. */
-    public static List<String> lines(Storage storage, Dataset settings) {
+    /** Returns the warnings; none for data that are no image folder. */
+    public static List<Warning> warnings(Storage storage, Dataset settings) {
         return settings.format() == DataFormat.IMAGES
-                ? lines(new DataFiles(storage, DataFormat.IMAGES).images(settings.path()))
+                ? warnings(new DataFiles(storage, DataFormat.IMAGES).images(settings.path()))
                 : List.of();
     }
 
-    static List<String> lines(ImageLayout layout) {
+    static List<Warning> warnings(ImageLayout layout) {
         List<String> labels = layout.labelsWithoutCaption();
         Optional<String> unread = layout.files().stream()
                 .filter(file -> !labels.isEmpty() && file.use() == DataFile.Use.NO_DATA)
@@ -41,8 +43,9 @@ public final class ImageHints {
         return Stream.of(unread, folder)
                 .flatMap(Optional::stream)
                 .map(
-                        hint -> "hint: " + hint
-                                + " (put each caption in NAME.txt beside its image, or in a metadata.jsonl with file_name and text)")
+                        hint -> DataWarning.MISSING_CAPTIONS.of(
+                                hint
+                                        + " (put each caption in NAME.txt beside its image, or in a metadata.jsonl with file_name and text)"))
                 .toList();
     }
 }

@@ -10,6 +10,8 @@ import java.util.function.Predicate;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import org.waggle.common.warning.DataWarning;
+import org.waggle.common.warning.Warning;
 import org.waggle.driver.dataset.format.DatasetFormats;
 import org.waggle.driver.dataset.schema.Schema;
 import org.waggle.driver.dataset.source.ClassLabels;
@@ -25,7 +27,7 @@ record ColumnHints(RowTask settings, RequiredColumns required, Schema schema) {
 
     private static final Pattern REJECTED = Pattern.compile("(?i)\\s*(\\w+_)?(rejected|dispreferred)(_\\w+)?\\s*");
 
-    List<String> lines() {
+    List<Warning> warnings() {
         if (required.consumers().phases().isEmpty()
                 || settings.preprocessing() instanceof Preprocessing.Trl
                 || !DatasetFormats.inferred(schema).equals(settings.columns())) {
@@ -41,7 +43,7 @@ record ColumnHints(RowTask settings, RequiredColumns required, Schema schema) {
                         addedParts(),
                         tokenIds())
                 .flatMap(Optional::stream)
-                .map("hint: "::concat)
+                .map(DataWarning.COLUMNS_UNLIKE_TRL::of)
                 .toList();
     }
 
@@ -148,10 +150,9 @@ record ColumnHints(RowTask settings, RequiredColumns required, Schema schema) {
                 .filter(column -> isTarget && !isChoice)
                 .flatMap(column -> classes.names().getOrDefault(column, List.of()).stream()
                         .limit(1)
-                        .map(first ->
-                                ("hint: column '%s' holds class indices, so the model learns to write 0 instead of"
-                                                + " '%s' (for the names, map it to a new column with ClassLabel.int2str)")
-                                        .formatted(column, first)))
+                        .map(first -> ("column '%s' holds class indices, so the model learns to write 0 instead of"
+                                        + " '%s' (for the names, map it to a new column with ClassLabel.int2str)")
+                                .formatted(column, first)))
                 .findFirst();
     }
 

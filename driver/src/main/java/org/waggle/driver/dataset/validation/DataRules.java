@@ -7,6 +7,7 @@ import org.waggle.common.data.Split;
 import org.waggle.common.failure.RunException;
 import org.waggle.common.spi.Task;
 import org.waggle.common.storage.Storage;
+import org.waggle.common.warning.Warning;
 import org.waggle.driver.dataset.reader.RowDecoder;
 import org.waggle.executor.policy.ModelSpec;
 import org.waggle.executor.task.Dataset;
@@ -44,7 +45,7 @@ public sealed interface DataRules permits TextDataRules, MediaDataRules {
     void requireCompletions(Storage storage, Dataset files);
 
     /** Returns hints about the dataset's files. */
-    List<String> fileHints(Storage storage);
+    List<Warning> fileHints(Storage storage);
 
     /** Describes the limits above which a row is too long. */
     String lengthLimits();

@@ -11,6 +11,7 @@ import java.util.stream.IntStream;
 import org.apache.spark.TaskContext;
 import org.apache.spark.sql.Row;
 import org.apache.spark.sql.catalyst.expressions.GenericRowWithSchema;
+import org.waggle.common.warning.Warning;
 import org.waggle.driver.dataset.reader.RowLocation;
 
 /**
@@ -52,20 +53,22 @@ public final class HintCounts {
         return counts.values();
     }
 
-    /** Returns one line for each hint. A partition that was computed twice counts once. */
-    static List<String> lines(List<Count> counts, RowLocation locations) {
+    /** Returns one warning for each hint. A partition that was computed twice counts once. */
+    static List<Warning> warnings(List<Count> counts, RowLocation locations) {
         Map<RowHint, Map<Integer, Count>> byHint = new EnumMap<>(RowHint.class);
         counts.forEach(count ->
                 byHint.computeIfAbsent(count.hint(), hint -> new TreeMap<>()).put(count.partition(), count));
         return byHint.values().stream()
                 .flatMap(partitions ->
                         partitions.values().stream().reduce((first, next) -> first.plus(next.rows())).stream())
-                .map(count -> "hint: %s; %,d %s, first %s"
-                        .formatted(
-                                count.text(),
-                                count.rows(),
-                                count.rows() == 1 ? "row" : "rows",
-                                locations.ofKept(count.example())))
+                .map(count -> count.hint()
+                        .kind()
+                        .of("%s; %,d %s, first %s"
+                                .formatted(
+                                        count.text(),
+                                        count.rows(),
+                                        count.rows() == 1 ? "row" : "rows",
+                                        locations.ofKept(count.example()))))
                 .toList();
     }
 }

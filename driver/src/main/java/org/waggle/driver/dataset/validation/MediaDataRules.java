@@ -8,6 +8,7 @@ import org.waggle.common.data.Split;
 import org.waggle.common.failure.RunException;
 import org.waggle.common.spi.Task;
 import org.waggle.common.storage.Storage;
+import org.waggle.common.warning.Warning;
 import org.waggle.driver.dataset.reader.RowDecoder;
 import org.waggle.driver.dataset.source.FileSchemaInference;
 import org.waggle.driver.dataset.source.ImageHints;
@@ -46,8 +47,10 @@ record MediaDataRules(RowTask settings, RequiredColumns required, ModelSpec mode
     }
 
     @Override
-    public List<String> fileHints(Storage storage) {
-        return settings instanceof Dataset files && shape.readsPrompts() ? ImageHints.lines(storage, files) : List.of();
+    public List<Warning> fileHints(Storage storage) {
+        return settings instanceof Dataset files && shape.readsPrompts()
+                ? ImageHints.warnings(storage, files)
+                : List.of();
     }
 
     @Override

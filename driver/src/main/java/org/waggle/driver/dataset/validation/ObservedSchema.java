@@ -10,6 +10,8 @@ import org.apache.spark.api.java.JavaSparkContext;
 import org.apache.spark.util.CollectionAccumulator;
 import org.apache.spark.util.TaskCompletionListener;
 import org.waggle.common.storage.Storage;
+import org.waggle.common.warning.DataWarning;
+import org.waggle.common.warning.Warning;
 import org.waggle.driver.dataset.reader.RowLocation;
 import org.waggle.driver.dataset.schema.RowValues;
 import org.waggle.driver.dataset.schema.Schema;
@@ -54,13 +56,15 @@ public record ObservedSchema(CollectionAccumulator<String> partitions, Collectio
         return counts;
     }
 
-    /** Returns the hints about the columns and rows, a line each; call it on the driver after the job. */
-    public List<String> hintLines(RowTask settings, RequiredColumns required, Storage storage, DataOrigin train) {
+    /** Returns the warnings about the columns and rows; call it on the driver after the job. */
+    public List<Warning> warnings(RowTask settings, RequiredColumns required, Storage storage, DataOrigin train) {
         ColumnHints columns = new ColumnHints(settings, required, merged());
-        List<String> lines = new ArrayList<>(columns.lines());
-        columns.classIndices(ClassLabels.of(storage, settings, train)).ifPresent(lines::add);
-        lines.addAll(HintCounts.lines(hints.value(), new RowLocation(storage)));
-        return lines;
+        List<Warning> warnings = new ArrayList<>(columns.warnings());
+        columns.classIndices(ClassLabels.of(storage, settings, train))
+                .map(DataWarning.CLASS_INDICES::of)
+                .ifPresent(warnings::add);
+        warnings.addAll(HintCounts.warnings(hints.value(), new RowLocation(storage)));
+        return warnings;
     }
 
     /** Returns the merged schema; call it on the driver after the job. */

@@ -1,44 +1,72 @@
 package org.waggle.driver.dataset.validation;
 
+import org.waggle.common.warning.DataWarning;
+
 /** A warning about a valid row that will probably not train the model as the user expects. */
 enum RowHint {
     EMPTY_PROMPT(
+            DataWarning.EMPTY_IMAGE_PROMPTS,
             "the model is conditioned on text but trains on empty prompts (if the data have captions, see the skipped"
                     + " files and unused columns above)"),
-    CONTROL_TOKEN("control tokens inside message text, such as %s, are read as the structure of the conversation"
-            + " (remove them; pass an already rendered chat as a text prompt)"),
+    CONTROL_TOKEN(
+            DataWarning.CONTROL_TOKENS,
+            "control tokens inside message text, such as %s, are read as the structure of the conversation"
+                    + " (remove them; pass an already rendered chat as a text prompt)"),
     OTHER_TEMPLATE(
+            DataWarning.OTHER_CHAT_TEMPLATE,
             "a prompt that starts with %s looks already rendered, but not by this model's chat template, which is"
                     + " applied again (pass messages, or use --set models.MODEL.prompts=plain)"),
     SETTINGS_UNUSED(
+            DataWarning.RENDERED_PROMPT_LACKS_PART,
             "already rendered prompts are used as they are, without %s (render them with it, or pass messages)"),
     TEXT_TEMPLATED(
+            DataWarning.COLUMNS_UNLIKE_TRL,
             "text in column '%s' becomes a user message in the chat template; TRL uses it as it is (for that, use"
                     + " --set models.MODEL.prompts=plain)"),
-    MESSAGES_AS_TEXT("column '%1$s' holds messages as JSON, which are read as one text (to parse them, set task.columns"
-            + " with messages: %1$s in place of prompt)"),
+    MESSAGES_AS_TEXT(
+            DataWarning.STRUCTURE_AS_TEXT,
+            "column '%1$s' holds messages as JSON, which are read as one text (to parse them, set task.columns"
+                    + " with messages: %1$s in place of prompt)"),
     FINAL_TURN(
+            DataWarning.FINAL_ASSISTANT_TURN,
             "the final assistant message in column '%s' is left out of the RL prompt (to continue it as a prefill, set"
                     + " models.MODEL.prompts to {\"type\": \"chat\", \"variables\": {\"continue_final_message\": \"true\"}})"),
-    NULL_ARGUMENT("tool calls are trained with null arguments, such as '%s' (if Arrow filled them in from other rows,"
-            + " remove them, or give the column the feature Json())"),
-    STRUCT_ARGUMENTS("tool call arguments are a struct, so all calls have the key order and number types of the table's"
-            + " schema, as in %s (to keep those of each call, store the arguments as JSON text)"),
-    SEVERAL_ANSWERS("column '%s' lists several answers: math and numeric accept any one (to require all, join them into"
-            + " one text), but exact-match requires the list itself (for any one, set its any-listed: true)"),
-    LIST_TRAINED("the list in column '%1$s' is trained as text, with its brackets and quotes (for its first item, set"
-            + " task.columns with completion: %1$s.0)"),
+    NULL_ARGUMENT(
+            DataWarning.NULL_TOOL_ARGUMENTS,
+            "tool calls are trained with null arguments, such as '%s' (if Arrow filled them in from other rows,"
+                    + " remove them, or give the column the feature Json())"),
+    STRUCT_ARGUMENTS(
+            DataWarning.STRUCT_TOOL_ARGUMENTS,
+            "tool call arguments are a struct, so all calls have the key order and number types of the table's"
+                    + " schema, as in %s (to keep those of each call, store the arguments as JSON text)"),
+    SEVERAL_ANSWERS(
+            DataWarning.SEVERAL_ANSWERS,
+            "column '%s' lists several answers: math and numeric accept any one (to require all, join them into"
+                    + " one text), but exact-match requires the list itself (for any one, set its any-listed: true)"),
+    LIST_TRAINED(
+            DataWarning.STRUCTURE_AS_TEXT,
+            "the list in column '%1$s' is trained as text, with its brackets and quotes (for its first item, set"
+                    + " task.columns with completion: %1$s.0)"),
     LIST_JOINED(
+            DataWarning.STRUCTURE_AS_TEXT,
             "the texts listed in column '%1$s' are trained as the lines of one completion (if they are alternatives,"
                     + " set task.columns with completion: %1$s.0, or for pairs chosen: %1$s.0 and rejected: %1$s.1)"),
-    TRAINED_ANYWAY("rows are trained as TRL trains them, despite this: %s"),
-    REPEATED_EOS("a completion has whitespace after its final %s, so that token is appended and trained a second time,"
-            + " as in TRL (remove the whitespace)");
+    TRAINED_ANYWAY(DataWarning.INVALID_ROWS_TRAINED, "rows are trained as TRL trains them, despite this: %s"),
+    REPEATED_EOS(
+            DataWarning.REPEATED_EOS,
+            "a completion has whitespace after its final %s, so that token is appended and trained a second time,"
+                    + " as in TRL (remove the whitespace)");
 
+    private final DataWarning kind;
     private final String text;
 
-    RowHint(String text) {
+    RowHint(DataWarning kind, String text) {
+        this.kind = kind;
         this.text = text;
+    }
+
+    DataWarning kind() {
+        return kind;
     }
 
     String text(String detail, String model) {

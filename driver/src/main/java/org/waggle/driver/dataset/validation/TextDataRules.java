@@ -7,6 +7,7 @@ import org.waggle.common.data.Split;
 import org.waggle.common.failure.RunException;
 import org.waggle.common.spi.Task;
 import org.waggle.common.storage.Storage;
+import org.waggle.common.warning.Warning;
 import org.waggle.driver.dataset.reader.RowDecoder;
 import org.waggle.executor.policy.ModelSpec;
 import org.waggle.executor.task.Dataset;
@@ -35,7 +36,7 @@ record TextDataRules(RowTask settings, RequiredColumns required, ModelSpec model
     }
 
     @Override
-    public List<String> fileHints(Storage storage) {
+    public List<Warning> fileHints(Storage storage) {
         return List.of();
     }
 

@@ -14,6 +14,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.waggle.common.data.Split;
 import org.waggle.common.storage.Storage;
+import org.waggle.common.warning.Warning;
 import org.waggle.driver.dataset.snapshot.SnapshotManifest.Dropped;
 import org.waggle.driver.dataset.snapshot.SnapshotManifest.Part;
 import org.waggle.driver.dataset.source.SourceFile;
@@ -39,7 +40,8 @@ class SnapshotManifestTest {
                 List.of(),
                 new TreeMap<>(),
                 List.of(),
-                SourceColumns.NONE);
+                SourceColumns.NONE,
+                List.of());
     }
 
     @Test
@@ -84,6 +86,21 @@ class SnapshotManifestTest {
     }
 
     @Test
+    void theHintLinesOfAnEarlierReleaseBecomeWarningsAndAreStoredAsRecords() throws IOException {
+        Files.writeString(folder.resolve("manifest.json"), """
+                {"version": 1, "settings": "", "counts": {}, "parts": [], "sources": [], "dropped": [], "absent": {},
+                 "summary": ["format: Alpaca", "hint: look"], "source_columns": {"names": [], "typed": []}}
+                """);
+
+        SnapshotManifest read = SnapshotManifest.read(STORAGE, place()).orElseThrow();
+        read.write(STORAGE, place());
+
+        assertThat(read.summary()).containsExactly("format: Alpaca");
+        assertThat(read.warnings()).containsExactly(new Warning("earlier-data-hint", "look"));
+        assertThat(SnapshotManifest.read(STORAGE, place())).contains(read);
+    }
+
+    @Test
     void whyRowsAreDroppedIsToldWithTheCounts() {
         SnapshotManifest manifest = new SnapshotManifest(
                 SnapshotManifest.VERSION,
@@ -96,7 +113,8 @@ class SnapshotManifestTest {
                         new Dropped("other reasons", 3, "")),
                 new TreeMap<>(),
                 List.of(),
-                SourceColumns.NONE);
+                SourceColumns.NONE,
+                List.of());
 
         assertThat(DataCounts.of(manifest))
                 .isEqualTo("1,212 rows: 9 to train on, 0 held out, 1,203 dropped as invalid"

@@ -105,9 +105,9 @@ class ImageLookTest {
     void doubtfulPromptsGetAHint(String files, String expected) throws IOException {
         write(files);
 
-        assertThat(ImageHints.lines(layout()))
+        assertThat(ImageHints.warnings(layout()))
                 .hasSize(expected == null ? 0 : 1)
-                .allMatch(line -> line.contains(expected));
+                .allMatch(warning -> warning.message().contains(expected));
     }
 
     @ParameterizedTest
