@@ -10,10 +10,10 @@ import org.waggle.common.warning.WarningKinds;
 /** Which warnings stop a run. */
 @Doc("Which warnings stop a run. Every warning is printed, and stored with the run.")
 public record WarningsRecipe(
-        @Default("false") @Doc("Make warnings errors, except for those in allow.")
+        @Later @Default("false") @Doc("Make warnings errors, except for those in allow.")
         boolean strict,
 
-        @Default("[]") @Doc("Names of warnings that do not stop a strict run.")
+        @Later @Default("[]") @Doc("Names of warnings that do not stop a strict run.")
         List<String> allow)
         implements Serializable {
 
