@@ -1,4 +1,4 @@
-"""Makes Hypothesis draw the same examples in every run. `--hypothesis-profile explore` draws others."""
+"""Makes Hypothesis draw the same examples in every run. A multiplier or `--hypothesis-profile explore` draws fresh ones."""
 
 from collections.abc import Iterator
 
@@ -6,17 +6,24 @@ import pytest
 from hypothesis import HealthCheck, Phase, settings
 from pyspark.sql import SparkSession
 
+from differential.batches import multiplier
 from support.cli import LONG_LIVED, QUICK_START, ROOT
 
 # An example is a batch of cases that takes seconds, so shrinking would take minutes. Assertions name the case instead.
 settings.register_profile(
-    "explore", deadline=None, database=None, suppress_health_check=list(HealthCheck), phases=[Phase.explicit, Phase.generate]
+    "explore",
+    deadline=None,
+    database=None,
+    derandomize=False,
+    print_blob=True,
+    suppress_health_check=list(HealthCheck),
+    phases=[Phase.explicit, Phase.generate],
 )
 settings.register_profile("seeded", settings.get_profile("explore"), derandomize=True)
 
 
 def pytest_configure(config: pytest.Config) -> None:
-    settings.load_profile(config.getoption("--hypothesis-profile") or "seeded")
+    settings.load_profile(config.getoption("--hypothesis-profile") or ("seeded" if multiplier() == 1 else "explore"))
 
 
 @pytest.fixture(scope="session")

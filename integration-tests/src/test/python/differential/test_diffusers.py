@@ -8,9 +8,10 @@ from unittest.mock import patch
 import diffusers
 import pytest
 import torch
-from hypothesis import example, given, settings
+from hypothesis import example, given
 from hypothesis import strategies as st
 
+from differential.batches import batches
 from differential.diffusers_folders import EXACT, NETWORKS, QUIRKS, Config, Folder, folders, schedulers
 from diffusion.bridge import Bridge, pixels
 from support.differences import intended
@@ -61,7 +62,7 @@ def constant_noise(scheduler: diffusers.SchedulerMixin, noise: torch.Tensor):
     return patch.object(sys.modules[type(scheduler).__module__], "randn_tensor", lambda *_, **__: noise, create=True)
 
 
-@settings(max_examples=20)
+@batches(20)
 @given(st.lists(st.tuples(schedulers(), st.integers(1, 50)), min_size=10, max_size=10))
 def test_steps_equal_those_of_diffusers(waggle, cases):
     """Calls the scheduler directly, with a pipeline that replaces none of its settings."""
@@ -104,7 +105,7 @@ def image(pipeline: diffusers.DiffusionPipeline, folder: Path, bridge: Bridge, s
         return pipeline(PROMPT, latents=bridge.noise(shape, seeds, "initial"), **options).images[0]
 
 
-@settings(max_examples=16)
+@batches(16)
 @example(Folder(OUTDATED, False, True, None, ["unet"], False, "0.7.2", {"declared_float16", "old_tensor_names"}), 2, 0.0)
 @example(
     Folder(

@@ -9,11 +9,12 @@ import numpy as np
 import pandas as pd
 import pyarrow.parquet as pq
 import pytest
-from hypothesis import assume, given, settings
+from hypothesis import assume, given
 from hypothesis import strategies as st
 from PIL import Image
 from pyspark.sql import functions
 
+from differential.batches import batches
 from differential.image_folders import Picture, folders, pictures
 from support.cli import ROOT
 from support.differences import intended
@@ -51,7 +52,7 @@ def assert_same_pixels(decoded, image, picture):
     assert errors.mean() <= 2.5 if lossy else errors.max() <= rounded, picture
 
 
-@settings(max_examples=6)
+@batches(6)
 @given(st.lists(pictures(), min_size=60, max_size=60, unique=True))
 def test_files_have_the_pixels_of_the_image_feature(waggle, batch):
     for picture in batch:
@@ -80,7 +81,7 @@ def prompt(split, row, column):
         return "" if label.startswith(("train", "val", "test", "eval")) else label
 
 
-@settings(max_examples=1)
+@batches(1)
 @given(st.tuples(*(folders(metadata) for metadata in ("", "", "", "jsonl", "csv", "parquet"))))
 def test_folders_have_the_rows_of_imagefolder(waggle, tmp_path_factory, batch):
     # Skips the minimal batch, which Hypothesis starts with.

@@ -4,6 +4,7 @@ import json
 import re
 from collections.abc import Callable
 from contextlib import suppress
+from functools import cache
 from importlib.resources import files
 from itertools import cycle
 from pathlib import Path
@@ -11,7 +12,7 @@ from pathlib import Path
 import pandas
 import pytest
 from datasets import Dataset, Features, Json, List
-from hypothesis import given, settings
+from hypothesis import given
 from jinja2 import TemplateError
 from py4j.protocol import Py4JJavaError
 from pyspark.sql import DataFrame, SparkSession
@@ -21,6 +22,7 @@ from trl.chat_template_utils import get_training_chat_template
 from waggle._tables import data_frame
 
 from differential import row_cases
+from differential.batches import batches
 from differential.row_tokens import Tokens, Waggle, by_trl, shown, tokenizer_of
 from support.cli import Row, to_jsonl
 from support.differences import intended
@@ -31,6 +33,16 @@ TEMPLATES = sorted(
     for name in (file.name.removesuffix(".jinja") for file in (files("trl") / "chat_templates").iterdir())
     if _SUPPORTED.fullmatch(name) and not re.search("_training|_vl|coder_next", name)
 )
+
+
+# TRL renders several conversations to choose a training template.
+_training_template = cache(get_training_chat_template)
+
+
+@cache
+def _reader(spark: SparkSession, name: str, **options: bool | str) -> Waggle:
+    """Opens a template's tokenizer once for all batches."""
+    return Waggle(spark._jvm, tokenizer_of(name), **options)
 
 
 @intended("sft-newline-after-turn")
@@ -82,7 +94,7 @@ def _assistant_turns(row: Row, tokenizer: PreTrainedTokenizerFast) -> list[str]:
         ends = [index for index, message in enumerate(chat) if message["role"] == "assistant"]
         masked = [by_trl({"prompt": chat[:end], "completion": [chat[end]]}, tokenizer)[0] for end in ends]
     else:
-        masked = by_trl(row, tokenizer, get_training_chat_template(tokenizer))
+        masked = by_trl(row, tokenizer, _training_template(tokenizer))
     return [turn for text in shown(masked, tokenizer) for turn in _turns(text, tokenizer.eos_token)]
 
 
@@ -124,7 +136,7 @@ def _compare_exactly(waggle: Waggle, row: Row, name: str) -> None:
     tokenizer = tokenizer_of(name)
     with intended("assistant-mask-of-rewritten-templates"):
         has_mask = "messages" in row and name not in ("llama3_1_v2", "mistral_v2", "qwen3_6_v2", "qwen3_8_v2")
-    for template in (None, get_training_chat_template(tokenizer)) if has_mask else (None,):
+    for template in (None, _training_template(tokenizer)) if has_mask else (None,):
         wanted = shown(by_trl(_with_tools_as_text(row, name), tokenizer, template), tokenizer)
         found = shown(waggle.as_trl(row, assistant_only=bool(template)), tokenizer)
         assert list(map(_undated, found)) == list(map(_undated, wanted)), (name, row)
@@ -136,14 +148,14 @@ def _omits_tool_use(row: Row, tokenizer: PreTrainedTokenizerFast) -> bool:
     return "another_name" not in tokenizer.apply_chat_template(other, tools=row["tools"], tokenize=False)
 
 
-@settings(max_examples=2)
+@batches(2)
 @given(row_cases.tables(row_cases.CONVERSATIONAL, 2), row_cases.rows(row_cases.PREFILLS, 2))
 def test_conversations_and_their_rendered_text_have_trls_tokens(
     spark: SparkSession, tables: dict[str, list[Row]], prefills: list[Row]
 ) -> None:
     assert len(TEMPLATES) >= 30
     for name in TEMPLATES:
-        waggle = Waggle(spark._jvm, tokenizer_of(name))
+        waggle = _reader(spark, name)
         for kind, rows in tables.items():
             for row in rows:
                 _compare(waggle, row, name)
@@ -152,19 +164,19 @@ def test_conversations_and_their_rendered_text_have_trls_tokens(
                 _compare_exactly(waggle, rows[-1], name)
                 if kind != "tools":
                     _compare(waggle, apply_chat_template(rows[0], tokenizer_of(name)), name)
-        waggle = Waggle(spark._jvm, tokenizer_of(name), continue_final_message="true")
+        waggle = _reader(spark, name, continue_final_message="true")
         for row in prefills:
             _compare(waggle, row, name, _continued)
 
 
-@settings(max_examples=3)
+@batches(3)
 @given(row_cases.tables(row_cases.STANDARD, 4))
 @pytest.mark.slice
 def test_strings_have_trls_tokens(spark: SparkSession, tables: dict[str, list[Row]]) -> None:
     for name in ("qwen2_5", "llama3"):
         with intended("text-prompts-get-the-template"):
-            waggle = Waggle(spark._jvm, tokenizer_of(name), chat=False)
-        with_template = Waggle(spark._jvm, tokenizer_of(name))
+            waggle = _reader(spark, name, chat=False)
+        with_template = _reader(spark, name)
         for rows in tables.values():
             for row in rows:
                 _compare(waggle, row, name)
@@ -218,13 +230,13 @@ def _source(container: str, rows: list[Row], spark: SparkSession, folder: Path) 
 CONTAINERS = ("list", "pandas", "dataset", "spark", "jsonl", "parquet", "arrow")
 
 
-@settings(max_examples=2)
+@batches(2)
 @given(row_cases.tables(row_cases.CONVERSATIONAL, 12), row_cases.tables(row_cases.STANDARD, 6))
 def test_a_row_is_the_same_in_every_container(
     spark: SparkSession, tmp_path_factory: pytest.TempPathFactory, chats: dict[str, list[Row]], texts: dict[str, list[Row]]
 ) -> None:
     tokenizer = tokenizer_of("qwen2_5")
-    with_template, plain = Waggle(spark._jvm, tokenizer), Waggle(spark._jvm, tokenizer, chat=False)
+    with_template, plain = _reader(spark, "qwen2_5"), _reader(spark, "qwen2_5", chat=False)
     others = [(with_template, rows) for kind, rows in chats.items() if kind != "tools"]
     others += [(plain, rows) for rows in texts.values()]
     cases = [((with_template, chats["tools"]), container) for container in CONTAINERS] + list(zip(others, cycle(CONTAINERS)))

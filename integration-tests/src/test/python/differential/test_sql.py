@@ -8,9 +8,10 @@ from pathlib import Path
 from typing import Any
 
 import pytest
-from hypothesis import given, settings
+from hypothesis import given
 from hypothesis import strategies as st
 
+from differential.batches import batches
 from differential.sql_cases import Case, Database, Query, csv_columns, databases
 from support.cli import SPARK, SharedJvm, from_jsonl
 from support.differences import intended
@@ -48,7 +49,7 @@ def expected_reward(file: Path, case: Case) -> float:
     return float(is_result_of(file, case.reference, rows))
 
 
-@settings(max_examples=14)
+@batches(14)
 @given(batch=st.lists(databases(size=25), min_size=3, max_size=3))
 def test_rewards_are_those_of_sqlite(waggle: SharedJvm, tmp_path_factory: pytest.TempPathFactory, batch: list[Database]):
     folder = tmp_path_factory.mktemp("databases")
@@ -66,7 +67,7 @@ def shown(value: object) -> str:
     return "NULL" if value is None else str(value).replace("12000000.5", "1.20000005E7")
 
 
-@settings(max_examples=8)
+@batches(8)
 @given(database=databases(size=9))
 def test_the_tool_shows_the_rows_of_sqlite(waggle: SharedJvm, tmp_path_factory: pytest.TempPathFactory, database: Database):
     file = database.write(tmp_path_factory.mktemp("databases"), "db")
@@ -79,7 +80,7 @@ def test_the_tool_shows_the_rows_of_sqlite(waggle: SharedJvm, tmp_path_factory: 
         assert lines == ([" | ".join(map(shown, row)).strip() for row in run(file, sql)] or ["(no rows)"]), sql
 
 
-@settings(max_examples=2)
+@batches(2)
 @given(columns=st.lists(csv_columns(rows=4), min_size=20, max_size=20))
 def test_csv_cells_keep_their_values(
     waggle: SharedJvm, tmp_path_factory: pytest.TempPathFactory, columns: list[tuple[str, list[str]]]

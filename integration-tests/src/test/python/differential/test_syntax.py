@@ -8,7 +8,7 @@ from types import SimpleNamespace
 from unittest.mock import patch
 
 import pytest
-from hypothesis import given, settings
+from hypothesis import given
 from hypothesis import strategies as st
 from jinja2 import TemplateError
 from tokenizers import Tokenizer
@@ -18,6 +18,7 @@ from trl import GRPOTrainer
 from trl import chat_template_utils as trl
 
 from differential import syntax_turns as generated
+from differential.batches import batches
 from differential.syntax_templates import ENDS, TEMPLATES, end_of_turn, tokenizer_files
 from differential.syntax_turns import Call, Episode, Json, Turn
 from support.cli import SharedJvm
@@ -223,7 +224,7 @@ def compare_turn(model: Model, played: Played, turn: Turn, tools: list[Json]) ->
         assert split["content"].strip() == expected["content"].strip(), case
 
 
-@settings(max_examples=4)
+@batches(4)
 @given(EPISODES)
 def test_turns_are_parsed_and_continued_as_by_grpo_trainer(models: list[Model], episodes: list[Episode]) -> None:
     parsed = [model for model in models if model.has_trl_parser]
@@ -238,7 +239,7 @@ def test_turns_are_parsed_and_continued_as_by_grpo_trainer(models: list[Model], 
                 assert played.observe(results(turn)) == trl_suffix(model, episode.variables, results(turn)), (model.name, turn)
 
 
-@settings(max_examples=4)
+@batches(4)
 @given(EPISODES)
 def test_calls_that_a_template_writes_are_read_back(models: list[Model], episodes: list[Episode]) -> None:
     others = [model for model in models if model.writes_calls and not model.has_trl_parser]
@@ -271,7 +272,7 @@ def own_inputs(name: str, episode: Episode) -> tuple[list[Json], Json]:
     return list(episode.messages), {"xml_tools" if name == "smollm3" else "tools": episode.tools, **episode.variables}
 
 
-@settings(max_examples=4)
+@batches(4)
 @given(EPISODES)
 def test_calls_in_the_text_follow_the_models_own_prompt(models: list[Model], episodes: list[Episode]) -> None:
     for model in (model for model in models if model.name in TEXT_CALLS):
@@ -288,7 +289,7 @@ def test_calls_in_the_text_follow_the_models_own_prompt(models: list[Model], epi
                 assert played.text() == model.render(messages, variables), model.name
 
 
-@settings(max_examples=2)
+@batches(2)
 @given(EPISODES)
 def test_templates_without_tools_get_hermes_calls(models: list[Model], episodes: list[Episode]) -> None:
     for model in (model for model in models if not model.writes_calls and model.name not in TEXT_CALLS):
@@ -305,7 +306,7 @@ def test_templates_without_tools_get_hermes_calls(models: list[Model], episodes:
                 )
 
 
-@settings(max_examples=3)
+@batches(3)
 @given(EPISODES)
 def test_later_turns_have_the_generation_prompt_of_the_whole_conversation(models: list[Model], episodes: list[Episode]) -> None:
     for model in models:

@@ -12,10 +12,11 @@ from typing import Any
 import pyarrow.parquet as pq
 import pytest
 from datasets import Dataset
-from hypothesis import given, settings
+from hypothesis import given
 from trl import GRPOConfig, GRPOTrainer
 
 from differential import tools_cases
+from differential.batches import batches, multiplier
 from differential.tools_cases import Case
 from support.cli import SPARK, Row, SharedJvm, to_jsonl
 from support.differences import intended
@@ -23,6 +24,8 @@ from support.tool_models import save_scripted_model
 
 CASES = 40
 MAX_TOKENS = 2000
+# One training run each, which plays half of CASES.
+TEMPLATES = ["qwen2_5", "qwen3"] * multiplier()
 
 
 @pytest.fixture(scope="module")
@@ -30,7 +33,7 @@ def cases() -> list[Case]:
     """One training step plays many cases, so they are drawn first."""
     drawn: list[Case] = []
 
-    @settings(max_examples=4 * CASES)
+    @batches(4 * CASES)
     @given(tools_cases.cases())
     def draw(case: Case) -> None:
         drawn.append(case)
@@ -131,11 +134,11 @@ def compare(sample: Row, expected: Row, script: list[str], template: str) -> Non
         assert as_text[-1] == {"role": "assistant", "content": script[-1]}
 
 
-@pytest.mark.parametrize(("part", "template"), [(0, "qwen2_5"), (1, "qwen3")])
+@pytest.mark.parametrize(("part", "template"), list(enumerate(TEMPLATES)))
 def test_episodes_equal_those_of_grpo_trainer(
     waggle: SharedJvm, tmp_path: Path, cases: list[Case], part: int, template: str
 ) -> None:
-    own = cases[part::2]
+    own = cases[part :: len(TEMPLATES)]
     scripts = {f"#{n}#": [turn.text(f"{n}.{k}") for k, turn in enumerate(case.turns)] for n, case in enumerate(own)}
     rows = [{"prompt": [{"role": "user", "content": word}], "environment": str(n), "case": n} for n, word in enumerate(scripts)]
     policy = save_scripted_model(tmp_path / "policy", scripts, template)

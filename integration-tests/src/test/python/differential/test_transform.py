@@ -9,13 +9,14 @@ import datasets
 import pandas as pd
 import pytest
 import torch
-from hypothesis import given, settings
+from hypothesis import given
 from hypothesis import strategies as st
 from pyspark.sql import SparkSession
 from transformers import AutoModelForCausalLM, AutoTokenizer
 from trl.data_utils import maybe_extract_prompt
 from waggle import Model, Sft
 
+from differential.batches import batches
 from differential.inference_tables import LAYOUTS, WORDS, Case, tables
 from support.chat_models import CHATML, LLAMA3, Family
 from support.differences import intended
@@ -80,7 +81,7 @@ def as_kind(cases: list[Case], kind: str, folder: Path) -> object:
 
 
 @pytest.mark.parametrize("layout", LAYOUTS)
-@settings(max_examples=2)
+@batches(2)
 @given(data=st.data())
 def test_completions_and_scores_are_those_of_transformers(
     chatml: Pair, tmp_path_factory: pytest.TempPathFactory, layout: str, data: st.DataObject
@@ -100,7 +101,7 @@ def test_completions_and_scores_are_those_of_transformers(
 
 
 @pytest.mark.parametrize("layout", ["mapped-gsm8k", "context"])
-@settings(max_examples=1)
+@batches(1)
 @given(data=st.data())
 def test_fit_trains_on_what_is_scored(
     llama: Pair, tmp_path_factory: pytest.TempPathFactory, layout: str, data: st.DataObject
