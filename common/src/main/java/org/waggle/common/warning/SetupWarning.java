@@ -2,6 +2,10 @@ package org.waggle.common.warning;
 
 /** Warnings about a run's recipe, hardware and storage. */
 public enum SetupWarning implements WarningKind {
+    REPLACED_COMPONENT(
+            "A component in one of your jars has the name of a built-in one, and is used instead. Rename yours to use both."),
+    PYTORCH_PATH_OVERRIDES_INSTALL(
+            "`PYTORCH_LIBRARY_PATH` names another PyTorch than the one that was just installed, and takes precedence. Unset it to use the new one."),
     EDITED_CODE(
             "A Python file was edited after the run stored its copy. The run keeps using the copy; start a new run to use the edit."),
     DAMAGED_CHECKPOINT(

@@ -13,7 +13,7 @@ public final class WarningKinds {
     public static final List<Topic> TOPICS = List.of(
             new Topic("Data", List.of(DataWarning.values())),
             new Topic("Tables and series", List.of(TableWarning.values())),
-            new Topic("Models", List.of(ModelWarning.values())),
+            new Topic("Models and inference", List.of(ModelWarning.values())),
             new Topic("Rewards and training", List.of(TrainingWarning.values())),
             new Topic("Evaluation", List.of(EvaluationWarning.values())),
             new Topic("Recipes, hardware and storage", List.of(SetupWarning.values())),

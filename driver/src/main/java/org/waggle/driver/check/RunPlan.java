@@ -48,14 +48,14 @@ public final class RunPlan {
                 if (listed.add(model.spec().name())) {
                     lines.addAll(model(recipe, model.spec()));
                     lines.addAll(memory.model(part, node));
-                    model.hints().forEach(hint -> lines.add("hint          " + hint));
+                    model.hints().forEach(hint -> lines.add("hint          " + hint.message()));
                 }
             }
         }
         JudgePlan judges = new JudgePlan(recipe, storage);
         List<String> scoring = memory.judges(judges);
         lines.addAll(scoring);
-        judges.hints().forEach(hint -> lines.add("hint          " + hint));
+        judges.hints().forEach(hint -> lines.add("hint          " + hint.message()));
         if (listed.size() > 1 || !scoring.isEmpty()) {
             lines.add((recipe.nodes().size() > 1 ? "all nodes     " : "all models    ") + memory.total());
         }

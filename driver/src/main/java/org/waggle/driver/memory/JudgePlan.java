@@ -16,6 +16,8 @@ import org.waggle.common.recipe.TrainingSignal;
 import org.waggle.common.spi.Evaluator;
 import org.waggle.common.spi.Resources.Declared;
 import org.waggle.common.storage.Storage;
+import org.waggle.common.warning.ModelWarning;
+import org.waggle.common.warning.Warning;
 import org.waggle.driver.hint.SharedHeads;
 import org.waggle.executor.inference.ComponentModels;
 import org.waggle.executor.inference.JudgeModel;
@@ -96,15 +98,21 @@ public record JudgePlan(Recipe recipe, Storage storage) {
      * Returns hints about the scoring models' files and heads, and a hint for each model whose context length is
      * shorter than its longest input.
      */
-    public List<String> hints() {
-        Stream<String> ofFiles = models(recipe).stream()
+    public List<Warning> hints() {
+        Stream<Warning> ofFiles = models(recipe).stream()
                 .map(LoadedModel::model)
                 .filter(judge -> training(judge).isEmpty())
                 .flatMap(judge -> published(judge).read(storage).model().hints().stream());
-        Stream<String> ofContexts = recipe.parts().stream()
+        Stream<Warning> ofContexts = recipe.parts().stream()
                 .flatMap(part -> footprints(part).stream().filter(footprint -> !isTruncated(part, footprint)))
-                .flatMap(footprint -> footprint.contextHint().stream());
-        return Stream.of(ofFiles, ofContexts, SharedHeads.hint(recipe, this::hasSeveralHeads).stream())
+                .flatMap(footprint -> footprint.contextHint().stream())
+                .map(ModelWarning.SCORING_CONTEXT_TOO_SHORT::of);
+        return Stream.of(
+                        ofFiles,
+                        ofContexts,
+                        SharedHeads.hint(recipe, this::hasSeveralHeads)
+                                .map(ModelWarning.SHARED_REWARD_HEADS::of)
+                                .stream())
                 .flatMap(hints -> hints)
                 .distinct()
                 .toList();

@@ -27,6 +27,7 @@ import org.waggle.common.recipe.Recipe;
 import org.waggle.common.recipe.resolve.ResolutionContext;
 import org.waggle.common.recipe.resolve.ResolutionContext.Cluster;
 import org.waggle.common.storage.Storage;
+import org.waggle.common.warning.Warning;
 import org.waggle.driver.dataset.source.DataFiles;
 import org.waggle.driver.dataset.source.FileSchemaInference;
 import org.waggle.driver.dataset.source.TableSchemaInference;
@@ -55,7 +56,7 @@ public final class RunResolutionContext implements ResolutionContext {
     private final Map<String, Map<String, String>> columns;
     private final List<String> models;
     private final LongSupplier executorGpu;
-    private final Set<String> hints = new HashSet<>();
+    private final Set<Warning> hints = new HashSet<>();
     private final Map<String, String> decisions = new LinkedHashMap<>();
 
     /**
@@ -145,9 +146,9 @@ public final class RunResolutionContext implements ResolutionContext {
     }
 
     /** Logs each hint only once, because a recipe may be resolved several times. */
-    private void hint(String text) {
-        if (hints.add(text)) {
-            LoggerFactory.getLogger(RunResolutionContext.class).warn("hint: {}", text);
+    private void hint(Warning warning) {
+        if (hints.add(warning)) {
+            LoggerFactory.getLogger(RunResolutionContext.class).warn("{}", warning.line());
         }
     }
 

@@ -55,7 +55,7 @@ record StartupSummary(JavaSparkContext spark, Recipe recipe, RunFolder folder, S
         hint(EvaluationStage.fewer(session.context().recipe()));
         hint(Validation.hint(session.context().recipe()));
         if (finished == 0) {
-            new JudgePlan(recipe, storage).hints().forEach(this::hint);
+            new JudgePlan(recipe, storage).hints().forEach(console::warn);
         }
         warnOfSampling(session, finished);
         hint(DeterminismStage.onExecutor(session.context()));

@@ -301,7 +301,7 @@ public final class TrainingRun {
 
     private Session session(Recipe own) {
         List<Model> models = Models.ofRun(own, storage, folder);
-        models.stream().flatMap(model -> model.hints().stream()).distinct().forEach(opening()::hint);
+        models.stream().flatMap(model -> model.hints().stream()).distinct().forEach(console::warn);
         StateStorage stateStorage = placement.holding(spark);
         StoredCode code = new StoredCode(storage, folder);
         code.store(recipe);

@@ -13,6 +13,7 @@ import org.apache.spark.sql.SparkSession;
 import org.waggle.common.failure.RunException;
 import org.waggle.common.storage.SerializableStorage;
 import org.waggle.common.storage.Storage;
+import org.waggle.common.warning.ModelWarning;
 import org.waggle.driver.dataset.reader.RowDecoder;
 import org.waggle.driver.dataset.reader.RowLocation;
 import org.waggle.driver.dataset.schema.BadRow;
@@ -50,7 +51,8 @@ public final class FileRows {
         this.files = new DataOrigin.Files(new DataFiles(storage, format).of(path));
         FileSummary.lines(storage, task(Map.of(RowTask.PROMPT, RowTask.PROMPT)), files, Optional.empty()).stream()
                 .filter(line -> line.startsWith("skipped files"))
-                .forEach(line -> InferenceHints.print(line + "; pass the path of a file to read it"));
+                .forEach(line -> InferenceHints.print(
+                        ModelWarning.SKIPPED_INFERENCE_FILES.of(line + "; pass the path of a file to read it")));
     }
 
     /** Whether the files declare the types of their columns, so that {@link #table} can read them. */

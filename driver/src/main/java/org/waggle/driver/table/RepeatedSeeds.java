@@ -4,6 +4,7 @@ import java.util.HashMap;
 import org.apache.spark.SparkContext;
 import org.apache.spark.TaskContext;
 import org.apache.spark.util.AccumulatorV2;
+import org.waggle.common.warning.ModelWarning;
 
 /**
  * Prints a hint, once, if two rows of a table have the same seed. It is an accumulator in the generation job, because a
@@ -58,10 +59,10 @@ final class RepeatedSeeds extends AccumulatorV2<Long, Boolean> {
         }
         if (isFound) {
             rows.clear();
-            InferenceHints.print(
+            InferenceHints.print(ModelWarning.REPEATED_SEEDS.of(
                     "some rows have the same prompt and seed, so their samples are not independent (set n for"
                             + " several samples of each row, or seed_column, in Spark ML seedCol, to a column that tells the"
-                            + " rows apart)");
+                            + " rows apart)"));
         }
     }
 

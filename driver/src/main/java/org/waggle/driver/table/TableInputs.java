@@ -17,6 +17,7 @@ import org.apache.spark.sql.types.ArrayType;
 import org.apache.spark.sql.types.StructField;
 import org.waggle.common.failure.RunException;
 import org.waggle.common.recipe.PromptRecipe;
+import org.waggle.common.warning.ModelWarning;
 import org.waggle.driver.dataset.format.InferenceRows;
 import org.waggle.driver.dataset.reader.RowDecoder;
 import org.waggle.driver.dataset.source.Source;
@@ -130,9 +131,9 @@ record TableInputs(TableColumns table, InferenceModel model, Map<String, String>
                 .filter(column -> model.columns().values().stream().noneMatch(known -> table.areSame(known, column)))
                 .toList();
         if (!added.isEmpty()) {
-            InferenceHints.print(
+            InferenceHints.print(ModelWarning.PROMPT_COLUMNS_ADDED.of(
                     "the prompts include %s, as in training on this table (drop or rename a column to omit it)"
-                            .formatted(String.join(", ", added)));
+                            .formatted(String.join(", ", added))));
         }
         if (model.columns().isEmpty() || prompt().isEmpty()) {
             return;
@@ -142,9 +143,9 @@ record TableInputs(TableColumns table, InferenceModel model, Map<String, String>
                         .noneMatch(read -> table.areSame(read, column)))
                 .toList();
         if (!omitted.isEmpty()) {
-            InferenceHints.print(
+            InferenceHints.print(ModelWarning.PROMPT_COLUMNS_OMITTED.of(
                     "the prompts omit %s, which the model was not trained with (join it to %s to include it)"
-                            .formatted(String.join(", ", omitted), prompt()));
+                            .formatted(String.join(", ", omitted), prompt())));
         }
     }
 

@@ -24,6 +24,7 @@ import org.waggle.common.recipe.Recipe;
 import org.waggle.common.recipe.ToolFormat;
 import org.waggle.common.recipe.resolve.StoredPrompts;
 import org.waggle.common.storage.Storage;
+import org.waggle.common.warning.Warning;
 import org.waggle.driver.cli.option.ModelOptions;
 import org.waggle.driver.cli.option.Storages;
 import org.waggle.driver.recipe.ShippedRecipe;
@@ -209,6 +210,7 @@ class RewardModelTest {
                 Manifest.VERSION, "run", 1, 1, "verifier", "2026-01-01T00:00:00Z", files, JSON.createObjectNode()));
 
         assertThat(Models.ofRun(recipe, storage, run).get(0).hints())
+                .map(Warning::message)
                 .singleElement()
                 .asString()
                 .contains("score.weight");

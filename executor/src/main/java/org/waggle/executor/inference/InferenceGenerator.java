@@ -17,6 +17,7 @@ import org.waggle.common.failure.Check;
 import org.waggle.common.failure.RunException;
 import org.waggle.common.spi.DecodingSession;
 import org.waggle.common.spi.Sampler;
+import org.waggle.common.warning.Warning;
 import org.waggle.executor.model.ModelFolder;
 import org.waggle.executor.policy.OpenPolicy;
 import org.waggle.executor.policy.SlotPlanner;
@@ -38,7 +39,7 @@ public record InferenceGenerator(OpenPolicy policy) implements AutoCloseable {
      * @param hints receives the hints about the model
      * @throws RunException if it has no LM head
      */
-    public static InferenceGenerator open(InferenceModel model, OptionalInt gpu, Consumer<String> hints) {
+    public static InferenceGenerator open(InferenceModel model, OptionalInt gpu, Consumer<Warning> hints) {
         model.requireLanguageModel();
         model.model().hints().forEach(hints);
         return new InferenceGenerator(model.open(gpu, Runtime.getRuntime().availableProcessors()));

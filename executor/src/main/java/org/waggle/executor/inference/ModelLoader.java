@@ -9,6 +9,7 @@ import org.waggle.common.recipe.Recipe;
 import org.waggle.common.recipe.resolve.RecipeReader;
 import org.waggle.common.spi.ComponentRegistry;
 import org.waggle.common.storage.Storage;
+import org.waggle.common.warning.Warning;
 import org.waggle.executor.engine.config.ClassifierConfig;
 import org.waggle.executor.model.Model;
 import org.waggle.executor.model.ModelChoice;
@@ -42,7 +43,7 @@ public record ModelLoader(Storage storage) {
         SavedSettings saved = new SavedSettings(storage, folder);
         ModelSpec spec = model.spec().with(saved.prompts(model.spec()));
         // A run logged the hints about its own model when it began.
-        List<String> hints = folder.equals(ModelSource.resolve(storage, source).path()) ? model.hints() : List.of();
+        List<Warning> hints = folder.equals(ModelSource.resolve(storage, source).path()) ? model.hints() : List.of();
         return new InferenceModel(
                 new Model(spec, model.weights(), model.base(), hints), precision(source), saved.columns());
     }

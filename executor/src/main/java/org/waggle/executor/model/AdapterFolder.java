@@ -18,6 +18,8 @@ import org.waggle.common.recipe.AdapterRecipe.Lora;
 import org.waggle.common.recipe.PromptRecipe;
 import org.waggle.common.storage.Storage;
 import org.waggle.common.storage.UserEnvironment;
+import org.waggle.common.warning.ModelWarning;
+import org.waggle.common.warning.Warning;
 import org.waggle.common.weights.WeightFiles;
 import org.waggle.executor.engine.AdapterLayout;
 import org.waggle.executor.engine.ModelShape;
@@ -88,11 +90,11 @@ record AdapterFolder(Storage storage, Path folder, String baseRevision) {
      * Returns a hint if the folder also has full weights. PEFT ignores them too, but transformers uses them as the
      * base.
      */
-    private Optional<String> unusedWeightsHint(AdapterConfig adapter) {
+    private Optional<Warning> unusedWeightsHint(AdapterConfig adapter) {
         return WeightFiles.exist(storage, new Path(folder, WeightFiles.MODEL))
-                ? Optional.of(
+                ? Optional.of(ModelWarning.UNREAD_WEIGHTS.of(
                         "%s holds both an adapter and full weights; the adapter is applied to %s, and those weights are not used (to use them, move the adapter's files to another folder)"
-                                .formatted(Storage.shown(folder), adapter.base()))
+                                .formatted(Storage.shown(folder), adapter.base())))
                 : Optional.empty();
     }
 
@@ -101,7 +103,7 @@ record AdapterFolder(Storage storage, Path folder, String baseRevision) {
         return ClassifierHead.withPooler(base, name -> tensors.contains(AdapterLayout.PREFIX + name));
     }
 
-    private Stream<String> hints(AdapterConfig adapter, AdapterTensors stored, ModelSpec spec) {
+    private Stream<Warning> hints(AdapterConfig adapter, AdapterTensors stored, ModelSpec spec) {
         return Stream.of(
                         unusedWeightsHint(adapter),
                         MultimodalNames.adapterHint(stored.file().names(), spec.shape()),

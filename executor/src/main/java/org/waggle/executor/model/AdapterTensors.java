@@ -12,6 +12,8 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.apache.hadoop.fs.Path;
 import org.waggle.common.architecture.Weight.Role;
+import org.waggle.common.warning.ModelWarning;
+import org.waggle.common.warning.Warning;
 import org.waggle.common.weights.WeightFiles;
 import org.waggle.executor.engine.AdapterLayout;
 import org.waggle.executor.engine.ParameterLayout.Parameter;
@@ -76,16 +78,16 @@ record AdapterTensors(StoredTensors file, Set<String> parameters, AdapterModules
     }
 
     /** Returns a hint if further training would differ from PEFT's. */
-    Optional<String> hint(List<Parameter> trained) {
+    Optional<Warning> hint(List<Parameter> trained) {
         return present(trained).stream()
                 .map(Parameter::name)
                 .filter(name -> name.endsWith(AdapterFolder.B))
                 .map(this::patternName)
                 .filter(module -> modules.relativeScale(module) != 1)
                 .findFirst()
-                .map(module ->
+                .map(module -> ModelWarning.ADAPTER_MODULE_SCALE.of(
                         "%s has a LoRA scale of its own, which is multiplied into its B; the outputs equal PEFT's, but further training uses the adapter's default scale"
-                                .formatted(module));
+                                .formatted(module)));
     }
 
     /** Returns the full name of the module that a LoRA matrix adapts. */

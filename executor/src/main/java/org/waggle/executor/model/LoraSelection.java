@@ -9,6 +9,8 @@ import java.util.regex.PatternSyntaxException;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.waggle.common.failure.RunException;
+import org.waggle.common.warning.ModelWarning;
+import org.waggle.common.warning.Warning;
 import org.waggle.executor.engine.ModelShape;
 import org.waggle.executor.engine.ParameterLayout.Parameter;
 
@@ -26,7 +28,7 @@ public record LoraSelection(ModelShape shape, String rule) {
      * @param hints receives a hint if names are skipped, since they may be misspelled
      * @throws RunException if the rule selects nothing, a module that cannot be adapted, or only some of the layers
      */
-    public List<String> targets(Consumer<String> hints) {
+    public List<String> targets(Consumer<Warning> hints) {
         LoraTargets linear = LoraTargets.of(shape);
         String[] parts = rule.split(" ", 2);
         return switch (parts[0]) {
@@ -38,14 +40,15 @@ public record LoraSelection(ModelShape shape, String rule) {
         };
     }
 
-    private List<String> anyOf(LoraTargets linear, List<String> names, Consumer<String> hints) {
+    private List<String> anyOf(LoraTargets linear, List<String> names, Consumer<Warning> hints) {
         List<String> skipped = names.stream()
                 .filter(name -> linear.modules().stream().noneMatch(endsWithAny(List.of(name))))
                 .toList();
         requireLinear(endsWithAny(skipped));
         List<String> targets = shortened(linear, endsWithAny(names));
         if (!skipped.isEmpty()) {
-            hints.accept("the model has no linear layers named %s; LoRA adapts %s".formatted(skipped, targets));
+            hints.accept(ModelWarning.UNKNOWN_LORA_TARGETS.of(
+                    "the model has no linear layers named %s; LoRA adapts %s".formatted(skipped, targets)));
         }
         return targets;
     }

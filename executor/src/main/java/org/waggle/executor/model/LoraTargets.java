@@ -8,6 +8,8 @@ import java.util.Set;
 import java.util.TreeSet;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
+import org.waggle.common.warning.ModelWarning;
+import org.waggle.common.warning.Warning;
 import org.waggle.executor.engine.AdapterLayout;
 import org.waggle.executor.engine.ModelShape;
 
@@ -46,11 +48,11 @@ public record LoraTargets(List<String> modules) {
     }
 
     /** Returns a hint if PEFT cannot load an adapter with these targets. */
-    Optional<String> hint(List<String> targets) {
+    Optional<Warning> hint(List<String> targets) {
         return hasExperts() && targets.contains("gate_proj") != targets.contains("up_proj")
-                ? Optional.of(
+                ? Optional.of(ModelWarning.UNPAIRED_EXPERT_TARGETS.of(
                         "PEFT with transformers 5 cannot load an adapter on only one of the experts' gate_proj and"
-                                + " up_proj (target both or neither, or merge it with waggle export)")
+                                + " up_proj (target both or neither, or merge it with waggle export)"))
                 : Optional.empty();
     }
 

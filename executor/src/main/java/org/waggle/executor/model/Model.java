@@ -11,6 +11,7 @@ import org.waggle.common.data.Seed;
 import org.waggle.common.recipe.AdapterRecipe.Lora;
 import org.waggle.common.recipe.ModelRecipe.RandomLlama;
 import org.waggle.common.recipe.PromptRecipe;
+import org.waggle.common.warning.Warning;
 import org.waggle.executor.engine.ComputeSettings;
 import org.waggle.executor.engine.TextShape;
 import org.waggle.executor.engine.WeightSource;
@@ -34,9 +35,9 @@ import org.waggle.executor.tokenizer.Tokenizer;
  * @param spec its description, without weights
  * @param weights source of the trainable weights
  * @param base source of an adapter's base weights; the same as {@code weights} without an adapter
- * @param hints notes about the model to show to the user
+ * @param hints warnings about the model to show to the user
  */
-public record Model(ModelSpec spec, InitialWeights weights, InitialWeights base, List<String> hints)
+public record Model(ModelSpec spec, InitialWeights weights, InitialWeights base, List<Warning> hints)
         implements Serializable {
     private static final ObjectMapper JSON = new ObjectMapper();
 

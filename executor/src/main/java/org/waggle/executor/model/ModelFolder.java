@@ -18,6 +18,8 @@ import org.waggle.common.recipe.AdapterRecipe.Lora;
 import org.waggle.common.recipe.PromptRecipe;
 import org.waggle.common.storage.SerializableStorage;
 import org.waggle.common.storage.Storage;
+import org.waggle.common.warning.ModelWarning;
+import org.waggle.common.warning.Warning;
 import org.waggle.common.weights.WeightFiles;
 import org.waggle.executor.engine.ParameterLayout.Parameter;
 import org.waggle.executor.engine.ScoredToken;
@@ -189,17 +191,18 @@ public record ModelFolder(Storage storage, Path folder, String baseRevision) {
      * Returns a hint about any stored tensors that the configuration does not use. As in transformers, they are not an
      * error.
      */
-    private List<String> hints(List<String> unused) {
+    private List<Warning> hints(List<String> unused) {
         if (unused.isEmpty()) {
             return List.of();
         }
         int shown = Math.min(unused.size(), SHOWN_TENSORS);
-        return List.of("the model %s has tensors that its %s does not use; they are not loaded or exported: %s%s"
-                .formatted(
-                        Storage.shown(folder),
-                        CONFIG,
-                        String.join(", ", unused.subList(0, shown)),
-                        shown == unused.size() ? "" : " and %,d more".formatted(unused.size() - shown)));
+        return List.of(ModelWarning.UNUSED_TENSORS.of(
+                "the model %s has tensors that its %s does not use; they are not loaded or exported: %s%s"
+                        .formatted(
+                                Storage.shown(folder),
+                                CONFIG,
+                                String.join(", ", unused.subList(0, shown)),
+                                shown == unused.size() ? "" : " and %,d more".formatted(unused.size() - shown))));
     }
 
     /**

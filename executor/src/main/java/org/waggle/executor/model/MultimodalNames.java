@@ -9,6 +9,8 @@ import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.waggle.common.architecture.Multimodal;
+import org.waggle.common.warning.ModelWarning;
+import org.waggle.common.warning.Warning;
 import org.waggle.executor.engine.AdapterLayout;
 import org.waggle.executor.engine.ModelShape;
 import org.waggle.executor.engine.ParameterLayout.Parameter;
@@ -70,14 +72,14 @@ final class MultimodalNames {
     }
 
     /** Returns the hint about the tensors that {@link #ofAdapter} leaves out, if there are any. */
-    static Optional<String> adapterHint(Set<String> stored, ModelShape shape) {
+    static Optional<Warning> adapterHint(Set<String> stored, ModelShape shape) {
         return stored.stream()
                 .filter(MultimodalNames::adaptsFrozen)
                 .min(Comparator.naturalOrder())
                 .filter(tensor -> isMultimodal(shape.layout().parameters()))
-                .map(tensor ->
+                .map(tensor -> ModelWarning.UNUSED_TENSORS.of(
                         "the adapter has tensors outside the text model, such as %s; they do not affect text, and are not loaded or exported"
-                                .formatted(tensor));
+                                .formatted(tensor)));
     }
 
     private static boolean adaptsFrozen(String tensor) {

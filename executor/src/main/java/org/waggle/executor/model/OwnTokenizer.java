@@ -17,6 +17,8 @@ import org.apache.hadoop.fs.Path;
 import org.waggle.common.failure.RunException;
 import org.waggle.common.recipe.PromptRecipe;
 import org.waggle.common.storage.Storage;
+import org.waggle.common.warning.ModelWarning;
+import org.waggle.common.warning.Warning;
 import org.waggle.executor.engine.ModelShape;
 import org.waggle.executor.policy.TokenizerCache;
 import org.waggle.executor.prompt.ChatTemplate;
@@ -74,7 +76,7 @@ record OwnTokenizer(Path folder, Map<String, String> own, Map<String, String> ba
     }
 
     /** Returns a hint if the adapter's tokenizer differs from the base model's. */
-    List<String> hints() {
+    List<Warning> hints() {
         List<String> others = new ArrayList<>();
         if (isComplete(own) && !hasTheRulesOfItsBase() && !tokens(own).equals(tokens(base))) {
             others.add("a different vocabulary");
@@ -87,8 +89,9 @@ record OwnTokenizer(Path folder, Map<String, String> own, Map<String, String> ba
         }
         return others.isEmpty()
                 ? List.of()
-                : List.of("the adapter %s has %s than its base model; using the adapter's tokenizer files"
-                        .formatted(Storage.shown(folder), String.join(", ", others)));
+                : List.of(ModelWarning.ADAPTER_TOKENIZER.of(
+                        "the adapter %s has %s than its base model; using the adapter's tokenizer files"
+                                .formatted(Storage.shown(folder), String.join(", ", others))));
     }
 
     /**

@@ -10,6 +10,7 @@ import org.waggle.common.failure.RunException;
 import org.waggle.common.recipe.AdapterRecipe.Lora;
 import org.waggle.common.recipe.Quantization;
 import org.waggle.common.storage.Storage;
+import org.waggle.common.warning.Warning;
 import org.waggle.common.weights.WeightFiles;
 import org.waggle.executor.engine.ParameterLayout.Parameter;
 import org.waggle.executor.model.nf4.PackedTensor;
@@ -79,7 +80,7 @@ public final class QuantizedModels {
     }
 
     /** Returns a model without an adapter, in which the layers that are stored in NF4 stay quantized. */
-    static Model asStored(ModelSpec spec, StoredWeights weights, List<String> hints) {
+    static Model asStored(ModelSpec spec, StoredWeights weights, List<Warning> hints) {
         try (WeightFiles files = weights.open()) {
             Predicate<Parameter> isPacked = matching(
                     weights.parameters(),

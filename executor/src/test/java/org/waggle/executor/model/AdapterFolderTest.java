@@ -22,6 +22,7 @@ import org.waggle.common.failure.RunException;
 import org.waggle.common.recipe.AdapterRecipe.Lora;
 import org.waggle.common.recipe.PromptRecipe;
 import org.waggle.common.storage.Storage;
+import org.waggle.common.warning.Warning;
 import org.waggle.common.weights.Dtype;
 import org.waggle.common.weights.TensorSpec;
 import org.waggle.common.weights.WeightFiles;
@@ -176,14 +177,22 @@ class AdapterFolderTest {
         Files.writeString(adapter.resolve(ChatTemplate.FILE), OWN_TEMPLATE);
         Model model = open();
         assertThat(model.spec().files()).containsEntry(ChatTemplate.FILE, OWN_TEMPLATE);
-        assertThat(model.hints()).singleElement().asString().contains("has a different chat template than its base");
+        assertThat(model.hints())
+                .map(Warning::message)
+                .singleElement()
+                .asString()
+                .contains("has a different chat template than its base");
     }
 
     @Test
     void fullWeightsBesideAnAdapterAreReportedAsUnused() throws IOException {
         giveItsBasesTokenizer();
         Files.writeString(adapter.resolve("model.safetensors"), "");
-        assertThat(open().hints()).singleElement().asString().contains("holds both an adapter and full weights");
+        assertThat(open().hints())
+                .map(Warning::message)
+                .singleElement()
+                .asString()
+                .contains("holds both an adapter and full weights");
     }
 
     @Test
@@ -223,7 +232,11 @@ class AdapterFolderTest {
                         .asInt()
                 - 1;
         addToken("<|turn|>", last);
-        assertThat(open().hints()).singleElement().asString().contains("has a different vocabulary than its base");
+        assertThat(open().hints())
+                .map(Warning::message)
+                .singleElement()
+                .asString()
+                .contains("has a different vocabulary than its base");
         addToken("<|end|>", last + 1);
         assertThatThrownBy(this::open)
                 .isInstanceOf(RunException.class)

@@ -8,6 +8,7 @@ import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.waggle.common.warning.Warning;
 import org.waggle.executor.engine.TextShape;
 import org.waggle.executor.engine.config.ModelConfig;
 
@@ -53,11 +54,13 @@ class LoraTargetsTest {
 
     @Test
     void aSkippedNameGetsAHint() {
-        List<String> hints = new ArrayList<>();
+        List<Warning> hints = new ArrayList<>();
 
         new LoraSelection(shape("llama"), "any-of q_proj v_porj").targets(hints::add);
 
-        assertThat(hints).containsExactly("the model has no linear layers named [v_porj]; LoRA adapts [q_proj]");
+        assertThat(hints)
+                .containsExactly(new Warning(
+                        "unknown-lora-targets", "the model has no linear layers named [v_porj]; LoRA adapts [q_proj]"));
     }
 
     @ParameterizedTest
@@ -76,7 +79,8 @@ class LoraTargetsTest {
 
     @Test
     void halfOfTheExpertsFusedProjectionGetsAHint() {
-        assertThat(of("qwen3_moe").hint(List.of("up_proj")).orElseThrow()).contains("PEFT", "both or neither");
+        assertThat(of("qwen3_moe").hint(List.of("up_proj")).orElseThrow().message())
+                .contains("PEFT", "both or neither");
         assertThat(of("qwen3_moe").hint(List.of("gate_proj", "up_proj"))).isEmpty();
         assertThat(of("qwen3_moe").hint(List.of("down_proj"))).isEmpty();
         assertThat(of("llama").hint(List.of("up_proj"))).isEmpty();

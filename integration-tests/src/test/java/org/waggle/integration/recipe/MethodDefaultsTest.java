@@ -14,6 +14,7 @@ import org.waggle.common.recipe.ReferenceRecipe;
 import org.waggle.common.recipe.resolve.RecipeReader;
 import org.waggle.common.recipe.yaml.RecipeWriter;
 import org.waggle.common.storage.Storage;
+import org.waggle.common.warning.Warning;
 import org.waggle.driver.hint.Hints;
 import org.waggle.driver.memory.JudgePlan;
 import org.waggle.driver.metrics.MetricsLine;
@@ -219,6 +220,7 @@ class MethodDefaultsTest {
             """.formatted(reward);
         Recipe recipe = new RecipeReader(ShippedRecipe.REGISTRY, new ShippedRecipe("arithmetic-grpo.yaml"))
                 .read("my.yaml", text, List.of(overrides));
-        return new JudgePlan(recipe, new Storage(new Configuration())).hints();
+        return new JudgePlan(recipe, new Storage(new Configuration()))
+                .hints().stream().map(Warning::message).toList();
     }
 }

@@ -9,6 +9,8 @@ import org.jspecify.annotations.Nullable;
 import org.waggle.common.failure.FailureKind;
 import org.waggle.common.failure.OneLine;
 import org.waggle.common.failure.RunException;
+import org.waggle.common.warning.SetupWarning;
+import org.waggle.driver.cli.option.ModelOptions;
 import org.waggle.driver.cli.training.StopNotice;
 import org.waggle.driver.install.GraphCompiler;
 import org.waggle.driver.install.Pip;
@@ -107,8 +109,8 @@ public final class InstallGpuCommand implements Runnable {
         System.out.printf("PyTorch %s is in %s%n", torch.version(), torch.folder());
         Libtorch.namedFolder()
                 .filter(named -> !Path.of(named).equals(torch.libraries()))
-                .ifPresent(named -> System.err.printf(
-                        "hint: PYTORCH_LIBRARY_PATH=%s takes precedence (unset it to use this PyTorch)%n", named));
+                .ifPresent(named -> ModelOptions.printHint(SetupWarning.PYTORCH_PATH_OVERRIDES_INSTALL.of(
+                        "PYTORCH_LIBRARY_PATH=%s takes precedence (unset it to use this PyTorch)".formatted(named))));
         if (!noGraphs) {
             // Always compiled, because an existing file may be the one that does not load.
             GraphExtension extension = new GraphExtension(cache, torch);

@@ -24,6 +24,7 @@ import org.waggle.common.failure.Check;
 import org.waggle.common.failure.RunException;
 import org.waggle.common.recipe.Components;
 import org.waggle.common.spi.Sampler;
+import org.waggle.common.warning.ModelWarning;
 import org.waggle.driver.cli.option.EnvironmentOption;
 import org.waggle.driver.cli.option.GenerationOptions;
 import org.waggle.driver.cli.option.GpuOption;
@@ -275,7 +276,8 @@ public final class GenerateCommand implements Callable<Integer> {
         });
         System.out.println();
         if (text.isEmpty() && chats.isEmpty() && open.isMadeForChats()) {
-            System.err.println("hint: the completion is empty; this is a chat model, so try --chat");
+            ModelOptions.printHint(ModelWarning.CHAT_MODEL_WITHOUT_CHAT.of(
+                    "the completion is empty; this is a chat model, so try --chat"));
         }
     }
 

@@ -5,6 +5,7 @@ import java.util.concurrent.Callable;
 import org.waggle.common.episode.Trajectory;
 import org.waggle.common.failure.RunException;
 import org.waggle.common.spi.Environment;
+import org.waggle.common.warning.ModelWarning;
 import org.waggle.driver.cli.option.ModelOptions;
 import org.waggle.driver.cli.option.RecipeOptions;
 import org.waggle.driver.cli.option.SparkOptions;
@@ -94,7 +95,8 @@ public final class PlayCommand implements Callable<Integer> {
                     runner.environment().name());
         }
         if (player.unplayed() > 0) {
-            ModelOptions.printHint("the episode ended with %d of the actions left".formatted(player.unplayed()));
+            ModelOptions.printHint(ModelWarning.UNPLAYED_ACTIONS.of(
+                    "the episode ended with %d of the actions left".formatted(player.unplayed())));
         }
         if (!chosen.problem().answer().isEmpty()) {
             System.out.println("reference answer: " + chosen.problem().answer());

@@ -19,7 +19,6 @@ import org.waggle.common.episode.Trajectory;
 import org.waggle.common.failure.RunException;
 import org.waggle.common.recipe.MalformedCalls;
 import org.waggle.common.spi.Episode;
-import org.waggle.driver.cli.option.ModelOptions;
 import org.waggle.driver.report.TranscriptLine;
 import org.waggle.executor.episode.Agent;
 
@@ -56,7 +55,7 @@ final class Player implements Agent {
         syntax = new TypedActions(chat.path(Chats.TOOLS));
         print(TranscriptLine.opening(chat));
         if (source == Source.STANDARD_INPUT) {
-            ModelOptions.printHint("type one action a line; Ctrl-D ends the episode"
+            System.err.println("Type one action a line; Ctrl-D ends the episode"
                     + (chat.path(Chats.TOOLS).isEmpty() ? "" : ". Call a tool as " + TypedActions.FORMS));
         }
     }

@@ -6,6 +6,8 @@ import org.apache.hadoop.fs.Path;
 import org.jspecify.annotations.Nullable;
 import org.waggle.common.checkpoint.RunFolder;
 import org.waggle.common.storage.Storage;
+import org.waggle.common.warning.ModelWarning;
+import org.waggle.common.warning.Warning;
 import org.waggle.driver.resolve.EnvironmentSpec;
 import org.waggle.executor.model.RunFolders;
 import picocli.CommandLine.Option;
@@ -42,9 +44,10 @@ public final class EnvironmentOption {
         return Optional.empty();
     }
 
-    private static String hint(String type, String run) {
-        return "this model was trained with the environment %s, but samples a single turn here; to run that environment's code, add --environment %s"
-                .formatted(type, run);
+    private static Warning hint(String type, String run) {
+        return ModelWarning.ENVIRONMENT_NOT_USED.of(
+                "this model was trained with the environment %s, but samples a single turn here; to run that environment's code, add --environment %s"
+                        .formatted(type, run));
     }
 
     /**

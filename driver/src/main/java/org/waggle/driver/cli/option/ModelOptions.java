@@ -4,6 +4,7 @@ import org.jspecify.annotations.Nullable;
 import org.waggle.common.recipe.Quantization;
 import org.waggle.common.recipe.Recipe;
 import org.waggle.common.storage.Storage;
+import org.waggle.common.warning.Warning;
 import org.waggle.executor.inference.InferenceModel;
 import org.waggle.executor.inference.ModelLoader;
 import org.waggle.executor.model.Model;
@@ -51,7 +52,7 @@ public final class ModelOptions {
     }
 
     /** Prints a hint to standard error. */
-    public static void printHint(String hint) {
-        System.err.println("hint: " + hint);
+    public static void printHint(Warning hint) {
+        System.err.println(hint.line());
     }
 }

@@ -17,6 +17,7 @@ import org.waggle.common.recipe.yaml.RecipeWriter;
 import org.waggle.common.spi.ComponentRegistry;
 import org.waggle.common.storage.LocalFiles;
 import org.waggle.common.storage.Storage;
+import org.waggle.common.warning.SetupWarning;
 import org.waggle.driver.phase.PhasePlugin;
 import org.waggle.driver.resolve.RunResolutionContext;
 import org.waggle.driver.run.TrainingRun;
@@ -52,7 +53,7 @@ public final class RecipeOptions {
     /** Resolves a recipe for training, and validates its models and the first problems of its tasks. */
     public static Recipe tried(RecipeText recipe, List<String> overrides, RunResolutionContext context) {
         ComponentRegistry components = components();
-        components.replaced().forEach(replaced -> System.err.println("hint: " + replaced));
+        components.replaced().forEach(replaced -> ModelOptions.printHint(SetupWarning.REPLACED_COMPONENT.of(replaced)));
         Recipe tried = new RecipeReader(components, context)
                 .read(recipe.name(), recipe.text(), overrides, read -> TrainingRun.validate(read, context.storage()));
         context.requireRecorded(tried);

@@ -12,6 +12,8 @@ import org.apache.hadoop.fs.Path;
 import org.waggle.common.failure.RunException;
 import org.waggle.common.recipe.AdapterRecipe.Lora;
 import org.waggle.common.storage.Storage;
+import org.waggle.common.warning.ModelWarning;
+import org.waggle.common.warning.Warning;
 import org.waggle.common.weights.Dtype;
 import org.waggle.common.weights.WeightFiles;
 import org.waggle.common.weights.WeightFilesWriter;
@@ -61,7 +63,7 @@ public record ModelExport(Storage storage, Path folder, ExportDtype dtype, Conte
      * @return a hint if the dtype rounds away much of the adapter's update
      * @throws RunException if the folder exists, the adapter to write is missing, or a weight overflows the dtype
      */
-    public Optional<String> write(Model model, Consumer<SavedSettings> settings) {
+    public Optional<Warning> write(Model model, Consumer<SavedSettings> settings) {
         check();
         if (contents == Contents.ADAPTER_ONLY && !(model.spec().adapter() instanceof Lora)) {
             throw RunException.input(
@@ -128,7 +130,7 @@ public record ModelExport(Storage storage, Path folder, ExportDtype dtype, Conte
         }
     }
 
-    private Optional<String> writeMerged(Model model, TensorDtypes dtypes) {
+    private Optional<Warning> writeMerged(Model model, TensorDtypes dtypes) {
         ModelSpec spec = model.spec();
         List<Parameter> parameters = spec.shape().layout().parameters();
         FrozenTensors frozen = FrozenTensors.of(spec.shape(), model.base());
@@ -156,8 +158,9 @@ public record ModelExport(Storage storage, Path folder, ExportDtype dtype, Conte
         dtypes.tensors(parameters).forEach(tensor -> values.copy(tensor, writer));
     }
 
-    private static String roundingHint(TensorDtypes dtypes, double kept) {
-        return "merging in %s rounds away %d%% of the adapter's update (to keep it, write only the adapter, or write and load the model in float32)"
-                .formatted(dtypes.name(), Math.round(100 * (1 - kept)));
+    private static Warning roundingHint(TensorDtypes dtypes, double kept) {
+        return ModelWarning.MERGE_ROUNDING.of(
+                "merging in %s rounds away %d%% of the adapter's update (to keep it, write only the adapter, or write and load the model in float32)"
+                        .formatted(dtypes.name(), Math.round(100 * (1 - kept))));
     }
 }

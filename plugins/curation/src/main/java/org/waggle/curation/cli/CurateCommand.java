@@ -9,6 +9,7 @@ import org.waggle.common.failure.RunException;
 import org.waggle.common.recipe.RewardRecipe;
 import org.waggle.common.recipe.resolve.RecipeReader;
 import org.waggle.common.spi.Task;
+import org.waggle.common.warning.ModelWarning;
 import org.waggle.curation.preference.Criteria;
 import org.waggle.curation.preference.Curation;
 import org.waggle.driver.cli.evaluation.RewardCommand;
@@ -124,7 +125,8 @@ final class CurateCommand implements Callable<Integer> {
             throw RunException.input("Invalid DATA: %s (must be a dataset or a table)", data);
         }
         if (!(rows.heldOut() instanceof HeldOut.Share)) {
-            ModelOptions.printHint("only the training split is curated; the held-out split is not copied");
+            ModelOptions.printHint(ModelWarning.HELD_OUT_NOT_CURATED.of(
+                    "only the training split is curated; the held-out split is not copied"));
         }
         return rows;
     }

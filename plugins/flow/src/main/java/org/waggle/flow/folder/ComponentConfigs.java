@@ -10,6 +10,8 @@ import java.util.TreeMap;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.waggle.common.architecture.ConfigNode;
+import org.waggle.common.warning.ModelWarning;
+import org.waggle.common.warning.Warning;
 import org.waggle.flow.network.PartReader;
 import org.waggle.flow.network.PythonJson;
 import org.waggle.flow.schedule.BetaScheduler;
@@ -27,7 +29,7 @@ final class ComponentConfigs {
 
     private final Map<String, ConfigNode> configs = new TreeMap<>();
     private final Map<String, String> changed = new TreeMap<>();
-    private final List<String> hints = new ArrayList<>();
+    private final List<Warning> hints = new ArrayList<>();
 
     ComponentConfigs(PartReader reader, ModelIndex index) {
         for (String component : index.configured()) {
@@ -62,8 +64,9 @@ final class ComponentConfigs {
     private void nameClass(ConfigNode config, String type) {
         String own = config.text(CLASS, type);
         if (!own.equals(type)) {
-            hints.add("the model's scheduler is the %s of its %s, as in diffusers, not the %s of its %s"
-                    .formatted(type, ModelIndex.FILE, own, ModelIndex.config(ModelIndex.SCHEDULER)));
+            hints.add(ModelWarning.DIFFUSION_CONFIG_OVERRIDDEN.of(
+                    "the model's scheduler is the %s of its %s, as in diffusers, not the %s of its %s"
+                            .formatted(type, ModelIndex.FILE, own, ModelIndex.config(ModelIndex.SCHEDULER))));
         }
         editable(config).put(CLASS, type);
     }
@@ -79,7 +82,8 @@ final class ComponentConfigs {
                     .filter(config::has)
                     .forEach(key -> {
                         editable(config).putNull(key);
-                        hints.add("the model's VAE has a %s, which %s does not use".formatted(key, ModelIndex.SD));
+                        hints.add(ModelWarning.DIFFUSION_CONFIG_OVERRIDDEN.of(
+                                "the model's VAE has a %s, which %s does not use".formatted(key, ModelIndex.SD)));
                     });
         }
     }
@@ -108,8 +112,9 @@ final class ComponentConfigs {
     }
 
     private void outdated(String file, String key, Object stored, Object used) {
-        hints.add("the model's %s is outdated: %s %s is replaced by %s, as in diffusers"
-                .formatted(file, key, stored, used));
+        hints.add(ModelWarning.DIFFUSION_CONFIG_OVERRIDDEN.of(
+                "the model's %s is outdated: %s %s is replaced by %s, as in diffusers"
+                        .formatted(file, key, stored, used)));
     }
 
     private static ObjectNode editable(ConfigNode config) {
@@ -130,7 +135,7 @@ final class ComponentConfigs {
     }
 
     /** Returns a hint to the user for each overridden configuration value that affects sampling. */
-    List<String> hints() {
+    List<Warning> hints() {
         return hints;
     }
 }

@@ -9,6 +9,7 @@ import org.apache.hadoop.fs.Path;
 import org.waggle.common.architecture.ConfigNode;
 import org.waggle.common.recipe.AdapterRecipe;
 import org.waggle.common.recipe.PromptRecipe;
+import org.waggle.common.warning.Warning;
 import org.waggle.executor.engine.loaded.ModuleDefinition;
 import org.waggle.executor.model.Model;
 import org.waggle.executor.policy.InitialWeights;
@@ -42,7 +43,7 @@ final class PipelineReader {
     private final WeightVariants variants;
     private final Map<String, String> files = new TreeMap<>();
     private final Map<String, Part> frozen = new TreeMap<>();
-    private final List<String> hints = new ArrayList<>();
+    private final List<Warning> hints = new ArrayList<>();
 
     PipelineReader(PartReader reader) {
         this.reader = reader;

@@ -6,6 +6,8 @@ import java.util.TreeSet;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.waggle.common.storage.Json;
+import org.waggle.common.warning.ModelWarning;
+import org.waggle.common.warning.Warning;
 import org.waggle.executor.tokenizer.Tokenizer;
 import org.waggle.flow.network.PartReader;
 
@@ -17,7 +19,7 @@ final class TextualInversion {
     private TextualInversion() {}
 
     /** Returns a hint for each multi-vector embedding, with the expanded tokens that a prompt must spell out. */
-    static List<String> hints(PartReader reader) {
+    static List<Warning> hints(PartReader reader) {
         Set<String> added = new TreeSet<>();
         if (reader.folder().has(RULES)) {
             Json.elements(reader.config(RULES).node().path("added_tokens"))
@@ -28,9 +30,9 @@ final class TextualInversion {
         }
         return added.stream()
                 .filter(token -> added.contains(token + "_1"))
-                .map(token ->
+                .map(token -> ModelWarning.MULTI_VECTOR_EMBEDDING.of(
                         "the model's embedding %s has several vectors, and prompts are not expanded as in diffusers: write %s %s"
-                                .formatted(token, token, others(token, added)))
+                                .formatted(token, token, others(token, added))))
                 .toList();
     }
 

@@ -12,6 +12,8 @@ import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.apache.hadoop.fs.Path;
+import org.waggle.common.warning.ModelWarning;
+import org.waggle.common.warning.Warning;
 import org.waggle.common.weights.WeightFiles;
 import org.waggle.executor.model.ModelFolder;
 
@@ -112,12 +114,13 @@ final class WeightVariants {
     }
 
     /** Returns a hint that names the variants that are read. */
-    Optional<String> hint() {
+    Optional<Warning> hint() {
         String read = chosen.entrySet().stream()
                 .map(each -> each.getValue() + " for " + each.getKey())
                 .collect(Collectors.joining(", "));
         return chosen.isEmpty()
                 ? Optional.empty()
-                : Optional.of("the model lacks safetensors weights without a variant, so variants are read: " + read);
+                : Optional.of(ModelWarning.WEIGHT_VARIANTS.of(
+                        "the model lacks safetensors weights without a variant, so variants are read: " + read));
     }
 }

@@ -14,6 +14,8 @@ import org.waggle.common.architecture.ConfigNode;
 import org.waggle.common.data.Seed;
 import org.waggle.common.failure.RunException;
 import org.waggle.common.storage.Storage;
+import org.waggle.common.warning.ModelWarning;
+import org.waggle.common.warning.Warning;
 import org.waggle.common.weights.WeightFiles;
 import org.waggle.executor.engine.ParameterLayout.Parameter;
 import org.waggle.executor.engine.loaded.ModuleDefinition;
@@ -103,7 +105,7 @@ public record PartReader(ModelFolder folder, Optional<Seed> random) {
     }
 
     /** Returns a hint if a file that {@link #read} accepts has tensors that the network does not use. */
-    public Optional<String> unusedHint(String file, ModuleDefinition module) {
+    public Optional<Warning> unusedHint(String file, ModuleDefinition module) {
         try (WeightFiles files = WeightFiles.open(folder.storage(), path(file))) {
             Set<String> names = files.names();
             Set<String> unused = new TreeSet<>(names);
@@ -112,12 +114,12 @@ public record PartReader(ModelFolder folder, Optional<Seed> random) {
             unused.removeIf(name -> name.endsWith("embeddings.position_ids"));
             return unused.stream()
                     .findFirst()
-                    .map(first ->
+                    .map(first -> ModelWarning.UNUSED_TENSORS.of(
                             "the model's %s has tensors that its config.json does not use; they are not loaded or exported: %s%s"
                                     .formatted(
                                             file,
                                             first,
-                                            unused.size() == 1 ? "" : " and %,d more".formatted(unused.size() - 1)));
+                                            unused.size() == 1 ? "" : " and %,d more".formatted(unused.size() - 1))));
         }
     }
 

@@ -3,6 +3,7 @@ package org.waggle.flow.schedule;
 import java.io.Serializable;
 import java.util.List;
 import java.util.Optional;
+import org.waggle.common.warning.Warning;
 
 /** A model's noise process, and what its denoiser predicts. */
 public interface Scheduler extends Serializable {
@@ -18,7 +19,7 @@ public interface Scheduler extends Serializable {
     }
 
     /** Returns what a user should know about how this model is sampled. */
-    default Optional<String> hint() {
+    default Optional<Warning> hint() {
         return Optional.empty();
     }
 

@@ -15,6 +15,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 import org.waggle.common.architecture.Weight.Role;
 import org.waggle.common.recipe.PromptRecipe;
 import org.waggle.common.recipe.Quantization;
+import org.waggle.common.warning.Warning;
 import org.waggle.executor.engine.ParameterLayout.Parameter;
 import org.waggle.executor.model.Model;
 import org.waggle.executor.model.ModelChoice;
@@ -77,6 +78,7 @@ class StableDiffusionFolderTest {
         assertThat(scheduler.levels(2)).map(Level::time).containsExactly(501.0, 1.0, -1.0);
         assertThat(scheduler.clean(scheduler.level(0.5)).limit()).isInfinite();
         assertThat(model.hints())
+                .map(Warning::message)
                 .satisfiesExactly(
                         hint -> assertThat(hint).contains("clip_sample true is replaced by false"),
                         hint -> assertThat(hint).contains("steps_offset 0 is replaced by 1"));
@@ -105,6 +107,7 @@ class StableDiffusionFolderTest {
         Model model = pipeline.open();
 
         assertThat(model.hints())
+                .map(Warning::message)
                 .contains(
                         "the model's %s is replaced by DDIMScheduler with the same settings, but without use_karras_sigmas"
                                 .formatted(name));
@@ -149,7 +152,11 @@ class StableDiffusionFolderTest {
 
         pipeline.move(UNET + ".safetensors", UNET + ".fp16.safetensors");
 
-        assertThat(pipeline.open().hints()).singleElement().asString().endsWith("fp16 for text_encoder, fp16 for unet");
+        assertThat(pipeline.open().hints())
+                .map(Warning::message)
+                .singleElement()
+                .asString()
+                .endsWith("fp16 for text_encoder, fp16 for unet");
         assertThat(new DiffusersFormat().files(pipeline.folder()))
                 .filteredOn(file -> file.endsWith(".safetensors"))
                 .containsExactly(
@@ -201,7 +208,11 @@ class StableDiffusionFolderTest {
         TinyPipeline pipeline = TinyPipeline.create(root);
         pipeline.write("tokenizer/added_tokens.json", "{'<toy>': 2, '<toy>_1': 3, '<toy>_2': 4, '<cat>': 5}");
 
-        assertThat(pipeline.open().hints()).singleElement().asString().endsWith("write <toy> <toy>_1 <toy>_2");
+        assertThat(pipeline.open().hints())
+                .map(Warning::message)
+                .singleElement()
+                .asString()
+                .endsWith("write <toy> <toy>_1 <toy>_2");
     }
 
     @Test
