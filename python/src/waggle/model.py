@@ -45,6 +45,7 @@ class Model(ml.Model, AssignableParams, JavaMLWritable, MLReadable["Model"]):
     topK = param("topK", "Sample from the k most likely tokens; 0 disables it.", TypeConverters.toInt)
     minP = param("minP", "Min-p sampling threshold; 0 disables it.", TypeConverters.toFloat)
     maxTokens = param("maxTokens", "Maximum completion length in tokens.", TypeConverters.toInt)
+    stop = param("stop", "Stop strings; by default those of training.", TypeConverters.toListString)
     sampler = param("sampler", "A sampler as YAML, such as majority-vote; empty for plain sampling.", TypeConverters.toString)
     seed = param("seed", "Random seed.", TypeConverters.toInt)
     seedCol = param("seedCol", "A column whose value is part of a row's seed; empty for none.", TypeConverters.toString)
@@ -146,6 +147,7 @@ class Model(ml.Model, AssignableParams, JavaMLWritable, MLReadable["Model"]):
         min_p: float | None = None,
         max_tokens: int | None = None,
         max_completion_length: int | None = None,
+        stop: str | Sequence[str] | None = None,
         seed: int | None = None,
         seed_column: str | None = None,
         n: int | None = None,
@@ -176,7 +178,9 @@ class Model(ml.Model, AssignableParams, JavaMLWritable, MLReadable["Model"]):
             question: A column of texts or conversations; by default that of training, else the one that `fit` would read.
             answer: The new column; by default "answer", or "prediction" if that is taken.
             temperature, top_p, top_k, min_p: Sampling settings; the default temperature of 0 is greedy decoding.
-            max_tokens, max_completion_length: Maximum completion length; 256 by default, or 1024 for an episode.
+            max_tokens, max_completion_length: Maximum completion length; by default that of training, else 256, or 1024 for
+                an episode.
+            stop: Strings that end a completion; by default those of training, and [] for none.
             seed: Random seed; 1 by default.
             seed_column: A column, such as an id, whose value is part of the seed: equal prompts then get independent samples.
             n: Completions of each row. Each gets a row of its own, numbered from 0 in a column ending in _sample. Above 1,
@@ -219,6 +223,7 @@ class Model(ml.Model, AssignableParams, JavaMLWritable, MLReadable["Model"]):
                 topK=top_k,
                 minP=min_p,
                 maxTokens=max_completion_length if max_tokens is None else max_tokens,
+                stop=[stop] if isinstance(stop, str) else stop,
                 seed=seed,
                 seedCol=seed_column,
                 n=n,
@@ -346,9 +351,9 @@ class Model(ml.Model, AssignableParams, JavaMLWritable, MLReadable["Model"]):
         self._resetUid(stage.uid())
         for key in self.params:
             theirs = stage.getParam(key.name)
-            self._setDefault(**{key.name: stage.getDefault(theirs).get()})
+            self._setDefault(**{key.name: _from_jvm(stage.getDefault(theirs).get())})
             if stage.isSet(theirs) and not self.isSet(key):
-                self.set(key, stage.getOrDefault(theirs))
+                self.set(key, _from_jvm(stage.getOrDefault(theirs)))
 
     @classmethod
     def _from_java(cls, stage: JavaObject) -> Model:
@@ -368,6 +373,11 @@ class Model(ml.Model, AssignableParams, JavaMLWritable, MLReadable["Model"]):
         # Saving may replace the files that the handle points to.
         self._opened = None
         return stage
+
+
+def _from_jvm(value: Any) -> Any:
+    """A Param's value may be a Java array."""
+    return list(value) if isinstance(value, Sequence) and not isinstance(value, str) else value
 
 
 def _in_range(name: str, value: Any) -> Any:

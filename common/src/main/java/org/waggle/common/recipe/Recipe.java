@@ -75,7 +75,9 @@ public record Recipe(
         @Auto(Choice.EVALUATORS) @Doc("Evaluations on the held-out set by name, logged as eval/NAME/METRIC.")
         Map<String, Evaluator> evaluators,
 
-        @Later("{loss: never}") @Default("{loss: datasets}") @Doc("The loss on the held-out set.")
+        @Later("{loss: never}") 
+        @Default("{loss: datasets, before-training: auto, inherit-limits: true}")
+        @Doc("How the run evaluates, and the loss on the held-out set.")
         ValidationRecipe validation,
 
         @Default("{}") @Doc("Parallelism, precision and memory settings.")

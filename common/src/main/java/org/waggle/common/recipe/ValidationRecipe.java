@@ -5,8 +5,9 @@ import org.waggle.common.data.Default;
 import org.waggle.common.data.Doc;
 import org.waggle.common.failure.Check;
 
-/** Which phases compute their loss on held-out examples, and how. */
-@Doc("The validation loss of sft, pairs and labelled phases, logged as eval/loss at each evaluation.")
+/** How a run evaluates on held-out examples, and which phases compute their loss on them. */
+@Doc(
+        "How a run evaluates, and the validation loss of sft, pairs and labelled phases, logged as eval/loss at each evaluation.")
 public record ValidationRecipe(
         @Default("datasets")
         @Doc("When to compute it: for datasets and tables, always (also for generated tasks), or never.")
@@ -30,7 +31,19 @@ public record ValidationRecipe(
         @Later
         @Default("examples")
         @Doc("How the other metrics are averaged: over all examples or their tokens, or over batches, as in TRL.")
-        Average average)
+        Average average,
+
+        @Later("never")
+        @Default("auto")
+        @Doc(
+                "Whether to evaluate before the first update. With auto, a run does so if it trains and has other evaluations.")
+        Initial beforeTraining,
+
+        @Later("false")
+        @Default("true")
+        @Doc(
+                "Whether evaluators and the trained model's transform default to the max-tokens and stop of the last phase that samples.")
+        boolean inheritLimits)
         implements Serializable {
 
     /** When to compute a validation loss: only for datasets and tables, also for generated tasks, or never. */
@@ -46,6 +59,13 @@ public record ValidationRecipe(
         BATCHES
     }
 
+    /** Whether the model is evaluated before its first update. */
+    public enum Initial {
+        AUTO,
+        ALWAYS,
+        NEVER
+    }
+
     /** Validates the ranges. */
     public ValidationRecipe {
         Check.that(examples >= 0, "examples", examples, "must be >= 0");
@@ -56,6 +76,11 @@ public record ValidationRecipe(
                 "must be >= 1 with loss: always, because a generated task may never end");
         Check.that(finalExamples >= 0, "final-examples", finalExamples, "must be >= 0");
         Check.that(batchSize >= 1, "batch-size", batchSize, "must be >= 1");
+    }
+
+    /** Creates the settings of a run that neither evaluates before training nor passes its limits on. */
+    public ValidationRecipe(Scope loss, int examples, int finalExamples, int batchSize, Average average) {
+        this(loss, examples, finalExamples, batchSize, average, Initial.NEVER, false);
     }
 
     /** Returns how many of the held-out examples each evaluation uses. */

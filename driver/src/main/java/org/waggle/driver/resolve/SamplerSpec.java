@@ -1,5 +1,6 @@
 package org.waggle.driver.resolve;
 
+import org.waggle.common.recipe.resolve.CompletionLimits;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.BiFunction;
@@ -71,6 +72,11 @@ public record SamplerSpec(String samplerName, String sampler, String rewardName,
                 read,
                 rewards.map(recipe -> worker(recipe, model, context.storage(), seed))
                         .orElse(null));
+    }
+
+    /** Returns whether the sampler chooses among labels. */
+    public boolean hasLabels(Storage storage) {
+        return CompletionLimits.hasLabels(yaml(storage, samplerName, sampler, RecipeReader::parsed));
     }
 
     private static <T> T yaml(Storage storage, String name, String spec, BiFunction<String, String, T> reader) {

@@ -358,7 +358,7 @@ public record TableModel(String key, InferenceModel model, long writtenMillis, i
     public void save(ModelExport export) {
         export.write(model.model(), settings -> {
                     settings.save(model.precision());
-                    settings.saveColumns(model.columns());
+                    model.saveTraining(settings);
                 })
                 .ifPresent(InferenceHints::print);
     }

@@ -1,5 +1,9 @@
 package org.waggle.executor.inference;
 
+import org.waggle.executor.model.SavedSettings;
+import org.jspecify.annotations.Nullable;
+import java.util.Optional;
+import org.waggle.common.recipe.resolve.CompletionLimits;
 import java.io.Serializable;
 import java.util.Map;
 import java.util.OptionalInt;
@@ -21,10 +25,22 @@ import org.waggle.executor.policy.OpenPolicy;
  * @param model its files and prompt settings
  * @param precision type of its weights and activations
  * @param columns the columns of its training data by role; empty if they are unknown
+ * @param limits where its completions ended in training; null if that is unknown
  */
-public record InferenceModel(Model model, Precision precision, Map<String, String> columns) implements Serializable {
+public record InferenceModel(Model model, Precision precision, Map<String, String> columns, @Nullable CompletionLimits limits) implements Serializable {
     /** Tokens whose logits are held at once. */
     public static final int HEAD_CHUNK_TOKENS = 1024;
+
+    /** Creates a model whose limits in training are unknown. */
+    public InferenceModel(Model model, Precision precision, Map<String, String> columns) {
+        this(model, precision, columns, null);
+    }
+
+    /** Saves the columns and the limits of training with an export. */
+    public void saveTraining(SavedSettings settings) {
+        settings.saveColumns(columns);
+        Optional.ofNullable(limits).ifPresent(settings::saveLimits);
+    }
 
     /** Returns the model's shape, files and prompt settings. */
     public ModelSpec spec() {
@@ -33,12 +49,12 @@ public record InferenceModel(Model model, Precision precision, Map<String, Strin
 
     /** Overrides the precision. */
     public InferenceModel in(Precision other) {
-        return new InferenceModel(model, other, columns);
+        return new InferenceModel(model, other, columns, limits);
     }
 
     /** Returns a copy with another quantization; AUTO keeps the current quantization. */
     public InferenceModel in(Quantization other) {
-        return new InferenceModel(QuantizedModels.of(model, other), precision, columns);
+        return new InferenceModel(QuantizedModels.of(model, other), precision, columns, limits);
     }
 
     /** Passes text prompts to the model without a chat template. */
@@ -48,7 +64,7 @@ public record InferenceModel(Model model, Precision precision, Map<String, Strin
 
     /** Overrides the prompt format. */
     public InferenceModel with(PromptRecipe prompts) {
-        return new InferenceModel(model.with(prompts), precision, columns);
+        return new InferenceModel(model.with(prompts), precision, columns, limits);
     }
 
     /**
@@ -66,7 +82,7 @@ public record InferenceModel(Model model, Precision precision, Map<String, Strin
                 model.with(
                         new PromptRecipe.Chat(system.isEmpty() ? saved.system() : system, merged, saved.toolFormat())),
                 precision,
-                columns);
+                columns, limits);
     }
 
     /**

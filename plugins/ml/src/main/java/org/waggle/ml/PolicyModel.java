@@ -1,5 +1,7 @@
 package org.waggle.ml;
 
+import org.waggle.common.data.SamplingSettings;
+import org.waggle.common.recipe.resolve.CompletionLimits;
 import java.util.Optional;
 import java.util.regex.Pattern;
 import org.apache.hadoop.fs.Path;
@@ -271,6 +273,12 @@ public final class PolicyModel extends SamplingParams implements DefaultParamsWr
         return this;
     }
 
+    /** Sets {@link #stop}. */
+    public PolicyModel setStop(String... values) {
+        set(stop(), values);
+        return this;
+    }
+
     /** Sets {@link #seed}. */
     public PolicyModel setSeed(long value) {
         set(seed(), value);
@@ -323,17 +331,21 @@ public final class PolicyModel extends SamplingParams implements DefaultParamsWr
         String input = input(table.schema());
         String output = output(table.schema());
         RowSampling draws = draws();
+        Optional<CompletionLimits> trained = Optional.ofNullable(model.model().limits())
+                .filter(limits -> limits.ofEpisodes() == hasEnvironment());
         if (hasEnvironment()) {
             return model.played(
-                    table.toDF(), input, output, sampling(model.episodeTokens()), draws, getOrDefault(environment));
+                    table.toDF(), input, output, sampling(trained, model.episodeTokens()), draws, getOrDefault(environment));
         }
         int usual = MAX_TOKENS < model.contextLength() ? MAX_TOKENS : model.contextLength() / 2;
         if (hasSampler() && getOrDefault(replyCol).isEmpty()) {
             SamplerSpec spec = new SamplerSpec("sampler", getOrDefault(sampler()), "reward", getOrDefault(reward()));
-            return model.searched(table.toDF(), input, output, sampling(usual), draws, spec);
+            boolean hasLabels = spec.hasLabels(new Storage(HadoopSettings.of(table.sparkSession())));
+            SamplingSettings settings = sampling(hasLabels ? Optional.empty() : trained, usual);
+            return model.searched(table.toDF(), input, output, settings, draws, spec);
         }
         return getOrDefault(replyCol).isEmpty()
-                ? model.answered(table.toDF(), input, output, sampling(usual), draws)
+                ? model.answered(table.toDF(), input, output, sampling(trained, usual), draws)
                 : model.scored(table.toDF(), input, getOrDefault(replyCol), output);
     }
 

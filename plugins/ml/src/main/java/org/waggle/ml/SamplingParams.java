@@ -1,5 +1,9 @@
 package org.waggle.ml;
 
+import org.apache.spark.ml.param.StringArrayParam;
+import java.util.Optional;
+import java.util.List;
+import org.waggle.common.recipe.resolve.CompletionLimits;
 import org.apache.spark.ml.Model;
 import org.apache.spark.ml.param.DoubleParam;
 import org.apache.spark.ml.param.IntParam;
@@ -23,6 +27,7 @@ public abstract sealed class SamplingParams extends Model<PolicyModel> permits P
     private final IntParam topK;
     private final DoubleParam minP;
     private final IntParam maxTokens;
+    private final StringArrayParam stop;
     private final LongParam seed;
     private final Param<String> seedCol;
     private final IntParam n;
@@ -40,6 +45,7 @@ public abstract sealed class SamplingParams extends Model<PolicyModel> permits P
         topK = new IntParam(this, "topK", "samples from the k most likely tokens; 0 disables it");
         minP = new DoubleParam(this, "minP", "min-p sampling threshold; 0 disables it");
         maxTokens = new IntParam(this, "maxTokens", "maximum completion length in tokens");
+        stop = new StringArrayParam(this, "stop", "stop strings; by default those of training");
         seed = new LongParam(this, "seed", "random seed");
         seedCol = text("seedCol", "column whose value is part of a row's seed; empty for none");
         n = new IntParam(this, "n", "completions of each row, each in a row of its own");
@@ -58,6 +64,7 @@ public abstract sealed class SamplingParams extends Model<PolicyModel> permits P
         setDefault(topK, 0);
         setDefault(minP, 0.0);
         setDefault(maxTokens, MAX_TOKENS);
+        setDefault(stop, new String[0]);
         setDefault(seed, 1L);
     }
 
@@ -107,11 +114,17 @@ public abstract sealed class SamplingParams extends Model<PolicyModel> permits P
     }
 
     /**
-     * Maximum completion length in tokens. The default is 256, or half the context length if the context has at most
-     * 256 tokens. For episodes the default is 1,024, capped at half the context length.
+     * Maximum completion length in tokens. The default is that of training, for a model that was trained on its own
+     * samples. Otherwise it is 256, or half the context length if the context has at most 256 tokens, and for episodes
+     * 1,024, capped at half the context length.
      */
     public IntParam maxTokens() {
         return maxTokens;
+    }
+
+    /** Stop strings: a completion is cut before the first match. If this param is unset, those of training apply. */
+    public StringArrayParam stop() {
+        return stop;
     }
 
     /** Random seed. */
@@ -161,12 +174,20 @@ public abstract sealed class SamplingParams extends Model<PolicyModel> permits P
         return !getOrDefault(sampler).isEmpty();
     }
 
-    final SamplingSettings sampling(int usualTokens) {
+    /**
+     * Returns the settings that the params give.
+     *
+     * @param trained the defaults of the length and the stop strings, if any
+     * @param usualTokens the default length otherwise
+     */
+    final SamplingSettings sampling(Optional<CompletionLimits> trained, int usualTokens) {
         return new SamplingSettings(
                 (hasSampler() || draws().samples() > 1) && !isSet(temperature) ? 1 : (Double) getOrDefault(temperature),
                 (Integer) getOrDefault(topK),
                 (Double) getOrDefault(topP),
                 (Double) getOrDefault(minP),
-                isSet(maxTokens) ? (Integer) getOrDefault(maxTokens) : usualTokens);
+                0,
+                isSet(maxTokens) ? (Integer) getOrDefault(maxTokens) : trained.map(CompletionLimits::maxTokens).orElse(usualTokens),
+                isSet(stop) ? List.of(getOrDefault(stop)) : trained.map(CompletionLimits::stop).orElse(List.of()));
     }
 }

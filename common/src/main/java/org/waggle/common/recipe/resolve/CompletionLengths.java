@@ -1,5 +1,7 @@
 package org.waggle.common.recipe.resolve;
 
+import org.waggle.common.storage.Json;
+import org.waggle.common.recipe.yaml.YamlPath;
 import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.stream.IntStream;
@@ -8,19 +10,49 @@ import org.waggle.common.recipe.yaml.YamlNode;
 
 /**
  * Adjusts {@code max-tokens} of the samplers and evaluators of a completed recipe, including evaluators that were added
- * by default.
+ * by default. Evaluators then inherit the {@link CompletionLimits} of training, where they have a default.
  *
  * @param recipe reads the recipe
  * @param requested the value of {@link Setting#MAX_TOKENS}; without it, a default is capped at half the context length
  */
 record CompletionLengths(AutoValues recipe, Optional<YamlNode> requested) {
-    private static final String KEY = "max-tokens";
+    private static final String KEY = CompletionLimits.MAX_TOKENS;
+    private static final String INHERITED = "as in training";
 
     void adjust() {
         for (int i = 0; i < recipe.names("phases").size(); i++) {
             adjust("phases[" + i + "].sampler");
         }
+        CompletionLimits.of(recipe.recipe()).ifPresent(limits -> inherit("evaluators", limits));
         adjust("evaluators");
+    }
+
+    private void inherit(String path, CompletionLimits limits) {
+        if (recipe.node(path).orElse(null) instanceof YamlNode.Mapping mapping
+                && !CompletionLimits.hasLabels(mapping)) {
+            if (CompletionLimits.hasLimits(mapping)) {
+                inherit(mapping, path, limits);
+            }
+            mapping.values().keySet().forEach(key -> inherit(path + "." + key, limits));
+        }
+    }
+
+    private void inherit(YamlNode.Mapping settings, String path, CompletionLimits limits) {
+        String length = String.valueOf(limits.maxTokens());
+        if (requested.isEmpty() && isDefault(settings, KEY)) {
+            String key = path + "." + KEY;
+            settings.values().put(KEY, new YamlNode.Scalar(length, false, "auto of " + key));
+            recipe.context().decided(key, length, INHERITED);
+        }
+        if (!limits.stop().isEmpty() && isDefault(settings, CompletionLimits.STOP)) {
+            String key = path + "." + CompletionLimits.STOP;
+            settings.values().put(CompletionLimits.STOP, limits.stopNode("auto of " + key));
+            recipe.context().decided(key, Json.tree(limits.stop()).toString(), INHERITED);
+        }
+    }
+
+    private static boolean isDefault(YamlNode.Mapping settings, String key) {
+        return YamlPath.child(settings, key).orElseThrow().place().equals("default of " + key);
     }
 
     private void adjust(String path) {

@@ -37,7 +37,28 @@ public final class FormerDefaults {
      */
     public static Recipe resuming(Recipe given, Recipe stored, String storedYaml, Consumer<String> log) {
         YamlNode root = RecipeReader.parsed("the stored recipe", storedYaml);
-        return (Recipe) new FormerDefaults(log).merge(given, stored, root, "");
+        Recipe merged = (Recipe) new FormerDefaults(log).merge(given, stored, root, "");
+        boolean predatesInheritance =
+                given.validation().inheritLimits() && !merged.validation().inheritLimits();
+        return predatesInheritance && areEqualExceptLimits(merged.evaluators(), stored.evaluators())
+                ? Records.with(merged, "evaluators", stored.evaluators())
+                : merged;
+    }
+
+    /** Returns whether two values differ only in keys that evaluators inherit from training. */
+    private static boolean areEqualExceptLimits(Object given, Object stored) {
+        if (given instanceof Record record && given.getClass() == stored.getClass()) {
+            return RecipeSchema.keys(record.getClass()).stream()
+                    .filter(key -> !List.of(CompletionLimits.MAX_TOKENS, CompletionLimits.STOP)
+                            .contains(key.name()))
+                    .allMatch(key -> areEqualExceptLimits(key.of(given), key.of(stored)));
+        }
+        if (given instanceof Map<?, ?> map && stored instanceof Map<?, ?> old) {
+            return map.keySet().equals(old.keySet())
+                    && map.entrySet().stream()
+                            .allMatch(entry -> areEqualExceptLimits(entry.getValue(), old.get(entry.getKey())));
+        }
+        return given.equals(stored);
     }
 
     /** Returns whether every key of a record of scalars has either its current or its former default. */
@@ -91,9 +112,9 @@ public final class FormerDefaults {
 
     private Object mergeChild(Object given, Object stored, YamlNode parent, String path, String step) {
         String below = step.startsWith("[") ? path + step : RecordReader.below(path, step);
-        return YamlPath.child(parent, step)
-                .map(written -> merge(given, stored, written, below))
-                .orElse(given);
+        // A section that the stored recipe lacks also lacks each of its keys.
+        return merge(
+                given, stored, YamlPath.child(parent, step).orElse(new YamlNode.Mapping(Map.of(), below)), below);
     }
 
     /**

@@ -59,7 +59,7 @@ public final class ExportCommand implements Callable<Integer> {
         InferenceModel saved = choice.read(storage, source);
         Model model = saved.model();
         model.hints().forEach(ModelOptions::printHint);
-        export.write(model, settings -> settings.saveColumns(saved.columns())).ifPresent(ModelOptions::printHint);
+        export.write(model, saved::saveTraining).ifPresent(ModelOptions::printHint);
         if (ClassifierConfig.of(model.spec().files()).scoredToken() == ScoredToken.END_OF_TURN) {
             ModelOptions.printHint(
                     ModelWarning.REWARD_MODEL_SCORED_TOKEN.of(

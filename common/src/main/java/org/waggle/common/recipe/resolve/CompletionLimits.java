@@ -1,0 +1,155 @@
+package org.waggle.common.recipe.resolve;
+
+import java.util.stream.Collectors;
+import java.util.ArrayList;
+import java.io.Serializable;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.stream.Stream;
+import org.waggle.common.recipe.yaml.ScalarReader;
+import org.waggle.common.recipe.yaml.YamlNode;
+import org.waggle.common.recipe.yaml.YamlPath;
+import org.waggle.common.recipe.yaml.YamlText;
+import org.waggle.common.failure.RunException;
+import java.util.TreeMap;
+
+/**
+ * Where completions end in training, which evaluators and inference inherit. It is read from YAML, so it needs none of
+ * a recipe's components.
+ *
+ * @param maxTokens the maximum completion length
+ * @param stop the stop strings
+ * @param ofEpisodes whether the length bounds a whole episode rather than one turn
+ */
+public record CompletionLimits(int maxTokens, List<String> stop, boolean ofEpisodes) implements Serializable {
+    static final String MAX_TOKENS = "max-tokens";
+    static final String STOP = "stop";
+    private static final String EPISODES = "episodes";
+
+    /** Copies the list. */
+    public CompletionLimits {
+        stop = List.copyOf(stop);
+    }
+
+    /**
+     * Returns the limits of a model that a run trained; empty if the run passes none on.
+     *
+     * @param yaml the run's resolved recipe
+     * @param model the name of a model or of a node
+     */
+    public static Optional<CompletionLimits> ofRun(String source, String yaml, String model) {
+        YamlNode recipe = RecipeReader.parsed(source, yaml);
+        boolean isOther = at(recipe, "models")
+                        .flatMap(models -> YamlPath.child(models, model))
+                        .isPresent()
+                && !model.equals(trainedLast(recipe));
+        return isOther ? Optional.empty() : of(recipe);
+    }
+
+    /**
+     * Returns the limits of the last phase that samples from the run's main model. Phases on the recipe's own task go
+     * first, because evaluators use that task.
+     */
+    static Optional<CompletionLimits> of(YamlNode recipe) {
+        if (at(recipe, "validation.inherit-limits")
+                .filter(value -> (Boolean) ScalarReader.read(boolean.class, value, "validation.inherit-limits"))
+                .isEmpty()) {
+            return Optional.empty();
+        }
+        List<YamlNode> sampling = phases(recipe).stream()
+                .filter(phase -> text(phase, "model").equals(trainedLast(recipe)))
+                .filter(phase -> settings(phase).isPresent())
+                .toList();
+        boolean hasEnvironment = !List.of("", "none").contains(type(recipe, "environment"));
+        return Stream.concat(
+                        sampling.stream(),
+                        sampling.stream().filter(phase -> List.of("", "recipe").contains(type(phase, "task"))))
+                .reduce((earlier, later) -> later)
+                .flatMap(CompletionLimits::settings)
+                .map(settings -> read(settings, hasEnvironment))
+                // Invalid limits must be reported at the phase, not at an evaluator that copied them.
+                .filter(limits -> limits.maxTokens >= 1 && !limits.stop.contains(""));
+    }
+
+    /** Returns whether a sampler chooses among labels. Its completions end with the label, so it inherits no limits. */
+    public static boolean hasLabels(YamlNode sampler) {
+        return at(sampler, "labels").orElse(null) instanceof YamlNode.Items labels
+                && !labels.items().isEmpty();
+    }
+
+    /** Returns the limits as YAML. */
+    public String write() {
+        return YamlText.of(new TreeMap<>(Map.of(
+                MAX_TOKENS, new YamlNode.Scalar(String.valueOf(maxTokens), false, ""),
+                STOP, stopNode("").items(),
+                EPISODES, new YamlNode.Scalar(String.valueOf(ofEpisodes), false, ""))));
+    }
+
+    /**
+     * Parses what {@link #write} returns.
+     *
+     * @param source name of the file, for messages
+     */
+    public static CompletionLimits read(String source, String yaml) {
+        YamlNode root = RecipeReader.parsed(source, yaml);
+        if (!hasLimits(root)) {
+            throw RunException.input("Cannot read %s: it must have max-tokens and a list as stop", source);
+        }
+        return read(root, text(root, EPISODES).equals("true"));
+    }
+
+    YamlNode.Items stopNode(String place) {
+        return new YamlNode.Items(
+                stop.stream()
+                        .<YamlNode>map(text -> new YamlNode.Scalar(text, true, place))
+                        .collect(Collectors.toCollection(ArrayList::new)),
+                place);
+    }
+
+    /** Returns whether a node holds sampling settings. */
+    static boolean hasLimits(YamlNode node) {
+        return at(node, MAX_TOKENS).isPresent() && at(node, STOP).orElse(null) instanceof YamlNode.Items;
+    }
+
+    private static CompletionLimits read(YamlNode settings, boolean ofEpisodes) {
+        YamlNode.Items stop = (YamlNode.Items) at(settings, STOP).orElseThrow();
+        return new CompletionLimits(
+                (Integer) ScalarReader.read(int.class, at(settings, MAX_TOKENS).orElseThrow(), MAX_TOKENS),
+                stop.items().stream()
+                        .map(text -> (String) ScalarReader.read(String.class, text, STOP))
+                        .toList(),
+                ofEpisodes);
+    }
+
+    private static Optional<YamlNode> settings(YamlNode phase) {
+        return at(phase, "sampler").flatMap(CompletionLimits::settingsOfSampler);
+    }
+
+    /** Looks inside a sampler that only wraps another. */
+    private static Optional<YamlNode> settingsOfSampler(YamlNode sampler) {
+        return at(sampler, "settings").filter(CompletionLimits::hasLimits).or(() -> settings(sampler));
+    }
+
+    private static List<YamlNode> phases(YamlNode recipe) {
+        return at(recipe, "phases").orElse(null) instanceof YamlNode.Items phases ? phases.items() : List.of();
+    }
+
+    private static String trainedLast(YamlNode recipe) {
+        List<YamlNode> phases = phases(recipe);
+        return phases.isEmpty() ? "" : text(phases.get(phases.size() - 1), "model");
+    }
+
+    /** A stored recipe has only the name of a component without keys. */
+    private static String type(YamlNode parent, String key) {
+        return text(parent, key) + text(parent, key + ".type");
+    }
+
+    private static String text(YamlNode parent, String path) {
+        return at(parent, path).orElse(null) instanceof YamlNode.Scalar scalar ? scalar.text() : "";
+    }
+
+    private static Optional<YamlNode> at(YamlNode parent, String path) {
+        return YamlPath.parse(path).orElseThrow().in(parent);
+    }
+}
