@@ -6,7 +6,7 @@ from abc import ABC, abstractmethod
 from collections.abc import Iterable
 from typing import Any
 
-from waggle.trl import _logs, _reporting
+from waggle.trl import _reporting
 from waggle.trl._flow import Flow
 from waggle.trl._handler import CallbackHandler
 from waggle.trl._state import TrainerControl, TrainerState
@@ -59,9 +59,9 @@ class Events(ABC):
     def _counts_tokens(self) -> bool:
         return self.args.include_num_input_tokens_seen not in ("no", False)
 
-    def _flow(self, first_evaluation: _logs.Line | None = None) -> Flow:
-        """Prepares a training. With eval_on_start, first_evaluation has Waggle's metrics of the initial model."""
-        return Flow(self, first_evaluation)
+    def _flow(self) -> Flow:
+        """Prepares a training."""
+        return Flow(self)
 
     def _evaluated(self, metrics: dict[str, float]) -> dict[str, float]:
         self.log(metrics)

@@ -30,10 +30,9 @@ class Flow:
 
     steps: Steps
 
-    def __init__(self, trainer: Events, first_evaluation: _logs.Line | None) -> None:
+    def __init__(self, trainer: Events) -> None:
         self._trainer = trainer
         self._args = trainer.args
-        self._first_evaluation = first_evaluation
         self._state = TrainerState(train_batch_size=self._args.per_device_train_batch_size)
         self._trained: list[_logs.Line] = []
         self._unlogged: list[_logs.Line] = []
@@ -140,8 +139,9 @@ class Flow:
     def _train(self) -> None:
         trainer = self._trainer
         trainer._fire("on_train_begin")
-        if self._first_evaluation is not None:
-            trainer._evaluated(_logs.evaluation(trainer._kind, self._first_evaluation))
+        if self.step == 0 and (initial := self.steps.read("initial-metrics.jsonl")):
+            line = json.loads(initial)
+            trainer._evaluated(_logs.evaluation(trainer._kind, line | {"time/evaluate": line["time/evaluate_initial"], "num_tokens": 0}))
         while self._state.global_step < self._state.max_steps:
             trainer.control.should_epoch_stop = False
             trainer._fire("on_epoch_begin")

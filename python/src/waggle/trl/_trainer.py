@@ -144,7 +144,9 @@ class Trainer(Outputs):
         source = self._policy.current(self._scratch)
         _omitted.warn(plan, source.path)
         estimator, data = self._estimator(plan, source, self.train_dataset, self.eval_dataset)
-        flow = self._flow(self._measure(self.eval_dataset) if self.args.eval_on_start else None)
+        if self.args.eval_on_start and self.eval_dataset is None:
+            raise Error("Missing value: eval_dataset (eval_on_start needs one)")
+        flow = self._flow()
         self._policy.source, self._run = source, _runs.create(self._output, plan, source)
         return flow, lambda: estimator._fit(data.train, self._run.uri, data.held_out, follow=flow.follow)
 
@@ -227,5 +229,7 @@ class Trainer(Outputs):
         )
         keywords = plan.keywords | ({} if source.adapter is None else {"lora": None})
         settings = data.settings | plan.settings | ({} if source.adapter is None else {"models.policy.adapter": "kept"})
+        # Not part of the plan, because a resumed run may change it.
+        settings["validation.before-training"] = "always" if self.args.eval_on_start else "never"
         rewards = _reward_funcs.rewards(plan, self._scratch)
         return self._method(source.path, rewards or None, settings | (plan.args.recipe_settings or {}), **keywords), data

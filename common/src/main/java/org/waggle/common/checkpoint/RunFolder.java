@@ -118,6 +118,11 @@ public record RunFolder(Path root) {
         return new Path(root, WARNINGS);
     }
 
+    /** The evaluation before the first update, as one line like those of {@link #metrics}. Older runs lack it. */
+    public Path initialMetrics() {
+        return new Path(root, "initial-metrics.jsonl");
+    }
+
     /** The snapshot of the recipe's dataset. */
     public Path data() {
         return new Path(root, DATA);

@@ -37,8 +37,8 @@ public record ArmResult(String arm, long seed, List<Point> curve, double minutes
     }
 
     /**
-     * Returns a run's learning curve. It starts at the last evaluation of the first phase, or at the first evaluation
-     * if the run has only one phase.
+     * Returns a run's learning curve. It starts at the last evaluation of the first phase, where arms
+     * usually part. With only one phase, it starts at the first evaluation, which in a new run precedes all updates.
      *
      * @param lines the run's metrics, in step order
      * @param samples returns the number of completions that a step generated
@@ -76,6 +76,7 @@ public record ArmResult(String arm, long seed, List<Point> curve, double minutes
     /** Returns a metric's mean over the last ten steps that logged it, or NaN if none did. */
     public static double column(List<MetricsLine> lines, String name) {
         double[] values = lines.stream()
+                .filter(line -> !line.isInitial())
                 .flatMapToDouble(line -> line.number(name).stream())
                 .toArray();
         return Arrays.stream(values, Math.max(0, values.length - LAST), values.length)

@@ -36,6 +36,9 @@ public record MetricsLine(
     /** The name of the validation loss. */
     public static final String VALIDATION_LOSS = "eval/loss";
 
+    /** The duration of the evaluation before the first update, which only that evaluation's line has. */
+    public static final String INITIAL_SECONDS = "time/evaluate_initial";
+
     private static final String NODE = "node/";
     private static final ObjectMapper JSON = new ObjectMapper();
 
@@ -51,6 +54,11 @@ public record MetricsLine(
         return value == null ? OptionalDouble.empty() : OptionalDouble.of(value);
     }
 
+    /** Returns whether this is no training step, but the evaluation before the first update of the run's model. */
+    public boolean isInitial() {
+        return numbers.containsKey(INITIAL_SECONDS);
+    }
+
     /** Returns this line followed by one line per node in it, with the node prefix removed from metric names. */
     public List<MetricsLine> byNode() {
         SortedMap<String, Map<String, Double>> nodes = new TreeMap<>();
@@ -61,6 +69,7 @@ public record MetricsLine(
                         .put(name.substring(slash + 1), value);
             }
         });
+        number(INITIAL_SECONDS).ifPresent(seconds -> nodes.values().forEach(own -> own.put(INITIAL_SECONDS, seconds)));
         List<MetricsLine> lines = new ArrayList<>(List.of(this));
         nodes.forEach((name, own) -> lines.add(new MetricsLine(step, phase, name, updates, own, List.of())));
         return lines;

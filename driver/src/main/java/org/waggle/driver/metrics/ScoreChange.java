@@ -4,18 +4,22 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * The held-out score ({@link MetricsLine#heldOutScore}) before and after reinforcement learning, or up to the latest
+ * The held-out score ({@link MetricsLine#heldOutScore}) before and after training, or up to the latest
  * evaluation.
  *
- * @param before the last evaluation of the first phase or, in a single-phase run, the first evaluation
+ * @param before the evaluation before the first update. A run without one has the last evaluation of its first phase
+ *     or, with a single phase, its first evaluation
+ * @param between the last evaluation of the first phase, if it is neither of the others
  * @param after the last evaluation of the run
  */
-public record ScoreChange(Point before, Point after) {
+public record ScoreChange(Point before, Optional<Point> between, Point after) {
+    private static final String UNTRAINED = "before training";
+
     /**
      * The result of one evaluation.
      *
      * @param step the global step after which it ran
-     * @param phase the name of that step's phase
+     * @param phase the name of that step's phase, or {@code before training}
      */
     public record Point(int step, String phase, Accuracy accuracy) {
         /** Returns text such as {@code 0.47 ± 0.03 at step 60 (sft)}. */
@@ -32,18 +36,22 @@ public record ScoreChange(Point before, Point after) {
     public static Optional<ScoreChange> of(List<MetricsLine> lines) {
         List<Point> points = lines.stream()
                 .filter(line -> line.node().equals(lines.get(0).node()))
-                .flatMap(line -> line.heldOutScore().map(found -> new Point(line.step(), line.phase(), found)).stream())
+                .flatMap(line -> line.heldOutScore().map(found -> new Point(line.step(), line.isInitial() ? UNTRAINED : line.phase(), found)).stream())
                 .toList();
         if (points.size() < 2) {
             return Optional.empty();
         }
         Point last = points.get(points.size() - 1);
         String firstPhase = lines.get(0).phase();
-        Point before = points.stream()
+        Optional<Point> between = points.stream()
                 .filter(point -> point.phase().equals(firstPhase))
                 .reduce((earlier, later) -> later)
-                .filter(point -> point.step() < last.step())
-                .orElse(points.get(0));
-        return Optional.of(new ScoreChange(before, last));
+                .filter(point -> point.step() < last.step());
+        Point first = points.get(0);
+        boolean hasInitial = lines.stream().anyMatch(line -> line.isInitial() && line.heldOutScore().isPresent());
+        return Optional.of(
+                hasInitial
+                        ? new ScoreChange(first, between, last)
+                        : new ScoreChange(between.orElse(first), Optional.empty(), last));
     }
 }

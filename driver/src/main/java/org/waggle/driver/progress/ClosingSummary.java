@@ -96,8 +96,11 @@ public record ClosingSummary(
         Optional<ScoreChange> outcome = ScoreChange.of(lines);
         return outcome.map(found -> """
                   from        %s
-                  to          %s
-                """.formatted(score(found.before()), score(found.after())))
+                %s  to          %s
+                """.formatted(
+                                score(found.before()),
+                                found.between().map(point -> "  via         %s\n".formatted(score(point))).orElse(""),
+                                score(found.after())))
                 .orElse("");
     }
 

@@ -60,6 +60,14 @@ public abstract sealed class ProgressDisplay implements AutoCloseable permits Ba
         };
     }
 
+    /** Shows the evaluation before the first update. */
+    public final void showInitial(MetricsLine line) {
+        String text = EvaluationText.of(line);
+        if (!text.isEmpty()) {
+            printLine("before training: " + text);
+        }
+    }
+
     /** Shows a step that has ended. */
     public final void show(MetricsLine line) {
         accuracy = line.heldOutScore().orElse(accuracy);

@@ -35,7 +35,7 @@ final class ValidationText {
         }
         MetricsLine last = validated.get(validated.size() - 1);
         MetricsLine lowest = Collections.min(validated, Comparator.comparingDouble(ValidationText::loss));
-        return "  validation  %s at step %d%s%s\n"
+        return "  validation  %s at step %d%s%s%s\n"
                 .formatted(
                         of(last, "eval/"),
                         last.step(),
@@ -44,7 +44,8 @@ final class ValidationText {
                                 : "",
                         last.number("eval/final/loss").isPresent()
                                 ? "; on the final examples: " + of(last, "eval/final/")
-                                : "");
+                                : "",
+                        validated.get(0).isInitial() ? "; before training: " + of(validated.get(0), "eval/") : "");
     }
 
     private static double loss(MetricsLine line) {

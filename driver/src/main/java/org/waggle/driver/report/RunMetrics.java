@@ -69,7 +69,7 @@ record RunMetrics(List<MetricsLine> lines) {
         for (MetricsLine line : lines) {
             if (!line.phase().equals(phase)) {
                 phase = line.phase();
-                marks.add(new Chart.Mark(line.step() - 0.5, phase));
+                marks.add(new Chart.Mark(line.step() + (line.isInitial() ? 0.5 : -0.5), phase));
             }
         }
         return marks;

@@ -127,7 +127,7 @@ public final class ArmRuns implements ArmRunner {
         String stored = new String(storage.read(folder.recipe()), StandardCharsets.UTF_8);
         Recipe recipe = FormerDefaults.resuming(given, arms.stored(folder), stored, console.out()::println);
         requireSame(recipe, folder);
-        return train(recipe, folder);
+        return Reports.withInitial(storage, folder, train(recipe, folder));
     }
 
     /** Prepares all arms once, so that a file only the last arm needs is checked before the first trains. */

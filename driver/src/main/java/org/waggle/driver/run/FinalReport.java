@@ -25,7 +25,7 @@ record FinalReport(Recipe recipe, RunFolder folder) {
                         recipe.name(),
                         Storage.shown(folder.root()),
                         Storage.shown(model),
-                        lines,
+                        Reports.withInitial(session.storage(), folder, lines),
                         recipe.phases().stream()
                                 .filter(PhaseRecipe::trains)
                                 .map(PhaseRecipe::name)

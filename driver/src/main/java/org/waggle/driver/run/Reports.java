@@ -1,5 +1,7 @@
 package org.waggle.driver.run;
 
+import org.apache.hadoop.fs.Path;
+import java.util.ArrayList;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 import org.waggle.common.checkpoint.CheckpointStore;
@@ -21,11 +23,25 @@ public final class Reports {
 
     /** Reads a run's metrics lines; there are none before its first step. */
     public static List<MetricsLine> lines(Storage storage, RunFolder folder) {
-        if (!storage.exists(folder.metrics())) {
-            return List.of();
+        return read(storage, folder.metrics());
+    }
+
+    /** Returns a run's steps, with its evaluation before the first update in its place if it has one. */
+    static List<MetricsLine> withInitial(Storage storage, RunFolder folder, List<MetricsLine> steps) {
+        List<MetricsLine> all = new ArrayList<>(steps);
+        for (MetricsLine initial : read(storage, folder.initialMetrics())) {
+            int place = (int) steps.stream().filter(line -> line.step() <= initial.step()).count();
+            if (place < steps.size()) {
+                all.add(place, initial);
+            }
         }
-        String text = new String(storage.read(folder.metrics()), StandardCharsets.UTF_8);
-        return MetricsFile.parse(folder.metrics().toString(), text);
+        return all;
+    }
+
+    private static List<MetricsLine> read(Storage storage, Path file) {
+        return storage.exists(file)
+                ? MetricsFile.parse(file.toString(), new String(storage.read(file), StandardCharsets.UTF_8))
+                : List.of();
     }
 
     /** Writes {@code report.html}. */
@@ -52,7 +68,7 @@ public final class Reports {
                 redacted,
                 placement,
                 checkpoint,
-                lines,
+                withInitial(storage, folder, lines),
                 Previews.read(storage, folder, step),
                 SampleGroup.pick(new RolloutTable(storage, folder.rollouts()))));
     }

@@ -1,5 +1,10 @@
 package org.waggle.driver.run;
 
+import org.waggle.driver.metrics.MetricsLine;
+import org.waggle.common.recipe.PhaseRecipe;
+import org.waggle.common.recipe.Interval;
+import java.nio.charset.StandardCharsets;
+import java.util.Optional;
 import java.util.List;
 import java.util.SortedMap;
 import java.util.TreeMap;
@@ -35,15 +40,54 @@ record RunEvaluation(RunContext context, RunFolder folder, EvaluationStage evalu
         previews.before(first, policies);
     }
 
+    /**
+     * Evaluates the run's model if a step is its first, and the recipe asks for that. The result has a file of its own,
+     * so that the metrics keep one line for each step, and it is no candidate for the best checkpoint.
+     *
+     * @param node the node's name in the metrics
+     */
+    Optional<MetricsLine> before(Step first, Policies policies, String node) {
+        if (!previews.isFirst(first) || !isWantedBeforeTraining(previews.recipe())) {
+            return Optional.empty();
+        }
+        long start = System.nanoTime();
+        int finished = first.number() - 1;
+        SortedMap<String, Double> numbers = new TreeMap<>();
+        add(numbers, first, evaluators.run(finished, policies));
+        validation(first).ifPresent(validation -> {
+            context.describe("step %d · evaluate loss".formatted(finished));
+            ValidationStage stage = ValidationStage.beforePhase(context, policies, first.phase().reference());
+            add(numbers, first, validation.during(stage));
+        });
+        if (numbers.isEmpty()) {
+            return Optional.empty();
+        }
+        numbers.put(MetricsLine.INITIAL_SECONDS, (System.nanoTime() - start) / NANOS);
+        MetricsLine line = new MetricsLine(finished, first.phase().name(), node, policies.version(), numbers, List.of());
+        previews.storage().replace(folder.initialMetrics(), (line.toJson() + "\n").getBytes(StandardCharsets.UTF_8));
+        return Optional.of(line);
+    }
+
+    private static boolean isWantedBeforeTraining(Recipe run) {
+        return switch (run.validation().beforeTraining()) {
+            case AUTO ->
+                run.phases().stream().anyMatch(PhaseRecipe::trains)
+                        && run.phases().stream().anyMatch(phase -> !phase.evaluateEvery().equals(Interval.NEVER));
+            case ALWAYS -> true;
+            case NEVER -> false;
+        };
+    }
+
+    private Optional<Validation> validation(Step step) {
+        return Validation.of(context, step.phase(), () -> folder.dataOfPhase(step.phase().name()));
+    }
+
     /** Returns the evaluation metrics of the policies that a step produced. */
     SortedMap<String, Double> after(Step step, Policies policies) {
         long start = System.nanoTime();
         SortedMap<String, Double> numbers = new TreeMap<>();
         add(numbers, step, evaluators.run(step.number(), policies));
-        Validation.of(
-                        context,
-                        step.phase(),
-                        () -> folder.dataOfPhase(step.phase().name()))
+        validation(step)
                 .ifPresent(validation -> {
                     context.describe(step.stage("evaluate loss"));
                     ValidationStage stage =

@@ -381,8 +381,8 @@ public final class TrainingRun {
     private void run(TrainingLoop loop, StartingPoint start, Schedule schedule, RunJournal journal) {
         List<Step> steps = schedule.between(start.finished(), start.part().to());
         try {
-            listener.start(schedule, start.finished());
             steps.stream().findFirst().ifPresent(first -> journal.start(first, start.policies()));
+            listener.start(schedule, start.finished());
             loop.run(
                     start.policies(),
                     () -> steps.stream()

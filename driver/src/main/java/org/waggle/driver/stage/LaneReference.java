@@ -36,4 +36,12 @@ interface LaneReference extends Serializable {
             return isBase ? reference.useBase(node, base -> work.apply(base.policy())) : work.apply(null);
         }
     }
+
+    /** The policy itself, for a reference that has not yet been copied from it. */
+    record Itself(PolicyGather policy) implements LaneReference {
+        @Override
+        public <R> R use(int node, List<Iterable<WeightShard>> weights, Function<@Nullable Policy, R> work) {
+            return policy.use(node, weights.get(0), open -> work.apply(open.policy()));
+        }
+    }
 }

@@ -50,6 +50,13 @@ public final class ValidationStage {
         this(context, policies, InitialModels.of(context, references));
     }
 
+    /** Evaluates policies before a phase's first step, which will copy them if their reference is a copy. */
+    public static ValidationStage beforePhase(RunContext context, Policies policies, ReferenceRecipe reference) {
+        return reference.isRefreshedAt(1)
+                ? new ValidationStage(context, policies, new LaneReference.Itself(PolicyGather.of(context, policies)))
+                : new ValidationStage(context, policies, reference);
+    }
+
     private ValidationStage(RunContext context, Policies policies, LaneReference reference) {
         this.context = context;
         this.policies = policies;
