@@ -22,6 +22,7 @@ from pyspark.sql import DataFrame, SparkSession
 from waggle import _environments, _functions, _peft, _rewards, _trl
 from waggle._environments import Environment, with_prompts
 from waggle._images import image_column
+from waggle._held_out import each, held_out_keys
 from waggle._jvm import JavaObject, java, translated
 from waggle._overrides import override, overrides
 from waggle._params import ArgumentError, AssignableParams, PathLike, absolute, alias, located, param, plain
@@ -236,6 +237,7 @@ class Method(Estimator[Model], CommonSettings, AssignableParams, MLReadable["Met
             params: Params that override the trainer's; a list of them returns a list of models. As elsewhere in
                 Spark ML, they may be the second argument.
             eval_dataset: Held-out data, for the validation loss and the rewards. By default 5 % of the table are held out.
+                The datasets of a dict are evaluated separately, by name.
         """
         table = dataset if table is None else table
         if isinstance(run, dict | list | tuple):
@@ -265,7 +267,8 @@ class Method(Estimator[Model], CommonSettings, AssignableParams, MLReadable["Met
         table = None if needs_no_prompts or isinstance(dataset, str | os.PathLike) else data_frame(dataset, exact=True)
         if table is not None and prompts is None and environment.environment_factory is not None:
             needs_no_prompts = with_prompts(table) is not table
-            table, held_out = with_prompts(table), None if held_out is None else with_prompts(data_frame(held_out, exact=True))
+            table = with_prompts(table)
+            held_out = None if held_out is None else each(held_out, lambda one: with_prompts(data_frame(one, exact=True)))
         spark = any_session() if table is None else table.sparkSession
         training = java(spark).org.waggle.driver.table.TableTraining
         with exclusive(), tempfile.TemporaryDirectory() as scratch, ExitStack() as views, translated():
@@ -353,18 +356,26 @@ def _file_task(spark: SparkSession, path: Any, prompts: str | None, held_out: ob
     task = [override("table", "task.path", absolute(spark, path))]
     if held_out is None:
         return task
-    if not isinstance(held_out, str | os.PathLike):
-        raise ArgumentError(f"Invalid eval_dataset: a {type(held_out).__name__} (must be a path, as the training data is)")
-    return [*task, override("eval_dataset", "task.held-out", {"type": "files", "path": absolute(spark, held_out)})]
+
+    def files(one: object) -> dict[str, Any]:
+        if not isinstance(one, str | os.PathLike):
+            raise ArgumentError(f"Invalid eval_dataset: a {type(one).__name__} (must be a path, as the training data is)")
+        return {"type": "files", "path": absolute(spark, one)}
+
+    return [*task, override("eval_dataset", "task.held-out", held_out_keys(held_out, files))]
 
 
 def _table_task(table: DataFrame, prompts: str | None, held_out: object, views: ExitStack) -> list[str]:
     task = []
     if prompts is not None:
         task.append(java(table.sparkSession).org.waggle.driver.table.TrainedColumns.override(table._jdf, prompts))
-    if held_out is not None:
+
+    def rows(one: object) -> dict[str, Any]:
         view = f"waggle_eval_{uuid.uuid4().hex}"
-        data_frame(held_out, exact=True).createGlobalTempView(view)
+        data_frame(one, exact=True).createGlobalTempView(view)
         views.callback(table.sparkSession.catalog.dropGlobalTempView, view)
-        task.append(override("eval_dataset", "task.held-out", {"type": "table", "name": f"global_temp.{view}"}))
+        return {"type": "table", "name": f"global_temp.{view}"}
+
+    if held_out is not None:
+        task.append(override("eval_dataset", "task.held-out", held_out_keys(held_out, rows)))
     return task

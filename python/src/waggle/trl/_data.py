@@ -11,6 +11,7 @@ from typing import Any
 from pyspark.sql import Column, DataFrame, functions
 
 from waggle._environments import with_empty_prompts
+from waggle._held_out import each
 from waggle._images import with_encoded_images
 from waggle._tables import data_frame, is_distributed, local_rows
 from waggle.errors import Error
@@ -46,7 +47,7 @@ class Data:
     """The tables to fit, and the recipe values that say how to read them. An environment may need no table."""
 
     train: DataFrame | None
-    held_out: DataFrame | None
+    held_out: DataFrame | dict[Any, DataFrame] | None
     settings: dict[str, Any]
 
 
@@ -76,14 +77,16 @@ def translate(plan: Plan) -> None:
 
 def _check_arguments(plan: Plan) -> None:
     for name in ("train_dataset", "eval_dataset"):
-        if remedy := _unreadable(plan.given.get(name)):
+        given = plan.given.get(name)
+        datasets = given.values() if name == "eval_dataset" and isinstance(given, Mapping) else [given]
+        if remedy := next(filter(None, map(_unreadable, datasets)), None):
             plan.refuse(name, remedy)
     _collators.check(plan)
 
 
 def _unreadable(dataset: Any) -> str | None:
     if isinstance(dataset, Mapping):
-        return f"pass one of its datasets ({', '.join(map(str, dataset))}), and others to evaluate(dataset, metric_key_prefix=…)"
+        return f"pass one of its datasets ({', '.join(map(str, dataset))})"
     if any(base.__name__ == "IterableDataset" for base in type(dataset).__mro__):
         return "a stream may not end; pass list(dataset.take(n)), or a Spark DataFrame of its files"
     return None
@@ -135,14 +138,16 @@ def prepare(
     train = ordered(train, _order(kind, args, is_local=not is_distributed(train_dataset)))
     if eval_dataset is None:
         return Data(train, None, settings | {"task.held-out": 0})
-    held_out = read("eval_dataset", eval_dataset)
-    return Data(train, ordered(held_out, functions.monotonically_increasing_id()), settings)
+    held_out = each(eval_dataset, lambda one: ordered(read("eval_dataset", one), functions.monotonically_increasing_id()))
+    return Data(train, held_out, settings)
 
 
 def digest(dataset: Any) -> str | None:
     """Returns a hash of the rows, whatever their order. A Spark DataFrame has none, as it would be computed once more."""
     if dataset is None or is_distributed(dataset):
         return None
+    if isinstance(dataset, Mapping):
+        return hashlib.sha256(repr(sorted((str(key), digest(one)) for key, one in dataset.items())).encode()).hexdigest()
     rows = (repr(sorted(row.items(), key=lambda item: str(item[0]))) for row in local_rows(with_encoded_images(dataset)))
     return hashlib.sha256(b"".join(sorted(hashlib.sha256(row.encode()).digest() for row in rows))).hexdigest()
 

@@ -21,6 +21,7 @@ class Events(ABC):
     """
 
     args: Any
+    eval_dataset: Any = None
     _tokenizer: Any
     _kind: str
     _running: Flow | None = None
@@ -63,11 +64,15 @@ class Events(ABC):
         """Prepares a training."""
         return Flow(self)
 
-    def _evaluated(self, metrics: dict[str, float]) -> dict[str, float]:
-        self.log(metrics)
-        self.control.should_evaluate = False
-        self._fire("on_evaluate", metrics=metrics)
-        return metrics
+    def _evaluated(self, entries: Iterable[dict[str, float]]) -> dict[str, float]:
+        """Logs the entry of each evaluated dataset, and returns all their metrics."""
+        merged: dict[str, float] = {}
+        for metrics in entries:
+            self.log(metrics)
+            self.control.should_evaluate = False
+            self._fire("on_evaluate", metrics=metrics)
+            merged |= metrics
+        return merged
 
     @abstractmethod
     def _export_checkpoint(self, step: int) -> None:

@@ -5,10 +5,12 @@ from __future__ import annotations
 import json
 import math
 import os
+import re
 import time
 from contextlib import closing
 from typing import TYPE_CHECKING, Any
 
+from waggle._held_out import set_names
 from waggle._steps import Steps
 from waggle.errors import Error
 from waggle.trl import _logs
@@ -18,6 +20,8 @@ from waggle.trl._state import TrainerControl, TrainerState, TrainOutput
 
 if TYPE_CHECKING:
     from waggle.trl._events import Events
+
+_EVALUATED = re.compile(r"eval_(.*_)?runtime")
 
 
 class Flow:
@@ -33,6 +37,7 @@ class Flow:
     def __init__(self, trainer: Events) -> None:
         self._trainer = trainer
         self._args = trainer.args
+        self._sets = set_names(trainer.eval_dataset)
         self._state = TrainerState(train_batch_size=self._args.per_device_train_batch_size)
         self._trained: list[_logs.Line] = []
         self._unlogged: list[_logs.Line] = []
@@ -74,11 +79,11 @@ class Flow:
         self._trainer._fire("on_train_end")
         return TrainOutput(self._state.global_step, metrics["train_loss"], metrics)
 
-    def evaluate(self, prefix: str = "eval") -> dict[str, float]:
-        """Evaluates the latest step, and returns the metrics by TRL's names."""
+    def evaluate(self, prefix: str = "eval") -> list[dict[str, float]]:
+        """Evaluates the latest step, and returns each dataset's metrics by TRL's names."""
         self._require_step("evaluate")
-        if metrics := _logs.evaluation(self._trainer._kind, self.steps.evaluate(), prefix):
-            return metrics
+        if entries := _logs.evaluations(self._trainer._kind, self.steps.evaluate(), self._sets, prefix):
+            return entries
         raise Error(f"Cannot evaluate at step {self._state.global_step}: the trainer has no eval_dataset")
 
     def save(self) -> None:
@@ -109,7 +114,7 @@ class Flow:
         history, kind = self._state.log_history, self._trainer._kind
         latest = max((entry.get("step", 0) for entry in history), default=0)
         logged = {entry.get("step") for entry in history if "loss" in entry}
-        evaluated = {entry.get("step") for entry in history if "eval_runtime" in entry}
+        evaluated = {entry.get("step") for entry in history if any(map(_EVALUATED.fullmatch, entry))}
         for line in map(json.loads, self.steps.read("metrics.jsonl").splitlines()):
             ends_epoch = self._advance(line)
             step = self._state.global_step
@@ -118,9 +123,9 @@ class Flow:
                 if step >= latest and step not in logged:
                     history.append(_logs.training(kind, self._unlogged) | place)
                 self._unlogged = []
-            if step >= latest and step not in evaluated and (metrics := _logs.evaluation(kind, line)):
-                history.append(metrics | place)
-                self._update_best(metrics)
+            if step >= latest and step not in evaluated and (entries := _logs.evaluations(kind, line, self._sets)):
+                history.extend(metrics | place for metrics in entries)
+                self._update_best({name: value for metrics in entries for name, value in metrics.items()})
         self._unlogged = []
 
     def _advance(self, line: _logs.Line) -> bool:
@@ -141,7 +146,8 @@ class Flow:
         trainer._fire("on_train_begin")
         if self.step == 0 and (initial := self.steps.read("initial-metrics.jsonl")):
             line = json.loads(initial)
-            trainer._evaluated(_logs.evaluation(trainer._kind, line | {"time/evaluate": line["time/evaluate_initial"], "num_tokens": 0}))
+            line |= {"time/evaluate": line["time/evaluate_initial"], "num_tokens": 0}
+            trainer._evaluated(_logs.evaluations(trainer._kind, line, self._sets))
         while self._state.global_step < self._state.max_steps:
             trainer.control.should_epoch_stop = False
             trainer._fire("on_epoch_begin")

@@ -5,6 +5,7 @@ from __future__ import annotations
 import math
 import numbers
 
+from waggle._held_out import set_names
 from waggle.trl import _logs
 from waggle.trl._fields import honored
 from waggle.trl._plan import Plan
@@ -105,8 +106,9 @@ def _best(plan: Plan) -> None:
         if args.load_best_model_at_end and args.save_strategy != "no":
             plan.refuse("load_best_model_at_end", 'set eval_strategy to "steps" or "epoch" too')
     elif args.metric_for_best_model is not None:
+        sets = set_names(plan.given.get("eval_dataset"))
         try:
-            plan.settings["checkpoints.best"] = _logs.metric(plan.kind, args.metric_for_best_model)
+            plan.settings["checkpoints.best"] = _logs.metric(plan.kind, args.metric_for_best_model, sets)
         except ValueError as error:
             plan.refuse("metric_for_best_model", str(error))
         plan.settings["checkpoints.better"] = "higher" if args.greater_is_better else "lower"

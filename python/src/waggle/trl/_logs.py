@@ -72,6 +72,30 @@ def evaluation(kind: str, line: Line, prefix: str = "eval") -> dict[str, float]:
     return {f"{prefix}_{name}": value for name, value in found.items()} | _picked(line, {"epoch": "data/epoch"})
 
 
+def evaluations(kind: str, line: Line, sets: Mapping[str, str], prefix: str = "eval") -> list[dict[str, float]]:
+    """Returns the entry of each dataset in a step's evaluation; none if nothing was evaluated.
+
+    Args:
+        sets: The run's names for the datasets of a dict, by their keys; empty for a single dataset.
+    """
+    if not sets:
+        return [entry] if (entry := evaluation(kind, line, prefix)) else []
+    start = f"eval/{EVALUATOR}/" if kind in ONLINE else "eval/"
+    common = {name: value for name, value in line.items() if not name.startswith("eval/")}
+
+    def of_set(name: str) -> Line:
+        own = f"{start}set/{name}/"
+        return common | {start + metric.removeprefix(own): value for metric, value in line.items() if metric.startswith(own)}
+
+    return [entry for key, name in sets.items() if (entry := named_evaluation(kind, of_set(name), f"{prefix}_{key}"))]
+
+
+def named_evaluation(kind: str, line: Line, prefix: str) -> dict[str, float]:
+    """Returns the entry for one dataset of a dict. TRL names the dataset only in the loss and the time; here all do too."""
+    unnamed = {name: value for name, value in evaluation(kind, line).items() if name not in ("eval_loss", "eval_runtime")}
+    return evaluation(kind, line, prefix) | unnamed
+
+
 def summary(lines: Sequence[Line]) -> dict[str, float]:
     """Returns the entry that ends a training of these steps."""
     seconds = sum(float(line.get("time/step", 0)) for line in lines)
@@ -79,21 +103,29 @@ def summary(lines: Sequence[Line]) -> dict[str, float]:
     return totals | {"train_loss": _loss(lines)} | _picked(lines[-1] if lines else {}, {"epoch": "data/epoch"})
 
 
-def metric(kind: str, name: str) -> str:
+def metric(kind: str, name: str, sets: Mapping[str, str] | None = None) -> str:
     """Returns the value of checkpoints.best for a metric_for_best_model, in which "eval_" is optional.
+
+    Args:
+        sets: As for `evaluations`.
 
     Raises:
         ValueError: If the trainer's evaluation has no such metric.
     """
     bare = name.removeprefix("eval_")
     if kind in ONLINE:
-        reward = bare if re.fullmatch("rewards/.+/mean", bare) else "rewards/NAME/mean"
-        known = {theirs: f"{EVALUATOR}/{ours}" for theirs, ours in (_ONLINE_EVALUATION | _same(reward)).items()}
+        reward = re.search("rewards/.+/mean$", bare)
+        start, known = f"{EVALUATOR}/", _ONLINE_EVALUATION | _same(reward[0] if reward else "rewards/NAME/mean")
     else:
-        known = _OFFLINE[kind]
+        start, known = "", _OFFLINE[kind]
+    if sets:
+        named = {f"{key}_{theirs}": f"set/{one}/{ours}" for key, one in sets.items() for theirs, ours in known.items()}
+        # As in TRL, a metric without a dataset's name is that of the last dataset.
+        last = list(sets)[-1]
+        known = named | {theirs: named[f"{last}_{theirs}"] for theirs in known if theirs != "loss"}
     if bare not in known:
         raise ValueError(f"evaluation has no metric {name}; use one of {', '.join(f'eval_{each}' for each in known)}")
-    return known[bare]
+    return start + known[bare]
 
 
 def _offline(kind: str, line: Line) -> dict[str, float]:

@@ -168,11 +168,12 @@ class Trainer(Outputs):
             ignore_keys: Unused, since no model outputs are gathered.
         """
         dataset = self.eval_dataset if eval_dataset is None else eval_dataset
-        if isinstance(dataset, Mapping):
-            results = [self.evaluate(one, None, f"{metric_key_prefix}_{name}") for name, one in dataset.items()]
-            return {name: value for result in results for name, value in result.items()}
+        if self._running is None and isinstance(dataset, Mapping):
+            return self._evaluated(
+                _logs.named_evaluation(self._kind, self._measure(one), f"{metric_key_prefix}_{key}") for key, one in dataset.items()
+            )
         if self._running is None:
-            return self._evaluated(_logs.evaluation(self._kind, self._measure(dataset), metric_key_prefix))
+            return self._evaluated([_logs.evaluation(self._kind, self._measure(dataset), metric_key_prefix)])
         if dataset is not self.eval_dataset:
             raise Error("Cannot evaluate another dataset during training (pass it as eval_dataset, or evaluate it afterwards)")
         return self._evaluated(self._running.evaluate(metric_key_prefix))
@@ -180,7 +181,9 @@ class Trainer(Outputs):
     def _measure(self, dataset: Any) -> dict[str, float]:
         if dataset is None:
             raise Error("Missing value: eval_dataset (pass it to the trainer or to evaluate)")
-        plan, policy = self._checked_plan(dataset), self._policy
+        # The metric for the best model may name a dataset of the trainer's dict, and nothing is selected here.
+        plan, policy = self._checked_plan(self.eval_dataset if isinstance(self.eval_dataset, Mapping) else dataset), self._policy
+        plan.settings |= {"checkpoints.best": "", "checkpoints.result": "last"}
         source = policy.source if policy.trained and policy.source else policy.current(self._scratch)
         estimator, data = self._estimator(plan, source, dataset, dataset)
         return _evaluation.evaluate(estimator, data.held_out, run=policy.trained.path if policy.trained else None)

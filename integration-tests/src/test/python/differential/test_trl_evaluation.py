@@ -48,3 +48,17 @@ def test_rewards_are_weighted_and_averaged_over_all_prompts(model, tmp_path):
     result = trainer.evaluate([{"prompt": f"Say {n}:", "index": n} for n in range(120)])
 
     assert [result[f"eval_{name}"] for name in ("rewards/number/mean", "rewards/odd/mean", "reward")] == [59.5, 1, 64.5]
+
+
+def test_a_dict_of_datasets_is_logged_by_the_same_names(model, tmp_path):
+    fields = {"eval_strategy": "steps", "eval_steps": 1, "save_steps": 1, "max_steps": 1, "eval_on_start": True}
+    fields |= {"per_device_train_batch_size": script.PROMPTS, "metric_for_best_model": "eval_other set_loss"}
+    sets = {"first": script.table("DPO", [4, 5]), "other set": script.table("DPO", [5, 0, 1])}
+    ours, theirs = (script.trainer(library, "DPO", tmp_path, fields, model=model, eval_dataset=sets) for library in (waggle.trl, trl))
+    ours.train()
+    theirs.train()
+
+    for actual, expected in zip(ours.state.log_history[:-1], theirs.state.log_history[:-1], strict=True):
+        assert_same(actual, expected)
+    assert ours.state.best_metric == pytest.approx(theirs.state.best_metric, rel=1e-3)
+    assert_same(ours.evaluate(), theirs.evaluate())

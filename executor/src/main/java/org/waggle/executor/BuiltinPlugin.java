@@ -195,6 +195,7 @@ public final class BuiltinPlugin implements Plugin {
                 .add(Task.class, "recipe", RecipeTask.class)
                 .add(HeldOut.class, "share", HeldOut.Share.class)
                 .add(HeldOut.class, "files", HeldOut.Files.class)
+                .add(HeldOut.class, "named", HeldOut.Named.class)
                 .add(HeldOut.class, "table", HeldOut.Rows.class)
                 .add(Decontamination.class, "none", Decontamination.None.class)
                 .add(Decontamination.class, "n-grams", Decontamination.NGrams.class)

@@ -92,7 +92,7 @@ class ServedEvaluationIT {
         Waggle.Outcome stopped = runs.train("offloaded", options);
         assertThat(stopped.code()).as(stopped.err()).isEqualTo(4);
         assertThat(stopped.err()).contains("no vLLM server is usable", "checkpoint after step 2");
-        assertThat(versions).startsWith("0", "0", "1", "1", "2", "2", "3");
+        assertThat(versions).startsWith("0", "0", "0", "0", "1", "1", "2", "2", "3");
 
         server.before(request -> {});
         server.restart();
@@ -109,13 +109,13 @@ class ServedEvaluationIT {
     @Test
     void sftAndTheEvaluateCommandUseTheServerToo() {
         RunFiles run = runs.trained("run", evaluated(on(server), OFFLOAD, SFT));
-        assertThat(server.samples()).isEqualTo(3 * HELD_OUT);
+        assertThat(server.samples()).isEqualTo(4 * HELD_OUT);
 
         Waggle.Outcome outcome =
                 Waggle.spark(SharedSpark.MASTER, "evaluate", run.root().toString());
 
         assertThat(outcome.out()).as(outcome.err()).contains("sequence-kl");
-        assertThat(server.samples()).isEqualTo(4 * HELD_OUT);
+        assertThat(server.samples()).isEqualTo(5 * HELD_OUT);
         assertThat(server.adapters()).isEmpty();
     }
 

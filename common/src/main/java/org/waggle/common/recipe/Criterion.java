@@ -30,7 +30,7 @@ public record Criterion(String metric, Better better) {
 
     /** Returns the metric's value, negated if lower is better, so that a higher result is always better. */
     public double score(double value) {
-        boolean isLoss = metric.matches("(train/.*)?loss");
+        boolean isLoss = metric.matches("(train/.*|set/[^/]+/)?loss");
         return better == Better.LOWER || (better == Better.AUTO && isLoss) ? -value : value;
     }
 }

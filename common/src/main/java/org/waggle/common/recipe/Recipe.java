@@ -150,7 +150,7 @@ public record Recipe(
     /** Returns the evaluators' metrics, as EVALUATOR/METRIC. */
     public SortedSet<String> evaluatorMetrics() {
         SortedSet<String> names = new TreeSet<>();
-        evaluators.forEach((name, evaluator) -> evaluator.metrics().forEach(metric -> names.add(name + "/" + metric)));
+        evaluators.forEach((name, evaluator) -> NamedSets.metrics(task, evaluator.metrics()).forEach(metric -> names.add(name + "/" + metric)));
         return names;
     }
 

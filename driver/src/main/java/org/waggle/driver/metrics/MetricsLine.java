@@ -1,5 +1,8 @@
 package org.waggle.driver.metrics;
 
+import java.util.regex.Pattern;
+import java.util.regex.Matcher;
+import org.waggle.common.recipe.NamedSets;
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
@@ -40,6 +43,7 @@ public record MetricsLine(
     public static final String INITIAL_SECONDS = "time/evaluate_initial";
 
     private static final String NODE = "node/";
+    private static final Pattern OF_SET = Pattern.compile("(eval/(?:[^/]+/)?)" + NamedSets.PREFIX + "([^/]+)/(.+)");
     private static final ObjectMapper JSON = new ObjectMapper();
 
     /** Copies the metrics, preserving their order, and the hints. */
@@ -72,6 +76,21 @@ public record MetricsLine(
         number(INITIAL_SECONDS).ifPresent(seconds -> nodes.values().forEach(own -> own.put(INITIAL_SECONDS, seconds)));
         List<MetricsLine> lines = new ArrayList<>(List.of(this));
         nodes.forEach((name, own) -> lines.add(new MetricsLine(step, phase, name, updates, own, List.of())));
+        return lines;
+    }
+
+    /** Returns a line for each named held-out set, with the set removed from the names of its metrics. */
+    public SortedMap<String, MetricsLine> bySet() {
+        SortedMap<String, Map<String, Double>> sets = new TreeMap<>();
+        numbers.forEach((name, value) -> {
+            Matcher parts = OF_SET.matcher(name);
+            if (parts.matches()) {
+                sets.computeIfAbsent(parts.group(2), key -> new LinkedHashMap<>())
+                        .put(parts.group(1) + parts.group(3), value);
+            }
+        });
+        SortedMap<String, MetricsLine> lines = new TreeMap<>();
+        sets.forEach((name, own) -> lines.put(name, new MetricsLine(step, phase, node, updates, own, List.of())));
         return lines;
     }
 

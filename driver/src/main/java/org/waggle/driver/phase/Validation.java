@@ -1,5 +1,9 @@
 package org.waggle.driver.phase;
 
+import org.waggle.executor.task.HeldOutSets;
+import org.waggle.driver.stage.SetMeasurements;
+import java.util.function.LongUnaryOperator;
+import org.waggle.common.recipe.NamedSets;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -97,7 +101,7 @@ public record Validation(RunContext context, TextPhase phase, Task task) {
         if (phase.signals().contains(TrainingSignal.LABELS)) {
             names.add("labels/accuracy");
         }
-        return names;
+        return NamedSets.metrics(phase.hasOwnTask() ? phase.task() : recipe.task(), names);
     }
 
     /** Returns a hint if evaluations use only some of an opened recipe's held-out rows; otherwise an empty text. */
@@ -108,7 +112,7 @@ public record Validation(RunContext context, TextPhase phase, Task task) {
                                 || phase.validationMetrics(recipe).isEmpty())) {
             return "";
         }
-        long rows = recipe.task().size(Split.HELD_OUT);
+        long rows = largestSet(recipe.task());
         long each = recipe.validation().examplesOf(rows);
         return each == rows
                 ? ""
@@ -119,7 +123,7 @@ public record Validation(RunContext context, TextPhase phase, Task task) {
 
     /** Returns the metrics of an evaluation within the phase, [nodes]. */
     public List<SortedMap<String, Measurement>> during(ValidationStage stage) {
-        return run(stage, context.recipe().validation().examplesOf(task.size(Split.HELD_OUT)));
+        return run(stage, context.recipe().validation()::examplesOf);
     }
 
     /**
@@ -129,9 +133,9 @@ public record Validation(RunContext context, TextPhase phase, Task task) {
     public List<SortedMap<String, Measurement>> atEnd(ValidationStage stage) {
         List<SortedMap<String, Measurement>> nodes = during(stage);
         ValidationRecipe settings = context.recipe().validation();
-        long rows = task.size(Split.HELD_OUT);
+        long rows = largestSet(task);
         if (isDataset(task) && settings.finalExamplesOf(rows) > settings.examplesOf(rows)) {
-            List<SortedMap<String, Measurement>> all = run(stage, settings.finalExamplesOf(rows));
+            List<SortedMap<String, Measurement>> all = run(stage, settings::finalExamplesOf);
             for (int node = 0; node < nodes.size(); node++) {
                 SortedMap<String, Measurement> own = nodes.get(node);
                 all.get(node).forEach((name, value) -> own.put(FINAL + name, value));
@@ -140,10 +144,17 @@ public record Validation(RunContext context, TextPhase phase, Task task) {
         return nodes;
     }
 
-    private List<SortedMap<String, Measurement>> run(ValidationStage stage, long examples) {
-        return stage.run(
+    private List<SortedMap<String, Measurement>> run(ValidationStage stage, LongUnaryOperator examples) {
+        return SetMeasurements.of(task, set -> stage.run(
                 context.guarded("objective", phase.objective(), phase),
-                new HeldOutItems(phase, Guarded.of(task, context.engine().componentTimeoutSeconds())),
-                examples);
+                new HeldOutItems(phase, Guarded.of(set, context.engine().componentTimeoutSeconds())),
+                examples.applyAsLong(set.size(Split.HELD_OUT))));
+    }
+
+    private static long largestSet(Task task) {
+        return HeldOutSets.of(task).values().stream()
+                .mapToLong(set -> set.size(Split.HELD_OUT))
+                .max()
+                .orElse(task.size(Split.HELD_OUT));
     }
 }

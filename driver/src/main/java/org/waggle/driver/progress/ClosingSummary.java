@@ -47,7 +47,7 @@ public record ClosingSummary(
                 Try next:
                 %s""".formatted(
                         done(),
-                        withoutUpdates() + scores() + ValidationText.summary(lines),
+                        withoutUpdates() + scores() + ValidationText.summary(lines) + EvaluationText.summary(lines),
                         new NodeTable(lines).text(),
                         checkpoint,
                         run,

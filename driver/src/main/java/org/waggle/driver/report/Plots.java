@@ -1,5 +1,6 @@
 package org.waggle.driver.report;
 
+import org.waggle.common.recipe.NamedSets;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.LinkedHashMap;
@@ -30,7 +31,7 @@ final class Plots {
             "Loss", "loss", Range.VALUES, 1, ordered("loss", "loss", MetricsLine.VALIDATION_LOSS, "validation loss"));
 
     /** Matches validation metrics, which are plotted in the charts of their phase's training metrics. */
-    private static final Pattern VALIDATION = Pattern.compile("eval/([^/]+|(final|rewards|logps|labels)/.*)");
+    private static final Pattern VALIDATION = Pattern.compile("eval/([^/]+|(final|set|rewards|logps|labels)/.*)");
 
     /** Stages that run only at some steps. They are not plotted, so the chart shows the cost common to all steps. */
     private static final List<String> OCCASIONAL_STAGES = List.of("evaluate", "checkpoint");
@@ -77,6 +78,7 @@ final class Plots {
                         graded,
                         Stream.of(
                                 new Plot("Held-out accuracy", "pass@1 (bars: ± 1 s.e.)", Range.SHARE, 1, accuracies())),
+                        Stream.of(new Plot("Validation loss by set", "loss", Range.VALUES, 1, setLosses())),
                         drift(Drift.PERPLEXITY, "Perplexity", "under the initial model"),
                         drift(Drift.KL, "KL from the initial model", "nats per completion"))
                 .flatMap(plots -> plots));
@@ -234,6 +236,15 @@ final class Plots {
     private Map<String, String> refused() {
         Map<String, String> labels = new LinkedHashMap<>();
         run.metrics(REFUSED).forEach(name -> labels.put(name, name.substring(REFUSED.length())));
+        return labels;
+    }
+
+    private Map<String, String> setLosses() {
+        String prefix = "eval/" + NamedSets.PREFIX;
+        Map<String, String> labels = new LinkedHashMap<>();
+        run.metrics(prefix).stream()
+                .filter(name -> name.matches(prefix + "[^/]+/loss"))
+                .forEach(name -> labels.put(name, name.substring(prefix.length(), name.lastIndexOf('/'))));
         return labels;
     }
 

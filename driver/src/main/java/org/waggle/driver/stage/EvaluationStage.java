@@ -1,5 +1,6 @@
 package org.waggle.driver.stage;
 
+import org.waggle.common.spi.Task;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
@@ -88,25 +89,25 @@ public final class EvaluationStage {
                 return;
             }
             context.describe("step %d · evaluate %s".formatted(step, name));
-            List<Measured> problems = measure(step, name, evaluator, policies);
+            List<SortedMap<String, Measurement>> nodes = SetMeasurements.of(context.recipe().task(), task -> {
+                List<Measured> problems = measure(step, name, evaluator, task, policies);
+                return context.each(node -> measurements(
+                        evaluator,
+                        problems.stream().filter(problem -> problem.group().node() == node).toList()));
+            });
             for (int node = 0; node < all.size(); node++) {
-                int own = node;
-                measurements(
-                                evaluator,
-                                problems.stream()
-                                        .filter(problem -> problem.group().node() == own)
-                                        .toList())
-                        .forEach((metric, measurement) -> all.get(own).put(name + "/" + metric, measurement));
+                SortedMap<String, Measurement> own = all.get(node);
+                nodes.get(node).forEach((metric, measurement) -> own.put(name + "/" + metric, measurement));
             }
         });
         return all;
     }
 
-    private List<Measured> measure(int step, String name, Evaluator evaluator, Policies policies) {
+    private List<Measured> measure(int step, String name, Evaluator evaluator, Task task, Policies policies) {
         Seed seed = context.seed().at("evaluation").at(name);
         int timeout = context.engine().componentTimeoutSeconds();
         SortedMap<String, Reward> rewards = context.code().evaluation(context.recipe(), step);
-        Set<String> columns = context.recipe().task().optionalColumns();
+        Set<String> columns = task.optionalColumns();
         ChannelWorker channels = new ChannelWorker(
                 rewards,
                 timeout,
@@ -114,7 +115,7 @@ public final class EvaluationStage {
                 StepContext.single(seed).with(columns));
         Sampler sampler = evaluator.search().orElseGet(() -> new PlainSampler(evaluator.sampling()));
         RolloutWorker roller = new RolloutWorker(
-                context.task().with(new EvaluatorTask(context.recipe().task(), evaluator)),
+                context.task().with(new EvaluatorTask(task, evaluator)),
                 Split.HELD_OUT,
                 context.sampler(
                         new Guarded<>("sampler of evaluator " + name, sampler, timeout),
@@ -127,7 +128,7 @@ public final class EvaluationStage {
                 new EvaluationWorker(new Guarded<>("evaluator " + name, evaluator, timeout), channels);
         return sampling.run(
                 roller,
-                requests(step, evaluator),
+                requests(step, evaluator, task),
                 policies,
                 evaluator.usesInitialModel() ? initialScores : RolloutStage.NO_NOTES,
                 rollouts -> fold(rollouts, worker));
@@ -169,8 +170,8 @@ public final class EvaluationStage {
         return fewer.isEmpty() ? "" : fewer + " (the held-out split has no more; task.held-out sets its size)";
     }
 
-    private List<RolloutRequest> requests(int step, Evaluator evaluator) {
-        int problems = context.recipe().problems(evaluator);
+    private List<RolloutRequest> requests(int step, Evaluator evaluator, Task task) {
+        long problems = Math.min(evaluator.problems(), task.size(Split.HELD_OUT));
         List<RolloutRequest> requests = new ArrayList<>();
         for (int node = 0; node < context.specs().size(); node++) {
             for (int i = 0; i < problems; i++) {

@@ -28,6 +28,8 @@ import org.waggle.executor.policy.ModelSpec;
  * holds one at a time. The batches do not depend on the number of lanes.
  */
 public final class ValidationStage {
+    static final String SKIPPED = "skipped";
+
     private static final String LOSS = "loss";
 
     private final RunContext context;
@@ -88,7 +90,7 @@ public final class ValidationStage {
             parts.subList(node * lanes.perNode(), (node + 1) * lanes.perNode()).forEach(all::add);
             SortedMap<String, Measurement> measured = all.measurements();
             if (all.weight(LOSS) < examples) {
-                measured.put("skipped", new Measurement(examples - all.weight(LOSS), 0));
+                measured.put(SKIPPED, new Measurement(examples - all.weight(LOSS), 0));
             }
             return measured;
         });

@@ -1,5 +1,6 @@
 package org.waggle.driver.table;
 
+import java.util.List;
 import java.util.Iterator;
 import java.util.Map;
 import java.util.Optional;
@@ -49,7 +50,7 @@ public final class FileRows {
         this.inference = new FileSchemaInference(storage, path);
         this.format = inference.format();
         this.files = new DataOrigin.Files(new DataFiles(storage, format).of(path));
-        FileSummary.lines(storage, task(Map.of(RowTask.PROMPT, RowTask.PROMPT)), files, Optional.empty()).stream()
+        FileSummary.lines(storage, task(Map.of(RowTask.PROMPT, RowTask.PROMPT)), files, List.of()).stream()
                 .filter(line -> line.startsWith("skipped files"))
                 .forEach(line -> InferenceHints.print(
                         ModelWarning.SKIPPED_INFERENCE_FILES.of(line + "; pass the path of a file to read it")));

@@ -33,6 +33,19 @@ class ScoreChangeTest {
     }
 
     @Test
+    void anEvaluationBeforeTrainingIsTheStart() {
+        MetricsLine initial = new MetricsLine(
+                0, "sft", "a", 0, Map.of("eval/held-out/pass@1", 0.1, MetricsLine.INITIAL_SECONDS, 1.0), List.of());
+        List<MetricsLine> lines = List.of(initial, evaluated(2, "sft", "a", 0.4), evaluated(4, "grpo", "a", 0.9));
+
+        ScoreChange outcome = ScoreChange.of(lines).orElseThrow();
+
+        assertThat(outcome.before().text()).isEqualTo("0.10 at step 0 (before training)");
+        assertThat(outcome.between().map(ScoreChange.Point::step)).contains(2);
+        assertThat(ScoreChange.of(lines.subList(0, 2)).orElseThrow().between()).isEmpty();
+    }
+
+    @Test
     void onlyTheFirstNodeCounts() {
         List<MetricsLine> lines = List.of(
                 evaluated(1, "grpo", "a", 0.3), evaluated(1, "grpo", "b", 0.5),

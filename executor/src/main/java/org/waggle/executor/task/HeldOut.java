@@ -1,5 +1,13 @@
 package org.waggle.executor.task;
 
+import java.util.stream.Stream;
+import java.util.TreeSet;
+import java.util.TreeMap;
+import java.util.SortedSet;
+import java.util.Map;
+import java.util.List;
+import java.util.Collections;
+import org.waggle.common.recipe.NamedSets;
 import org.waggle.common.data.Default;
 import org.waggle.common.data.Doc;
 import org.waggle.common.data.Shorthand;
@@ -9,6 +17,18 @@ import org.waggle.common.spi.Resource;
 
 /** Defines a dataset's held-out split, which is evaluated but never trained on. */
 public sealed interface HeldOut extends Component {
+    /** Returns the sets that this split consists of. */
+    default List<HeldOut> parts() {
+        return List.of(this);
+    }
+
+    /** Returns the paths of the sets that are files. */
+    default List<String> paths() {
+        return parts().stream()
+                .flatMap(set -> set instanceof Files files ? Stream.of(files.path()) : Stream.empty())
+                .toList();
+    }
+
     /** A fraction of the problems, chosen by prompt hash. */
     @Doc("Holds out a fraction of the examples by prompt hash, so adding data never moves an example between"
             + " splits.")
@@ -55,6 +75,33 @@ public sealed interface HeldOut extends Component {
         /** Returns the SQL query that selects the rows. */
         public String query() {
             return Table.query(name, sql);
+        }
+    }
+
+    /** Several held-out sets, which are measured separately. */
+    @Doc("Holds out several sets with the same format and columns. Each gets metrics of its own, with set/NAME/ before"
+            + " the metric's name; the plain metric is their mean. Overlapping training examples are dropped.")
+    record Named(@Doc("The sets by name, each of type files or table.") Map<String, HeldOut> sets)
+            implements HeldOut, NamedSets {
+        /** Checks that each set has data of its own, and a name that suits metrics and folders. */
+        public Named {
+            Check.that(!sets.isEmpty(), "sets", "{}", "must name at least one set");
+            sets.forEach((name, set) -> {
+                Check.that(
+                        name.matches("[A-Za-z0-9][A-Za-z0-9_-]*"), "sets", name, "must be letters, digits, '_' or '-'");
+                Check.that(set instanceof Files || set instanceof Rows, "sets", name, "must be files or a table");
+            });
+            sets = Collections.unmodifiableMap(new TreeMap<>(sets));
+        }
+
+        @Override
+        public SortedSet<String> names() {
+            return new TreeSet<>(sets.keySet());
+        }
+
+        @Override
+        public List<HeldOut> parts() {
+            return List.copyOf(sets.values());
         }
     }
 }

@@ -43,7 +43,7 @@ public record Table(
     public Table {
         query(name, sql);
         Check.that(
-                !(heldOut instanceof HeldOut.Files),
+                heldOut.paths().isEmpty(),
                 "held-out",
                 "files",
                 "must be a fraction, or {type: table, name: …} or {type: table, sql: …}");

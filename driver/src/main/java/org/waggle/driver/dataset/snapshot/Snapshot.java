@@ -123,14 +123,15 @@ public record Snapshot(
             new DataFiles(storage, files.format()).requireTrainingFiles(files.path());
             rules().ifPresent(rules -> rules.requireCompletions(storage, files));
         }
-        Optional<DataOrigin> heldOut = origins().heldOut(settings);
+        List<DataOrigin> heldOut = origins().heldOut(settings);
         List<DataOrigin> all =
                 Stream.concat(Stream.of(trained), heldOut.stream()).toList();
         storage.makeFolder(folder);
         List<String> fileSummary =
                 settings instanceof Dataset files ? content().files(storage, files, trained, heldOut) : List.of();
+        List<Row> summaries = writeBuckets(trained, heldOut, before, buckets(all), folder);
         SnapshotManifest manifest =
-                manifest(writeBuckets(trained, heldOut, before, buckets(all), folder), all, fileSummary);
+                manifest(summaries, new SetSnapshots(this, folder).replacingHeldOut(parts(summaries)), all, fileSummary);
         new CountedParquet(storage, folder)
                 .requireWritten(
                         manifest.parts().stream()
@@ -142,11 +143,11 @@ public record Snapshot(
     }
 
     private List<Row> writeBuckets(
-            DataOrigin trained, Optional<DataOrigin> heldOut, List<String> before, int buckets, Path folder) {
+            DataOrigin trained, List<DataOrigin> heldOut, List<String> before, int buckets, Path folder) {
         try {
             org.apache.spark.sql.Dataset<Row> rows = validatedRows(trained, false, buckets);
-            if (heldOut.isPresent()) {
-                rows = rows.union(validatedRows(heldOut.get(), true, buckets));
+            for (DataOrigin set : heldOut) {
+                rows = rows.union(validatedRows(set, true, buckets));
             }
             rows = before.isEmpty() ? rows : rows.union(PreviousHeldOut.rows(session(), before, buckets));
             return settings.decontaminate() instanceof Decontamination.NGrams grams
@@ -174,7 +175,7 @@ public record Snapshot(
         return new Storage(HadoopSettings.of(spark));
     }
 
-    private DataOrigins origins() {
+    DataOrigins origins() {
         return new DataOrigins(session(), storage());
     }
 
@@ -202,7 +203,7 @@ public record Snapshot(
         return rules().map(DataRules::content).orElseGet(() -> RowContent.of(settings));
     }
 
-    private List<Row> written(org.apache.spark.sql.Dataset<Row> rows, int buckets, Path folder) {
+    List<Row> written(org.apache.spark.sql.Dataset<Row> rows, int buckets, Path folder) {
         spark.sc().setJobDescription("data");
         return rows.repartition(buckets, lit(PartitionKeys.of(buckets)).apply(col(ValidatedRows.BUCKET)))
                 .sortWithinPartitions(
@@ -226,9 +227,8 @@ public record Snapshot(
                 hadoop(), folder.toString(), settings.preprocessing() instanceof Preprocessing.Standard, packers);
     }
 
-    private SnapshotManifest manifest(List<Row> summaries, List<DataOrigin> sources, List<String> fileSummary) {
+    private SnapshotManifest manifest(List<Row> summaries, List<Part> parts, List<DataOrigin> sources, List<String> fileSummary) {
         SortedMap<RowStatus, Long> counts = new TreeMap<>();
-        List<Part> parts = new ArrayList<>();
         SortedMap<String, Long> absent = new TreeMap<>();
         for (Row row : summaries) {
             if (!row.getAs(BucketFiles.COLUMN).equals("")) {
@@ -236,14 +236,8 @@ public record Snapshot(
                 continue;
             }
             RowStatus status = RowStatus.valueOf(row.getAs(BucketFiles.STATUS));
-            long examples = row.getAs(BucketFiles.EXAMPLES);
             counts.merge(status, row.getAs(BucketFiles.ROWS), Long::sum);
-            if (examples > 0) {
-                Split split = status == RowStatus.HELD_OUT ? Split.HELD_OUT : Split.TRAIN;
-                parts.add(new Part(row.getAs(BucketFiles.FILE), split, examples, row.getAs(BucketFiles.BYTES)));
-            }
         }
-        parts.sort(Comparator.comparing(Part::file));
         ColumnSummary columns = new ColumnSummary(settings, required, observed.merged());
         return new SnapshotManifest(
                 SnapshotManifest.VERSION,
@@ -270,6 +264,19 @@ public record Snapshot(
                 .toList();
     }
 
+    /** Returns the files that the buckets' summaries list, in order. */
+    static List<Part> parts(List<Row> summaries) {
+        return summaries.stream()
+                .filter(row -> row.<Long>getAs(BucketFiles.EXAMPLES) > 0)
+                .map(row -> new Part(
+                        row.getAs(BucketFiles.FILE),
+                        row.getAs(BucketFiles.STATUS).equals(RowStatus.HELD_OUT.name()) ? Split.HELD_OUT : Split.TRAIN,
+                        row.getAs(BucketFiles.EXAMPLES),
+                        row.getAs(BucketFiles.BYTES)))
+                .sorted(Comparator.comparing(Part::file))
+                .toList();
+    }
+
     private List<String> lengths(List<Row> summaries) {
         return model == null ? List.of() : new LengthSummary(settings, required, model, summaries).lines();
     }
@@ -288,7 +295,7 @@ public record Snapshot(
                 .toList();
     }
 
-    private static int buckets(List<DataOrigin> origins) {
+    static int buckets(List<DataOrigin> origins) {
         long bytes = origins.stream().mapToLong(DataOrigin::bytes).sum();
         return (int) (bytes / BUCKET_BYTES) + 1;
     }

@@ -1,5 +1,9 @@
 package org.waggle.driver.dataset.snapshot;
 
+import org.waggle.executor.task.HeldOutSets;
+import org.waggle.executor.task.HeldOut;
+import java.util.TreeMap;
+import java.util.SortedMap;
 import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
@@ -37,7 +41,7 @@ public record SnapshotTask(
         Set<String> absent,
         SourceColumns sourceColumns,
         UUID id)
-        implements Task {
+        implements Task, HeldOutSets {
     /** Copies the set. */
     public SnapshotTask {
         absent = Set.copyOf(absent);
@@ -60,6 +64,22 @@ public record SnapshotTask(
                 .filter(part -> !part.file().startsWith(BucketFiles.prefix(RowStatus.NEGATIVE)))
                 .toList();
         return new SnapshotTask(settings, hadoop, folder, rest, absent, sourceColumns, id);
+    }
+
+    @Override
+    public SortedMap<String, Task> heldOutSets() {
+        SortedMap<String, Task> sets = new TreeMap<>();
+        if (settings.heldOut() instanceof HeldOut.Named named) {
+            named.names().forEach(name -> sets.put(name, holdingOut(name)));
+        }
+        return sets;
+    }
+
+    private SnapshotTask holdingOut(String set) {
+        List<Part> own = parts.stream()
+                .filter(part -> part.split() == Split.TRAIN || part.file().startsWith(SetSnapshots.prefix(set)))
+                .toList();
+        return new SnapshotTask(settings, hadoop, folder, own, absent, sourceColumns, id);
     }
 
     @Override

@@ -1,5 +1,6 @@
 package org.waggle.driver.dataset.source;
 
+import java.util.List;
 import java.util.Optional;
 import org.apache.spark.sql.SparkSession;
 import org.waggle.common.failure.RunException;
@@ -29,13 +30,20 @@ public record DataOrigins(SparkSession spark, Storage storage) {
                         + " {type: table, sql: \"SELECT … FROM parquet.`runs/a/rollouts`\"})");
     }
 
-    /** Returns the separate held-out data, or empty if the held-out set is a fraction of all rows. */
-    public Optional<DataOrigin> heldOut(RowTask task) {
-        if (task.heldOut() instanceof HeldOut.Files other && task instanceof Dataset files) {
+    /** Returns the separate data of each held-out set; none if the held-out set is a fraction of all rows. */
+    public List<DataOrigin> heldOut(RowTask task) {
+        return task.heldOut().parts().stream()
+                .flatMap(set -> heldOut(task, set).stream())
+                .toList();
+    }
+
+    /** Returns the data of one of a task's held-out sets, or empty if that is a fraction of all rows. */
+    public Optional<DataOrigin> heldOut(RowTask task, HeldOut set) {
+        if (set instanceof HeldOut.Files other && task instanceof Dataset files) {
             return Optional.of(
                     new DataOrigin.Files(new DataFiles(storage, files.format()).heldOut(other.path(), files.path())));
         }
-        return task.heldOut() instanceof HeldOut.Rows other
+        return set instanceof HeldOut.Rows other
                 ? Optional.of(query(Table.shown(other.name()), other.query()))
                 : Optional.empty();
     }

@@ -23,7 +23,7 @@ public final class FileSummary {
 
     /** Returns one line for each group of files with the same use and split. */
     public static List<String> lines(
-            Storage storage, Dataset settings, DataOrigin train, Optional<DataOrigin> heldOut) {
+            Storage storage, Dataset settings, DataOrigin train, List<DataOrigin> heldOut) {
         return lines(storage, settings, train, heldOut, false);
     }
 
@@ -33,14 +33,12 @@ public final class FileSummary {
      * @param hasImagePaths whether rows may name image files
      */
     public static List<String> lines(
-            Storage storage, Dataset settings, DataOrigin train, Optional<DataOrigin> heldOut, boolean hasImagePaths) {
+            Storage storage, Dataset settings, DataOrigin train, List<DataOrigin> heldOut, boolean hasImagePaths) {
         DataFiles finder = new DataFiles(storage, settings.format());
         Map<String, DataFile> files = new LinkedHashMap<>();
         finder.list(settings.path()).forEach(file -> files.put(uri(file), file));
-        if (settings.heldOut() instanceof HeldOut.Files other) {
-            finder.list(other.path()).forEach(file -> files.putIfAbsent(uri(file), file));
-        }
-        List<DataFile> evaluated = heldOut.map(origin -> remove(files, origin)).orElse(List.of());
+        settings.heldOut().paths().forEach(path -> finder.list(path).forEach(file -> files.putIfAbsent(uri(file), file)));
+        List<DataFile> evaluated = heldOut.stream().flatMap(origin -> remove(files, origin).stream()).toList();
         List<DataFile> trained = remove(files, train);
         List<String> lines = new ArrayList<>(grouped(
                 "train files", trained.stream().map(FileSummary::withWarning).toList()));

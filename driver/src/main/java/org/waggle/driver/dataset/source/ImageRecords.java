@@ -49,9 +49,7 @@ record ImageRecords(String promptColumn) implements FlatMapFunction<List<ImageRo
 
     private static List<ImageRow> listed(Storage storage, Dataset settings, List<FileStatus> files) {
         Set<String> paths = new LinkedHashSet<>(List.of(settings.path()));
-        if (settings.heldOut() instanceof HeldOut.Files other) {
-            paths.add(other.path());
-        }
+        paths.addAll(settings.heldOut().paths());
         Set<Path> wanted = files.stream().map(FileStatus::getPath).collect(Collectors.toSet());
         // The first folder that has all the files: a held-out folder may lie within the training folder.
         return paths.stream()

@@ -26,7 +26,7 @@ public enum RowContent {
         }
 
         @Override
-        public List<String> files(Storage storage, Dataset settings, DataOrigin train, Optional<DataOrigin> heldOut) {
+        public List<String> files(Storage storage, Dataset settings, DataOrigin train, List<DataOrigin> heldOut) {
             return FileSummary.lines(storage, settings, train, heldOut);
         }
 
@@ -52,7 +52,7 @@ public enum RowContent {
         }
 
         @Override
-        public List<String> files(Storage storage, Dataset settings, DataOrigin train, Optional<DataOrigin> heldOut) {
+        public List<String> files(Storage storage, Dataset settings, DataOrigin train, List<DataOrigin> heldOut) {
             return FileSummary.lines(storage, settings, train, heldOut, true);
         }
 
@@ -85,7 +85,7 @@ public enum RowContent {
 
     /** Lists the files that are trained on, held out and skipped. */
     public abstract List<String> files(
-            Storage storage, Dataset settings, DataOrigin train, Optional<DataOrigin> heldOut);
+            Storage storage, Dataset settings, DataOrigin train, List<DataOrigin> heldOut);
 
     /** Names the dataset's format for the user. */
     public abstract String format(RowTask settings, Schema schema);
