@@ -48,7 +48,10 @@ def test_the_rewards_of_a_dict_are_logged_with_and_without_the_name_of_their_dat
     sets = {"a b": "a_b", "c": "c"}
     line = {"eval/held-out/mean-score": 2, "eval/held-out/set/a_b/mean-score": 1, "eval/held-out/set/c/mean-score": 3}
 
-    assert _logs.evaluations("grpo", line, sets) == [{"eval_a b_reward": 1, "eval_reward": 1}, {"eval_c_reward": 3, "eval_reward": 3}]
+    assert _logs.evaluations("grpo", line, sets) == [
+        {"eval_a b_reward": 1, "eval_reward": 1},
+        {"eval_c_reward": 3, "eval_reward": 3},
+    ]
     assert _logs.metric("grpo", "eval_a b_reward", sets) == "held-out/set/a_b/mean-score"
     assert _logs.metric("grpo", "reward", sets) == "held-out/set/c/mean-score"
     with pytest.raises(ValueError, match="no metric loss; use one of eval_a b_loss, "):

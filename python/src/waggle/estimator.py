@@ -21,8 +21,8 @@ from pyspark.sql import DataFrame, SparkSession
 
 from waggle import _environments, _functions, _peft, _rewards, _trl
 from waggle._environments import Environment, with_prompts
-from waggle._images import image_column
 from waggle._held_out import each, held_out_keys
+from waggle._images import image_column
 from waggle._jvm import JavaObject, java, translated
 from waggle._overrides import override, overrides
 from waggle._params import ArgumentError, AssignableParams, PathLike, absolute, alias, located, param, plain

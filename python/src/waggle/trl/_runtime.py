@@ -12,7 +12,7 @@ FIELDS = (
     honored("activation_checkpointing gradient_checkpointing", "`engine.gradient-checkpointing`"),
     honored("output_dir", "holds the run folder, `checkpoint-N` and the saved model"),
     honored("resume_from_checkpoint", "the default of the argument of `train`"),
-    honored("eval_on_start", "`validation.before-training`"),
+    honored("eval_on_start", "evaluates before the first step"),
     honored("push_to_hub hub_model_id hub_token hub_private_repo hub_revision", "uploads the model and its card"),
     honored("hub_strategy", "`end` or `every_save`"),
     honored("recipe_settings", "recipe values by path, which take precedence"),

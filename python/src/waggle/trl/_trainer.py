@@ -170,7 +170,8 @@ class Trainer(Outputs):
         dataset = self.eval_dataset if eval_dataset is None else eval_dataset
         if self._running is None and isinstance(dataset, Mapping):
             return self._evaluated(
-                _logs.named_evaluation(self._kind, self._measure(one), f"{metric_key_prefix}_{key}") for key, one in dataset.items()
+                _logs.named_evaluation(self._kind, self._measure(one), f"{metric_key_prefix}_{key}")
+                for key, one in dataset.items()
             )
         if self._running is None:
             return self._evaluated([_logs.evaluation(self._kind, self._measure(dataset), metric_key_prefix)])

@@ -54,7 +54,9 @@ def test_a_dict_of_datasets_is_logged_by_the_same_names(model, tmp_path):
     fields = {"eval_strategy": "steps", "eval_steps": 1, "save_steps": 1, "max_steps": 1, "eval_on_start": True}
     fields |= {"per_device_train_batch_size": script.PROMPTS, "metric_for_best_model": "eval_other set_loss"}
     sets = {"first": script.table("DPO", [4, 5]), "other set": script.table("DPO", [5, 0, 1])}
-    ours, theirs = (script.trainer(library, "DPO", tmp_path, fields, model=model, eval_dataset=sets) for library in (waggle.trl, trl))
+    ours, theirs = (
+        script.trainer(library, "DPO", tmp_path, fields, model=model, eval_dataset=sets) for library in (waggle.trl, trl)
+    )
     ours.train()
     theirs.train()
 

@@ -2,6 +2,7 @@ package org.waggle.integration;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.within;
+
 import com.fasterxml.jackson.databind.ObjectMapper;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -80,18 +81,27 @@ class EvaluationIT {
                 "checkpoints.best=set/b/loss");
         String run = run("run").root().toString();
         MetricsLine last = run("run").metrics().get(1);
-        String alone = succeed("evaluate", run, "--json", "--set", "task.held-out={type: files, path: %s}".formatted(other));
+        String alone = succeed(
+                "evaluate",
+                run,
+                "--json",
+                "--set=checkpoints.best=loss",
+                "--set",
+                "task.held-out={type: files, path: %s}".formatted(other));
 
         assertThat(mean(alone, "loss")).isCloseTo(number(last, "eval/set/b/loss"), within(1e-9));
         assertThat(mean(alone, "held-out/mean-score")).isEqualTo(number(last, "eval/held-out/set/b/mean-score"));
         assertThat(number(last, "eval/set/a/loss")).isNotEqualTo(number(last, "eval/set/b/loss"));
         for (String metric : List.of("eval/loss", SCORE)) {
-            double sum = last.bySet().values().stream().mapToDouble(set -> number(set, metric)).sum();
+            double sum = last.bySet().values().stream()
+                    .mapToDouble(set -> number(set, metric))
+                    .sum();
             assertThat(number(last, metric)).isEqualTo(sum / 2);
         }
         // Rows 6 to 11 are in a held-out set.
         assertThat(shown)
-                .contains("data: 6 train", "before training on a: ", "evaluation at step 2 on b: ", "  set         b: ");
+                .contains(
+                        "data: 6 train", "before training on a: ", "evaluation at step 2 on b: ", "  set         b: ");
         assertThat(run("run").root().resolve("report.html")).content().contains("Validation loss by set");
 
         Files.delete(other);
@@ -109,7 +119,8 @@ class EvaluationIT {
                 "train",
                 recipe,
                 "--run=" + run("run").root(),
-                "--set=task.held-out={type: named, sets: {a: %s, b: %s}}".formatted(folder.resolve("a.jsonl"), tooLong));
+                "--set=task.held-out={type: named, sets: {a: %s, b: %s}}"
+                        .formatted(folder.resolve("a.jsonl"), tooLong));
 
         assertThat(outcome.err()).contains("Cannot evaluate on the held-out set b: it has no usable rows");
         assertThat(outcome.code()).isEqualTo(2);
@@ -145,7 +156,11 @@ class EvaluationIT {
     }
 
     private static double mean(String json, String metric) throws IOException {
-        return new ObjectMapper().readTree(json).required(metric).required("mean").asDouble();
+        return new ObjectMapper()
+                .readTree(json)
+                .required(metric)
+                .required("mean")
+                .asDouble();
     }
 
     private static double number(MetricsLine line, String name) {

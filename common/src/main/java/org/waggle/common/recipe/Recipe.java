@@ -75,7 +75,7 @@ public record Recipe(
         @Auto(Choice.EVALUATORS) @Doc("Evaluations on the held-out set by name, logged as eval/NAME/METRIC.")
         Map<String, Evaluator> evaluators,
 
-        @Later("{loss: never}") 
+        @Later("{loss: never}")
         @Default("{loss: datasets, before-training: auto, inherit-limits: true}")
         @Doc("How the run evaluates, and the loss on the held-out set.")
         ValidationRecipe validation,
@@ -150,7 +150,8 @@ public record Recipe(
     /** Returns the evaluators' metrics, as EVALUATOR/METRIC. */
     public SortedSet<String> evaluatorMetrics() {
         SortedSet<String> names = new TreeSet<>();
-        evaluators.forEach((name, evaluator) -> NamedSets.metrics(task, evaluator.metrics()).forEach(metric -> names.add(name + "/" + metric)));
+        evaluators.forEach((name, evaluator) ->
+                NamedSets.metrics(task, evaluator.metrics()).forEach(metric -> names.add(name + "/" + metric)));
         return names;
     }
 

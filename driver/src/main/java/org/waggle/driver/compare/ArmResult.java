@@ -37,8 +37,8 @@ public record ArmResult(String arm, long seed, List<Point> curve, double minutes
     }
 
     /**
-     * Returns a run's learning curve. It starts at the last evaluation of the first phase, where arms
-     * usually part. With only one phase, it starts at the first evaluation, which in a new run precedes all updates.
+     * Returns a run's learning curve. It starts at the last evaluation of the first phase, where arms usually part.
+     * With only one phase, it starts at the first evaluation, which in a new run precedes all updates.
      *
      * @param lines the run's metrics, in step order
      * @param samples returns the number of completions that a step generated

@@ -1,8 +1,5 @@
 package org.waggle.driver.metrics;
 
-import java.util.regex.Pattern;
-import java.util.regex.Matcher;
-import org.waggle.common.recipe.NamedSets;
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
@@ -17,8 +14,11 @@ import java.util.Optional;
 import java.util.OptionalDouble;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import java.util.stream.StreamSupport;
 import org.waggle.common.failure.RunException;
+import org.waggle.common.recipe.NamedSets;
 
 /**
  * One step's metrics, stored as one line of {@code metrics.jsonl}. It covers one node or all nodes together; in the

@@ -4,8 +4,7 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * The held-out score ({@link MetricsLine#heldOutScore}) before and after training, or up to the latest
- * evaluation.
+ * The held-out score ({@link MetricsLine#heldOutScore}) before and after training, or up to the latest evaluation.
  *
  * @param before the evaluation before the first update. A run without one has the last evaluation of its first phase
  *     or, with a single phase, its first evaluation
@@ -36,7 +35,10 @@ public record ScoreChange(Point before, Optional<Point> between, Point after) {
     public static Optional<ScoreChange> of(List<MetricsLine> lines) {
         List<Point> points = lines.stream()
                 .filter(line -> line.node().equals(lines.get(0).node()))
-                .flatMap(line -> line.heldOutScore().map(found -> new Point(line.step(), line.isInitial() ? UNTRAINED : line.phase(), found)).stream())
+                .flatMap(line -> line
+                        .heldOutScore()
+                        .map(found -> new Point(line.step(), line.isInitial() ? UNTRAINED : line.phase(), found))
+                        .stream())
                 .toList();
         if (points.size() < 2) {
             return Optional.empty();
@@ -48,7 +50,8 @@ public record ScoreChange(Point before, Optional<Point> between, Point after) {
                 .reduce((earlier, later) -> later)
                 .filter(point -> point.step() < last.step());
         Point first = points.get(0);
-        boolean hasInitial = lines.stream().anyMatch(line -> line.isInitial() && line.heldOutScore().isPresent());
+        boolean hasInitial = lines.stream()
+                .anyMatch(line -> line.isInitial() && line.heldOutScore().isPresent());
         return Optional.of(
                 hasInitial
                         ? new ScoreChange(first, between, last)

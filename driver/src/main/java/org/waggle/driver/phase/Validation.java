@@ -1,17 +1,15 @@
 package org.waggle.driver.phase;
 
-import org.waggle.executor.task.HeldOutSets;
-import org.waggle.driver.stage.SetMeasurements;
-import java.util.function.LongUnaryOperator;
-import org.waggle.common.recipe.NamedSets;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeSet;
+import java.util.function.LongUnaryOperator;
 import java.util.function.Supplier;
 import org.apache.hadoop.fs.Path;
 import org.waggle.common.data.Split;
+import org.waggle.common.recipe.NamedSets;
 import org.waggle.common.recipe.PhaseRecipe;
 import org.waggle.common.recipe.Recipe;
 import org.waggle.common.recipe.TrainingSignal;
@@ -23,9 +21,11 @@ import org.waggle.driver.dataset.snapshot.SnapshotTask;
 import org.waggle.driver.dataset.validation.RequiredColumns;
 import org.waggle.driver.stage.Measurement;
 import org.waggle.driver.stage.RunContext;
+import org.waggle.driver.stage.SetMeasurements;
 import org.waggle.driver.stage.ValidationStage;
 import org.waggle.executor.guard.Guarded;
 import org.waggle.executor.task.DerivedTask;
+import org.waggle.executor.task.HeldOutSets;
 import org.waggle.executor.task.RowTask;
 
 /**
@@ -145,10 +145,12 @@ public record Validation(RunContext context, TextPhase phase, Task task) {
     }
 
     private List<SortedMap<String, Measurement>> run(ValidationStage stage, LongUnaryOperator examples) {
-        return SetMeasurements.of(task, set -> stage.run(
-                context.guarded("objective", phase.objective(), phase),
-                new HeldOutItems(phase, Guarded.of(set, context.engine().componentTimeoutSeconds())),
-                examples.applyAsLong(set.size(Split.HELD_OUT))));
+        return SetMeasurements.of(
+                task,
+                set -> stage.run(
+                        context.guarded("objective", phase.objective(), phase),
+                        new HeldOutItems(phase, Guarded.of(set, context.engine().componentTimeoutSeconds())),
+                        examples.applyAsLong(set.size(Split.HELD_OUT))));
     }
 
     private static long largestSet(Task task) {

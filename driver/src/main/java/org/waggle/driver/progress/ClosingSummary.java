@@ -99,7 +99,9 @@ public record ClosingSummary(
                 %s  to          %s
                 """.formatted(
                                 score(found.before()),
-                                found.between().map(point -> "  via         %s\n".formatted(score(point))).orElse(""),
+                                found.between()
+                                        .map(point -> "  via         %s\n".formatted(score(point)))
+                                        .orElse(""),
                                 score(found.after())))
                 .orElse("");
     }

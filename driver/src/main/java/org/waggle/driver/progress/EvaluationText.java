@@ -1,8 +1,8 @@
 package org.waggle.driver.progress;
 
-import java.util.TreeMap;
-import java.util.Map;
 import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.waggle.driver.metrics.MetricsLine;
@@ -41,7 +41,9 @@ final class EvaluationText {
                         .formatted(
                                 set.getKey(),
                                 set.getValue(),
-                                initial.containsKey(set.getKey()) ? "; before training: " + initial.get(set.getKey()) : ""))
+                                initial.containsKey(set.getKey())
+                                        ? "; before training: " + initial.get(set.getKey())
+                                        : ""))
                 .collect(Collectors.joining());
     }
 }

@@ -85,7 +85,8 @@ public abstract sealed class ProgressDisplay implements AutoCloseable permits Ba
         if (scores.size() > 1) {
             printLine("evaluation at step %d: %s".formatted(line.step(), String.join(", ", scores)));
         }
-        EvaluationText.ofSets(line).forEach(set -> printLine("evaluation at step %d on %s".formatted(line.step(), set)));
+        EvaluationText.ofSets(line)
+                .forEach(set -> printLine("evaluation at step %d on %s".formatted(line.step(), set)));
         left.filter(time -> !isLongTold && time.compareTo(LONG) > 0).ifPresent(time -> {
             isLongTold = true;
             printLine(isLong(line, time));

@@ -21,7 +21,9 @@ record ChartSections(RunMetrics run) {
         List<RunMetrics> phases = run.byPhase();
         StringBuilder html = new StringBuilder();
         for (int index = phases.size() - 1; index >= 0; index--) {
-            List<MetricsLine> lines = phases.get(index).lines().stream().filter(line -> !line.isInitial()).toList();
+            List<MetricsLine> lines = phases.get(index).lines().stream()
+                    .filter(line -> !line.isInitial())
+                    .toList();
             Plots plots = new Plots(phases.get(index));
             html.append(section(
                     "Phase %s: steps %d to %d"

@@ -1,6 +1,5 @@
 package org.waggle.driver.report;
 
-import org.waggle.common.recipe.NamedSets;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.LinkedHashMap;
@@ -11,6 +10,7 @@ import java.util.Optional;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import org.waggle.common.recipe.NamedSets;
 import org.waggle.driver.chart.Chart;
 import org.waggle.driver.chart.Chart.Range;
 import org.waggle.driver.chart.ChartPainter;

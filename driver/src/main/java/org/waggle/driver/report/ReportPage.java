@@ -48,7 +48,10 @@ public final class ReportPage {
     private static String scores(RunMetrics run) {
         return ScoreChange.of(run.lines())
                 .map(found -> score(run, " before", found.before())
-                        + found.between().map(point -> score(run, " after " + point.phase(), point)).orElse("") + score(run, " after", found.after()))
+                        + found.between()
+                                .map(point -> score(run, " after " + point.phase(), point))
+                                .orElse("")
+                        + score(run, " after", found.after()))
                 .or(() -> run.lines().stream()
                         .flatMap(line -> line
                                 .heldOutScore()

@@ -1,6 +1,5 @@
 package org.waggle.driver.resolve;
 
-import org.waggle.common.recipe.resolve.CompletionLimits;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.BiFunction;
@@ -10,6 +9,7 @@ import org.waggle.common.failure.RunException;
 import org.waggle.common.recipe.FailedReward;
 import org.waggle.common.recipe.RewardRecipe;
 import org.waggle.common.recipe.SamplerFit;
+import org.waggle.common.recipe.resolve.CompletionLimits;
 import org.waggle.common.recipe.resolve.RecipeReader;
 import org.waggle.common.spi.Component;
 import org.waggle.common.spi.ComponentRegistry;

@@ -1,9 +1,9 @@
 package org.waggle.driver.run;
 
-import org.apache.hadoop.fs.Path;
-import java.util.ArrayList;
 import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
 import java.util.List;
+import org.apache.hadoop.fs.Path;
 import org.waggle.common.checkpoint.CheckpointStore;
 import org.waggle.common.checkpoint.RunFolder;
 import org.waggle.common.recipe.resolve.RecipeReader;
@@ -30,7 +30,8 @@ public final class Reports {
     static List<MetricsLine> withInitial(Storage storage, RunFolder folder, List<MetricsLine> steps) {
         List<MetricsLine> all = new ArrayList<>(steps);
         for (MetricsLine initial : read(storage, folder.initialMetrics())) {
-            int place = (int) steps.stream().filter(line -> line.step() <= initial.step()).count();
+            int place = (int)
+                    steps.stream().filter(line -> line.step() <= initial.step()).count();
             if (place < steps.size()) {
                 all.add(place, initial);
             }

@@ -1,17 +1,17 @@
 package org.waggle.driver.run;
 
-import org.waggle.driver.metrics.MetricsLine;
-import org.waggle.common.recipe.PhaseRecipe;
-import org.waggle.common.recipe.Interval;
 import java.nio.charset.StandardCharsets;
-import java.util.Optional;
 import java.util.List;
+import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.stream.IntStream;
 import org.waggle.common.checkpoint.RunFolder;
+import org.waggle.common.recipe.Interval;
 import org.waggle.common.recipe.NodeRecipe;
+import org.waggle.common.recipe.PhaseRecipe;
 import org.waggle.common.recipe.Recipe;
+import org.waggle.driver.metrics.MetricsLine;
 import org.waggle.driver.phase.Validation;
 import org.waggle.driver.plan.Step;
 import org.waggle.driver.stage.EvaluationStage;
@@ -56,14 +56,16 @@ record RunEvaluation(RunContext context, RunFolder folder, EvaluationStage evalu
         add(numbers, first, evaluators.run(finished, policies));
         validation(first).ifPresent(validation -> {
             context.describe("step %d · evaluate loss".formatted(finished));
-            ValidationStage stage = ValidationStage.beforePhase(context, policies, first.phase().reference());
+            ValidationStage stage =
+                    ValidationStage.beforePhase(context, policies, first.phase().reference());
             add(numbers, first, validation.during(stage));
         });
         if (numbers.isEmpty()) {
             return Optional.empty();
         }
         numbers.put(MetricsLine.INITIAL_SECONDS, (System.nanoTime() - start) / NANOS);
-        MetricsLine line = new MetricsLine(finished, first.phase().name(), node, policies.version(), numbers, List.of());
+        MetricsLine line =
+                new MetricsLine(finished, first.phase().name(), node, policies.version(), numbers, List.of());
         previews.storage().replace(folder.initialMetrics(), (line.toJson() + "\n").getBytes(StandardCharsets.UTF_8));
         return Optional.of(line);
     }
@@ -72,14 +74,16 @@ record RunEvaluation(RunContext context, RunFolder folder, EvaluationStage evalu
         return switch (run.validation().beforeTraining()) {
             case AUTO ->
                 run.phases().stream().anyMatch(PhaseRecipe::trains)
-                        && run.phases().stream().anyMatch(phase -> !phase.evaluateEvery().equals(Interval.NEVER));
+                        && run.phases().stream()
+                                .anyMatch(phase -> !phase.evaluateEvery().equals(Interval.NEVER));
             case ALWAYS -> true;
             case NEVER -> false;
         };
     }
 
     private Optional<Validation> validation(Step step) {
-        return Validation.of(context, step.phase(), () -> folder.dataOfPhase(step.phase().name()));
+        return Validation.of(
+                context, step.phase(), () -> folder.dataOfPhase(step.phase().name()));
     }
 
     /** Returns the evaluation metrics of the policies that a step produced. */
@@ -87,13 +91,12 @@ record RunEvaluation(RunContext context, RunFolder folder, EvaluationStage evalu
         long start = System.nanoTime();
         SortedMap<String, Double> numbers = new TreeMap<>();
         add(numbers, step, evaluators.run(step.number(), policies));
-        validation(step)
-                .ifPresent(validation -> {
-                    context.describe(step.stage("evaluate loss"));
-                    ValidationStage stage =
-                            new ValidationStage(context, policies, step.phase().reference());
-                    add(numbers, step, step.isLastOfPhase() ? validation.atEnd(stage) : validation.during(stage));
-                });
+        validation(step).ifPresent(validation -> {
+            context.describe(step.stage("evaluate loss"));
+            ValidationStage stage =
+                    new ValidationStage(context, policies, step.phase().reference());
+            add(numbers, step, step.isLastOfPhase() ? validation.atEnd(stage) : validation.during(stage));
+        });
         previews.after(step, policies);
         numbers.put("time/evaluate", (System.nanoTime() - start) / NANOS);
         return numbers;

@@ -139,7 +139,9 @@ final class RunJournal implements Journal {
         return List.copyOf(lines);
     }
 
-    /** Checks the inference servers before the loop's first step, and takes the initial preview and evaluation if due. */
+    /**
+     * Checks the inference servers before the loop's first step, and takes the initial preview and evaluation if due.
+     */
     void start(Step first, Policies policies) {
         evaluation.start(first, policies);
         evaluation.before(first, policies, node()).ifPresent(display::showInitial);

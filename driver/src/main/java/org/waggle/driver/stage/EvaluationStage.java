@@ -1,6 +1,5 @@
 package org.waggle.driver.stage;
 
-import org.waggle.common.spi.Task;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
@@ -20,6 +19,7 @@ import org.waggle.common.spi.Evaluator;
 import org.waggle.common.spi.Reward;
 import org.waggle.common.spi.Sampler;
 import org.waggle.common.spi.StepContext;
+import org.waggle.common.spi.Task;
 import org.waggle.driver.spark.Transfers;
 import org.waggle.driver.state.Policies;
 import org.waggle.executor.environment.PythonEnvironment;
@@ -89,12 +89,15 @@ public final class EvaluationStage {
                 return;
             }
             context.describe("step %d · evaluate %s".formatted(step, name));
-            List<SortedMap<String, Measurement>> nodes = SetMeasurements.of(context.recipe().task(), task -> {
-                List<Measured> problems = measure(step, name, evaluator, task, policies);
-                return context.each(node -> measurements(
-                        evaluator,
-                        problems.stream().filter(problem -> problem.group().node() == node).toList()));
-            });
+            List<SortedMap<String, Measurement>> nodes =
+                    SetMeasurements.of(context.recipe().task(), task -> {
+                        List<Measured> problems = measure(step, name, evaluator, task, policies);
+                        return context.each(node -> measurements(
+                                evaluator,
+                                problems.stream()
+                                        .filter(problem -> problem.group().node() == node)
+                                        .toList()));
+                    });
             for (int node = 0; node < all.size(); node++) {
                 SortedMap<String, Measurement> own = all.get(node);
                 nodes.get(node).forEach((metric, measurement) -> own.put(name + "/" + metric, measurement));

@@ -29,15 +29,15 @@ public final class SetMeasurements {
         if (sets.isEmpty()) {
             return measure.apply(task);
         }
-        return IntStream.range(0, sets.get(sets.firstKey()).size())
+        return IntStream.range(0, sets.values().iterator().next().size())
                 .mapToObj(node -> ofNode(sets, node))
                 .toList();
     }
 
     private static SortedMap<String, Measurement> ofNode(
             SortedMap<String, List<SortedMap<String, Measurement>>> sets, int node) {
-        SortedMap<String, Measurement> all =
-                Measurement.mean(sets.values().stream().map(nodes -> nodes.get(node)).toList());
+        SortedMap<String, Measurement> all = Measurement.mean(
+                sets.values().stream().map(nodes -> nodes.get(node)).toList());
         all.keySet().removeAll(COUNTS);
         sets.forEach((set, nodes) -> nodes.get(node).forEach((metric, value) -> {
             if (COUNTS.contains(metric)) {

@@ -1,21 +1,21 @@
 package org.waggle.executor.inference;
 
-import org.waggle.executor.model.SavedSettings;
-import org.jspecify.annotations.Nullable;
-import java.util.Optional;
-import org.waggle.common.recipe.resolve.CompletionLimits;
 import java.io.Serializable;
 import java.util.Map;
+import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
 import org.waggle.common.data.Precision;
 import org.waggle.common.failure.RunException;
 import org.waggle.common.recipe.PromptRecipe;
 import org.waggle.common.recipe.Quantization;
+import org.waggle.common.recipe.resolve.CompletionLimits;
 import org.waggle.executor.engine.Activations;
 import org.waggle.executor.engine.ComputeSettings;
 import org.waggle.executor.model.Model;
 import org.waggle.executor.model.QuantizedModels;
+import org.waggle.executor.model.SavedSettings;
 import org.waggle.executor.policy.ModelSpec;
 import org.waggle.executor.policy.OpenPolicy;
 
@@ -27,7 +27,11 @@ import org.waggle.executor.policy.OpenPolicy;
  * @param columns the columns of its training data by role; empty if they are unknown
  * @param limits where its completions ended in training; null if that is unknown
  */
-public record InferenceModel(Model model, Precision precision, Map<String, String> columns, @Nullable CompletionLimits limits) implements Serializable {
+public record InferenceModel(
+        Model model,
+        Precision precision,
+        Map<String, String> columns,
+        @Nullable CompletionLimits limits) implements Serializable {
     /** Tokens whose logits are held at once. */
     public static final int HEAD_CHUNK_TOKENS = 1024;
 
@@ -82,7 +86,8 @@ public record InferenceModel(Model model, Precision precision, Map<String, Strin
                 model.with(
                         new PromptRecipe.Chat(system.isEmpty() ? saved.system() : system, merged, saved.toolFormat())),
                 precision,
-                columns, limits);
+                columns,
+                limits);
     }
 
     /**

@@ -45,7 +45,10 @@ public record ModelLoader(Storage storage) {
         // A run logged the hints about its own model when it began.
         List<Warning> hints = folder.equals(ModelSource.resolve(storage, source).path()) ? model.hints() : List.of();
         return new InferenceModel(
-                new Model(spec, model.weights(), model.base(), hints), precision(source), saved.columns(), saved.limits().orElse(null));
+                new Model(spec, model.weights(), model.base(), hints),
+                precision(source),
+                saved.columns(),
+                saved.limits().orElse(null));
     }
 
     /** Reads a model for a recipe's evaluators, with that recipe's prompt settings. */

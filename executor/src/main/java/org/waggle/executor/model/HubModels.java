@@ -38,7 +38,8 @@ public record HubModels(Storage storage, HubEnvironment environment) {
                             WeightFiles.ADAPTER + WeightFiles.INDEX,
                             SavedSettings.PROMPTS_FILE,
                             SavedSettings.COLUMNS_FILE,
-                            SavedSettings.LIMITS_FILE, SavedSettings.PRECISION_FILE,
+                            SavedSettings.LIMITS_FILE,
+                            SavedSettings.PRECISION_FILE,
                             SavedSettings.QUANTIZATION_FILE,
                             ChatTemplate.ADDITIONAL_FOLDER + "*" + ChatTemplate.SUFFIX))
             .toList();

@@ -39,7 +39,8 @@ record OptionalHubFiles(HubEnvironment environment, HubId pinned) {
             "special_tokens_map.json",
             "added_tokens.json",
             SavedSettings.COLUMNS_FILE,
-            SavedSettings.LIMITS_FILE, SavedSettings.PRECISION_FILE,
+            SavedSettings.LIMITS_FILE,
+            SavedSettings.PRECISION_FILE,
             SavedSettings.QUANTIZATION_FILE);
 
     /** The snapshots already checked, so that the Hub is queried once although a run resolves a model many times. */

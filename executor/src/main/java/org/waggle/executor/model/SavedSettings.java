@@ -1,6 +1,5 @@
 package org.waggle.executor.model;
 
-import org.waggle.common.recipe.resolve.CompletionLimits;
 import java.nio.charset.StandardCharsets;
 import java.util.Locale;
 import java.util.Map;
@@ -12,6 +11,7 @@ import org.waggle.common.data.Precision;
 import org.waggle.common.failure.RunException;
 import org.waggle.common.recipe.PromptRecipe;
 import org.waggle.common.recipe.Quantization;
+import org.waggle.common.recipe.resolve.CompletionLimits;
 import org.waggle.common.recipe.resolve.StoredPrompts;
 import org.waggle.common.storage.Storage;
 import org.waggle.executor.engine.config.ClassifierConfig;

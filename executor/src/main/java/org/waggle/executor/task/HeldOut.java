@@ -1,17 +1,17 @@
 package org.waggle.executor.task;
 
-import java.util.stream.Stream;
-import java.util.TreeSet;
-import java.util.TreeMap;
-import java.util.SortedSet;
-import java.util.Map;
-import java.util.List;
 import java.util.Collections;
-import org.waggle.common.recipe.NamedSets;
+import java.util.List;
+import java.util.Map;
+import java.util.SortedSet;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.stream.Stream;
 import org.waggle.common.data.Default;
 import org.waggle.common.data.Doc;
 import org.waggle.common.data.Shorthand;
 import org.waggle.common.failure.Check;
+import org.waggle.common.recipe.NamedSets;
 import org.waggle.common.spi.Component;
 import org.waggle.common.spi.Resource;
 
@@ -81,8 +81,9 @@ public sealed interface HeldOut extends Component {
     /** Several held-out sets, which are measured separately. */
     @Doc("Holds out several sets with the same format and columns. Each gets metrics of its own, with set/NAME/ before"
             + " the metric's name; the plain metric is their mean. Overlapping training examples are dropped.")
-    record Named(@Doc("The sets by name, each of type files or table.") Map<String, HeldOut> sets)
-            implements HeldOut, NamedSets {
+    record Named(
+            @Doc("The sets by name, each of type files or table.")
+            Map<String, HeldOut> sets) implements HeldOut, NamedSets {
         /** Checks that each set has data of its own, and a name that suits metrics and folders. */
         public Named {
             Check.that(!sets.isEmpty(), "sets", "{}", "must name at least one set");

@@ -1,7 +1,5 @@
 package org.waggle.ml;
 
-import org.waggle.common.data.SamplingSettings;
-import org.waggle.common.recipe.resolve.CompletionLimits;
 import java.util.Optional;
 import java.util.regex.Pattern;
 import org.apache.hadoop.fs.Path;
@@ -17,7 +15,9 @@ import org.apache.spark.sql.SparkSession;
 import org.apache.spark.sql.types.StructType;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.LoggerFactory;
+import org.waggle.common.data.SamplingSettings;
 import org.waggle.common.failure.RunException;
+import org.waggle.common.recipe.resolve.CompletionLimits;
 import org.waggle.common.storage.Storage;
 import org.waggle.driver.resolve.SamplerSpec;
 import org.waggle.driver.spark.HadoopSettings;
@@ -331,11 +331,16 @@ public final class PolicyModel extends SamplingParams implements DefaultParamsWr
         String input = input(table.schema());
         String output = output(table.schema());
         RowSampling draws = draws();
-        Optional<CompletionLimits> trained = Optional.ofNullable(model.model().limits())
-                .filter(limits -> limits.ofEpisodes() == hasEnvironment());
+        Optional<CompletionLimits> trained =
+                Optional.ofNullable(model.model().limits()).filter(limits -> limits.ofEpisodes() == hasEnvironment());
         if (hasEnvironment()) {
             return model.played(
-                    table.toDF(), input, output, sampling(trained, model.episodeTokens()), draws, getOrDefault(environment));
+                    table.toDF(),
+                    input,
+                    output,
+                    sampling(trained, model.episodeTokens()),
+                    draws,
+                    getOrDefault(environment));
         }
         int usual = MAX_TOKENS < model.contextLength() ? MAX_TOKENS : model.contextLength() / 2;
         if (hasSampler() && getOrDefault(replyCol).isEmpty()) {

@@ -1,16 +1,16 @@
 package org.waggle.ml;
 
-import org.apache.spark.ml.param.StringArrayParam;
-import java.util.Optional;
 import java.util.List;
-import org.waggle.common.recipe.resolve.CompletionLimits;
+import java.util.Optional;
 import org.apache.spark.ml.Model;
 import org.apache.spark.ml.param.DoubleParam;
 import org.apache.spark.ml.param.IntParam;
 import org.apache.spark.ml.param.LongParam;
 import org.apache.spark.ml.param.Param;
+import org.apache.spark.ml.param.StringArrayParam;
 import org.waggle.common.data.SamplingSettings;
 import org.waggle.common.failure.RunException;
+import org.waggle.common.recipe.resolve.CompletionLimits;
 import org.waggle.driver.spark.Versions;
 import org.waggle.driver.table.RowSampling;
 
@@ -187,7 +187,11 @@ public abstract sealed class SamplingParams extends Model<PolicyModel> permits P
                 (Double) getOrDefault(topP),
                 (Double) getOrDefault(minP),
                 0,
-                isSet(maxTokens) ? (Integer) getOrDefault(maxTokens) : trained.map(CompletionLimits::maxTokens).orElse(usualTokens),
-                isSet(stop) ? List.of(getOrDefault(stop)) : trained.map(CompletionLimits::stop).orElse(List.of()));
+                isSet(maxTokens)
+                        ? (Integer) getOrDefault(maxTokens)
+                        : trained.map(CompletionLimits::maxTokens).orElse(usualTokens),
+                isSet(stop)
+                        ? List.of(getOrDefault(stop))
+                        : trained.map(CompletionLimits::stop).orElse(List.of()));
     }
 }

@@ -1,12 +1,12 @@
 package org.waggle.common.recipe.resolve;
 
-import org.waggle.common.storage.Json;
-import org.waggle.common.recipe.yaml.YamlPath;
 import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.stream.IntStream;
 import org.waggle.common.recipe.yaml.ScalarReader;
 import org.waggle.common.recipe.yaml.YamlNode;
+import org.waggle.common.recipe.yaml.YamlPath;
+import org.waggle.common.storage.Json;
 
 /**
  * Adjusts {@code max-tokens} of the samplers and evaluators of a completed recipe, including evaluators that were added

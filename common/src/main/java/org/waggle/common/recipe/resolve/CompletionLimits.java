@@ -1,18 +1,18 @@
 package org.waggle.common.recipe.resolve;
 
-import java.util.stream.Collectors;
-import java.util.ArrayList;
 import java.io.Serializable;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.TreeMap;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import org.waggle.common.failure.RunException;
 import org.waggle.common.recipe.yaml.ScalarReader;
 import org.waggle.common.recipe.yaml.YamlNode;
 import org.waggle.common.recipe.yaml.YamlPath;
 import org.waggle.common.recipe.yaml.YamlText;
-import org.waggle.common.failure.RunException;
-import java.util.TreeMap;
 
 /**
  * Where completions end in training, which evaluators and inference inherit. It is read from YAML, so it needs none of

@@ -2,6 +2,7 @@ package org.waggle.common.recipe.resolve;
 
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.function.Consumer;
@@ -56,7 +57,8 @@ public final class FormerDefaults {
         if (given instanceof Map<?, ?> map && stored instanceof Map<?, ?> old) {
             return map.keySet().equals(old.keySet())
                     && map.entrySet().stream()
-                            .allMatch(entry -> areEqualExceptLimits(entry.getValue(), old.get(entry.getKey())));
+                            .allMatch(entry -> areEqualExceptLimits(
+                                    entry.getValue(), Objects.requireNonNull(old.get(entry.getKey()))));
         }
         return given.equals(stored);
     }
@@ -113,8 +115,7 @@ public final class FormerDefaults {
     private Object mergeChild(Object given, Object stored, YamlNode parent, String path, String step) {
         String below = step.startsWith("[") ? path + step : RecordReader.below(path, step);
         // A section that the stored recipe lacks also lacks each of its keys.
-        return merge(
-                given, stored, YamlPath.child(parent, step).orElse(new YamlNode.Mapping(Map.of(), below)), below);
+        return merge(given, stored, YamlPath.child(parent, step).orElse(new YamlNode.Mapping(Map.of(), below)), below);
     }
 
     /**

@@ -3,7 +3,6 @@ package org.waggle.driver.dataset.snapshot;
 import static org.apache.spark.sql.functions.col;
 import static org.apache.spark.sql.functions.lit;
 
-import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.EnumMap;
 import java.util.List;
@@ -130,8 +129,8 @@ public record Snapshot(
         List<String> fileSummary =
                 settings instanceof Dataset files ? content().files(storage, files, trained, heldOut) : List.of();
         List<Row> summaries = writeBuckets(trained, heldOut, before, buckets(all), folder);
-        SnapshotManifest manifest =
-                manifest(summaries, new SetSnapshots(this, folder).replacingHeldOut(parts(summaries)), all, fileSummary);
+        SnapshotManifest manifest = manifest(
+                summaries, new SetSnapshots(this, folder).replacingHeldOut(parts(summaries)), all, fileSummary);
         new CountedParquet(storage, folder)
                 .requireWritten(
                         manifest.parts().stream()
@@ -227,7 +226,8 @@ public record Snapshot(
                 hadoop(), folder.toString(), settings.preprocessing() instanceof Preprocessing.Standard, packers);
     }
 
-    private SnapshotManifest manifest(List<Row> summaries, List<Part> parts, List<DataOrigin> sources, List<String> fileSummary) {
+    private SnapshotManifest manifest(
+            List<Row> summaries, List<Part> parts, List<DataOrigin> sources, List<String> fileSummary) {
         SortedMap<RowStatus, Long> counts = new TreeMap<>();
         SortedMap<String, Long> absent = new TreeMap<>();
         for (Row row : summaries) {

@@ -1,11 +1,9 @@
 package org.waggle.driver.dataset.snapshot;
 
-import org.waggle.executor.task.HeldOutSets;
-import org.waggle.executor.task.HeldOut;
-import java.util.TreeMap;
-import java.util.SortedMap;
 import java.util.List;
 import java.util.Set;
+import java.util.SortedMap;
+import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.UUID;
 import java.util.stream.LongStream;
@@ -21,6 +19,8 @@ import org.waggle.common.storage.SerializableStorage;
 import org.waggle.driver.dataset.snapshot.SnapshotManifest.Part;
 import org.waggle.driver.dataset.validation.RowStatus;
 import org.waggle.executor.task.Epochs;
+import org.waggle.executor.task.HeldOut;
+import org.waggle.executor.task.HeldOutSets;
 import org.waggle.executor.task.RowTask;
 
 /**

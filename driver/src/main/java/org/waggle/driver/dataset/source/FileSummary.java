@@ -5,14 +5,12 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
-import java.util.Optional;
 import java.util.TreeMap;
 import java.util.function.Predicate;
 import java.util.regex.Pattern;
 import org.waggle.common.storage.Storage;
 import org.waggle.executor.task.DataFormat;
 import org.waggle.executor.task.Dataset;
-import org.waggle.executor.task.HeldOut;
 
 /** Lists which files of a dataset are trained on, held out and skipped. */
 public final class FileSummary {
@@ -22,8 +20,7 @@ public final class FileSummary {
     private FileSummary() {}
 
     /** Returns one line for each group of files with the same use and split. */
-    public static List<String> lines(
-            Storage storage, Dataset settings, DataOrigin train, List<DataOrigin> heldOut) {
+    public static List<String> lines(Storage storage, Dataset settings, DataOrigin train, List<DataOrigin> heldOut) {
         return lines(storage, settings, train, heldOut, false);
     }
 
@@ -37,8 +34,12 @@ public final class FileSummary {
         DataFiles finder = new DataFiles(storage, settings.format());
         Map<String, DataFile> files = new LinkedHashMap<>();
         finder.list(settings.path()).forEach(file -> files.put(uri(file), file));
-        settings.heldOut().paths().forEach(path -> finder.list(path).forEach(file -> files.putIfAbsent(uri(file), file)));
-        List<DataFile> evaluated = heldOut.stream().flatMap(origin -> remove(files, origin).stream()).toList();
+        settings.heldOut()
+                .paths()
+                .forEach(path -> finder.list(path).forEach(file -> files.putIfAbsent(uri(file), file)));
+        List<DataFile> evaluated = heldOut.stream()
+                .flatMap(origin -> remove(files, origin).stream())
+                .toList();
         List<DataFile> trained = remove(files, train);
         List<String> lines = new ArrayList<>(grouped(
                 "train files", trained.stream().map(FileSummary::withWarning).toList()));

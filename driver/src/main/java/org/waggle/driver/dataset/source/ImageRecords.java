@@ -22,7 +22,6 @@ import org.waggle.driver.spark.HadoopSettings;
 import org.waggle.driver.spark.Transfers;
 import org.waggle.executor.model.ModelHost;
 import org.waggle.executor.task.Dataset;
-import org.waggle.executor.task.HeldOut;
 import org.waggle.executor.task.RowTask;
 
 /**

@@ -1,7 +1,6 @@
 package org.waggle.driver.dataset.validation;
 
 import java.util.List;
-import java.util.Optional;
 import org.waggle.common.storage.Storage;
 import org.waggle.driver.dataset.format.DatasetFormats;
 import org.waggle.driver.dataset.reader.RowDecoder;
@@ -84,8 +83,7 @@ public enum RowContent {
     public abstract RowDecoder decoder(Storage storage, RowTask settings, Source source, DataOrigin origin);
 
     /** Lists the files that are trained on, held out and skipped. */
-    public abstract List<String> files(
-            Storage storage, Dataset settings, DataOrigin train, List<DataOrigin> heldOut);
+    public abstract List<String> files(Storage storage, Dataset settings, DataOrigin train, List<DataOrigin> heldOut);
 
     /** Names the dataset's format for the user. */
     public abstract String format(RowTask settings, Schema schema);
