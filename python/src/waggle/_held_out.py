@@ -6,7 +6,7 @@ import re
 from collections.abc import Callable, Mapping
 from typing import Any
 
-from waggle.errors import ArgumentError
+from waggle._params import ArgumentError
 
 
 def set_names(datasets: Any) -> dict[str, str]:
