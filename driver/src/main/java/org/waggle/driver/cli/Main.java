@@ -52,6 +52,14 @@ public final class Main implements Runnable {
             description = "Comma-separated list of jars with custom components.")
     private List<String> jars = new ArrayList<>();
 
+    @Option(
+            names = "--packages",
+            split = ",",
+            paramLabel = "GROUP:ARTIFACT:VERSION",
+            scope = ScopeType.INHERIT,
+            description = "Comma-separated Maven packages to add, such as a table format's connector.")
+    private List<String> packages = new ArrayList<>();
+
     /** Runs the command line and exits with its code. On success in YARN cluster mode, it returns instead. */
     public static void main(String[] args) {
         int code = run(args);
@@ -102,8 +110,8 @@ public final class Main implements Runnable {
     }
 
     /**
-     * Parses only the global options and loads {@code --jars}, which may define the command. Syntax errors are left to
-     * the full parse.
+     * Parses only the global options and loads {@code --jars} and {@code --packages}, which may define the command.
+     * Syntax errors are left to the full parse.
      *
      * @return the arguments with argument files expanded, because a pipe can be read only once
      */
@@ -114,6 +122,9 @@ public final class Main implements Runnable {
         try {
             if (!jars.isEmpty()) {
                 Jars.add(jars);
+            }
+            if (!packages.isEmpty()) {
+                Jars.add(Packages.resolve(packages, expanded));
             }
         } catch (IllegalArgumentException e) {
             throw new ParameterException(global, String.valueOf(e.getMessage()), e);
