@@ -1,7 +1,6 @@
 package org.waggle.driver.resolve;
 
 import java.util.Optional;
-import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.apache.hadoop.conf.Configuration;
 import org.apache.hadoop.fs.Path;
@@ -9,6 +8,7 @@ import org.apache.spark.api.java.JavaSparkContext;
 import org.jspecify.annotations.Nullable;
 import org.waggle.common.checkpoint.RunFolder;
 import org.waggle.common.storage.Storage;
+import org.waggle.common.warning.Log;
 import org.waggle.driver.dataset.TemporaryData;
 import org.waggle.driver.dataset.tables.TableSnapshots;
 import org.waggle.driver.spark.HadoopSettings;
@@ -18,7 +18,7 @@ import org.waggle.driver.spark.HadoopSettings;
  */
 public final class LazySpark implements AutoCloseable {
     private final Supplier<JavaSparkContext> starter;
-    private final Consumer<String> log;
+    private final Log log;
     private @Nullable JavaSparkContext context;
     private @Nullable TemporaryData temporary;
 
@@ -28,7 +28,7 @@ public final class LazySpark implements AutoCloseable {
      * @param starter starts Spark; called at most once
      * @param log receives a line for each table that is copied
      */
-    public LazySpark(Supplier<JavaSparkContext> starter, Consumer<String> log) {
+    public LazySpark(Supplier<JavaSparkContext> starter, Log log) {
         this.starter = starter;
         this.log = log;
     }

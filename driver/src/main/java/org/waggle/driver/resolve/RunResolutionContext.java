@@ -29,6 +29,7 @@ import org.waggle.common.recipe.resolve.ResolutionContext.Cluster;
 import org.waggle.common.storage.Storage;
 import org.waggle.common.warning.Warning;
 import org.waggle.driver.dataset.source.DataFiles;
+import org.waggle.driver.dataset.source.DataOrigins;
 import org.waggle.driver.dataset.source.FileSchemaInference;
 import org.waggle.driver.dataset.source.TableSchemaInference;
 import org.waggle.driver.memory.GpuFit;
@@ -173,10 +174,14 @@ public final class RunResolutionContext implements ResolutionContext {
     public Map<String, String> columns(String path, String format) {
         // Cached, because it reads every row. An unknown format is reported with its line when the recipe is read.
         return dataFormat(format)
-                .map(known -> columns.computeIfAbsent(
-                        known + " " + path + models,
-                        key -> schemaInference(path).columns(known)))
+                .map(known -> columns.computeIfAbsent(known + " " + path + models, key -> columnsOfFiles(path, known)))
                 .orElse(Map.of());
+    }
+
+    private Map<String, String> columnsOfFiles(String path, DataFormat format) {
+        return schemaInference(path).needsSpark(format)
+                ? withTables(session -> new DataOrigins(session, storage).columns(path, format, this::generatesImages))
+                : schemaInference(path).columns(format);
     }
 
     @Override
@@ -206,9 +211,8 @@ public final class RunResolutionContext implements ResolutionContext {
         String query = Table.query(name, sql);
         return columns.computeIfAbsent(
                 query + models,
-                asked -> withTables(
-                        session -> TableSchemaInference.imageColumns(session, path, query, this::generatesImages)
-                                .orElseGet(() -> TableSchemaInference.columns(session, path, query))));
+                asked -> withTables(session -> TableSchemaInference.columns(
+                        TableSchemaInference.rows(session, path, query), path, this::generatesImages)));
     }
 
     @Override

@@ -6,15 +6,13 @@ import org.apache.hadoop.fs.Path;
 import org.apache.spark.api.java.JavaSparkContext;
 import org.waggle.common.checkpoint.SeriesFolder;
 import org.waggle.common.recipe.ModelRecipe;
+import org.waggle.common.recipe.NewDataRecipe;
 import org.waggle.common.recipe.Recipe;
 import org.waggle.common.recipe.ScheduledRecipe;
 import org.waggle.common.recipe.StartRecipe;
-import org.waggle.common.warning.TableWarning;
 import org.waggle.driver.dataset.incremental.DataIncrement;
 import org.waggle.driver.dataset.incremental.Watermark;
-import org.waggle.driver.progress.RunConsole;
 import org.waggle.driver.run.TrainingRun;
-import org.waggle.executor.task.Table;
 
 /**
  * Prepares the next run of a series, which trains an earlier run's model on the data that arrived since that run.
@@ -24,17 +22,25 @@ import org.waggle.executor.task.Table;
  * @param history the earlier runs
  */
 record NextRun(JavaSparkContext spark, Recipe recipe, RecipeTexts texts, SeriesHistory history) {
+    /** Returns the next run's data: none if nothing has arrived since the last run, else all since its starting run. */
+    DataIncrement arrivals(Instant now) {
+        DataIncrement added = arrivals(history.last(), now);
+        return added.isEmpty() || start().equals(history.last()) ? added : arrivals(start(), now);
+    }
+
     /**
      * Creates the run's folder if there is enough new data.
      *
      * @return a "nothing to do" outcome, or empty if the folder was created
      */
-    Optional<SeriesResult> begin(Instant now, RunConsole console) {
-        DataIncrement added = arrivals(history.last(), now);
-        added.warnings().forEach(skipped -> console.warn(TableWarning.SKIPPED_NEW_DATA.of(skipped)));
+    Optional<SeriesResult> begin(DataIncrement added) {
         if (added.isEmpty()) {
-            return Optional.of(nothing(
-                    "no %s was added since %s".formatted(recipe.task() instanceof Table ? "row" : "file", since())));
+            String skipped = added.skipped().text();
+            return Optional.of(nothing("no %s was added since %s%s"
+                    .formatted(
+                            settings().newData() instanceof NewDataRecipe.Column ? "row" : "file",
+                            since(),
+                            skipped.isEmpty() ? "" : ", apart from skipped data (" + skipped + ")")));
         }
         Optional<SeriesResult> start = start();
         boolean isBegun = TrainingRun.prepare(
@@ -42,7 +48,7 @@ record NextRun(JavaSparkContext spark, Recipe recipe, RecipeTexts texts, SeriesH
                         recipe(start),
                         history.folder().run(history.next()).root(),
                         texts.writer().apply(recipe(start)),
-                        start.equals(history.last()) ? added : arrivals(start, now),
+                        added,
                         settings().minProblems())
                 .isPresent();
         return isBegun

@@ -43,7 +43,7 @@ record PromotionGate(JavaSparkContext spark, Recipe series, Recipe recipe, Serie
         String metric = RecipeTexts.settings(recipe).metric();
         boolean isBetter = score >= baseline - RecipeTexts.settings(recipe).tolerance();
         SeriesStatus verdict = isBetter ? SeriesStatus.BETTER : SeriesStatus.NO_BETTER;
-        String text = "%s: %s of %s after step %d is %.4f, that of %s is %.4f on the same problems"
+        String text = "%s: %s of %s after step %d is %.4f, that of %s is %.4f on the same problems%s"
                 .formatted(
                         isBetter ? "better" : "no better",
                         metric,
@@ -51,8 +51,19 @@ record PromotionGate(JavaSparkContext spark, Recipe series, Recipe recipe, Serie
                         step,
                         score,
                         before(),
-                        baseline);
+                        baseline,
+                        isBetter ? qualification(score, baseline) : "");
         return new SeriesResult(verdict, number, step, metric, score, baseline, text);
+    }
+
+    /** Says so if a model is promoted without a higher score. */
+    private static String qualification(double score, double baseline) {
+        if (score > baseline) {
+            return "";
+        }
+        return score == baseline
+                ? "; that is a tie, so the model is promoted without having improved"
+                : "; that is lower, but within scheduled.tolerance";
     }
 
     private String before() {

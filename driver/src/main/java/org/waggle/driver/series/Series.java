@@ -12,13 +12,18 @@ import org.waggle.common.checkpoint.Lease;
 import org.waggle.common.checkpoint.Manifest;
 import org.waggle.common.checkpoint.RunFolder;
 import org.waggle.common.checkpoint.SeriesFolder;
+import org.waggle.common.data.Records;
 import org.waggle.common.failure.FailureKind;
 import org.waggle.common.failure.RunException;
 import org.waggle.common.recipe.Recipe;
 import org.waggle.common.storage.Storage;
+import org.waggle.common.warning.Warning;
+import org.waggle.driver.dataset.incremental.DataIncrement;
+import org.waggle.driver.dataset.incremental.Skipped;
 import org.waggle.driver.metrics.MetricsLine;
 import org.waggle.driver.plan.Lengths;
 import org.waggle.driver.progress.RunConsole;
+import org.waggle.driver.progress.StrictWarnings;
 import org.waggle.driver.run.Reports;
 import org.waggle.driver.run.TrainingRun;
 import org.waggle.driver.spark.HadoopSettings;
@@ -37,6 +42,7 @@ public final class Series {
     private final Storage storage;
     private final StopSignal training;
     private volatile boolean stopped;
+    private Skipped skipped = Skipped.NONE;
 
     /**
      * Opens a series.
@@ -62,39 +68,66 @@ public final class Series {
     /**
      * Executes the next run, or completes an unfinished one.
      *
-     * @param now files changed later are left for the next run
+     * @param now files and rows dated later are left for the next run
      * @param right the lease on the series' folder, which the caller must close
      * @param leases acquires the lease on a run's folder
      * @throws RunException of kind {@link FailureKind#STOPPED} after {@link #stop}
      */
     public SeriesResult next(Instant now, Lease right, BiFunction<Storage, Path, Lease> leases) {
-        RecipeTexts.settings(recipe);
+        String metric = RecipeTexts.settings(recipe).metric();
         try {
-            right.check();
-            SeriesHistory history = SeriesHistory.of(storage, folder);
-            history.promoted().ifPresent(this::point);
-            Optional<SeriesResult> nothing = history.open().isPresent()
-                    ? Optional.empty()
-                    : new NextRun(spark, recipe, texts, history).begin(now, console);
-            if (nothing.isEmpty()) {
-                finish(history, history.open().orElse(history.next()), leases);
-            }
-            right.check();
-            SeriesResult outcome = nothing.orElseGet(this::finishRun);
+            SeriesResult outcome = outcome(now, right, leases);
             outcome.write(storage, folder.outcome());
             return outcome;
         } catch (Exception e) {
             // Includes checked exceptions, which Scala does not declare.
             if (stopped && !(e instanceof RunException known && known.kind() == FailureKind.STOPPED)) {
-                throw new RunException(FailureKind.STOPPED, "Stopped (run the same command again to resume)", e);
+                RunException stop =
+                        new RunException(FailureKind.STOPPED, "Stopped (run the same command again to resume)", e);
+                new SeriesFailure(storage, folder, stop).record(right, metric, skipped, warnings());
+                throw stop;
             }
+            new SeriesFailure(storage, folder, e).record(right, metric, skipped, warnings());
             throw e;
         }
     }
 
+    private SeriesResult outcome(Instant now, Lease right, BiFunction<Storage, Path, Lease> leases) {
+        right.check();
+        SeriesHistory history = SeriesHistory.of(storage, folder);
+        history.promoted().ifPresent(this::point);
+        Optional<SeriesResult> nothing = history.open().isPresent() ? Optional.empty() : begin(history, now);
+        if (nothing.isEmpty()) {
+            finish(history, history.open().orElse(history.next()), leases);
+        }
+        right.check();
+        return nothing.map(outcome -> outcome.with(skipped, warnings())).orElseGet(this::finishRun);
+    }
+
+    /** Creates the next run's folder, or returns why there is nothing to do. */
+    private Optional<SeriesResult> begin(SeriesHistory history, Instant now) {
+        NextRun next = new NextRun(spark, recipe, texts, history);
+        DataIncrement added = next.arrivals(now);
+        skipped = added.skipped();
+        added.warnings().forEach(console::warn);
+        // Before there is a run, which the next invocation would resume without looking at the data again.
+        console.enforce(recipe.warnings());
+        return next.begin(added);
+    }
+
+    private List<Warning> warnings() {
+        return console.warnings().stream()
+                .map(warning -> new Warning(warning.name(), warning.message()))
+                .distinct()
+                .toList();
+    }
+
     private void finish(SeriesHistory history, int number, BiFunction<Storage, Path, Lease> leases) {
         RunFolder run = folder.run(number);
-        Recipe own = texts.reader().apply(run.recipe()).connectedLike(recipe);
+        // Otherwise a warning that stopped the run could never be allowed.
+        Recipe own =
+                Records.with(texts.reader().apply(run.recipe()).connectedLike(recipe), "warnings", recipe.warnings());
+        skipped = Skipped.of(storage, run.data());
         try (Lease lease = leases.apply(storage, run.lease())) {
             train(run, own, lease);
             SeriesResult outcome = new PromotionGate(
@@ -105,7 +138,14 @@ public final class Series {
                             history)
                     .of(number);
             lease.check();
-            outcome.write(storage, folder.outcome(number));
+            outcome.with(skipped, warnings()).write(storage, folder.outcome(number));
+        } catch (RunException e) {
+            if (StrictWarnings.caused(e)
+                    && new CheckpointStore(storage, run.checkpoints()).latest().isEmpty()) {
+                // A run keeps its recipe and its data, so only a new one can pick up the user's correction.
+                delete(run);
+            }
+            throw e;
         }
     }
 
@@ -121,6 +161,8 @@ public final class Series {
         Duration limit = Duration.ofMinutes(RecipeTexts.settings(own).maxMinutes());
         Duration left = limit.minus(spent(run));
         if (!limit.isZero() && left.isNegative() && isSaved(run)) {
+            // The outcome has the warnings that the run stored.
+            console.open(storage, run);
             return;
         }
         try (TimeLimit clock = limit.isZero()
@@ -181,10 +223,14 @@ public final class Series {
         int promoted = history.promoted().map(SeriesResult::run).orElse(0);
         for (int run : folder.runs(storage)) {
             if (run < kept.get(0) && run != promoted) {
-                // Delete the recipe first, so that a partly deleted folder is not taken for a run.
-                storage.delete(folder.run(run).recipe());
-                storage.delete(folder.run(run).root());
+                delete(folder.run(run));
             }
         }
+    }
+
+    private void delete(RunFolder run) {
+        // Delete the recipe first, so that a partly deleted folder is not taken for a run.
+        storage.delete(run.recipe());
+        storage.delete(run.root());
     }
 }

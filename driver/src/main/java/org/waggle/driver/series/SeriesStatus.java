@@ -1,6 +1,7 @@
 package org.waggle.driver.series;
 
 import com.fasterxml.jackson.annotation.JsonProperty;
+import org.waggle.common.failure.FailureKind;
 
 /** The result of a scheduled run, with its exit code. */
 public enum SeriesStatus {
@@ -12,7 +13,10 @@ public enum SeriesStatus {
     NO_BETTER(10),
     /** There was too little new data to start a run. Airflow's operators treat this exit code as "skipped". */
     @JsonProperty("nothing-to-do")
-    NOTHING_TO_DO(99);
+    NOTHING_TO_DO(99),
+    /** The invocation failed or was stopped. It exits with the failure's own code, which may be another. */
+    @JsonProperty("failed")
+    FAILED(FailureKind.INTERNAL.exitCode());
 
     private final int exitCode;
 

@@ -17,8 +17,8 @@ import org.waggle.common.warning.ModelWarning;
 import org.waggle.driver.dataset.reader.RowDecoder;
 import org.waggle.driver.dataset.reader.RowLocation;
 import org.waggle.driver.dataset.schema.BadRow;
-import org.waggle.driver.dataset.source.DataFiles;
 import org.waggle.driver.dataset.source.DataOrigin;
+import org.waggle.driver.dataset.source.DataOrigins;
 import org.waggle.driver.dataset.source.FileSchemaInference;
 import org.waggle.driver.dataset.source.FileSummary;
 import org.waggle.driver.dataset.source.ParquetRows;
@@ -33,9 +33,9 @@ import org.waggle.executor.task.RowTask;
 public final class FileRows {
     private final SparkSession spark;
     private final String path;
-    private final FileSchemaInference inference;
+    private final DataOrigins origins;
     private final DataFormat format;
-    private final DataOrigin.Files files;
+    private final DataOrigin files;
 
     /**
      * Finds the data files, and prints a hint if the path also has unused files, such as a test split.
@@ -46,9 +46,10 @@ public final class FileRows {
         Storage storage = new Storage(HadoopSettings.of(spark));
         this.spark = spark;
         this.path = path;
-        this.inference = new FileSchemaInference(storage, path);
-        this.format = inference.format();
-        this.files = new DataOrigin.Files(new DataFiles(storage, format).of(path));
+        this.origins = new DataOrigins(spark, storage);
+        this.format = new FileSchemaInference(storage, path).format();
+        this.files = origins.files(path, format);
+        files.warnings().forEach(InferenceHints::print);
         FileSummary.lines(storage, task(Map.of(RowTask.PROMPT, RowTask.PROMPT)), files, List.of()).stream()
                 .filter(line -> line.startsWith("skipped files"))
                 .forEach(line -> InferenceHints.print(
@@ -57,12 +58,14 @@ public final class FileRows {
 
     /** Whether the files declare the types of their columns, so that {@link #table} can read them. */
     public boolean isTable() {
-        return format == DataFormat.PARQUET;
+        return format == DataFormat.PARQUET || files instanceof DataOrigin.Rows;
     }
 
-    /** Returns the rows of Parquet files. */
+    /** Returns the rows of Parquet files or a table folder. */
     public Dataset<Row> table() {
-        return ParquetRows.open(spark, path, files.found()).all();
+        return files instanceof DataOrigin.Files plain
+                ? ParquetRows.open(spark, path, plain.found()).all()
+                : ((DataOrigin.Rows) files).rows();
     }
 
     /**
@@ -71,7 +74,8 @@ public final class FileRows {
      * @param input the prompt column; empty to infer it
      */
     public Dataset<Row> json(String input) {
-        RowTask task = task(input.isEmpty() ? inference.columns(format) : Map.of(RowTask.PROMPT, input));
+        RowTask task =
+                task(input.isEmpty() ? origins.columns(path, format, () -> false) : Map.of(RowTask.PROMPT, input));
         Source source = Source.open(spark, task, files, Source.Selection.ALL);
         SerializableStorage hadoop = new SerializableStorage(HadoopSettings.of(spark));
         return source.rows()

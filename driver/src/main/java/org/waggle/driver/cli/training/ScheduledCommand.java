@@ -2,7 +2,11 @@ package org.waggle.driver.cli.training;
 
 import java.time.Duration;
 import java.time.Instant;
+import java.util.List;
+import java.util.Objects;
 import java.util.concurrent.Callable;
+import java.util.function.Supplier;
+import java.util.stream.Stream;
 import org.apache.spark.api.java.JavaSparkContext;
 import org.jspecify.annotations.Nullable;
 import org.waggle.common.checkpoint.Lease;
@@ -15,14 +19,17 @@ import org.waggle.driver.cli.option.SparkOptions;
 import org.waggle.driver.resolve.LazySpark;
 import org.waggle.driver.series.RecipeTexts;
 import org.waggle.driver.series.Series;
+import org.waggle.driver.series.SeriesFailure;
 import org.waggle.driver.series.SeriesResult;
 import org.waggle.driver.spark.HadoopSettings;
 import org.waggle.driver.stage.StopSignal;
 import org.waggle.driver.stage.Termination;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
+import picocli.CommandLine.Spec;
 
 /** {@code waggle scheduled}: trains the next run of a series. */
 @Command(
@@ -75,13 +82,41 @@ public final class ScheduledCommand implements Callable<Integer> {
             description = "Grace period for saving a checkpoint after SIGTERM (default: ${DEFAULT-VALUE}).")
     private Duration grace = Duration.ZERO;
 
+    private @Nullable SettingOptions strictness;
+
+    @Spec
+    void addStrictness(CommandSpec command) {
+        strictness = new SettingOptions(
+                command, setting -> setting.keys().stream().anyMatch(key -> key.startsWith("warnings.")));
+        strictness.register();
+    }
+
+    private List<String> overrides() {
+        return Stream.concat(Objects.requireNonNull(strictness).overrides().stream(), recipes.overrides().stream())
+                .toList();
+    }
+
     @Override
     public Integer call() {
-        RecipeText text = RecipeText.of(recipe, spark.storage());
-        String name = RecipeOptions.readRaw(text, recipes.overrides(), spark.resolutionContext())
+        RecipeText text = reading(() -> RecipeText.of(recipe, spark.storage()));
+        String name = reading(() -> RecipeOptions.readRaw(text, overrides(), spark.resolutionContext()))
                 .name();
         try (LazySpark cluster = spark.lazily(name)) {
-            return run(cluster, RecipeOptions.tried(text, recipes.overrides(), spark.resolutionContext(cluster)));
+            return run(
+                    cluster, reading(() -> RecipeOptions.tried(text, overrides(), spark.resolutionContext(cluster))));
+        }
+    }
+
+    /** Reading a recipe also reads its data, so it can fail in a series that has worked for months. */
+    private <T> T reading(Supplier<T> step) {
+        try {
+            return step.get();
+        } catch (RuntimeException e) {
+            if (series != null) {
+                Storage storage = spark.storage();
+                new SeriesFailure(storage, new SeriesFolder(storage.qualified(series)), e).recordWithoutRecipe();
+            }
+            throw e;
         }
     }
 

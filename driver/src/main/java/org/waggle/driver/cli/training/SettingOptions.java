@@ -3,6 +3,7 @@ package org.waggle.driver.cli.training;
 import com.fasterxml.jackson.databind.node.TextNode;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Predicate;
 import java.util.stream.Stream;
 import org.waggle.common.recipe.AdapterRecipe;
 import org.waggle.common.recipe.Interval;
@@ -11,9 +12,14 @@ import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Model.OptionSpec;
 
 /** A flag for each {@link Setting}. Values stay text, so that the recipe reader validates them. */
-record SettingOptions(CommandSpec command) {
-    private static Stream<Setting> settings() {
-        return Setting.ALL.stream().filter(setting -> !setting.equals(Setting.SEED));
+record SettingOptions(CommandSpec command, Predicate<Setting> isOffered) {
+    /** Offers all settings but the seed, whose flag is among the options of recipes. */
+    SettingOptions(CommandSpec command) {
+        this(command, setting -> !setting.equals(Setting.SEED));
+    }
+
+    private Stream<Setting> settings() {
+        return Setting.ALL.stream().filter(isOffered);
     }
 
     void register() {

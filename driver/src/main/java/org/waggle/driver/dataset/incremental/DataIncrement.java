@@ -1,14 +1,21 @@
 package org.waggle.driver.dataset.incremental;
 
+import java.time.Duration;
 import java.time.Instant;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.apache.hadoop.fs.FileStatus;
 import org.apache.hadoop.fs.Path;
 import org.apache.spark.sql.SparkSession;
 import org.waggle.common.failure.RunException;
 import org.waggle.common.recipe.NewDataRecipe;
 import org.waggle.common.recipe.Recipe;
 import org.waggle.common.storage.Storage;
+import org.waggle.common.warning.Warning;
+import org.waggle.driver.dataset.lake.ConnectedTable;
 import org.waggle.driver.dataset.source.DataOrigin;
 import org.waggle.driver.dataset.source.DataOrigins;
 import org.waggle.executor.task.RowTask;
@@ -16,10 +23,14 @@ import org.waggle.executor.task.Table;
 
 /** The data for one run of a series: the new rows, and the previous run's held-out problems. */
 public final class DataIncrement {
+    /** How far ahead a date may be before it counts as wrong. Local times are up to 14 hours ahead of UTC. */
+    static final Duration CLOCK_TOLERANCE = Duration.ofDays(1);
+
     private final Optional<DataOrigin> rows;
     private final Watermark watermark;
     private final Optional<Path> heldOutBefore;
-    private final List<String> warnings;
+    private final Skipped skipped;
+    private final List<Warning> warnings;
 
     /**
      * Describes one run's data.
@@ -27,19 +38,25 @@ public final class DataIncrement {
      * @param rows the new rows, if any
      * @param watermark the watermark after these rows
      * @param heldOutBefore the previous run's snapshot folder; empty for the first run
-     * @param warnings describe data that no run will read
+     * @param warnings describe the skipped data, and the way in which the data are read
      */
-    DataIncrement(Optional<DataOrigin> rows, Watermark watermark, Optional<Path> heldOutBefore, List<String> warnings) {
+    private DataIncrement(
+            Optional<DataOrigin> rows,
+            Watermark watermark,
+            Optional<Path> heldOutBefore,
+            Skipped skipped,
+            List<Warning> warnings) {
         this.rows = rows;
         this.watermark = watermark;
         this.heldOutBefore = heldOutBefore;
+        this.skipped = skipped;
         this.warnings = warnings;
     }
 
     /**
      * Returns the recipe's data added since the watermark, or all of it if there is no watermark.
      *
-     * @param now files modified after this time are left for a later run
+     * @param now files and rows dated after this time are left for a later run
      * @param heldOutBefore the snapshot folder of the run that wrote the watermark
      * @throws RunException if the task has no data that the rule applies to, or the data cannot be found
      */
@@ -58,21 +75,50 @@ public final class DataIncrement {
         DataOrigins origins = new DataOrigins(SparkSession.builder().getOrCreate(), storage);
         DataOrigin all = origins.all(task);
         if (all instanceof DataOrigin.Rows table && rule instanceof NewDataRecipe.Column column) {
-            NewRows.Taken taken = new NewRows(column).since(watermark, table.rows());
+            NewRows.Taken taken = new NewRows(column, now).since(watermark, table.rows());
+            Optional<DataOrigin> rows = taken.rows().map(added -> new DataOrigin.Rows(added, table.folder()));
             return new DataIncrement(
-                    taken.rows().map(DataOrigin.Rows::new), taken.watermark(), heldOutBefore, taken.warnings());
+                    rows, taken.watermark(), heldOutBefore, taken.skipped(), warnings(all, rows, taken.warnings()));
         }
-        if (all instanceof DataOrigin.Files files && !(rule instanceof NewDataRecipe.Column)) {
-            NewFiles.Taken taken = new NewFiles(rule, now).since(watermark, files.found());
-            Optional<DataOrigin> found =
-                    taken.files().isEmpty() ? Optional.empty() : Optional.of(new DataOrigin.Files(taken.files()));
-            return new DataIncrement(found, taken.watermark(), heldOutBefore, taken.warnings());
+        if (task instanceof Table) {
+            throw RunException.input(
+                    "Invalid scheduled.new-data: it applies to files (must be {type: column, name: …} to"
+                            + " detect a table's new rows)");
         }
-        throw RunException.input(
-                "Invalid scheduled.new-data: %s",
-                task instanceof Table
-                        ? "it applies to files (must be {type: column, name: …} to detect a table's new rows)"
-                        : "it applies to tables (must be of type modified or partition for files)");
+        if (rule instanceof NewDataRecipe.Column) {
+            throw RunException.input(
+                    "Invalid scheduled.new-data: it applies to tables (must be of type modified or partition for files)%s",
+                    all.warnings().stream()
+                            .map(warning -> "; " + warning.message())
+                            .collect(Collectors.joining()));
+        }
+        return ofFiles(all, new NewFiles(rule, now), watermark, heldOutBefore);
+    }
+
+    /** Of a table folder, only the files that its connector reads count, so that none is consumed before its commit. */
+    private static DataIncrement ofFiles(
+            DataOrigin all, NewFiles rule, Optional<Watermark> watermark, Optional<Path> heldOutBefore) {
+        Optional<ConnectedTable> table = all instanceof DataOrigin.Rows rows ? rows.folder() : Optional.empty();
+        List<FileStatus> current =
+                table.map(ConnectedTable::currentFiles).orElseGet(() -> ((DataOrigin.Files) all).found());
+        NewFiles.Taken taken = rule.since(watermark, current);
+        List<Warning> warnings = new ArrayList<>(taken.warnings());
+        Optional<DataOrigin> rows = Optional.empty();
+        if (!taken.files().isEmpty() && table.isPresent()) {
+            rows = Optional.of(new DataOrigin.Rows(table.get().only(taken.files())));
+            watermark.flatMap(before -> rule.repeats(before, current)).ifPresent(warnings::add);
+        } else if (!taken.files().isEmpty()) {
+            rows = Optional.of(new DataOrigin.Files(taken.files(), all.warnings()));
+        }
+        return new DataIncrement(
+                rows, taken.watermark(), heldOutBefore, taken.skipped(), warnings(all, rows, warnings));
+    }
+
+    /** If there are new rows, their snapshot has the warnings about the origin. */
+    private static List<Warning> warnings(DataOrigin all, Optional<DataOrigin> rows, List<Warning> skipped) {
+        return rows.isPresent()
+                ? skipped
+                : Stream.concat(all.warnings().stream(), skipped.stream()).toList();
     }
 
     /** Returns whether there is no new data. */
@@ -85,13 +131,19 @@ public final class DataIncrement {
         return rows.orElseThrow();
     }
 
-    /** Returns the watermark that marks this increment's rows as consumed. */
-    public Watermark watermark() {
-        return watermark;
+    /** Writes the watermark that marks these rows as consumed, and what was skipped, into a run's data folder. */
+    public void write(Storage storage, Path data) {
+        watermark.write(storage, data);
+        skipped.write(storage, data);
     }
 
-    /** Returns warnings about data that no run will read. */
-    public List<String> warnings() {
+    /** Returns the data that were passed over. */
+    public Skipped skipped() {
+        return skipped;
+    }
+
+    /** Returns the warnings that a snapshot of the new rows would not have. */
+    public List<Warning> warnings() {
         return warnings;
     }
 

@@ -21,6 +21,8 @@ import org.waggle.common.recipe.NewDataRecipe;
 import org.waggle.common.recipe.NewDataRecipe.Modified;
 import org.waggle.common.recipe.NewDataRecipe.Partition;
 import org.waggle.common.storage.Storage;
+import org.waggle.common.warning.TableWarning;
+import org.waggle.common.warning.Warning;
 
 /**
  * Finds the files that earlier runs have not consumed.
@@ -28,8 +30,8 @@ import org.waggle.common.storage.Storage;
  * @param rule defines which files are new
  */
 record NewFiles(NewDataRecipe rule, Instant now) {
-    /** The new files, the watermark that marks them as consumed, and warnings about data that no run will read. */
-    record Taken(List<FileStatus> files, Watermark watermark, List<String> warnings) {}
+    /** The new files, the watermark that marks them as consumed, and the data that were passed over. */
+    record Taken(List<FileStatus> files, Watermark watermark, Skipped skipped, List<Warning> warnings) {}
 
     /**
      * Returns the files added since the watermark.
@@ -60,7 +62,32 @@ record NewFiles(NewDataRecipe rule, Instant now) {
                         : latest(all.stream()
                                 .filter(isSettled.or(isNew.negate()))
                                 .toList()),
-                List.of());
+                Skipped.NONE,
+                misdated(all));
+    }
+
+    private List<Warning> misdated(List<FileStatus> all) {
+        long limit = now.plus(DataIncrement.CLOCK_TOLERANCE).toEpochMilli();
+        List<String> names = all.stream()
+                .filter(file -> file.getModificationTime() > limit)
+                .map(file -> Storage.shown(file.getPath()))
+                .toList();
+        return names.isEmpty()
+                ? List.of()
+                : List.of(TableWarning.FUTURE_DATED_DATA.of(
+                        "Skipped files whose modification time is more than a day in the future: %s (correct it, as with touch)"
+                                .formatted(some(names))));
+    }
+
+    /** Returns a warning if a table's new files may repeat the rows of consumed files that it no longer has. */
+    Optional<Warning> repeats(Watermark watermark, List<FileStatus> current) {
+        return rule instanceof Modified
+                        && !sorted(current.stream().map(NewFiles::fingerprint)).containsAll(watermark.consumed())
+                ? Optional.of(
+                        TableWarning.REWRITTEN_TABLE_FILES.of(
+                                "The table has removed files that a run had read, so its new files may repeat their rows (set"
+                                        + " scheduled.new-data to a column that records when a row was added, in a new series)"))
+                : Optional.empty();
     }
 
     private static boolean isNew(FileStatus file, Watermark watermark) {
@@ -119,14 +146,22 @@ record NewFiles(NewDataRecipe rule, Instant now) {
         }
         files.sort(Comparator.comparing(NewFiles::name));
         Watermark after = files.isEmpty() ? before : new Watermark(by(), last, new TreeSet<>(), consumed);
-        return new Taken(files, after, rewritten.isEmpty() ? List.of() : List.of(skipped(rewritten)));
+        return new Taken(
+                files,
+                after,
+                new Skipped(0, 0, 0, rewritten),
+                rewritten.isEmpty() ? List.of() : List.of(skipped(rewritten)));
     }
 
-    private static String skipped(List<String> rewritten) {
-        return ("Skipped partitions that were rewritten after a run read them: %s%s (to train on their new rows, add"
-                        + " them as further files or as a new partition)")
-                .formatted(
-                        rewritten.get(0), rewritten.size() > 1 ? " and %,d more".formatted(rewritten.size() - 1) : "");
+    private static Warning skipped(List<String> rewritten) {
+        return TableWarning.REWRITTEN_PARTITIONS.of(
+                ("Skipped partitions that were rewritten after a run read them: %s (to train on their new rows, add"
+                                + " them as further files or as a new partition)")
+                        .formatted(some(rewritten)));
+    }
+
+    private static String some(List<String> names) {
+        return names.get(0) + (names.size() > 1 ? " and %,d more".formatted(names.size() - 1) : "");
     }
 
     private Watermark kept(Optional<Watermark> watermark, String prefix) {

@@ -1,69 +1,88 @@
 package org.waggle.driver.dataset.incremental;
 
-import static org.apache.spark.sql.functions.lit;
 import static org.apache.spark.sql.functions.max;
 import static org.apache.spark.sql.functions.not;
-import static org.apache.spark.sql.functions.unix_micros;
 
-import java.util.Arrays;
+import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
 import java.util.TreeSet;
-import java.util.function.Function;
+import java.util.stream.Stream;
 import org.apache.spark.sql.Column;
 import org.apache.spark.sql.Dataset;
 import org.apache.spark.sql.Row;
-import org.apache.spark.sql.types.DataType;
+import org.apache.spark.sql.SparkSession;
 import org.apache.spark.sql.types.DataTypes;
-import org.apache.spark.sql.types.StructField;
 import org.waggle.common.failure.RunException;
 import org.waggle.common.recipe.NewDataRecipe;
+import org.waggle.common.warning.TableWarning;
+import org.waggle.common.warning.Warning;
 
 /**
  * Finds the table rows that earlier runs have not consumed, by comparing one column in Spark's sort order for its type.
+ *
+ * @param now rows dated later are left for a later run, since a watermark beyond it would hide the rows to come
  */
-record NewRows(NewDataRecipe.Column rule) {
-    /** The new rows, if any, the watermark that marks them as consumed, and warnings about rows that no run reads. */
-    record Taken(Optional<Dataset<Row>> rows, Watermark watermark, List<String> warnings) {}
+record NewRows(NewDataRecipe.Column rule, Instant now) {
+    /** The new rows, if any, the watermark that marks them as consumed, and the rows that were passed over. */
+    record Taken(Optional<Dataset<Row>> rows, Watermark watermark, Skipped skipped, List<Warning> warnings) {}
 
     /**
      * Returns the rows added since the watermark.
      *
      * @throws RunException if the watermark was written under another rule, or the table lacks the column
      */
-    Taken since(Optional<Watermark> watermark, Dataset<Row> all) {
-        String by = "column " + rule.name();
-        watermark.ifPresent(before -> before.requireBy(by));
-        Column value = value(all);
-        DataType type = all.select(value).schema().fields()[0].dataType();
-        Function<String, Column> until = text -> value.leq(lit(text).cast(type));
-        Column isNew = watermark.map(before -> not(until.apply(before.value()))).orElse(value.isNotNull());
-        Optional<String> newest = largest(all.where(isNew), value);
-        if (rule.leaveNewest() && newest.isPresent()) {
-            newest = largest(all.where(isNew.and(value.lt(lit(newest.get()).cast(type)))), value);
-        }
-        RowCensus census = RowCensus.take(all, value, until, watermark, newest);
+    Taken since(Optional<Watermark> stored, Dataset<Row> all) {
+        stored.ifPresent(before -> before.requireBy(by()));
+        WatermarkColumn column = WatermarkColumn.of(all, rule.name());
+        Optional<Watermark> watermark = stored.flatMap(before -> beforeFuture(before, column, all.sparkSession()));
+        Column isNew = watermark
+                .map(before -> not(column.isUntil(before.value())))
+                .orElse(column.value().isNotNull());
+        Optional<String> newest = newest(all.where(isNew.and(not(column.isAfter(now)))), column);
+        RowCensus census = RowCensus.take(all, column, now, watermark, newest);
+        Stream<Warning> reset = watermark.equals(stored) ? Stream.empty() : Stream.of(reset(watermark));
         return new Taken(
                 // The upper bound also excludes newer rows that arrive while the table is being read.
-                newest.map(last -> all.where(isNew.and(until.apply(last)))),
-                newest.map(last -> new Watermark(by, last, new TreeSet<>(), new TreeSet<>(), census.counts()))
+                newest.map(last -> all.where(isNew.and(column.isUntil(last)))),
+                newest.map(last -> new Watermark(by(), last, new TreeSet<>(), new TreeSet<>(), census.counts()))
                         .or(() -> watermark)
-                        .orElse(new Watermark(by, "", new TreeSet<>())),
-                census.warnings(rule.name()));
+                        .orElse(new Watermark(by(), "", new TreeSet<>())),
+                census.skipped(),
+                Stream.concat(reset, census.warnings(rule.name()).stream()).toList());
+    }
+
+    private String by() {
+        return "column " + rule.name();
     }
 
     /**
-     * Returns the watermark column. Timestamps become microseconds, because their text depends on Spark's time zone.
+     * Takes back a watermark that an earlier release moved into the future. Which of the rows below it were read is
+     * unknown, so this repeats some of them instead of losing any.
      */
-    private Column value(Dataset<Row> table) {
-        StructField field = Arrays.stream(table.schema().fields())
-                .filter(each -> each.name().equalsIgnoreCase(rule.name()))
-                .findFirst()
-                .orElseThrow(() -> RunException.input(
-                        "Unknown column: %s of scheduled.new-data (the table has %s)",
-                        rule.name(), String.join(", ", table.schema().fieldNames())));
-        Column column = table.col("`" + field.name().replace("`", "``") + "`");
-        return field.dataType().equals(DataTypes.TimestampType) ? unix_micros(column) : column;
+    private Optional<Watermark> beforeFuture(Watermark stored, WatermarkColumn column, SparkSession spark) {
+        boolean isFuture = spark.range(1)
+                .select(column.at(stored.value()).isAfter(now.plus(DataIncrement.CLOCK_TOLERANCE)))
+                .head()
+                .getBoolean(0);
+        return isFuture
+                ? stored.previous().flatMap(previous -> beforeFuture(previous, column, spark))
+                : Optional.of(stored);
+    }
+
+    private Warning reset(Optional<Watermark> watermark) {
+        return TableWarning.FUTURE_WATERMARK.of(
+                "An earlier run read past a future %s, which hid all rows since; reading again from %s, so some rows may repeat"
+                        .formatted(rule.name(), watermark.isPresent() ? "where that run began" : "the first row"));
+    }
+
+    /** Returns the largest value to read now. */
+    private Optional<String> newest(Dataset<Row> rows, WatermarkColumn column) {
+        Optional<String> newest = largest(rows, column.value());
+        return rule.leaveNewest()
+                ? newest.flatMap(last ->
+                        largest(rows.where(column.value().lt(column.at(last).value())), column.value()))
+                : newest;
     }
 
     private static Optional<String> largest(Dataset<Row> rows, Column value) {

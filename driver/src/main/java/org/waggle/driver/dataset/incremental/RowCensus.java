@@ -2,14 +2,16 @@ package org.waggle.driver.dataset.incremental;
 
 import static org.apache.spark.sql.functions.count_if;
 
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
-import java.util.function.Function;
 import java.util.stream.Stream;
 import org.apache.spark.sql.Column;
 import org.apache.spark.sql.Dataset;
 import org.apache.spark.sql.Row;
+import org.waggle.common.warning.TableWarning;
+import org.waggle.common.warning.Warning;
 import org.waggle.driver.dataset.incremental.Watermark.RowCount;
 
 /**
@@ -17,20 +19,22 @@ import org.waggle.driver.dataset.incremental.Watermark.RowCount;
  * not selected. The last run's range is counted apart from older rows, whose expiry would cancel out its late ones.
  *
  * @param counts the counts for the next watermark
- * @param late a lower bound on the rows that arrived at or below the watermark since it was written
- * @param nulls the rows without a value
+ * @param misdated the future rows that neither a time zone nor an inexact clock explains
  */
-record RowCensus(List<RowCount> counts, long late, long nulls) {
+record RowCensus(List<RowCount> counts, Skipped skipped, long misdated) {
+    /** The number of totals that precede the counts up to each bound. */
+    private static final int TOTALS = 3;
+
     /**
      * Counts in one pass over the column.
      *
-     * @param until the condition that the column is at most a stored value
+     * @param start the start of the run
      * @param newest the next watermark's value, if there are new rows
      */
     static RowCensus take(
             Dataset<Row> table,
-            Column value,
-            Function<String, Column> until,
+            WatermarkColumn column,
+            Instant start,
             Optional<Watermark> watermark,
             Optional<String> newest) {
         List<RowCount> stored = watermark.map(Watermark::counts).orElse(List.of());
@@ -38,18 +42,22 @@ record RowCensus(List<RowCount> counts, long late, long nulls) {
                 .toList();
         List<String> bounds = Stream.concat(stored.stream().map(RowCount::until), next.stream())
                 .toList();
+        Stream<Column> conditions = Stream.concat(
+                Stream.of(column.isAfter(start), column.isAfter(start.plus(DataIncrement.CLOCK_TOLERANCE))),
+                bounds.stream().map(column::isUntil));
         Row totals = table.agg(
-                        count_if(value.isNull()),
-                        bounds.stream()
-                                .map(bound -> count_if(until.apply(bound)))
-                                .toArray(Column[]::new))
+                        count_if(column.value().isNull()),
+                        conditions.map(condition -> count_if(condition)).toArray(Column[]::new))
                 .head();
-        List<RowCount> now = ranges(bounds.subList(0, stored.size()), totals, 1);
+        List<RowCount> now = ranges(bounds.subList(0, stored.size()), totals, TOTALS);
         long late = 0;
         for (int i = 0; i < stored.size(); i++) {
             late += Math.max(0, now.get(i).rows() - stored.get(i).rows());
         }
-        return new RowCensus(ranges(next, totals, 1 + stored.size()), late, totals.getLong(0));
+        return new RowCensus(
+                ranges(next, totals, TOTALS + stored.size()),
+                new Skipped(late, totals.getLong(0), totals.getLong(1), List.of()),
+                totals.getLong(2));
     }
 
     /** Turns the cumulative counts that start at the field {@code first} into counts between the bounds. */
@@ -63,16 +71,23 @@ record RowCensus(List<RowCount> counts, long late, long nulls) {
     }
 
     /** Returns a warning for each kind of hidden row that the table has. */
-    List<String> warnings(String column) {
-        List<String> warnings = new ArrayList<>();
-        if (late > 0) {
-            warnings.add(("Skipped rows that arrived after a run had read past their %s: %,d (set scheduled.new-data to"
-                            + " a column that records when a row was added, in a new series)")
-                    .formatted(column, late));
+    List<Warning> warnings(String column) {
+        List<Warning> warnings = new ArrayList<>();
+        if (skipped.lateRows() > 0) {
+            warnings.add(TableWarning.LATE_ROWS.of(
+                    ("Skipped rows that arrived after a run had read past their %s: %,d (set scheduled.new-data to"
+                                    + " a column that records when a row was added, in a new series)")
+                            .formatted(column, skipped.lateRows())));
         }
-        if (nulls > 0) {
-            warnings.add("Skipped rows whose %s is null: %,d (give them a value, or filter them out in task.sql)"
-                    .formatted(column, nulls));
+        if (skipped.nullRows() > 0) {
+            warnings.add(TableWarning.UNDATED_ROWS.of(
+                    "Skipped rows whose %s is null: %,d (give them a value, or filter them out in task.sql)"
+                            .formatted(column, skipped.nullRows())));
+        }
+        if (misdated > 0) {
+            warnings.add(TableWarning.FUTURE_DATED_DATA.of(
+                    "Skipped rows whose %s is more than a day in the future: %,d (correct it, or filter them out in task.sql)"
+                            .formatted(column, misdated)));
         }
         return warnings;
     }

@@ -10,8 +10,7 @@ import org.apache.spark.sql.Row;
 import org.waggle.common.data.Seed;
 import org.waggle.common.data.Split;
 import org.waggle.common.spi.Task;
-import org.waggle.driver.dataset.source.DataFiles;
-import org.waggle.driver.dataset.source.DataOrigin;
+import org.waggle.common.warning.Warning;
 import org.waggle.driver.dataset.source.FileSchemaInference;
 import org.waggle.driver.dataset.validation.RequiredColumns;
 import org.waggle.driver.dataset.validation.ValidatedRows;
@@ -47,20 +46,27 @@ record EvaluationQuestions(Snapshot snapshot) {
     }
 
     private Dataset<Row> files(String path) {
-        FileSchemaInference inference = new FileSchemaInference(snapshot.storage(), path);
-        DataFormat format = inference.format();
+        DataFormat format = new FileSchemaInference(snapshot.storage(), path).format();
         RowTask settings = new org.waggle.executor.task.Dataset(
                 path,
                 format,
-                questionOnly(inference.columns(format)),
+                questionOnly(snapshot.origins().columns(path, format, () -> false)),
                 Map.of(),
                 new HeldOut.Share(0),
                 Integer.MAX_VALUE,
                 snapshot.settings().tooLong(),
                 snapshot.settings().invalid());
         Snapshot questions = new Snapshot(snapshot.spark(), settings, null, RequiredColumns.NONE);
-        return questions.validatedRows(
-                new DataOrigin.Files(new DataFiles(snapshot.storage(), format).all(path)), true, 1);
+        return questions.validatedRows(snapshot.origins().allSplits(path, format), true, 1);
+    }
+
+    /** Returns what the user should know about the way in which the benchmarks are read. */
+    List<Warning> warnings(String benchmarks) {
+        return benchmarks.isBlank()
+                ? List.of()
+                : snapshot.origins()
+                        .allSplits(benchmarks, new FileSchemaInference(snapshot.storage(), benchmarks).format())
+                        .warnings();
     }
 
     /**

@@ -111,7 +111,7 @@ public record Snapshot(
                 : List.of();
         storage.delete(folder);
         storage.makeFolder(folder);
-        increment.watermark().write(storage, folder);
+        increment.write(storage, folder);
         SnapshotManifest manifest = write(storage, folder, increment.rows(), before);
         // New data may lack a column that earlier files have, so only the first run is checked.
         return increment.heldOutBefore().isEmpty() ? checked(manifest, increment.rows()) : manifest;
@@ -253,11 +253,18 @@ public record Snapshot(
                         .flatMap(List::stream)
                         .toList(),
                 columns.sourceColumns(),
-                warnings(sources.get(0)));
+                warnings(sources));
     }
 
-    private List<Warning> warnings(DataOrigin trained) {
+    private List<Warning> warnings(List<DataOrigin> sources) {
+        DataOrigin trained = sources.get(0);
+        String benchmarks = settings.decontaminate() instanceof Decontamination.NGrams grams ? grams.benchmarks() : "";
         return Stream.of(
+                        sources.stream()
+                                .flatMap(source -> source.warnings().stream())
+                                .distinct()
+                                .toList(),
+                        new EvaluationQuestions(this).warnings(benchmarks),
                         observed.warnings(settings, required, storage(), trained),
                         rules().map(rules -> rules.fileHints(storage())).orElse(List.of()))
                 .flatMap(List::stream)

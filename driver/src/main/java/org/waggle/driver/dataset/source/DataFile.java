@@ -16,8 +16,6 @@ record DataFile(FileStatus status, String name, Use use, String note) {
         HELD_OUT,
         /** Data of another split or configuration. */
         OTHER_SPLIT,
-        /** Part of a table that needs its own reader; the note says what to do. */
-        IN_TABLE,
         /** Metadata, or a file of another type. */
         NO_DATA
     }

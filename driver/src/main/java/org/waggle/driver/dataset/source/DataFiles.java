@@ -22,6 +22,7 @@ import org.waggle.common.failure.FailureKind;
 import org.waggle.common.failure.RunException;
 import org.waggle.common.storage.Storage;
 import org.waggle.common.storage.UndecodableFile;
+import org.waggle.driver.dataset.lake.TableFolders;
 import org.waggle.driver.dataset.source.DataFile.Use;
 import org.waggle.executor.task.DataFormat;
 
@@ -75,7 +76,7 @@ public record DataFiles(Storage storage, DataFormat format) {
     /** Refuses a folder that has only validation and test splits. */
     public void requireTrainingFiles(String path) {
         List<DataFile> files = readable(path);
-        if (select(files, Use.TRAIN).isEmpty()) {
+        if (select(files, Use.TRAIN).isEmpty() && files.stream().anyMatch(file -> file.use() != Use.NO_DATA)) {
             throw RunException.input(
                     "Cannot train on data %s: it has only validation or test files (to train on one, name the file itself, such as %s)",
                     path, Storage.shown(data(path, files).get(0).getPath()));
@@ -93,7 +94,7 @@ public record DataFiles(Storage storage, DataFormat format) {
                 .map(DataFile::status)
                 .distinct()
                 .toList();
-        if (data.isEmpty() && files.stream().anyMatch(file -> file.note().equals(TableLogs.UNCOMMITTED))) {
+        if (data.isEmpty() && files.stream().anyMatch(file -> file.note().equals(StreamLogs.UNCOMMITTED))) {
             throw RunException.input("Cannot read data %s: no streaming query has committed its files", path);
         }
         if (data.isEmpty()) {
@@ -114,9 +115,6 @@ public record DataFiles(Storage storage, DataFormat format) {
     private List<DataFile> readable(String path) {
         List<DataFile> files = list(path);
         for (DataFile file : files) {
-            if (file.use() == Use.IN_TABLE) {
-                throw RunException.input("Cannot read data %s: %s", path, file.note());
-            }
             if (file.use() != Use.NO_DATA && file.status() instanceof UndecodableFile lost) {
                 throw RunException.input("Cannot read data %s: %s", path, UndecodableFile.reason(lost.getPath()));
             }
@@ -130,19 +128,10 @@ public record DataFiles(Storage storage, DataFormat format) {
             return images(path).files();
         }
         List<DataFile> files = new ArrayList<>();
-        List<FileStatus> matches = matches(path);
-        TableLogs enclosing = TableLogs.above(
-                storage,
-                matches.stream()
-                        .filter(FileStatus::isDirectory)
-                        .map(FileStatus::getPath)
-                        .toList());
-        for (FileStatus status : matches) {
+        for (FileStatus status : matches(path)) {
             files.addAll(
                     status.isDirectory()
-                            ? inside(path, status).stream()
-                                    .map(enclosing::apply)
-                                    .toList()
+                            ? inside(path, status)
                             : List.of(new DataFile(status, status.getPath().getName(), Use.TRAIN, "")));
         }
         // The alternatives of a pattern may overlap, as in {en/*,*/train.jsonl}.
@@ -150,6 +139,17 @@ public record DataFiles(Storage storage, DataFormat format) {
         files.removeIf(file -> !seen.add(Map.entry(file.status().getPath(), file.use())));
         files.sort(Comparator.comparing(file -> file.status().getPath().toString()));
         return files;
+    }
+
+    /** Finds the tables that contain, or lie within, the folders that a path matches. */
+    TableFolders tables(String path) {
+        List<FileStatus> folders = format == DataFormat.IMAGES
+                ? List.of()
+                : matches(path).stream().filter(FileStatus::isDirectory).toList();
+        return new TableFolders(
+                storage,
+                folders.stream().map(FileStatus::getPath).toList(),
+                folders.stream().flatMap(folder -> below(path, folder).stream()).toList());
     }
 
     /** Reads the path as an image folder. */
@@ -202,7 +202,7 @@ public record DataFiles(Storage storage, DataFormat format) {
     }
 
     /** Returns the files and folders that a path or pattern names, at least one. */
-    private List<FileStatus> matches(String path) {
+    List<FileStatus> matches(String path) {
         try {
             List<FileStatus> named = named(path);
             if (named.isEmpty() && ESCAPED_URI.matcher(path).matches()) {
@@ -293,6 +293,6 @@ public record DataFiles(Storage storage, DataFormat format) {
                                 .stream())
                 .toList();
         return new FolderLayout(format, configs)
-                .assign(files).stream().map(new TableLogs(storage, all)::apply).toList();
+                .assign(files).stream().map(new StreamLogs(storage, all)::apply).toList();
     }
 }

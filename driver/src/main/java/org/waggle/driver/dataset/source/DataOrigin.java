@@ -1,10 +1,13 @@
 package org.waggle.driver.dataset.source;
 
 import java.util.List;
+import java.util.Optional;
 import org.apache.hadoop.fs.FileStatus;
 import org.apache.spark.sql.Dataset;
 import org.apache.spark.sql.Row;
 import org.apache.spark.sql.catalyst.plans.logical.LogicalPlan;
+import org.waggle.common.warning.Warning;
+import org.waggle.driver.dataset.lake.ConnectedTable;
 import org.waggle.driver.spark.SparkTypes;
 import scala.math.BigInt;
 
@@ -16,11 +19,15 @@ public sealed interface DataOrigin {
     /** Returns the source files to record in the dataset snapshot's manifest. */
     List<SourceFile> files();
 
+    /** Returns what the user should know about the way in which the rows are read. */
+    List<Warning> warnings();
+
     /** Rows stored in files. */
-    record Files(List<FileStatus> found) implements DataOrigin {
-        /** Copies the list. */
+    record Files(List<FileStatus> found, List<Warning> warnings) implements DataOrigin {
+        /** Copies the lists. */
         public Files {
             found = List.copyOf(found);
+            warnings = List.copyOf(warnings);
         }
 
         @Override
@@ -36,10 +43,29 @@ public sealed interface DataOrigin {
         }
     }
 
-    /** A table or query result, whose storage only Spark knows. */
-    record Rows(Dataset<Row> rows) implements DataOrigin {
+    /**
+     * A table or query result, whose storage only Spark knows.
+     *
+     * @param folder the table folder that has the rows, if the recipe names one
+     */
+    record Rows(Dataset<Row> rows, Optional<ConnectedTable> folder) implements DataOrigin {
         /** A size of at least this many bytes means that Spark has no estimate. */
         private static final long KNOWN = 1L << 45;
+
+        /** Creates the origin of a query's rows. */
+        public Rows(Dataset<Row> rows) {
+            this(rows, Optional.empty());
+        }
+
+        /** Creates the origin of a table folder's rows. */
+        public Rows(ConnectedTable folder) {
+            this(folder.rows(), Optional.of(folder));
+        }
+
+        @Override
+        public List<Warning> warnings() {
+            return folder.map(ConnectedTable::warnings).orElse(List.of());
+        }
 
         /**
          * Returns Spark's estimate, capped at the input tables' total, because Spark sizes a join as the product of its

@@ -2,9 +2,14 @@ package org.waggle.driver.dataset.source;
 
 import java.util.List;
 import java.util.Optional;
+import java.util.SortedMap;
+import java.util.function.BooleanSupplier;
+import java.util.function.Function;
+import org.apache.hadoop.fs.FileStatus;
 import org.apache.spark.sql.SparkSession;
 import org.waggle.common.failure.RunException;
 import org.waggle.common.storage.Storage;
+import org.waggle.driver.dataset.lake.ConnectedTable;
 import org.waggle.executor.task.DataFormat;
 import org.waggle.executor.task.Dataset;
 import org.waggle.executor.task.HeldOut;
@@ -41,15 +46,41 @@ public record DataOrigins(SparkSession spark, Storage storage) {
     public Optional<DataOrigin> heldOut(RowTask task, HeldOut set) {
         if (set instanceof HeldOut.Files other && task instanceof Dataset files) {
             return Optional.of(
-                    new DataOrigin.Files(new DataFiles(storage, files.format()).heldOut(other.path(), files.path())));
+                    files(other.path(), files.format(), finder -> finder.heldOut(other.path(), files.path())));
         }
         return set instanceof HeldOut.Rows other
                 ? Optional.of(query(Table.shown(other.name()), other.query()))
                 : Optional.empty();
     }
 
-    private DataOrigin files(String path, DataFormat format) {
-        return new DataOrigin.Files(new DataFiles(storage, format).of(path));
+    /** Returns the training data of a path. A table folder is read through its connector, if the session has it. */
+    public DataOrigin files(String path, DataFormat format) {
+        return files(path, format, finder -> finder.of(path));
+    }
+
+    private DataOrigin files(String path, DataFormat format, Function<DataFiles, List<FileStatus>> split) {
+        DataFiles finder = new DataFiles(storage, format);
+        FolderTables tables = FolderTables.of(finder, path);
+        Optional<ConnectedTable> table = tables.connected(spark, () -> split.apply(finder));
+        return table.isPresent()
+                ? new DataOrigin.Rows(table.get())
+                : new DataOrigin.Files(split.apply(finder), tables.asPlainFiles());
+    }
+
+    /** As {@link #files(String, DataFormat)}, for the data of all splits. */
+    public DataOrigin allSplits(String path, DataFormat format) {
+        return files(path, format, finder -> finder.all(path));
+    }
+
+    /**
+     * Infers the column of each role in the training data of a path.
+     *
+     * @param generatesImages whether the model generates images; called only if the data have images
+     */
+    public SortedMap<String, String> columns(String path, DataFormat format, BooleanSupplier generatesImages) {
+        return files(path, format) instanceof DataOrigin.Rows table
+                ? TableSchemaInference.columns(table.rows(), path, generatesImages)
+                : new FileSchemaInference(storage, path, generatesImages).columns(format);
     }
 
     private DataOrigin query(String path, String query) {

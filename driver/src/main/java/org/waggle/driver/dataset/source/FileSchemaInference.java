@@ -50,6 +50,11 @@ public record FileSchemaInference(Storage storage, String path, BooleanSupplier 
         return FileTypes.of(storage, path, generatesImages);
     }
 
+    /** Returns whether a connector may read the data, so that only {@link DataOrigins#columns} knows the columns. */
+    public boolean needsSpark(DataFormat format) {
+        return new DataFiles(storage, format).tables(path).hasConnector();
+    }
+
     /** Returns the number of training rows, if the format provides it without reading them. */
     public OptionalLong rows(DataFormat format) {
         return format == DataFormat.IMAGES
@@ -71,6 +76,8 @@ public record FileSchemaInference(Storage storage, String path, BooleanSupplier 
         if (format == DataFormat.IMAGES) {
             return new DataFiles(storage, format).images(path).roles(path);
         }
+        // Refuses a table now, since its files would give a misleading error. Its warnings come with its rows.
+        FolderTables.of(new DataFiles(storage, format), path).asPlainFiles();
         Schema schema = schema(format, files);
         return new ImageColumns(schema)
                 .roles(path, generatesImages)

@@ -8,7 +8,9 @@ import java.util.Objects;
 import java.util.TreeMap;
 import java.util.function.Predicate;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 import org.waggle.common.storage.Storage;
+import org.waggle.driver.dataset.lake.ConnectedTable;
 import org.waggle.executor.task.DataFormat;
 import org.waggle.executor.task.Dataset;
 
@@ -37,13 +39,21 @@ public final class FileSummary {
         settings.heldOut()
                 .paths()
                 .forEach(path -> finder.list(path).forEach(file -> files.putIfAbsent(uri(file), file)));
+        // A connector decides which files of its table are read.
+        Stream.concat(table(train), heldOut.stream().flatMap(FileSummary::table))
+                .forEach(table -> files.values()
+                        .removeIf(file -> table.contains(file.status().getPath())));
         List<DataFile> evaluated = heldOut.stream()
                 .flatMap(origin -> remove(files, origin).stream())
                 .toList();
         List<DataFile> trained = remove(files, train);
         List<String> lines = new ArrayList<>(grouped(
                 "train files", trained.stream().map(FileSummary::withWarning).toList()));
+        table(train).forEach(table -> lines.add("train table: " + table.description()));
         lines.addAll(grouped("held-out files", evaluated));
+        heldOut.stream()
+                .flatMap(FileSummary::table)
+                .forEach(table -> lines.add("held-out table: " + table.description()));
         if (settings.format() != DataFormat.IMAGES && hasImagePaths) {
             lines.addAll(grouped("image files", removeNamed(files, ImageNames::isImage)));
         }
@@ -54,6 +64,10 @@ public final class FileSummary {
                 "skipped files",
                 files.values().stream().map(FileSummary::withReason).toList()));
         return lines;
+    }
+
+    private static Stream<ConnectedTable> table(DataOrigin origin) {
+        return origin instanceof DataOrigin.Rows rows ? rows.folder().stream() : Stream.empty();
     }
 
     /**

@@ -7,8 +7,10 @@ import java.util.function.BooleanSupplier;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import org.apache.hadoop.fs.FileStatus;
 import org.waggle.common.failure.RunException;
 import org.waggle.common.storage.Storage;
+import org.waggle.driver.dataset.lake.TableFolders;
 import org.waggle.executor.task.DataFormat;
 
 /** Infers the file type of a dataset from the names of its files. */
@@ -47,6 +49,9 @@ final class FileTypes {
         if (detection.hasMostlyImages() && !detection.hasDataTable() && generatesImages.getAsBoolean()) {
             return DataFormat.IMAGES;
         }
+        if (isInTable(storage, path)) {
+            return DataFormat.PARQUET;
+        }
         List<Candidate> candidates = Stream.of(DataFormat.values())
                 .filter(format -> format != DataFormat.IMAGES)
                 .map(format -> new Candidate(
@@ -64,6 +69,14 @@ final class FileTypes {
                 .map(Candidate::format)
                 .or(() -> Optional.of(DataFormat.IMAGES).filter(images -> detection.hasMostlyImages()))
                 .orElseThrow(() -> unknown(storage, path));
+    }
+
+    /** Returns whether a path is the folder of a table with a connector, or a folder in it. */
+    private static boolean isInTable(Storage storage, String path) {
+        FileStatus first =
+                new DataFiles(storage, DataFormat.PARQUET).matches(path).get(0);
+        return first.isDirectory()
+                && TableFolders.enclosing(storage, first.getPath()).hasConnector();
     }
 
     private static RunException unknown(Storage storage, String path) {

@@ -111,11 +111,11 @@ public final class TableSchemaInference {
         }
     }
 
-    /** Returns the column roles if the table has images and the model generates images; otherwise empty. */
-    public static Optional<SortedMap<String, String>> imageColumns(
-            SparkSession spark, String path, String query, BooleanSupplier generatesImages) {
-        Schema schema = new Schema().addTypes(sample(rows(spark, path, query).schema()));
-        return new ImageColumns(schema).roles(path, generatesImages);
+    /** As {@link #columns(Dataset, String)}, but finds the images of a table if the model generates images. */
+    public static SortedMap<String, String> columns(Dataset<Row> rows, String path, BooleanSupplier generatesImages) {
+        return new ImageColumns(new Schema().addTypes(sample(rows.schema())))
+                .roles(path, generatesImages)
+                .orElseGet(() -> columns(rows, path));
     }
 
     /** Returns the column that has a table's images, by its name and type. */

@@ -2,6 +2,8 @@ package org.waggle.driver.dataset.tables;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import com.fasterxml.jackson.databind.ObjectMapper;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.UUID;
 import java.util.function.Consumer;
@@ -18,6 +20,7 @@ import org.apache.spark.sql.types.StructField;
 import org.waggle.common.failure.FailureKind;
 import org.waggle.common.failure.RunException;
 import org.waggle.common.storage.Storage;
+import org.waggle.common.warning.Warning;
 import org.waggle.driver.dataset.reader.ReadFailure;
 import org.waggle.driver.dataset.schema.SizeLimit;
 import org.waggle.driver.files.ClusterFailures;
@@ -29,6 +32,7 @@ import org.waggle.driver.files.CountedParquet;
  */
 record TableCopy(Storage storage, String text, Path parent) {
     private static final String CATALOG = "spark.sql.catalogImplementation";
+    private static final ObjectMapper JSON = new ObjectMapper();
 
     Path folder() {
         String name = UUID.nameUUIDFromBytes(text.getBytes(UTF_8)).toString();
@@ -37,6 +41,18 @@ record TableCopy(Storage storage, String text, Path parent) {
 
     private Path idFile() {
         return new Path(folder(), "_id");
+    }
+
+    private Path warningsFile() {
+        return new Path(folder(), "_warnings");
+    }
+
+    /** Returns the warnings about the way in which the table was read when it was copied. */
+    List<Warning> warnings() {
+        Path file = warningsFile();
+        return storage.exists(file)
+                ? List.of(Storage.reading(file, () -> JSON.readValue(storage.read(file), Warning[].class)))
+                : List.of();
     }
 
     boolean exists() {
@@ -67,12 +83,16 @@ record TableCopy(Storage storage, String text, Path parent) {
 
     private void writeParquet(SparkSession spark, long maxRows, Path folder) {
         try {
-            Dataset<Row> rows = new TableSource(text).rows(spark, storage);
+            List<Warning> warnings = new ArrayList<>();
+            Dataset<Row> rows = new TableSource(text).rows(spark, storage, warnings::add);
             requireAtMost(rows, maxRows);
             new CountedParquet(storage, folder)
                     .write(rows.select(Stream.of(rows.schema().fields())
                             .map(TableCopy::stored)
                             .toArray(Column[]::new)));
+            if (!warnings.isEmpty()) {
+                storage.replace(warningsFile(), JSON.writeValueAsBytes(warnings));
+            }
         } catch (RunException e) {
             throw e;
         } catch (Exception e) {

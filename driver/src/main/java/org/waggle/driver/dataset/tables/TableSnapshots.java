@@ -5,7 +5,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.UUID;
-import java.util.function.Consumer;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.apache.hadoop.conf.Configuration;
@@ -22,6 +21,7 @@ import org.waggle.common.spi.TableReader.Snapshot.Format;
 import org.waggle.common.storage.SerializableStorage;
 import org.waggle.common.storage.SqliteFiles;
 import org.waggle.common.storage.Storage;
+import org.waggle.common.warning.Log;
 import org.waggle.driver.files.CountedParquet;
 import org.waggle.driver.files.DriverFiles;
 import org.waggle.driver.spark.HadoopSettings;
@@ -33,7 +33,7 @@ public final class TableSnapshots {
     private final Supplier<Path> folder;
     private final boolean copiesSqlite;
     private final Optional<Path> stored;
-    private final Consumer<String> log;
+    private final Log log;
     private final Map<String, Snapshot> tables = new LinkedHashMap<>();
     private final Map<String, Snapshot> folders = new LinkedHashMap<>();
 
@@ -44,16 +44,12 @@ public final class TableSnapshots {
      * @param stored a run's folder of tables, whose copies are preferred; it is only read
      * @param log receives a line for each table
      */
-    public TableSnapshots(JavaSparkContext spark, Path folder, Optional<Path> stored, Consumer<String> log) {
+    public TableSnapshots(JavaSparkContext spark, Path folder, Optional<Path> stored, Log log) {
         this(HadoopSettings.of(spark), () -> folder, true, stored.map(new DriverFiles(spark)::readable), log);
     }
 
     private TableSnapshots(
-            Configuration hadoop,
-            Supplier<Path> folder,
-            boolean copiesSqlite,
-            Optional<Path> stored,
-            Consumer<String> log) {
+            Configuration hadoop, Supplier<Path> folder, boolean copiesSqlite, Optional<Path> stored, Log log) {
         this.storage = new Storage(hadoop);
         this.shipped = new SerializableStorage(hadoop);
         this.folder = folder;
@@ -69,7 +65,7 @@ public final class TableSnapshots {
      * @param folder starts Spark and returns the folder for copies; called only if there is a table to copy
      */
     public static TableSnapshots inProcess(
-            Configuration hadoop, Supplier<Path> folder, Optional<Path> stored, Consumer<String> log) {
+            Configuration hadoop, Supplier<Path> folder, Optional<Path> stored, Log log) {
         return new TableSnapshots(hadoop, folder, false, stored, log);
     }
 
@@ -128,6 +124,7 @@ public final class TableSnapshots {
         }
         List<FileStatus> files = copy.files();
         log.accept("table: %s, a snapshot of %,d bytes".formatted(text, bytes(files)));
+        copy.warnings().forEach(log::warn);
         List<String> uris =
                 files.stream().map(file -> file.getPath().toString()).sorted().toList();
         return uris.stream().anyMatch(uri -> uri.endsWith(".sqlite"))

@@ -3,6 +3,7 @@ package org.waggle.driver.dataset.tables;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
+import java.util.function.Consumer;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
@@ -15,10 +16,12 @@ import org.apache.spark.sql.SparkSession;
 import org.waggle.common.failure.RunException;
 import org.waggle.common.storage.LiteralPaths;
 import org.waggle.common.storage.Storage;
+import org.waggle.common.warning.Warning;
+import org.waggle.driver.dataset.lake.ConnectedTable;
+import org.waggle.driver.dataset.lake.TableFolders;
 import org.waggle.driver.dataset.reader.CsvOptions;
 import org.waggle.driver.dataset.reader.LongLines;
 import org.waggle.driver.dataset.schema.SizeLimit;
-import org.waggle.driver.dataset.source.TableLogs;
 import org.waggle.driver.files.DriverFiles;
 
 /** A table as a recipe names it: a path if it has a slash or a data file's extension, and otherwise a catalog name. */
@@ -43,7 +46,7 @@ record TableSource(String text) {
                 .toList();
     }
 
-    Dataset<Row> rows(SparkSession spark, Storage storage) {
+    Dataset<Row> rows(SparkSession spark, Storage storage, Consumer<Warning> warnings) {
         if (!isPath()) {
             return spark.table(text);
         }
@@ -51,21 +54,37 @@ record TableSource(String text) {
         if (!storage.exists(path)) {
             throw RunException.input("Cannot read table %s: there is no such file or folder", text);
         }
-        DataFrameReader reader = spark.read().option("mode", "FAILFAST");
-        // Delta's files include deleted rows, so it needs its reader.
-        if (isFolder(storage, path) && storage.exists(new Path(path, "_delta_log"))) {
-            return reader.format("delta").load(path.toString());
+        FileStatus named = Storage.reading(path, () -> storage.fileSystem(path).getFileStatus(path));
+        List<FileStatus> found = dataFiles(storage, named).toList();
+        List<Path> files = found.stream().map(FileStatus::getPath).toList();
+        if (named.isFile()) {
+            return plainRows(spark, storage, path, files);
         }
-        List<Path> files = dataFiles(storage, path).toList();
+        TableFolders tables = TableFolders.enclosing(storage, path);
+        Optional<ConnectedTable> table = tables.connected(spark, path, found, List.of());
+        if (table.isPresent()) {
+            table.get().warnings().forEach(warnings);
+            return table.get().rows();
+        }
+        tables.refuseRoot("table " + text, TableSource::otherwise);
+        new TableFolders(storage, files.stream().limit(1).toList(), List.of())
+                .asPlainFiles("table " + text, found, TableSource::otherwise)
+                .forEach(warnings);
+        return plainRows(spark, storage, path, files);
+    }
+
+    private static String otherwise(String folder, String format) {
+        return "use its name in a catalog";
+    }
+
+    private Dataset<Row> plainRows(SparkSession spark, Storage storage, Path path, List<Path> files) {
+        DataFrameReader reader = spark.read().option("mode", "FAILFAST");
         Path first = files.stream()
                 .findFirst()
                 .orElseThrow(() -> RunException.input(
                         "Cannot read table %s: unknown format (must be .parquet, .orc, .csv, .tsv or .jsonl files, or"
                                 + " one SQLite file; a folder of SQLite files belongs under databases)",
                         text));
-        if (isFolder(storage, path)) {
-            requireNoRemovedRows(TableLogs.above(storage, List.of(first)), files);
-        }
         String format = format(first).orElseThrow();
         String readable = LiteralPaths.glob(DriverFiles.of(spark).readable(path));
         return switch (format) {
@@ -80,15 +99,6 @@ record TableSource(String text) {
         };
     }
 
-    private void requireNoRemovedRows(TableLogs logs, List<Path> files) {
-        for (Path file : files) {
-            logs.objection(file, (folder, format) -> "use its name in a catalog")
-                    .ifPresent(reason -> {
-                        throw RunException.input("Cannot read table %s: %s", text, reason);
-                    });
-        }
-    }
-
     private static void requireShortLines(Storage storage, Path file) {
         LongLines.first(storage, file, SizeLimit.TEXT_BYTES).ifPresent(line -> {
             throw RunException.input(
@@ -97,24 +107,18 @@ record TableSource(String text) {
         });
     }
 
-    private static boolean isFolder(Storage storage, Path path) {
-        return Storage.reading(path, () -> storage.fileSystem(path).getFileStatus(path))
-                .isDirectory();
-    }
-
     private static Optional<String> format(Path file) {
         Matcher extension = EXTENSION.matcher(file.getName());
         return extension.find() ? Optional.of(extension.group(1).toLowerCase(Locale.ROOT)) : Optional.empty();
     }
 
     /** Returns the path itself if it is a data file or, for a folder, the data files below it in name order. */
-    private static Stream<Path> dataFiles(Storage storage, Path path) {
-        if (!isFolder(storage, path)) {
-            return format(path).map(any -> path).stream();
+    private static Stream<FileStatus> dataFiles(Storage storage, FileStatus path) {
+        if (path.isFile()) {
+            return format(path.getPath()).map(any -> path).stream();
         }
-        return storage.list(path).stream()
-                .map(FileStatus::getPath)
-                .filter(child -> !child.getName().matches("[._].*"))
+        return storage.list(path.getPath()).stream()
+                .filter(child -> !child.getPath().getName().matches("[._].*"))
                 .flatMap(child -> dataFiles(storage, child));
     }
 }

@@ -18,6 +18,7 @@ import org.waggle.common.failure.RunException;
 import org.waggle.common.recipe.NewDataRecipe;
 import org.waggle.common.recipe.NewDataRecipe.Modified;
 import org.waggle.common.recipe.NewDataRecipe.Partition;
+import org.waggle.common.warning.Warning;
 
 class NewFilesTest {
     private static final Instant NOW = Instant.parse("2026-01-02T00:00:00Z");
@@ -121,10 +122,25 @@ class NewFilesTest {
 
         assertThat(names(taken)).containsExactly("b");
         assertThat(taken.warnings())
+                .extracting(Warning::line)
                 .singleElement()
                 .asString()
-                .startsWith("Skipped partitions that were rewritten after a run read them: day=1 (");
+                .startsWith("warning: Skipped partitions that were rewritten after a run read them: day=1 (");
+        assertThat(taken.skipped().partitions()).containsExactly("day=1");
         assertThat(take(rule, Optional.of(taken.watermark()), files).warnings()).isEmpty();
+    }
+
+    @Test
+    void onlyFilesDatedMoreThanADayAheadAreReported() {
+        NewFiles.Taken taken = take(
+                new Modified(0), Optional.empty(), file("a", Duration.ofHours(-23)), file("b", Duration.ofHours(-25)));
+
+        assertThat(taken.files()).isEmpty();
+        assertThat(taken.warnings())
+                .extracting(Warning::message)
+                .singleElement()
+                .asString()
+                .contains("in the future: hdfs://host/data/b (");
     }
 
     @Test

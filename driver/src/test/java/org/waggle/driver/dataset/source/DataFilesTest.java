@@ -102,48 +102,6 @@ class DataFilesTest {
         Files.writeString(file, text);
     }
 
-    @ParameterizedTest
-    @CsvSource({
-        "delta, _delta_log/00000000000000000000.json, {\"remove\":{\"path\":\"day=1/a.jsonl\"}}, day=1",
-        "delta, _delta_log/00000000000000000031.json, {\"add\":{\"path\":\"a\"}}, day=1/hour=2",
-        "hudi, .hoodie/hoodie.properties, hoodie.table.name=sales, asia/india",
-        "iceberg, metadata/v1.metadata.json, {\"operation\" : \"overwrite\"}, data/day=1"
-    })
-    void aTableThatMayHaveLostRowsIsNotReadAsItsFiles(String format, String log, String text, String partition)
-            throws IOException {
-        write("lake/sales/" + log, text);
-        write("lake/sales/" + partition + "/a.jsonl", "{}");
-
-        for (String path : List.of("lake", "lake/sales", "lake/sales/" + partition, "lake/sales/" + partition + "*")) {
-            assertThatThrownBy(() -> found(path))
-                    .isInstanceOf(RunException.class)
-                    .hasMessageContaining("/lake/sales is a table in the %s format", format);
-        }
-        assertThat(found("lake/sales/" + partition + "/*.jsonl"))
-                .containsExactly("lake/sales/" + partition + "/a.jsonl");
-    }
-
-    @Test
-    void aDeltaPartitionWithoutRemovedFilesIsRead() throws IOException {
-        write("sales/_delta_log/00000000000000000000.json", "{\"remove\":{\"path\":\"day=1/a.jsonl\"}}");
-        write("sales/day=1/a.jsonl", "{}");
-        write("sales/day=2/b.jsonl", "{}");
-
-        assertThat(found("sales/day=2")).containsExactly("sales/day=2/b.jsonl");
-    }
-
-    @ParameterizedTest
-    @CsvSource({
-        "_delta_log/00000000000000000000.json, {\"add\":{\"path\":\"a\"}}",
-        "metadata/v1.metadata.json, {\"operation\" : \"append\"}"
-    })
-    void aTableThatOnlyGrewIsReadAsItsFiles(String log, String text) throws IOException {
-        write("sales/" + log, text);
-        write("sales/day=1/a.jsonl", "{}");
-
-        assertThat(found("sales")).contains("sales/day=1/a.jsonl");
-    }
-
     @Test
     void aMovedStreamHasOnlyItsCommittedFiles() throws IOException {
         for (String name : List.of("expired", "compacted", "newest", "failed")) {

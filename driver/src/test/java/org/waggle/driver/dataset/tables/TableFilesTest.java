@@ -6,6 +6,8 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Map;
 import org.apache.hadoop.conf.Configuration;
 import org.apache.parquet.example.data.Group;
@@ -20,10 +22,12 @@ import org.apache.spark.sql.SparkSession;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.waggle.common.storage.Storage;
+import org.waggle.common.warning.Warning;
 import org.waggle.driver.spark.SparkSessions;
 
 class TableFilesTest {
     private final Storage storage = new Storage(new Configuration());
+    private final List<Warning> warnings = new ArrayList<>();
 
     @TempDir
     private Path folder;
@@ -54,13 +58,14 @@ class TableFilesTest {
             spark.conf().set("spark.sql.session.timeZone", "Asia/Tokyo");
             TableSource table = new TableSource(folder.toString());
 
-            assertThat(table.rows(spark, storage)
+            assertThat(table.rows(spark, storage, warnings::add)
                             .selectExpr("string(`a.b`)", "string(utc)")
                             .first()
                             .mkString("|"))
                     .isEqualTo("1969-12-31 23:59:59.999999|2001-09-09 10:46:40.123456");
             write("MICROS");
-            assertThatThrownBy(() -> table.rows(spark, storage)).hasMessageContaining("its files differ");
+            assertThatThrownBy(() -> table.rows(spark, storage, warnings::add))
+                    .hasMessageContaining("its files differ");
         }
     }
 
@@ -72,8 +77,28 @@ class TableFilesTest {
             SparkSession spark =
                     SparkSession.builder().config(context.getConf()).getOrCreate();
 
-            assertThatThrownBy(() -> new TableSource(folder.toString()).rows(spark, storage))
+            assertThatThrownBy(() -> new TableSource(folder.toString()).rows(spark, storage, warnings::add))
                     .hasMessageContainingAll("is a table in the hudi format", "use its name in a catalog");
+        }
+    }
+
+    @Test
+    void withoutItsConnectorOnlyADeltaPartitionIsCopiedAndTheCopyKeepsTheWarning() throws IOException {
+        write("MICROS");
+        Path table = Files.createDirectory(folder.resolve("sales"));
+        Path partition = Files.createDirectory(table.resolve("day=1"));
+        Files.move(folder.resolve("MICROS.parquet"), partition.resolve("a.parquet"));
+        Files.createFile(Files.createDirectory(table.resolve("_delta_log")).resolve("00000000000000000000.json"));
+        TableCopy copy = new TableCopy(storage, partition.toString(), storage.qualified(folder + "/copies"));
+        try (JavaSparkContext context = SparkSessions.open("test", "local[1]", Map.of("spark.ui.enabled", "false"))) {
+            SparkSession spark =
+                    SparkSession.builder().config(context.getConf()).getOrCreate();
+
+            copy.write(spark, 10);
+
+            assertThat(copy.warnings()).extracting(Warning::name).containsExactly("table-read-as-files");
+            assertThatThrownBy(() -> new TableSource(table.toString()).rows(spark, storage, warnings::add))
+                    .hasMessageContainingAll("which needs its own reader", "--packages io.delta:delta-spark_");
         }
     }
 

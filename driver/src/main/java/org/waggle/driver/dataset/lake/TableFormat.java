@@ -1,4 +1,4 @@
-package org.waggle.driver.dataset.source;
+package org.waggle.driver.dataset.lake;
 
 import java.util.List;
 import java.util.Locale;
@@ -6,12 +6,12 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.function.Function;
 import java.util.function.Predicate;
-import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import org.apache.hadoop.fs.Path;
+import org.waggle.driver.dataset.reader.LogEntry;
 
-/** A table format that keeps the files of deleted and replaced rows, and tells them apart by a log. */
+/** A table format, whose log decides which rows and columns of its files are in the table. */
 enum TableFormat {
     DELTA("_delta_log", ".*", ".+=.*") {
         @Override
@@ -25,7 +25,7 @@ enum TableFormat {
                     .flatMap(commit -> text.apply(commit)
                             .lines()
                             .filter(REMOVAL.asPredicate())
-                            .map(action -> TableLogs.fileName(commit, action, "/remove/path")))
+                            .map(action -> new LogEntry(commit, action).fileName("/remove/path")))
                     .collect(Collectors.toSet());
             return file -> removed.contains(file.getName());
         }
@@ -37,7 +37,7 @@ enum TableFormat {
             return file -> true;
         }
     },
-    ICEBERG("metadata", "[^/]*\\.metadata\\.json(?:\\.gz)?", "data") {
+    ICEBERG("metadata", "v?[0-9]{1,18}(-.*|\\.gz)?\\.metadata\\.json(\\.gz)?", "data") {
         @Override
         Predicate<Path> mayHoldRemovedRows(List<Path> log, Function<Path, String> text) {
             boolean isAppendOnly = log.stream().noneMatch(file -> file.getName().contains(".gz"))
@@ -57,25 +57,40 @@ enum TableFormat {
 
     TableFormat(String logFolder, String logFile, String dataFolder) {
         this.logFolder = logFolder;
-        this.logFile = Pattern.compile("(.*)/" + Pattern.quote(logFolder) + "/" + logFile);
+        this.logFile = Pattern.compile(logFile);
         this.dataFolder = Pattern.compile(dataFolder);
     }
 
-    /** Returns the table's folder if a file belongs to a log of this format. */
-    Optional<String> tableOf(Path file) {
-        Matcher table = logFile.matcher(file.toString());
-        return table.matches() ? Optional.of(table.group(1)) : Optional.empty();
+    /** Returns whether a file belongs to a log of this format. */
+    boolean isLog(Path file) {
+        return file.getParent().getName().equals(logFolder)
+                && logFile.matcher(file.getName()).matches();
+    }
+
+    /** Returns where the log would be if a folder were a table. */
+    Path logIn(Path folder) {
+        return new Path(folder, logFolder);
     }
 
     /** Returns where the log would be if a path's parent were a table; empty if tables have no data under its name. */
     Optional<Path> logBeside(Path path) {
-        return dataFolder.matcher(path.getName()).matches()
-                ? Optional.of(new Path(path.getParent(), logFolder))
-                : Optional.empty();
+        return dataFolder.matcher(path.getName()).matches() ? Optional.of(logIn(path.getParent())) : Optional.empty();
     }
 
-    /** Returns a test for the data files that cannot be read directly, according to a table's log. */
+    /**
+     * Returns a test for the data files that are refused without a connector. Passing it proves nothing about a file,
+     * since only the connector knows about failed writes, rollbacks and changed columns.
+     */
     abstract Predicate<Path> mayHoldRemovedRows(List<Path> log, Function<Path, String> text);
+
+    /** Returns the connector that Waggle uses for this format, if any. */
+    Optional<Connector> connector() {
+        return switch (this) {
+            case DELTA -> Optional.of(new DeltaConnector());
+            case ICEBERG -> Optional.of(new IcebergConnector());
+            case HUDI -> Optional.empty();
+        };
+    }
 
     /** Returns the name that {@code spark.read.format} takes. */
     String sparkName() {
