@@ -40,7 +40,7 @@ class LogprobsCommandTest {
         Path model = MODELS.resolve(name);
         Storage storage = new Storage(new Configuration());
         org.apache.hadoop.fs.Path golden = new org.apache.hadoop.fs.Path(
-                model.resolve("golden-forward.safetensors").toUri());
+                MODELS.resolveSibling("forward-%s.safetensors".formatted(name)).toUri());
         try (SafetensorsFile file = SafetensorsFile.open(storage, golden)) {
             long[] ids = longs(file, "ids.1");
             Said said = logprobs(model, "{\"ids\": " + JSON.writeValueAsString(ids) + "}\n");

@@ -79,7 +79,7 @@ class GoldenForwardTest {
     }
 
     private static GoldenTensors golden(String model) {
-        return GoldenTensors.open(model + "golden-forward.safetensors");
+        return GoldenTensors.open(model.replaceFirst("models/(.*)/", "forward-$1.safetensors"));
     }
 
     private static void assertClose(float[] actual, float[] expected) {

@@ -22,7 +22,7 @@ import org.waggle.executor.engine.TokenScores;
 /** Logits, loss and the adapter's gradients against PEFT. */
 class GoldenAdapterTest {
     private static final String FOLDER = "lora-qwen3/";
-    private static final GoldenTensors GOLDEN = GoldenTensors.open(FOLDER + "golden.safetensors");
+    private static final GoldenTensors GOLDEN = GoldenTensors.open("lora-qwen3.safetensors");
     private static final int ROWS = GOLDEN.shape("ids")[0];
     private static final int LENGTH = GOLDEN.shape("ids")[1];
 
