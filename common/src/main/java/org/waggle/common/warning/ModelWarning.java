@@ -6,6 +6,14 @@ public enum ModelWarning implements WarningKind {
             "The model's folder has weights files that are not loaded, so what they hold is missing from the model. If they are the ones you meant, name their folder as the model; otherwise move them away. See [weight files](../guides/models.md#weight-files)."),
     UNUSED_TENSORS(
             "A weights file has tensors that the model does not use, such as another head or a vision encoder's adapter. They are neither loaded nor exported. If you need them, check that `config.json` belongs to these weights."),
+    IGNORED_GENERATION_SETTINGS(
+            "The model's `generation_config.json` has settings that Waggle does not apply, so its completions can differ from those of transformers. Pass `stop_strings` as `stop`; the others have no equivalent. See [generation settings](../guides/models.md#generation-settings)."),
+    CUSTOM_MODEL_CODE(
+            "The model's `auto_map` names Python code, which Waggle never runs; it uses the standard architecture and tokenizer instead. If the code changes either, the outputs are wrong: compare `waggle logprobs` with transformers, and [add the architecture](../guides/models.md#adding-an-architecture) if they differ."),
+    UNREAD_CHAT_TEMPLATE(
+            "The model's `chat_template.json`, which only transformers' processors read, differs from the tokenizer's template. To use it, save its text as `chat_template.jinja`; otherwise remove the file."),
+    SPECIAL_TOKENS_NOT_SPLIT(
+            "The tokenizer sets `split_special_tokens`, so transformers tokenizes special tokens as ordinary text, and Waggle does not. Remove the key from `tokenizer_config.json` to get the same tokens in both."),
     ADAPTER_TOKENIZER(
             "An adapter's tokenizer or chat template differs from its base model's. The adapter's is used, since it was trained with it. To use the base's, remove the tokenizer files from the adapter's folder."),
     ADAPTER_MODULE_SCALE(

@@ -1,7 +1,10 @@
 package org.waggle.driver.table;
 
 import org.slf4j.LoggerFactory;
+import org.waggle.common.data.SamplingSettings;
 import org.waggle.common.warning.Warning;
+import org.waggle.executor.model.unread.GenerationSettings;
+import org.waggle.executor.policy.ModelSpec;
 
 /** Writes the hints of batch inference, which has no console, to the driver's log. */
 public final class InferenceHints {
@@ -10,5 +13,10 @@ public final class InferenceHints {
     /** Prints one hint. */
     public static void print(Warning hint) {
         LoggerFactory.getLogger(TableModel.class).warn("{}", hint.line());
+    }
+
+    /** Prints a hint if the model has generation settings that sampling with the given ones ignores. */
+    static void printIgnored(ModelSpec model, SamplingSettings settings) {
+        GenerationSettings.of(model.files()).ignoredBy(settings).ifPresent(InferenceHints::print);
     }
 }

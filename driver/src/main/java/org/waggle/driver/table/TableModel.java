@@ -200,6 +200,7 @@ public record TableModel(String key, InferenceModel model, long writtenMillis, i
         TableInputs inputs = TableInputs.of(columns, model, input).ofPrompts();
         requireFits(settings);
         requireVariety(settings, draws);
+        InferenceHints.printIgnored(model.spec(), settings);
         Requests requests = requests(table, inputs, draws, RequiredColumns.NONE, isRandom(settings));
         TableColumns result = columns.withOutput(output, DataTypes.StringType);
         return sampled(
@@ -223,6 +224,7 @@ public record TableModel(String key, InferenceModel model, long writtenMillis, i
         EpisodeRunner runner = runner(table.sparkSession().sparkContext(), environment);
         runner.validate(model.spec(), settings);
         requireVariety(settings, draws);
+        InferenceHints.printIgnored(model.spec(), settings);
         TableColumns columns = TableColumns.of(table);
         TableInputs inputs = TableInputs.of(columns, model, input);
         RequiredColumns required =
@@ -256,6 +258,7 @@ public record TableModel(String key, InferenceModel model, long writtenMillis, i
         SamplerRunner runner = spec.read(context, model.spec(), settings, draws.samples(), new Seed(draws.seed()));
         Sampler sampler = runner.samplerFor(new ForcedText(TokenizerCache.prompts(model.spec())), ANY_PROMPT);
         requireFits(sampler.settings());
+        InferenceHints.printIgnored(model.spec(), sampler.settings());
         SamplerRunner prepared = runner.with(new ClusterResources(spark).prepare(runner.parts()));
         RequiredColumns required = RequiredColumns.NONE.with(runner.channels());
         RowSearch.needingAnswer(required).ifPresent(all::requireAnswer);

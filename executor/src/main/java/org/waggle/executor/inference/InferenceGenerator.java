@@ -1,11 +1,7 @@
 package org.waggle.executor.inference;
 
-import com.fasterxml.jackson.core.JsonProcessingException;
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
 import java.util.OptionalInt;
 import java.util.function.Consumer;
 import java.util.function.UnaryOperator;
@@ -18,12 +14,11 @@ import org.waggle.common.failure.RunException;
 import org.waggle.common.spi.DecodingSession;
 import org.waggle.common.spi.Sampler;
 import org.waggle.common.warning.Warning;
-import org.waggle.executor.model.ModelFolder;
+import org.waggle.executor.model.unread.GenerationSettings;
 import org.waggle.executor.policy.OpenPolicy;
 import org.waggle.executor.policy.SlotPlanner;
 import org.waggle.executor.prompt.ChatTemplate;
 import org.waggle.executor.rollout.CollectedRollout;
-import org.waggle.executor.tokenizer.Tokenizer;
 
 /**
  * Generates completions in this process, without Spark. Closing it closes the model.
@@ -31,8 +26,6 @@ import org.waggle.executor.tokenizer.Tokenizer;
  * @param policy the open model
  */
 public record InferenceGenerator(OpenPolicy policy) implements AutoCloseable {
-    private static final ObjectMapper JSON = new ObjectMapper();
-
     /**
      * Opens a language model on all CPU cores, or on a GPU.
      *
@@ -55,16 +48,9 @@ public record InferenceGenerator(OpenPolicy policy) implements AutoCloseable {
         return ChatTemplate.of(policy.spec().files()).isPresent();
     }
 
-    /** Returns the model's generation config, falling back to {@code config.json}, where older models keep it. */
-    public JsonNode generation() {
-        Map<String, String> files = policy.spec().files();
-        try {
-            return JSON.readTree(
-                    files.getOrDefault(Tokenizer.GENERATION_FILE, files.getOrDefault(ModelFolder.CONFIG, "{}")));
-        } catch (JsonProcessingException e) {
-            throw RunException.input(
-                    "Cannot read %s: not JSON (%s)", Tokenizer.GENERATION_FILE, e.getOriginalMessage());
-        }
+    /** Returns the model's default generation settings. */
+    public GenerationSettings generation() {
+        return GenerationSettings.of(policy.spec().files());
     }
 
     /** Returns the context length minus the length of the longest prompt. */

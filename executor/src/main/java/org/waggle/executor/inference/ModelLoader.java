@@ -43,7 +43,9 @@ public record ModelLoader(Storage storage) {
         SavedSettings saved = new SavedSettings(storage, folder);
         ModelSpec spec = model.spec().with(saved.prompts(model.spec()));
         // A run logged the hints about its own model when it began.
-        List<Warning> hints = folder.equals(ModelSource.resolve(storage, source).path()) ? model.hints() : List.of();
+        ModelSource named = ModelSource.resolve(storage, source);
+        List<Warning> hints =
+                folder.equals(named.path()) ? named.withUnreadParts(model).hints() : List.of();
         return new InferenceModel(
                 new Model(spec, model.weights(), model.base(), hints),
                 precision(source),

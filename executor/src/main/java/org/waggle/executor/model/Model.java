@@ -106,6 +106,15 @@ public record Model(ModelSpec spec, InitialWeights weights, InitialWeights base,
         return new Model(spec.with(prompts), weights, base, hints);
     }
 
+    /** Returns this model with further hints. */
+    public Model withHints(List<Warning> more) {
+        return new Model(
+                spec,
+                weights,
+                base,
+                Stream.concat(hints.stream(), more.stream()).toList());
+    }
+
     /** Returns this classifier with another configuration. */
     Model with(ClassifierConfig config) {
         return new Model(spec.with(spec.adapter(), config.into(spec.files())), weights, base, hints);

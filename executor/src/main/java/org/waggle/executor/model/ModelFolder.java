@@ -18,8 +18,6 @@ import org.waggle.common.recipe.AdapterRecipe.Lora;
 import org.waggle.common.recipe.PromptRecipe;
 import org.waggle.common.storage.SerializableStorage;
 import org.waggle.common.storage.Storage;
-import org.waggle.common.warning.ModelWarning;
-import org.waggle.common.warning.Warning;
 import org.waggle.common.weights.WeightFiles;
 import org.waggle.executor.engine.ParameterLayout.Parameter;
 import org.waggle.executor.engine.ScoredToken;
@@ -28,6 +26,7 @@ import org.waggle.executor.engine.config.ClassifierConfig;
 import org.waggle.executor.engine.config.ModelConfig;
 import org.waggle.executor.engine.config.QuantizationConfig;
 import org.waggle.executor.model.nf4.PackedTensor;
+import org.waggle.executor.model.unread.UnreadWeights;
 import org.waggle.executor.policy.Modality;
 import org.waggle.executor.policy.ModelSpec;
 import org.waggle.executor.policy.TokenizerCache;
@@ -56,10 +55,8 @@ public record ModelFolder(Storage storage, Path folder, String baseRevision) {
 
     private static final int MAX_TEMPLATES = 100;
 
-    private static final int SHOWN_TENSORS = 4;
-
     static final List<String> CARRIED = Stream.of(
-                    List.of(CONFIG, GENERATION, SENTENCEPIECE, ChatTemplate.FILE, "chat_template.json"),
+                    List.of(CONFIG, GENERATION, SENTENCEPIECE, ChatTemplate.FILE, ChatTemplate.PROCESSOR_FILE),
                     MultimodalNames.PROCESSOR_FILES,
                     TokenizerFiles.NAMES)
             .flatMap(List::stream)
@@ -178,31 +175,14 @@ public record ModelFolder(Storage storage, Path folder, String baseRevision) {
         files.put(CONFIG, QuantizationConfig.removed(config));
         ModelSpec spec = new ModelSpec(name, shape, files, prompts, new AdapterRecipe.None());
         TokenizerCache.prompts(spec);
-        return QuantizedModels.asStored(spec, stored, hints(tensors.unused(parameters)));
+        return QuantizedModels.asStored(
+                spec, stored, new UnreadWeights(storage, folder).ofTensors(tensors.unused(parameters)));
     }
 
     private StoredTensors tensors(TextShape shape) {
         try (WeightFiles files = WeightFiles.open(storage, new Path(folder, WeightFiles.MODEL))) {
             return StoredTensors.of(PackedTensor.names(files), shape);
         }
-    }
-
-    /**
-     * Returns a hint about any stored tensors that the configuration does not use. As in transformers, they are not an
-     * error.
-     */
-    private List<Warning> hints(List<String> unused) {
-        if (unused.isEmpty()) {
-            return List.of();
-        }
-        int shown = Math.min(unused.size(), SHOWN_TENSORS);
-        return List.of(ModelWarning.UNUSED_TENSORS.of(
-                "the model %s has tensors that its %s does not use; they are not loaded or exported: %s%s"
-                        .formatted(
-                                Storage.shown(folder),
-                                CONFIG,
-                                String.join(", ", unused.subList(0, shown)),
-                                shown == unused.size() ? "" : " and %,d more".formatted(unused.size() - shown))));
     }
 
     /**

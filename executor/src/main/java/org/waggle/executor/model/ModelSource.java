@@ -12,6 +12,7 @@ import org.waggle.common.storage.Storage;
 import org.waggle.common.weights.WeightFiles;
 import org.waggle.executor.engine.config.QuantizationConfig;
 import org.waggle.executor.hub.HubId;
+import org.waggle.executor.model.unread.UnreadParts;
 
 /**
  * What the name of a model resolves to: an existing path, else a hub id in the Hugging Face cache, else a download.
@@ -141,6 +142,11 @@ public record ModelSource(Storage storage, Path path, Optional<HubId> hub, Strin
     /** Returns the folder of an adapter's base, unless that comes from the hub. */
     public Optional<Path> localBase() {
         return adapter().filter(adapter -> adapter.hubBase().isEmpty()).map(AdapterFolder::localBase);
+    }
+
+    /** Returns the model that was opened from here, with hints about the parts of its folder that are not read. */
+    public Model withUnreadParts(Model model) {
+        return model.withHints(new UnreadParts(storage, path, localBase()).warnings(model.spec()));
     }
 
     /** Returns the model's folder. */

@@ -23,6 +23,7 @@ import org.waggle.common.recipe.Recipe;
 import org.waggle.common.spi.Objective;
 import org.waggle.common.storage.Storage;
 import org.waggle.executor.engine.ScoredToken;
+import org.waggle.executor.model.unread.GenerationSettings;
 import org.waggle.executor.policy.Modality;
 import org.waggle.executor.policy.ModelSpec;
 import org.waggle.executor.policy.ValueHead;
@@ -97,7 +98,8 @@ public final class Models {
                     "Invalid objective: it reads hidden states, and models.%s is an encoder (use a decoder, or the objective bradley-terry)",
                     name);
         }
-        return RewardModels.withAttributes(opened, trains(name, recipe).toList());
+        return RewardModels.withAttributes(opened, trains(name, recipe).toList())
+                .withHints(GenerationSettings.ignoredIn(recipe, opened.spec()));
     }
 
     private static void requireFits(Recipe recipe, Modality model) {
@@ -165,7 +167,9 @@ public final class Models {
                     : folder.writer(name, pretrained.prompts(), head);
             return withAdapter(
                     RewardModels.withInput(
-                            withTokenizer(quantized(opened, pretrained), pretrained), pretrained, recipe),
+                            source.withUnreadParts(withTokenizer(quantized(opened, pretrained), pretrained)),
+                            pretrained,
+                            recipe),
                     pretrained,
                     new Seed(recipe.seed()),
                     source);

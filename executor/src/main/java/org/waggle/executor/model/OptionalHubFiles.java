@@ -33,7 +33,7 @@ record OptionalHubFiles(HubEnvironment environment, HubId pinned) {
     private static final Pattern GENERATING = Pattern.compile("CausalLM|LMHead|ConditionalGeneration");
     private static final String TOKENIZER_CONFIG = "tokenizer_config.json";
     private static final List<String> PROMPT_FILES =
-            List.of(ChatTemplate.FILE, "chat_template.json", TOKENIZER_CONFIG, SavedSettings.PROMPTS_FILE);
+            List.of(ChatTemplate.FILE, ChatTemplate.PROCESSOR_FILE, TOKENIZER_CONFIG, SavedSettings.PROMPTS_FILE);
     private static final List<String> OTHER_FILES = List.of(
             ModelFolder.GENERATION,
             "special_tokens_map.json",

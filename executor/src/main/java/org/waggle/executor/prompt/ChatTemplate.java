@@ -30,6 +30,9 @@ public final class ChatTemplate {
     /** Name of the standalone template file. */
     public static final String FILE = "chat_template.jinja";
 
+    /** Name of the older template file of transformers' processors, which tokenizers and Waggle do not read. */
+    public static final String PROCESSOR_FILE = "chat_template.json";
+
     /** Folder of additional named templates. */
     public static final String ADDITIONAL_FOLDER = "additional_chat_templates/";
 

@@ -48,6 +48,7 @@ public final class TokenizerEdits {
                 recipe.eosToken().isEmpty() ? new TreeMap<>(files) : withEos(files, recipe.eosToken(), tokenizer);
         if (!recipe.chatTemplate().isEmpty()) {
             all.keySet().removeIf(name -> name.startsWith(ChatTemplate.ADDITIONAL_FOLDER));
+            all.remove(ChatTemplate.PROCESSOR_FILE);
             all.put(ChatTemplate.FILE, recipe.chatTemplate());
             edit(all, Tokenizer.CONFIG_FILE, config -> config.remove("chat_template"));
         }

@@ -1,16 +1,15 @@
 package org.waggle.driver.cli.option;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.MissingNode;
 import java.util.List;
-import java.util.Locale;
+import java.util.Map;
 import java.util.Objects;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.waggle.common.data.SamplingSettings;
 import org.waggle.executor.inference.EpisodeRunner;
 import org.waggle.executor.inference.InferenceGenerator;
-import org.waggle.executor.tokenizer.Tokenizer;
+import org.waggle.executor.model.unread.GenerationSettings;
 import picocli.CommandLine.Option;
 
 /** Sampling options of the commands that generate. Defaults come from {@code generation_config.json}. */
@@ -61,11 +60,11 @@ public final class GenerationOptions {
     /**
      * Resolves the sampling settings.
      *
-     * @param generation content of the model's {@code generation_config.json}
+     * @param generation the model's defaults
      * @param room context tokens left after the longest prompt
      * @param usual temperature if no option sets one and the model does not enable {@code do_sample}
      */
-    public SamplingSettings settings(JsonNode generation, int room, double usual) {
+    public SamplingSettings settings(GenerationSettings generation, int room, double usual) {
         return withLength(generation, fitting(generation, room), usual);
     }
 
@@ -85,7 +84,7 @@ public final class GenerationOptions {
      * {@code usual}.
      */
     public SamplingSettings ofSteps(int usual) {
-        return withLength(MissingNode.getInstance(), usual, 1);
+        return withLength(GenerationSettings.of(Map.of()), usual, 1);
     }
 
     /** Returns whether any sampling option is set. */
@@ -93,10 +92,10 @@ public final class GenerationOptions {
         return Stream.of(temperature, topK, topP, minP, maxTokens).anyMatch(Objects::nonNull) || !stop.isEmpty();
     }
 
-    private SamplingSettings withLength(JsonNode generation, int length, double usual) {
-        warnOfIgnoredSettings(generation);
-        JsonNode model = generation.path("do_sample").asBoolean() ? generation : generation.path("");
-        return new SamplingSettings(
+    private SamplingSettings withLength(GenerationSettings generation, int length, double usual) {
+        JsonNode values = generation.values();
+        JsonNode model = values.path("do_sample").asBoolean() ? values : values.path("");
+        SamplingSettings settings = new SamplingSettings(
                 temperature != null ? temperature : model.path("temperature").asDouble(model.isObject() ? 1 : usual),
                 topK != null ? topK : model.path("top_k").asInt(0),
                 topP != null ? topP : model.path("top_p").asDouble(1),
@@ -104,20 +103,12 @@ public final class GenerationOptions {
                 0,
                 maxTokens != null ? maxTokens : length,
                 stop);
+        generation.ignoredBy(settings).ifPresent(ModelOptions::printHint);
+        return settings;
     }
 
-    private static void warnOfIgnoredSettings(JsonNode generation) {
-        double penalty = generation.path("repetition_penalty").asDouble(1);
-        if (penalty != 1) {
-            System.err.printf(
-                    Locale.ROOT,
-                    "hint: the model sets repetition_penalty %s in its %s, which Waggle ignores%n",
-                    penalty,
-                    Tokenizer.GENERATION_FILE);
-        }
-    }
-
-    private static int fitting(JsonNode generation, int room) {
-        return Math.max(1, Math.min(room, generation.path("max_new_tokens").asInt(MAX_TOKENS)));
+    private static int fitting(GenerationSettings generation, int room) {
+        return Math.max(
+                1, Math.min(room, generation.values().path("max_new_tokens").asInt(MAX_TOKENS)));
     }
 }

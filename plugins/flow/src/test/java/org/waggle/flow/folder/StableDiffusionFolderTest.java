@@ -19,6 +19,7 @@ import org.waggle.common.warning.Warning;
 import org.waggle.executor.engine.ParameterLayout.Parameter;
 import org.waggle.executor.model.Model;
 import org.waggle.executor.model.ModelChoice;
+import org.waggle.executor.model.ModelSource;
 import org.waggle.executor.model.QuantizedModels;
 import org.waggle.executor.model.RunFolders;
 import org.waggle.executor.policy.ModelSpec;
@@ -54,6 +55,24 @@ class StableDiffusionFolderTest {
                 .singleElement()
                 .asString()
                 .contains("not bitwise reproducible");
+    }
+
+    @Test
+    void anAdapterInThePipelinesFolderIsReportedButASingleFileCopyIsNot() throws IOException {
+        TinyPipeline pipeline = TinyPipeline.create(root);
+        for (String file : List.of("v1-5-pruned.safetensors", "floral.ckpt", "pytorch_lora_weights.safetensors")) {
+            pipeline.write(file, "");
+        }
+
+        Model model = ModelSource.resolve(
+                        TinyPipeline.STORAGE, pipeline.folder().folder().toString())
+                .withUnreadParts(pipeline.open());
+
+        assertThat(model.hints())
+                .map(Warning::message)
+                .singleElement()
+                .asString()
+                .contains("are not read: pytorch_lora_weights.safetensors (");
     }
 
     @Test

@@ -1,0 +1,97 @@
+package org.waggle.driver.cli;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+class UnreadModelPartsTest {
+    private static final Path GOLDEN = Path.of("../executor/src/test/resources/golden");
+    private static final String QWEN = """
+            {"do_sample": true, "repetition_penalty": 1.1, "temperature": 0.7, "top_p": 0.8, "top_k": 20}""";
+    private static final String RECIPE = """
+            models: {policy: {path: %s%s}}
+            task: addition
+            rewards: exact-match
+            evaluators: {}
+            phases: [%s]
+            """;
+    private static final String GRPO = "{type: grpo, steps: 1, sampler: {settings: {max-tokens: 4}}}";
+
+    @TempDir
+    private Path folder;
+
+    private Path model = Path.of("");
+
+    @BeforeEach
+    void copyAModel() throws IOException {
+        model = copy("models/llama-tied", folder.resolve("model"));
+    }
+
+    @Test
+    void checkNamesAnAdapterThatVerlLeftInASubfolder() throws IOException {
+        copy("lora-qwen3", model.resolve("lora_adapter"));
+
+        assertThat(check(GRPO, "")).contains("lora_adapter/adapter_model.safetensors");
+    }
+
+    @Test
+    void generateNamesEachIgnoredSettingInOneHint() throws IOException {
+        generation("{\"eos_token_id\": 2, \"stop_strings\": [\"A\"], \"repetition_penalty\": 1.1}");
+
+        Said said = Said.to("", "generate", model.toString(), "3 + 4", "--max-tokens", "2");
+
+        assertThat(said.code()).as(said.err()).isZero();
+        assertThat(said.err())
+                .containsOnlyOnce("hint: the model sets stop_strings [\"A\"], repetition_penalty 1.1 in its");
+    }
+
+    @Test
+    void recommendedSamplingSettingsDoNotConcernTraining() throws IOException {
+        generation(QWEN);
+
+        assertThat(check(GRPO, "")).doesNotContain("generation_config.json");
+    }
+
+    @Test
+    void suppressedTokensConcernOnlyARunThatSamples() throws IOException {
+        generation("{\"suppress_tokens\": [5]}");
+
+        assertThat(check(GRPO, "")).contains("suppress_tokens");
+        assertThat(check("{type: sft, steps: 1}", "")).doesNotContain("suppress_tokens");
+    }
+
+    @Test
+    void aRecipesChatTemplateReplacesTheProcessorsToo() throws IOException {
+        Files.writeString(model.resolve("chat_template.json"), "{\"chat_template\": \"Old\"}");
+
+        assertThat(check(GRPO, "")).contains("chat_template.json");
+        assertThat(check(GRPO, ", chat-template: '{{ messages[0].content }}'")).doesNotContain("chat_template.json");
+    }
+
+    private void generation(String json) throws IOException {
+        Files.writeString(model.resolve("generation_config.json"), json);
+    }
+
+    private String check(String phase, String modelKeys) throws IOException {
+        Path recipe = Files.writeString(folder.resolve("recipe.yaml"), RECIPE.formatted(model, modelKeys, phase));
+        Said said = Said.to("", "check", recipe.toString());
+        assertThat(said.code()).as(said.err()).isZero();
+        return said.out() + said.err();
+    }
+
+    private static Path copy(String name, Path to) throws IOException {
+        Files.createDirectories(to);
+        try (Stream<Path> files = Files.list(GOLDEN.resolve(name))) {
+            for (Path file : files.toList()) {
+                Files.copy(file, to.resolve(file.getFileName()));
+            }
+        }
+        return to;
+    }
+}
