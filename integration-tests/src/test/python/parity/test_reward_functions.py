@@ -98,6 +98,22 @@ def test_the_functions_of_trl_rewards_score_as_in_grpo_trainer(waggle, policy, t
         assert line["reward"] == pytest.approx(sum(filter(None, known)), abs=1e-6)
 
 
+def test_math_treats_reasoning_as_reasoning_accuracy_reward_does(waggle):
+    drafts = ["", "Let me try 6, then 7. Hmm, wait", r"so \boxed{7}. Hmm", r"so \boxed{8}", "<answer>7</answer> or not"]
+    endings = ["", r"</think>\boxed{7}", r"</think> It is \boxed{8}.", "</think>I cannot tell."]
+    rows = [
+        {"completion": own + draft + ending, "opened": opened, "answer": "7"}
+        for own, opened in [("<think>", ""), ("", "<think>")]
+        for draft in drafts
+        for ending in endings
+    ]
+    completions = [[{"role": "assistant", "content": row["completion"]}] for row in rows]
+    expected = rewards.reasoning_accuracy_reward(completions, ["$7$"] * len(rows))
+    assert set(expected) == {0, 1}
+
+    assert [line["reward"] for line in from_jsonl(waggle("reward", "math", rows=rows))] == expected
+
+
 def test_training_on_a_cluster_passes_the_arguments_of_grpo_trainer(waggle, policy, tmp_path):
     def spy(trainer_state, log_metric, log_extra, **columns):
         log_extra("seen", [repr(sorted(zip(columns, row, strict=True))) for row in zip(*columns.values(), strict=True)])

@@ -36,6 +36,12 @@ public record Completion(
      */
     public static final String OPENED = "opened";
 
+    /**
+     * Name in {@code extra} of {@link #endsInReasoning}, as {@code true} or {@code false}. Present only if the text and
+     * {@link #OPENED} suggest the opposite, as when the tags are special tokens.
+     */
+    public static final String ENDS_IN_REASONING = "ends_in_reasoning";
+
     /** Name in {@code extra} of {@link SampleSummary#gradientNorm}, where an allocator uses it. */
     public static final String GRADIENT_NORM = "gradient_norm";
 
@@ -127,6 +133,29 @@ public record Completion(
             longer = longer.with(values);
         }
         return new Completion(sample, all, text, longer, stop, origin, extra, attachments);
+    }
+
+    /** Returns whether it ends inside a reasoning block, which it or its prompt opened. */
+    public boolean endsInReasoning() {
+        String known = extra.get(ENDS_IN_REASONING);
+        return known == null
+                ? Reasoning.isUnfinished(extra.getOrDefault(OPENED, "") + text)
+                : Boolean.parseBoolean(known);
+    }
+
+    /** Returns a completion for which {@link #endsInReasoning} has the value that the whole turn shows. */
+    public Completion withReasoningOf(String turn) {
+        boolean isUnfinished = Reasoning.isUnfinished(turn);
+        return isUnfinished == endsInReasoning() ? this : with(ENDS_IN_REASONING, String.valueOf(isUnfinished));
+    }
+
+    /** Returns the index of the first token that {@link #text} was decoded from; above 0 only in an episode. */
+    public int textStart() {
+        int start = extra.containsKey(EPISODE) ? length() : 0;
+        while (start > 0 && trace.trained()[start - 1]) {
+            start--;
+        }
+        return start;
     }
 
     /** Number of tokens, including an episode's observations. */

@@ -18,6 +18,10 @@ public record Reasoning(String reasoning, String content) {
 
     private static final int LONGEST_TAG = 7;
 
+    /** Group 1 is present in a closing tag. An opening tag after a quotation mark is only mentioned. */
+    private static final Pattern ANY_TAG = Pattern.compile(
+            "(?i)(</(?:%1$s)>|\\[/THINK])|(?<![\"'`])(?:<(?:%1$s)>|\\[THINK])".formatted("think|thinking|reasoning|thought"));
+
     /**
      * Splits a turn.
      *
@@ -43,6 +47,20 @@ public record Reasoning(String reasoning, String content) {
         return new Reasoning(
                 String.join("\n", blocks).strip(),
                 content.append(turn, done, turn.length()).toString());
+    }
+
+    /**
+     * Returns whether the last reasoning tag of a turn opens a block. Besides the models' own tags, this knows those
+     * that prompts ask for: {@code <thinking>}, {@code <reasoning>} and {@code <thought>}.
+     *
+     * @param turn the text, preceded by any tags that its prompt left open
+     */
+    public static boolean isUnfinished(String turn) {
+        boolean isOpen = false;
+        for (Matcher tag = ANY_TAG.matcher(turn); tag.find(); ) {
+            isOpen = tag.group(1) == null;
+        }
+        return isOpen;
     }
 
     /** Returns the opening reasoning tag at the end of a prompt, such as {@code <think>}; empty if there is none. */

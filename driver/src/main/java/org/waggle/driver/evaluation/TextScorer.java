@@ -1,5 +1,6 @@
 package org.waggle.driver.evaluation;
 
+import org.waggle.common.data.Reasoning;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import java.util.HashSet;
@@ -109,8 +110,11 @@ public record TextScorer(ScoreWorker rewards, Function<String, int[]> tokens) {
      * @param extra additional named values to attach to every completion
      */
     public Group group(int ordinal, Problem problem, List<String> texts, Map<String, String> extra) {
+        String opened = extra.getOrDefault(
+                Completion.OPENED, problem.chat().isEmpty() ? Reasoning.openedBy(problem.prompt()) : "");
         List<Completion> completions = IntStream.range(0, texts.size())
                 .mapToObj(sample -> completion(sample, texts.get(sample), extra))
+                .map(completion -> completion.withReasoningOf(opened + completion.text()))
                 .toList();
         return new Group(new GroupId(1, 0, ordinal), problem, new int[0], 0, UNKNOWN, completions);
     }

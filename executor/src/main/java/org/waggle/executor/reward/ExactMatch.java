@@ -1,12 +1,13 @@
 package org.waggle.executor.reward;
 
+import org.waggle.common.spi.Verifier.UnfinishedReasoning;
+import org.waggle.common.spi.CompletionVerifier;
 import java.util.Set;
 import org.waggle.common.data.Completion;
 import org.waggle.common.data.Default;
 import org.waggle.common.data.Doc;
 import org.waggle.common.data.Problem;
 import org.waggle.common.recipe.Later;
-import org.waggle.common.spi.CompletionReward;
 
 /** Scores 1 if the completion equals the ground truth, ignoring surrounding whitespace, else 0. */
 @Doc("Returns 1 if the completion equals the ground truth, ignoring surrounding whitespace, else 0.")
@@ -14,11 +15,18 @@ public record ExactMatch(
         @Later
         @Default("false")
         @Doc("Whether any item of a ground truth that is a list of strings matches, and not only the whole list.")
-        boolean anyListed)
-        implements CompletionReward {
+        boolean anyListed,
+
+        @Later("score") @Default("zero") @Doc(UnfinishedReasoning.DOC)
+        UnfinishedReasoning unfinishedReasoning) implements CompletionVerifier {
     /** Requires the whole ground truth. */
     public ExactMatch() {
         this(false);
+    }
+
+    /** Gives no credit for unfinished reasoning. */
+    public ExactMatch(boolean anyListed) {
+        this(anyListed, UnfinishedReasoning.ZERO);
     }
 
     @Override
@@ -27,7 +35,7 @@ public record ExactMatch(
     }
 
     @Override
-    public double score(Problem problem, Completion completion) {
+    public double verify(Problem problem, Completion completion) {
         String answer = problem.answerFor("exact-match").strip();
         String text = completion.text().strip();
         return text.equals(answer)

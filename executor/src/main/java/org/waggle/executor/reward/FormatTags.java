@@ -1,5 +1,8 @@
 package org.waggle.executor.reward;
 
+import org.waggle.common.spi.Verifier.UnfinishedReasoning;
+import org.waggle.common.spi.CompletionVerifier;
+import org.waggle.common.recipe.Later;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Set;
@@ -9,7 +12,6 @@ import org.waggle.common.data.Default;
 import org.waggle.common.data.Doc;
 import org.waggle.common.data.Problem;
 import org.waggle.common.failure.Check;
-import org.waggle.common.spi.CompletionReward;
 
 /**
  * Scores 1 if the completion is {@code <a>…</a><b>…</b>} for the tags a, b, …, each once and in order, with only
@@ -20,7 +22,10 @@ import org.waggle.common.spi.CompletionReward;
         + " order, else 0. A tag that ends the prompt counts as opened.")
 public record FormatTags(
         @Default("[think, answer]") @Doc("Tag names in order, such as [think, answer].")
-        List<String> tags) implements CompletionReward {
+        List<String> tags,
+
+        @Later("score") @Default("zero") @Doc(UnfinishedReasoning.DOC)
+        UnfinishedReasoning unfinishedReasoning) implements CompletionVerifier {
     /** Requires at least one tag, and valid, unique names. */
     public FormatTags {
         tags = List.copyOf(tags);
@@ -31,13 +36,18 @@ public record FormatTags(
         }
     }
 
+    /** Gives no credit for unfinished reasoning. */
+    public FormatTags(List<String> tags) {
+        this(tags, UnfinishedReasoning.ZERO);
+    }
+
     @Override
     public Set<String> neededColumns(Set<String> columns) {
         return Set.of();
     }
 
     @Override
-    public double score(Problem problem, Completion completion) {
+    public double verify(Problem problem, Completion completion) {
         String text = opened(completion) + completion.text();
         int end = 0;
         for (String tag : tags) {

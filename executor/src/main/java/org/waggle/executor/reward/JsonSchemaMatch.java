@@ -1,5 +1,9 @@
 package org.waggle.executor.reward;
 
+import org.waggle.common.spi.Verifier.UnfinishedReasoning;
+import org.waggle.common.spi.CompletionVerifier;
+import org.waggle.common.data.Default;
+import org.waggle.common.recipe.Later;
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.DeserializationFeature;
 import com.fasterxml.jackson.databind.JsonNode;
@@ -20,15 +24,16 @@ import org.waggle.common.data.Completion;
 import org.waggle.common.data.Doc;
 import org.waggle.common.data.Problem;
 import org.waggle.common.failure.Check;
-import org.waggle.common.spi.CompletionReward;
 
 /** 1 if the completion is one JSON value that a JSON Schema (draft 2020-12) allows, else 0. */
 @Doc("Returns 1 if the completion is one JSON value that matches the schema, ignoring surrounding"
         + " whitespace, else 0.")
 public record JsonSchemaMatch(
         @Doc("JSON Schema (draft 2020-12) as a string. References must be internal; patterns use RE2 syntax.")
-        String schema)
-        implements CompletionReward {
+        String schema,
+
+        @Later("score") @Default("zero") @Doc(UnfinishedReasoning.DOC)
+        UnfinishedReasoning unfinishedReasoning) implements CompletionVerifier {
     private static final ObjectMapper MAPPER =
             new ObjectMapper().enable(DeserializationFeature.FAIL_ON_TRAILING_TOKENS);
 
@@ -44,6 +49,11 @@ public record JsonSchemaMatch(
         } catch (JsonSchemaException | com.google.re2j.PatternSyntaxException e) {
             Check.that(false, "schema", schema, "must be a JSON Schema: " + e.getMessage());
         }
+    }
+
+    /** Gives no credit for unfinished reasoning. */
+    public JsonSchemaMatch(String schema) {
+        this(schema, UnfinishedReasoning.ZERO);
     }
 
     private static JsonSchema compiled(String schema) throws JsonProcessingException {
@@ -77,7 +87,7 @@ public record JsonSchemaMatch(
     }
 
     @Override
-    public double score(Problem problem, Completion completion) {
+    public double verify(Problem problem, Completion completion) {
         try {
             JsonNode value = MAPPER.readTree(completion.text());
             return !value.isMissingNode() && validator().validate(value).isEmpty() ? 1 : 0;

@@ -1,5 +1,8 @@
 package org.waggle.executor.reward;
 
+import org.waggle.common.spi.Verifier.UnfinishedReasoning;
+import org.waggle.common.spi.CompletionVerifier;
+import org.waggle.common.recipe.Later;
 import java.math.BigDecimal;
 import java.util.Optional;
 import java.util.Set;
@@ -11,7 +14,6 @@ import org.waggle.common.data.Doc;
 import org.waggle.common.data.Problem;
 import org.waggle.common.failure.Check;
 import org.waggle.common.failure.RunException;
-import org.waggle.common.spi.CompletionReward;
 
 /**
  * Compares the completion with the ground truth as numbers. Scores 1 within the tolerance, else 0 or, with partial
@@ -37,8 +39,10 @@ public record Numeric(
 
         @Default("last")
         @Doc("Answer extraction: whole requires the completion to be a single number; last uses its last number.")
-        Reading reading)
-        implements CompletionReward {
+        Reading reading,
+
+        @Later("score") @Default("zero") @Doc(UnfinishedReasoning.DOC)
+        UnfinishedReasoning unfinishedReasoning) implements CompletionVerifier {
     /** How the number is extracted from a completion. */
     public enum Reading {
         WHOLE,
@@ -56,6 +60,11 @@ public record Numeric(
     /** Checks the tolerance. */
     public Numeric {
         Check.that(tolerance >= 0 && Double.isFinite(tolerance), "tolerance", tolerance, "must be >= 0 and finite");
+    }
+
+    /** Gives no credit for unfinished reasoning. */
+    public Numeric(double tolerance, boolean partialCredit, Reading reading) {
+        this(tolerance, partialCredit, reading, UnfinishedReasoning.ZERO);
     }
 
     @Override
@@ -76,7 +85,7 @@ public record Numeric(
     }
 
     @Override
-    public double score(Problem problem, Completion completion) {
+    public double verify(Problem problem, Completion completion) {
         Optional<BigDecimal> guess = parse(reading == Reading.WHOLE ? completion.text() : last(completion.text()));
         return AcceptedAnswers.of(problem.answer()).stream()
                 .map(answer -> number(answer, problem))

@@ -1,5 +1,8 @@
 package org.waggle.executor.reward;
 
+import org.waggle.common.spi.Verifier.UnfinishedReasoning;
+import org.waggle.common.spi.CompletionVerifier;
+import org.waggle.common.recipe.Later;
 import com.google.re2j.Pattern;
 import com.google.re2j.PatternSyntaxException;
 import java.util.Set;
@@ -8,7 +11,6 @@ import org.waggle.common.data.Default;
 import org.waggle.common.data.Doc;
 import org.waggle.common.data.Problem;
 import org.waggle.common.failure.Check;
-import org.waggle.common.spi.CompletionReward;
 
 /**
  * Scores 1 if the completion matches a regular expression, else 0. Uses RE2, which takes linear time on any input but
@@ -20,8 +22,10 @@ public record Regex(
         String pattern,
 
         @Default("part") @Doc("Match mode: whole requires a full match; part searches anywhere in the completion.")
-        Extent extent)
-        implements CompletionReward {
+        Extent extent,
+
+        @Later("score") @Default("zero") @Doc(UnfinishedReasoning.DOC)
+        UnfinishedReasoning unfinishedReasoning) implements CompletionVerifier {
     /** How much of the completion must match. */
     public enum Extent {
         WHOLE,
@@ -37,13 +41,18 @@ public record Regex(
         }
     }
 
+    /** Gives no credit for unfinished reasoning. */
+    public Regex(String pattern, Extent extent) {
+        this(pattern, extent, UnfinishedReasoning.ZERO);
+    }
+
     @Override
     public Set<String> neededColumns(Set<String> columns) {
         return Set.of();
     }
 
     @Override
-    public double score(Problem problem, Completion completion) {
+    public double verify(Problem problem, Completion completion) {
         Pattern compiled = Pattern.compile(pattern);
         boolean matches = extent == Extent.WHOLE
                 ? compiled.matches(completion.text())

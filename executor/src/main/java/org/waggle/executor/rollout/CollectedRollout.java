@@ -121,7 +121,8 @@ public final class CollectedRollout implements Sampler.Rollout {
     @Override
     public double[] score(int request, List<Completion> candidates) {
         spent(request, "reward_calls", candidates.size());
-        double[] rewards = scorer().score(groups.get(request).with(candidates)).rewards();
+        Group group = groups.get(request).with(candidates);
+        double[] rewards = scorer().score(model == null ? group : ReasoningTokens.noted(model, group)).rewards();
         double lowest = DoubleStream.of(rewards).filter(Double::isFinite).min().orElse(0);
         return DoubleStream.of(rewards)
                 .map(reward -> Double.isNaN(reward) ? lowest : reward)

@@ -62,6 +62,8 @@ public record GroupSampling(GroupSampler sampler, SlotPlanner slots, Optional<Ca
                 .toList();
         rollout.encodeFor(model);
         scorer.ifPresent(worker -> rollout.scoreWith(worker, empty));
-        return sampler.sample(model, rollout, empty);
+        return sampler.sample(model, rollout, empty).stream()
+                .map(group -> ReasoningTokens.noted(model, group))
+                .toList();
     }
 }

@@ -16,11 +16,17 @@ public final class OpenedTags {
 
     /** Returns the completions, annotated with any tags that the prompt left open. */
     public static List<Completion> noted(String prompt, List<Completion> completions) {
+        String opened = of(prompt);
+        return opened.isEmpty()
+                ? completions
+                : completions.stream()
+                        .map(each -> each.with(Completion.OPENED, opened))
+                        .toList();
+    }
+
+    /** Returns the tags that a prompt leaves open; empty if there are none. */
+    static String of(String prompt) {
         Matcher opened = AT_END.matcher(prompt);
-        return opened.find()
-                ? completions.stream()
-                        .map(each -> each.with(Completion.OPENED, opened.group().strip()))
-                        .toList()
-                : completions;
+        return opened.find() ? opened.group().strip() : "";
     }
 }

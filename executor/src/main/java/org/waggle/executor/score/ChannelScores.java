@@ -23,6 +23,7 @@ import org.waggle.common.data.Scores;
 record ChannelScores(Group group, SortedMap<String, Scores> channels, SortedMap<Integer, String> failures) {
     private static final Set<String> RESERVED = Set.of(
             Completion.OPENED,
+            Completion.ENDS_IN_REASONING,
             Completion.GRADIENT_NORM,
             Completion.EPISODE,
             Completion.EPISODE_FAILURE,

@@ -1,5 +1,6 @@
 package org.waggle.executor.swarm;
 
+import org.waggle.executor.rollout.ReasoningTokens;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
@@ -46,7 +47,7 @@ record ReceivedGroup(ModelSpec model, SamplingSettings settings, double lengthFa
                     "%d tokens (at most %d)".formatted(received.length(), longest));
             completions.add(received);
         }
-        return new Group(id, shared.problem(), prompt, shared.policyVersion(), settings, completions);
+        return ReasoningTokens.noted(model, new Group(id, shared.problem(), prompt, shared.policyVersion(), settings, completions));
     }
 
     private int[] prompt(Prompts prompts, SharedGroup shared) throws RejectedException {

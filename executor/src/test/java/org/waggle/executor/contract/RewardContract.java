@@ -2,6 +2,8 @@ package org.waggle.executor.contract;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import org.waggle.common.data.Completion;
+import java.util.List;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -57,6 +59,15 @@ public abstract class RewardContract {
                 assertThat(score).isBetween(0.0, 1.0);
             }
         });
+    }
+
+    @ParameterizedTest
+    @MethodSource("comparing")
+    void theRightAnswerScoresZeroInsideUnfinishedReasoning(Reward reward) {
+        Completion right = Examples.completion(0, right());
+        Group drafts = group().with(List.of(right.with(Completion.OPENED, "<think>"), Examples.completion(1, "<think>" + right())));
+
+        assertThat(reward.score(drafts, Examples.CONTEXT).values()).containsExactly(0, 0);
     }
 
     @ParameterizedTest

@@ -1,5 +1,7 @@
 package org.waggle.sql;
 
+import org.waggle.common.spi.Verifier.UnfinishedReasoning;
+import org.waggle.common.spi.Verifier;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -23,8 +25,8 @@ import org.waggle.sql.database.RowMatch;
  * The reward {@code sql-result}, bound to its databases. A generated query that fails or exceeds a limit scores 0, with
  * the reason as its remark. If the ground-truth query fails, that counts as a failure of the reward.
  */
-record ExecutionMatch(Databases databases, double tolerance, boolean anyColumnOrder)
-        implements Reward, ReferenceQueries {
+record ExecutionMatch(Databases databases, double tolerance, boolean anyColumnOrder, UnfinishedReasoning unfinishedReasoning)
+        implements Verifier, ReferenceQueries {
     static final Set<String> COLUMNS = Set.of("answer");
 
     @Override
@@ -38,8 +40,10 @@ record ExecutionMatch(Databases databases, double tolerance, boolean anyColumnOr
         }
         Map<String, String> known = new HashMap<>();
         List<String> differences = group.completions().stream()
-                .map(completion -> FinalQuery.of(finalText(completion)))
-                .map(sql -> known.computeIfAbsent(sql, query -> difference(expected, database, query)))
+                .map(completion -> withholdsCredit(completion)
+                        ? "the completion ends inside its reasoning"
+                        : known.computeIfAbsent(
+                                FinalQuery.of(finalText(completion)), query -> difference(expected, database, query)))
                 .toList();
         return new Scores(
                 differences.stream().mapToDouble(text -> text.isEmpty() ? 1 : 0).toArray(),

@@ -1,5 +1,7 @@
 package org.waggle.sql;
 
+import org.waggle.common.spi.Verifier.UnfinishedReasoning;
+import org.waggle.common.spi.Verifier;
 import java.util.List;
 import java.util.Set;
 import org.waggle.common.data.Default;
@@ -43,8 +45,10 @@ public record SqlResult(
         @Later @Default("false") @Doc("Whether the columns may come in any order, as in Spider's evaluator.")
         boolean anyColumnOrder,
 
-        @Default("{}") @Doc(DatabaseKeys.LIMITS) SqlLimits limits)
-        implements Reward, SqliteReader, NativeDependency.Dependent {
+        @Default("{}") @Doc(DatabaseKeys.LIMITS) SqlLimits limits,
+
+        @Later("score") @Default("zero") @Doc(UnfinishedReasoning.DOC)
+        UnfinishedReasoning unfinishedReasoning) implements Verifier, SqliteReader, NativeDependency.Dependent {
     /** Validates the keys. */
     public SqlResult {
         tables = List.copyOf(tables);
@@ -92,11 +96,11 @@ public record SqlResult(
     public Reward bind(List<Snapshot> snapshots, Environment environment) {
         DatabaseKeys keys = keys();
         if (!keys.areEmpty()) {
-            return new ExecutionMatch(keys.bind(snapshots), tolerance, anyColumnOrder);
+            return new ExecutionMatch(keys.bind(snapshots), tolerance, anyColumnOrder, unfinishedReasoning);
         }
         return Components.find(environment, SqlEpisodes.class).stream()
                 .findFirst()
-                .map(episodes -> new ExecutionMatch(episodes.databases(), tolerance, anyColumnOrder))
+                .map(episodes -> new ExecutionMatch(episodes.databases(), tolerance, anyColumnOrder, unfinishedReasoning))
                 .orElseThrow(() -> RunException.input(
                         "Missing value: tables of the reward sql-result (set its tables, databases or url, or use the environment"
                                 + " sql)"));

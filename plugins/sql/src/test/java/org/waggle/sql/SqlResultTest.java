@@ -3,6 +3,7 @@ package org.waggle.sql;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import org.waggle.common.spi.Verifier.UnfinishedReasoning;
 import java.nio.file.Path;
 import java.sql.SQLException;
 import java.util.List;
@@ -39,7 +40,7 @@ class SqlResultTest {
     private static final SqlEnvironment ENVIRONMENT = new SqlEnvironment(
             List.of("lake.shop.orders"), List.of(), "", Engine.DUCKDB, "Write SQL.", 2, SqlLimits.DEFAULT);
     private static final SqlResult REWARD =
-            new SqlResult(List.of(), List.of(), "", Engine.DUCKDB, 1e-12, false, SqlLimits.DEFAULT);
+            new SqlResult(List.of(), List.of(), "", Engine.DUCKDB, 1e-12, false, SqlLimits.DEFAULT, UnfinishedReasoning.ZERO);
 
     private Environment environment;
     private Reward reward;
@@ -183,7 +184,7 @@ class SqlResultTest {
         0 | SELECT id, item FROM orders | SELECT item, id, id FROM orders
         """)
     void columnsInAnotherOrderAreAcceptedOnRequestAndNamedOtherwise(int expected, String reference, String sql) {
-        Reward lenient = new SqlResult(List.of(), List.of(), "", Engine.DUCKDB, 0, true, SqlLimits.DEFAULT)
+        Reward lenient = new SqlResult(List.of(), List.of(), "", Engine.DUCKDB, 0, true, SqlLimits.DEFAULT, UnfinishedReasoning.ZERO)
                 .bind(List.of(), environment);
         Scores strict = score(reference, sql);
 
@@ -196,7 +197,7 @@ class SqlResultTest {
 
     @Test
     void referencesInSqlitesDialectNameTheEngineThatRunsThem(@TempDir Path folder) throws SQLException {
-        Reward sqlite = new SqlResult(List.of("orders"), List.of(), "", Engine.SQLITE, 0, false, SqlLimits.DEFAULT)
+        Reward sqlite = new SqlResult(List.of("orders"), List.of(), "", Engine.SQLITE, 0, false, SqlLimits.DEFAULT, UnfinishedReasoning.ZERO)
                 .bind(Shop.snapshot(folder), new Environment.None());
 
         for (String reference : List.of(
@@ -218,7 +219,7 @@ class SqlResultTest {
         SqlLimits stored = new SqlLimits(1_000_000, 10_000, 10, 256, 4);
         String large = "FROM range(20000)";
 
-        assertThat(new SqlResult(List.of(), List.of(), "", Engine.DUCKDB, 0, false, stored)
+        assertThat(new SqlResult(List.of(), List.of(), "", Engine.DUCKDB, 0, false, stored, UnfinishedReasoning.ZERO)
                         .bind(List.of(), environment)
                         .score(Examples.group(problem(large), large), Examples.CONTEXT)
                         .values())

@@ -3,6 +3,7 @@ package org.waggle.sql;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import org.waggle.common.spi.Verifier.UnfinishedReasoning;
 import java.io.IOException;
 import java.net.URI;
 import java.nio.file.Files;
@@ -108,7 +109,7 @@ class SqliteTest {
                     "set"("Song Name" varchar(9), singer INT REFERENCES singer(id))
                     singer(id INTEGER, name TEXT, country, born DATE, PRIMARY KEY(id))
                     tour(a, b, FOREIGN KEY(b, a) REFERENCES singer(name, born))""", "Write SQL.\nold(cannot be queried)\npet(name)");
-        assertThat(new SqlResult(List.of(), List.of(), "", Engine.DUCKDB, 0, false, SqlLimits.DEFAULT)
+        assertThat(new SqlResult(List.of(), List.of(), "", Engine.DUCKDB, 0, false, SqlLimits.DEFAULT, UnfinishedReasoning.ZERO)
                         .bind(List.of(), environment)
                         .score(
                                 Examples.group(
@@ -224,7 +225,7 @@ class SqliteTest {
                 .map(sql -> problem("concerts", sql))
                 .toList();
 
-        ExecutionMatch reward = new ExecutionMatch(databases, 0, false);
+        ExecutionMatch reward = new ExecutionMatch(databases, 0, false, UnfinishedReasoning.ZERO);
 
         assertThat(reward.tried(problems.subList(0, 1), problems).failures()).isEmpty();
         assertThat(reward.tried(problems.subList(0, 2), problems).failures().orElseThrow())

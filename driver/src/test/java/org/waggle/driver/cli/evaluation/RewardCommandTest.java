@@ -72,6 +72,27 @@ class RewardCommandTest {
         }
     }
 
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', textBlock = """
+        math | 0 0 1 0 0 1
+        numeric | 0 0 1 0 0 1
+        {type: regex, pattern: '7'} | 0 0 1 0 0 1
+        {type: math, unfinished-reasoning: score} | 1 1 1 1 1 1
+        """)
+    void unfinishedReasoningEarnsNothingUnlessAKeyAllowsIt(String spec, String expected) {
+        Said said = reward(spec, """
+                {'completion': '<think>Let me try 6, then 7. Hmm, wait', 'answer': '7'}
+                {'completion': '<think>so \\\\boxed{7}. Hmm, wait', 'answer': '7'}
+                {'completion': '<think>x</think>\\\\boxed{7}', 'answer': '7'}
+                {'completion': 'Maybe 7', 'answer': '7', 'opened': '<think>'}
+                {'completion': 'Maybe 7', 'answer': '7', 'prompt': '3 + 4? <think>\\n'}
+                {'completion': 'x</think>7', 'answer': '7', 'prompt': '3 + 4? <think>\\n'}
+                """);
+
+        assertThat(said.out().lines().map(line -> line.replaceAll(".*\"reward\":(\\d)\\.0}", "$1")))
+                .containsExactly(expected.split(" "));
+    }
+
     @Test
     void whatThePromptLeftOpenCounts() {
         assertThat(reward(

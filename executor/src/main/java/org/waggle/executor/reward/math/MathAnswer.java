@@ -1,11 +1,14 @@
 package org.waggle.executor.reward.math;
 
+import org.waggle.common.spi.Verifier.UnfinishedReasoning;
+import org.waggle.common.spi.CompletionVerifier;
+import org.waggle.common.data.Default;
+import org.waggle.common.recipe.Later;
 import com.google.re2j.Pattern;
 import java.util.Set;
 import org.waggle.common.data.Completion;
 import org.waggle.common.data.Doc;
 import org.waggle.common.data.Problem;
-import org.waggle.common.spi.CompletionReward;
 import org.waggle.executor.reward.AcceptedAnswers;
 
 /**
@@ -16,8 +19,14 @@ import org.waggle.executor.reward.AcceptedAnswers;
  */
 @Doc("Returns 1 if the final answer, in LaTeX or plain text, is mathematically equivalent to the ground"
         + " truth, else 0.")
-public record MathAnswer() implements CompletionReward {
+public record MathAnswer(@Later("score") @Default("zero") @Doc(UnfinishedReasoning.DOC)
+        UnfinishedReasoning unfinishedReasoning) implements CompletionVerifier {
     private static final Pattern PAIR = Pattern.compile("[0-9]{1,30},[0-9]{1,30}");
+
+    /** Gives no credit for unfinished reasoning. */
+    public MathAnswer() {
+        this(UnfinishedReasoning.ZERO);
+    }
 
     @Override
     public Set<String> neededColumns(Set<String> columns) {
@@ -25,7 +34,7 @@ public record MathAnswer() implements CompletionReward {
     }
 
     @Override
-    public double score(Problem problem, Completion completion) {
+    public double verify(Problem problem, Completion completion) {
         String answer = AnswerFinder.answering(completion.text());
         boolean isRight = AcceptedAnswers.of(problem.answerFor("math")).stream()
                 .anyMatch(reference -> matches(AnswerFinder.answering(reference), answer));

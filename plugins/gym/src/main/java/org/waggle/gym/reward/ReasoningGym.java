@@ -1,5 +1,8 @@
 package org.waggle.gym.reward;
 
+import org.waggle.common.spi.Verifier.UnfinishedReasoning;
+import org.waggle.common.spi.CompletionVerifier;
+import org.waggle.common.recipe.Later;
 import java.util.Map;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
@@ -8,7 +11,6 @@ import org.waggle.common.data.Default;
 import org.waggle.common.data.Doc;
 import org.waggle.common.data.Problem;
 import org.waggle.common.failure.RunException;
-import org.waggle.common.spi.CompletionReward;
 import org.waggle.executor.reward.AnswerTag;
 
 /**
@@ -19,8 +21,10 @@ import org.waggle.executor.reward.AnswerTag;
 public record ReasoningGym(
         @Default("false")
         @Doc("Whether to score only the content of the last answer tag instead of the whole completion.")
-        boolean extractAnswer)
-        implements CompletionReward {
+        boolean extractAnswer,
+
+        @Later("score") @Default("zero") @Doc(UnfinishedReasoning.DOC)
+        UnfinishedReasoning unfinishedReasoning) implements CompletionVerifier {
     private static final GymScorer CONTAINMENT = new Containment();
     private static final Map<String, GymScorer> SCORERS = Map.of(
             "arc_1d", CONTAINMENT,
@@ -33,13 +37,18 @@ public record ReasoningGym(
             "fraction_simplification", new FractionRule(),
             "propositional_logic", new LogicRule());
 
+    /** Gives no credit for unfinished reasoning. */
+    public ReasoningGym(boolean extractAnswer) {
+        this(extractAnswer, UnfinishedReasoning.ZERO);
+    }
+
     @Override
     public Set<String> neededColumns(Set<String> columns) {
         return Set.of("answer", "metadata", "task");
     }
 
     @Override
-    public double score(Problem problem, Completion completion) {
+    public double verify(Problem problem, Completion completion) {
         return score(problem, answer(completion.text()));
     }
 

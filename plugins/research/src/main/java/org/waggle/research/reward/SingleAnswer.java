@@ -1,5 +1,9 @@
 package org.waggle.research.reward;
 
+import org.waggle.common.spi.Verifier.UnfinishedReasoning;
+import org.waggle.common.spi.CompletionVerifier;
+import org.waggle.common.data.Default;
+import org.waggle.common.recipe.Later;
 import java.util.List;
 import java.util.Set;
 import java.util.regex.MatchResult;
@@ -8,7 +12,6 @@ import java.util.stream.Collectors;
 import org.waggle.common.data.Completion;
 import org.waggle.common.data.Doc;
 import org.waggle.common.data.Problem;
-import org.waggle.common.spi.CompletionReward;
 
 /**
  * The format gate of SPARK (arXiv:2512.03244): 1 if the completion ends with its only answer block, and its only
@@ -16,10 +19,16 @@ import org.waggle.common.spi.CompletionReward;
  * would judge in place of the first.
  */
 @Doc("Format reward: 1 if the completion ends with its only <answer> block, which contains its only \\boxed, else 0.")
-public record SingleAnswer() implements CompletionReward {
+public record SingleAnswer(@Later("score") @Default("zero") @Doc(UnfinishedReasoning.DOC)
+        UnfinishedReasoning unfinishedReasoning) implements CompletionVerifier {
     private static final List<String> MARKERS = List.of("<answer>", "\\boxed", "</answer>");
     private static final Pattern MARKER =
             Pattern.compile(MARKERS.stream().map(Pattern::quote).collect(Collectors.joining("|")));
+
+    /** Gives no credit for unfinished reasoning. */
+    public SingleAnswer() {
+        this(UnfinishedReasoning.ZERO);
+    }
 
     @Override
     public Set<String> neededColumns(Set<String> columns) {
@@ -27,7 +36,7 @@ public record SingleAnswer() implements CompletionReward {
     }
 
     @Override
-    public double score(Problem problem, Completion completion) {
+    public double verify(Problem problem, Completion completion) {
         String text = completion.text().strip();
         List<String> found =
                 MARKER.matcher(text).results().map(MatchResult::group).toList();

@@ -1,5 +1,8 @@
 package org.waggle.testbeds.grounding;
 
+import org.waggle.common.spi.Verifier.UnfinishedReasoning;
+import org.waggle.common.spi.CompletionVerifier;
+import org.waggle.common.recipe.Later;
 import java.util.Set;
 import org.waggle.common.data.Completion;
 import org.waggle.common.data.Default;
@@ -7,7 +10,6 @@ import org.waggle.common.data.Doc;
 import org.waggle.common.data.Problem;
 import org.waggle.common.failure.Check;
 import org.waggle.common.failure.RunException;
-import org.waggle.common.spi.CompletionReward;
 
 /**
  * Scores a completion's last bounding box, {@code left,top,right,bottom}, against the ground truth:
@@ -28,13 +30,20 @@ public record Grounding(
         double overlap,
 
         @Default("0.125") @Doc("Weight of the edge proximity term, >= 0.")
-        double edges)
-        implements CompletionReward {
+        double edges,
+
+        @Later("score") @Default("zero") @Doc(UnfinishedReasoning.DOC)
+        UnfinishedReasoning unfinishedReasoning) implements CompletionVerifier {
     /** Checks the weights. */
     public Grounding {
         check("hit", hit);
         check("overlap", overlap);
         check("edges", edges);
+    }
+
+    /** Gives no credit for unfinished reasoning. */
+    public Grounding(double hit, double overlap, double edges) {
+        this(hit, overlap, edges, UnfinishedReasoning.ZERO);
     }
 
     private static void check(String key, double weight) {
@@ -47,7 +56,7 @@ public record Grounding(
     }
 
     @Override
-    public double score(Problem problem, Completion completion) {
+    public double verify(Problem problem, Completion completion) {
         Box answer = Box.last(problem.answerFor("grounding"))
                 .filter(box -> box.area() > 0)
                 .orElseThrow(() -> RunException.input(

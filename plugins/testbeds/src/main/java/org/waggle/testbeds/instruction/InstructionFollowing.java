@@ -1,5 +1,7 @@
 package org.waggle.testbeds.instruction;
 
+import org.waggle.common.spi.Verifier.UnfinishedReasoning;
+import org.waggle.common.spi.CompletionVerifier;
 import java.util.List;
 import java.util.Set;
 import org.waggle.common.data.Completion;
@@ -7,7 +9,6 @@ import org.waggle.common.data.Default;
 import org.waggle.common.data.Doc;
 import org.waggle.common.data.Problem;
 import org.waggle.common.recipe.Later;
-import org.waggle.common.spi.CompletionReward;
 
 /**
  * Scores the fraction of a problem's constraints that a completion satisfies. Surrounding whitespace and any reasoning
@@ -24,9 +25,16 @@ public record InstructionFollowing(
         @Later("true")
         @Default("false")
         @Doc("Whether a blank answer can satisfy constraints such as without a; if false, it scores 0.")
-        boolean allowEmpty)
-        implements CompletionReward {
+        boolean allowEmpty,
+
+        @Later("score") @Default("zero") @Doc(UnfinishedReasoning.DOC)
+        UnfinishedReasoning unfinishedReasoning) implements CompletionVerifier {
     private static final String THOUGHT = "</think>";
+
+    /** Gives no credit for unfinished reasoning. */
+    public InstructionFollowing(boolean partialCredit, boolean allowEmpty) {
+        this(partialCredit, allowEmpty, UnfinishedReasoning.ZERO);
+    }
 
     @Override
     public Set<String> neededColumns(Set<String> columns) {
@@ -34,7 +42,7 @@ public record InstructionFollowing(
     }
 
     @Override
-    public double score(Problem problem, Completion completion) {
+    public double verify(Problem problem, Completion completion) {
         String text = completion.text();
         int thought = text.lastIndexOf(THOUGHT);
         String reply = (thought < 0 ? text : text.substring(thought + THOUGHT.length())).strip();

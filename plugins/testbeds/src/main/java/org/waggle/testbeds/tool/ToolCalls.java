@@ -1,5 +1,8 @@
 package org.waggle.testbeds.tool;
 
+import org.waggle.common.spi.Verifier.UnfinishedReasoning;
+import org.waggle.common.spi.Verifier;
+import org.waggle.common.recipe.Later;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
@@ -46,8 +49,10 @@ public record ToolCalls(
         boolean partialCredit,
 
         @Default("false") @Doc("Whether the completion must start with a think block.")
-        boolean think)
-        implements Reward {
+        boolean think,
+
+        @Later("score") @Default("zero") @Doc(UnfinishedReasoning.DOC)
+        UnfinishedReasoning unfinishedReasoning) implements Verifier {
     private static final List<String> TAGS = List.of(SyntheticCall.TAG, "response");
     private static final Pattern BETWEEN_CALLS = Pattern.compile("</%1$s>\\s*+<%1$s>".formatted(SyntheticCall.TAG));
 
@@ -55,6 +60,11 @@ public record ToolCalls(
     public ToolCalls {
         check("first-form-share", firstFormShare);
         check("last-form-share", lastFormShare);
+    }
+
+    /** Gives no credit for unfinished reasoning. */
+    public ToolCalls(double firstFormShare, double lastFormShare, boolean partialCredit, boolean think) {
+        this(firstFormShare, lastFormShare, partialCredit, think, UnfinishedReasoning.ZERO);
     }
 
     private static void check(String key, double share) {
@@ -82,7 +92,10 @@ public record ToolCalls(
                 && !BETWEEN_CALLS.matcher(answer).find();
         return Scores.of(group.completions().stream()
                 .mapToDouble(reply -> {
-                    double formed = form.score(problem, needsOneBlock ? reply : inOneBlock(reply));
+                    if (withholdsCredit(reply)) {
+                        return 0;
+                    }
+                    double formed = form.verify(problem, needsOneBlock ? reply : inOneBlock(reply));
                     return right.isEmpty() ? formed : share * formed + (1 - share) * credit(reply, right);
                 })
                 .toArray());
