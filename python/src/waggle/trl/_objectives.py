@@ -27,6 +27,7 @@ _AGGREGATIONS = {
 }
 _LEVELS = {"token": "clipped-ratio", "sequence": "clipped-sequence-ratio"}
 _DEVIATIONS = {"group": "sample", "batch": "batch", "none": "none"}
+_ESTIMATORS = {"sum_then_normalize": "group-mean", "normalize_then_sum": "normalize-then-sum"}
 
 FIELDS = (
     honored("loss_type", "`nll`", "sft"),
@@ -40,6 +41,7 @@ FIELDS = (
     honored("sapo_temperature_pos sapo_temperature_neg", "the objective `soft-clipped-ratio`"),
     honored("importance_sampling_level", "`sequence` is `clipped-sequence-ratio`; not with `cispo`, `sapo` or `delta`"),
     honored("scale_rewards", "`advantage.divide-by-std`"),
+    honored("multi_objective_aggregation", "`normalize_then_sum` is the advantage `normalize-then-sum`"),
     honored("mask_truncated_completions", "the advantage `mask-truncated`"),
     honored("top_entropy_quantile", "the advantage `top-entropy-tokens`"),
     honored("entropy_coef", "the objective `entropy-bonus`; not with `top_entropy_quantile`"),
@@ -58,7 +60,6 @@ FIELDS = (
     refused("ld_alpha", 'use `loss_type="sigmoid_norm"` against length bias'),
     refused("f_divergence_type", 'use `"reverse_kl"`'),
     refused("use_weighting", "remove it to weight all pairs equally"),
-    refused("multi_objective_aggregation", 'use `"sum_then_normalize"`, and balance the rewards with `reward_weights`'),
     refused("use_adaptive_entropy", "use a constant `entropy_coef`"),
     refused("off_policy_mask_threshold", "limit off-policy updates with `epsilon` or `delta`"),
     refused("normalize_advantages", 'remove it, or use `GRPOTrainer` with `scale_rewards="batch"`'),
@@ -151,7 +152,10 @@ def _advantage(plan: Plan) -> Keys:
     if plan.kind == "rloo":
         advantage = {"type": "leave-one-out", "kl-coefficient": args.beta}
     else:
-        advantage = {"type": "group-mean", "divide-by-std": _choice(plan, "scale_rewards", _DEVIATIONS)}
+        advantage = {"type": _choice(plan, "multi_objective_aggregation", _ESTIMATORS)}
+        # TRL ignores scale_rewards when it normalizes the rewards separately.
+        if advantage["type"] == "group-mean":
+            advantage["divide-by-std"] = _choice(plan, "scale_rewards", _DEVIATIONS)
         if args.top_entropy_quantile < 1:
             advantage = {"type": "top-entropy-tokens", "share": args.top_entropy_quantile, "advantage": advantage}
     return {"type": "mask-truncated", "advantage": advantage} if args.mask_truncated_completions else advantage

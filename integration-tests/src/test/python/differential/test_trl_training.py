@@ -191,6 +191,7 @@ SYNCHRONIZED = {"sync_ref_model": True, "ref_model_mixup_alpha": 1.0, "ref_model
             "GRPO",
             OFF_POLICY | SYNCHRONIZED | {"loss_type": "grpo", "beta": 0.5, "scale_rewards": "batch", "reward_weights": [1, 3]},
         ),
+        ("GRPO", {"multi_objective_aggregation": "normalize_then_sum", "scale_rewards": "none", "reward_weights": [1, 3]}),
         ("RLOO", {}),
         ("RLOO", OFF_POLICY),
     ],

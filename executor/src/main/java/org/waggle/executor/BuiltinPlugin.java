@@ -1,5 +1,6 @@
 package org.waggle.executor;
 
+import org.waggle.executor.advantage.NormalizeThenSum;
 import org.waggle.common.recipe.RecipeTask;
 import org.waggle.common.spi.AdvantageEstimator;
 import org.waggle.common.spi.Allocator;
@@ -115,6 +116,7 @@ public final class BuiltinPlugin implements Plugin {
                 .add(Selector.class, "above-threshold", AboveThreshold.class)
                 .add(AdvantageEstimator.class, "group-mean", GroupMean.class)
                 .add(AdvantageEstimator.class, "batch-mean", BatchMean.class)
+                .add(AdvantageEstimator.class, "normalize-then-sum", NormalizeThenSum.class)
                 .add(AdvantageEstimator.class, "constant-baseline", ConstantBaseline.class)
                 .add(AdvantageEstimator.class, "gae", GeneralizedAdvantage.class)
                 .add(AdvantageEstimator.class, "leave-one-out", LeaveOneOut.class)

@@ -1,5 +1,6 @@
 package org.waggle.driver.phase;
 
+import org.waggle.executor.advantage.NormalizeThenSum;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
@@ -156,7 +157,8 @@ public record NodeDecisions(
      * @param batches returns a node's sampled batch
      */
     List<Guarded<AdvantageEstimator>> estimators(IntFunction<Batch> batches) {
-        Guarded<AdvantageEstimator> estimator = guarded(Axis.ADVANTAGE, phase.advantage());
+        Guarded<AdvantageEstimator> estimator = guarded(Axis.ADVANTAGE, phase.advantage())
+                .with(NormalizeThenSum.weighted(phase.advantage(), phase.composer(), nodes.get(0).rewards().keySet()));
         return IntStream.range(0, nodes.size())
                 .mapToObj(node -> estimator.with(estimator.callWithoutTimeout(
                         about(node), it -> it.fittedTo(batches.apply(node), context(Axis.ADVANTAGE, node)))))

@@ -1,5 +1,6 @@
 package org.waggle.driver.phase;
 
+import org.waggle.executor.advantage.NormalizeThenSum;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
@@ -236,6 +237,11 @@ public record Reinforcement(
         if (advantage.usesReference() && !recipe.nodes().isEmpty()) {
             return List.of(
                     "Invalid phases.%s.advantage: it uses a reference policy (must not with nodes; set the objective's kl-coefficient instead)"
+                            .formatted(name));
+        }
+        if (NormalizeThenSum.lacksWeights(advantage, composer, recipe.rewards().keySet())) {
+            return List.of(
+                    "Invalid phases.%s.composer: it is no weighted sum (must be weighted-sum: the advantage normalize-then-sum takes only its weights)"
                             .formatted(name));
         }
         return InitialCritic.contradictions(this, recipe.rewards());

@@ -1,5 +1,6 @@
 package org.waggle.executor.contract;
 
+import org.waggle.executor.advantage.NormalizeThenSum;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import java.util.List;
 import java.util.Map;
@@ -231,6 +232,7 @@ final class ExampleComponents {
             new MaskTruncated(new LeaveOneOut()),
             new NoAdvantage(),
             new BatchMean(1e-8),
+            new NormalizeThenSum(1e-4),
             new ConstantBaseline(0.5),
             new TopEntropyTokens(0.2, new LeaveOneOut()),
             new RunningMean(),
