@@ -24,7 +24,7 @@ final class TrialReport {
                 StepMetrics.ofLogged(groups.stream().map(LoggedMetrics::of).toList());
         metrics.put("completions/count", (double) episodes.size());
         List<String> lines = new ArrayList<>(observations(episodes));
-        Hints.ofEpisodes(metrics).forEach(hint -> lines.add("hint: " + hint));
+        Hints.ofEpisodes(metrics).forEach(hint -> lines.add(hint.line()));
         List<String> failures = episodes.stream()
                 .map(Trajectory::failure)
                 .filter(failure -> !failure.isEmpty())

@@ -1,5 +1,7 @@
 package org.waggle.driver.hint;
 
+import org.waggle.common.warning.TrainingWarning;
+import org.waggle.common.warning.WarningKind;
 import java.util.Optional;
 import org.waggle.common.recipe.PhaseRecipe;
 
@@ -9,6 +11,11 @@ record AllCutOff() implements Hint {
     @Override
     public boolean appliesTo(PhaseRecipe phase) {
         return phase.sampling().stream().allMatch(settings -> settings.minTokens() < settings.maxTokens());
+    }
+
+    @Override
+    public WarningKind kind() {
+        return TrainingWarning.ALL_TRUNCATED;
     }
 
     @Override

@@ -1,5 +1,7 @@
 package org.waggle.driver.hint;
 
+import org.waggle.common.warning.TrainingWarning;
+import org.waggle.common.warning.WarningKind;
 import java.util.Map;
 import java.util.Optional;
 import org.waggle.common.episode.EpisodeMetrics;
@@ -11,6 +13,11 @@ import org.waggle.common.episode.RepeatedResults;
  */
 record ConstantTool(String name) implements Hint {
     private static final int MIN_CALLS = 4;
+
+    @Override
+    public WarningKind kind() {
+        return TrainingWarning.CONSTANT_TOOL;
+    }
 
     @Override
     public Optional<String> seenIn(RecentMetrics recent) {

@@ -1,5 +1,7 @@
 package org.waggle.driver.hint;
 
+import org.waggle.common.warning.TrainingWarning;
+import org.waggle.common.warning.WarningKind;
 import java.util.Optional;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -7,6 +9,11 @@ import java.util.regex.Pattern;
 /** Warns when an evaluation excludes completions because a reward failed on them. */
 record DroppedMeasurements() implements Hint {
     private static final Pattern NAME = Pattern.compile("eval/(.+)/dropped");
+
+    @Override
+    public WarningKind kind() {
+        return TrainingWarning.DROPPED_EVALUATION_COMPLETIONS;
+    }
 
     @Override
     public Optional<String> seenIn(RecentMetrics recent) {

@@ -1,9 +1,16 @@
 package org.waggle.driver.hint;
 
+import org.waggle.common.warning.TrainingWarning;
+import org.waggle.common.warning.WarningKind;
 import java.util.Optional;
 
 /** Warns when training skips completions because a reward failed or none applied. */
 record DroppedSamples() implements Hint {
+    @Override
+    public WarningKind kind() {
+        return TrainingWarning.DROPPED_COMPLETIONS;
+    }
+
     @Override
     public Optional<String> seenIn(RecentMetrics recent) {
         double dropped = recent.now("reward/dropped").orElse(0);

@@ -1,5 +1,7 @@
 package org.waggle.driver.hint;
 
+import org.waggle.common.warning.TrainingWarning;
+import org.waggle.common.warning.WarningKind;
 import java.util.Optional;
 
 /**
@@ -12,6 +14,11 @@ import java.util.Optional;
  * @param solved accuracy or reward that counts as solved
  */
 record EntropyCollapse(double floor, double fall, double solved) implements Hint {
+    @Override
+    public WarningKind kind() {
+        return TrainingWarning.ENTROPY_COLLAPSE;
+    }
+
     @Override
     public Optional<String> seenIn(RecentMetrics recent) {
         if (recent.now("reward/mean").isEmpty()

@@ -1,10 +1,17 @@
 package org.waggle.driver.hint;
 
+import org.waggle.common.warning.TrainingWarning;
+import org.waggle.common.warning.WarningKind;
 import java.util.Optional;
 import org.waggle.common.recipe.PhaseRecipe;
 
 /** Warns when rewards are equal within every group, so that no completion has an advantage. */
 record EqualRewards() implements Hint {
+    @Override
+    public WarningKind kind() {
+        return TrainingWarning.EQUAL_REWARDS;
+    }
+
     @Override
     public Optional<String> seenIn(RecentMetrics recent) {
         return recent.nowIs("frac_reward_zero_std", share -> share >= 1)

@@ -6,6 +6,8 @@ import static org.waggle.common.episode.EpisodeMetrics.INVALID;
 import static org.waggle.common.episode.EpisodeMetrics.STEP;
 import static org.waggle.common.episode.EpisodeMetrics.TOOLS;
 
+import org.waggle.common.warning.TrainingWarning;
+import org.waggle.common.warning.WarningKind;
 import java.util.Map;
 import java.util.Optional;
 
@@ -22,6 +24,11 @@ record FailingTool(String name) implements Hint {
      * total this many calls.
      */
     static final int ENOUGH_CALLS = 16;
+
+    @Override
+    public WarningKind kind() {
+        return TrainingWarning.FAILING_TOOL;
+    }
 
     @Override
     public Optional<String> seenIn(RecentMetrics recent) {

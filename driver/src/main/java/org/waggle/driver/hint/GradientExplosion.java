@@ -1,5 +1,7 @@
 package org.waggle.driver.hint;
 
+import org.waggle.common.warning.TrainingWarning;
+import org.waggle.common.warning.WarningKind;
 import java.util.List;
 import java.util.Optional;
 
@@ -11,6 +13,11 @@ import java.util.Optional;
  */
 record GradientExplosion(double factor, int least) implements Hint {
     private static final String NAME = "grad_norm";
+
+    @Override
+    public WarningKind kind() {
+        return TrainingWarning.GRADIENT_EXPLOSION;
+    }
 
     @Override
     public Optional<String> seenIn(RecentMetrics recent) {

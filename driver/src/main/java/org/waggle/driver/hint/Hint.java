@@ -1,10 +1,14 @@
 package org.waggle.driver.hint;
 
+import org.waggle.common.warning.WarningKind;
 import java.util.Optional;
 import org.waggle.common.recipe.PhaseRecipe;
 
 /** Detects one training failure mode. To add one, write a record and list it in {@link Hints}. */
 interface Hint {
+    /** Returns the kind of warning under which the symptom is reported. */
+    WarningKind kind();
+
     /** Returns the symptom and its remedy in one line if it is present at the latest step, and otherwise empty. */
     Optional<String> seenIn(RecentMetrics recent);
 

@@ -3,6 +3,7 @@ package org.waggle.driver.hint;
 import static org.waggle.common.episode.EpisodeMetrics.CALLS;
 import static org.waggle.common.episode.EpisodeMetrics.TOOLS;
 
+import org.waggle.common.warning.Warning;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -54,12 +55,12 @@ public final class Hints {
     private record Symptom(String node, String phase, Hint hint) {}
 
     /**
-     * Returns the hints that are new at this step, one line each; usually none. After resuming, replay the earlier
+     * Returns the warnings that are new at this step; usually none. After resuming, replay the earlier
      * lines first.
      *
      * @param line the run's next metrics line, in step order
      */
-    public List<String> next(MetricsLine line) {
+    public List<Warning> next(MetricsLine line) {
         RecentMetrics recent = remember(line);
         PhaseRecipe phase = phases.get(line.phase());
         return causes(candidates(recent).filter(hint -> phase == null || hint.appliesTo(phase)), recent)
@@ -67,15 +68,16 @@ public final class Hints {
                         .seenIn(recent)
                         .filter(text -> begins(new Symptom(line.node(), line.phase(), hint), line.step()))
                         .map(hint::inRun)
+.map(hint.kind()::of)
                         .stream())
                 .toList();
     }
 
     /** Returns the hints about tools and observations, given the metrics of episodes that were played outside a run. */
-    public static List<String> ofEpisodes(Map<String, Double> metrics) {
+    public static List<Warning> ofEpisodes(Map<String, Double> metrics) {
         RecentMetrics recent = new RecentMetrics(new MetricsLine(1, "", "", 0, metrics, List.of()));
         return causes(Stream.concat(ofTools(recent), Stream.of(new TruncatedObservations())), recent)
-                .flatMap(hint -> hint.seenIn(recent).stream())
+                .flatMap(hint -> hint.seenIn(recent).map(hint.kind()::of).stream())
                 .toList();
     }
 

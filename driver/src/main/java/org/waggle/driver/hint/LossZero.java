@@ -1,5 +1,7 @@
 package org.waggle.driver.hint;
 
+import org.waggle.common.warning.TrainingWarning;
+import org.waggle.common.warning.WarningKind;
 import java.util.Optional;
 
 /**
@@ -7,6 +9,11 @@ import java.util.Optional;
  * advantages that sum to 0 and ratios of 1, the gradient is still nonzero. {@link EqualRewards} covers equal rewards.
  */
 record LossZero() implements Hint {
+    @Override
+    public WarningKind kind() {
+        return TrainingWarning.ZERO_GRADIENT;
+    }
+
     @Override
     public Optional<String> seenIn(RecentMetrics recent) {
         boolean still = recent.nowIs("loss", loss -> loss == 0)

@@ -1,10 +1,17 @@
 package org.waggle.driver.hint;
 
+import org.waggle.common.warning.TrainingWarning;
+import org.waggle.common.warning.WarningKind;
 import java.util.Optional;
 import org.waggle.common.recipe.PhaseRecipe;
 
 /** Warns when the selector rejects every completion of a step, so that the step makes no update. */
 record NothingSelected() implements Hint {
+    @Override
+    public WarningKind kind() {
+        return TrainingWarning.NOTHING_SELECTED;
+    }
+
     @Override
     public Optional<String> seenIn(RecentMetrics recent) {
         return recent.nowIs("selected_ratio", share -> share == 0)

@@ -1,5 +1,7 @@
 package org.waggle.driver.hint;
 
+import org.waggle.common.warning.TrainingWarning;
+import org.waggle.common.warning.WarningKind;
 import java.util.Collections;
 import java.util.Comparator;
 import java.util.List;
@@ -14,6 +16,11 @@ import org.waggle.driver.metrics.NumberText;
  * @param keepsBest whether the run already keeps its best checkpoint
  */
 record Overfitting(double rise, boolean keepsBest) implements Hint {
+    @Override
+    public WarningKind kind() {
+        return TrainingWarning.OVERFITTING;
+    }
+
     @Override
     public Optional<String> seenIn(RecentMetrics recent) {
         List<RecentMetrics.Validated> all = recent.validations();

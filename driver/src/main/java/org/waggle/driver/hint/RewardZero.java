@@ -1,5 +1,7 @@
 package org.waggle.driver.hint;
 
+import org.waggle.common.warning.TrainingWarning;
+import org.waggle.common.warning.WarningKind;
 import java.util.Optional;
 
 /**
@@ -8,6 +10,11 @@ import java.util.Optional;
  * @param steps the number of consecutive steps, &gt;= 1
  */
 record RewardZero(int steps) implements Hint {
+    @Override
+    public WarningKind kind() {
+        return TrainingWarning.CONSTANT_REWARD;
+    }
+
     @Override
     public Optional<String> seenIn(RecentMetrics recent) {
         return recent.heldFor(steps, "reward/mean", reward -> reward == 0)

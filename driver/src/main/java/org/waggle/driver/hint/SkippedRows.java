@@ -1,9 +1,16 @@
 package org.waggle.driver.hint;
 
+import org.waggle.common.warning.TrainingWarning;
+import org.waggle.common.warning.WarningKind;
 import java.util.Optional;
 
 /** Warns when the validation loss skips held-out rows that the phase could not train on. */
 record SkippedRows() implements Hint {
+    @Override
+    public WarningKind kind() {
+        return TrainingWarning.SKIPPED_VALIDATION_ROWS;
+    }
+
     @Override
     public Optional<String> seenIn(RecentMetrics recent) {
         return recent.skipped() == 0

@@ -1,10 +1,17 @@
 package org.waggle.driver.hint;
 
+import org.waggle.common.warning.TrainingWarning;
+import org.waggle.common.warning.WarningKind;
 import java.util.Optional;
 import org.waggle.common.spi.ActivityReporter;
 
 /** Warns when a component's activity metric stays at 0, which means that the component has no effect. */
 record StaysZero(ActivityReporter.Activity activity) implements Hint {
+    @Override
+    public WarningKind kind() {
+        return TrainingWarning.INACTIVE_COMPONENT;
+    }
+
     @Override
     public Optional<String> seenIn(RecentMetrics recent) {
         return recent.heldFor(activity.steps(), activity.metric(), count -> count == 0)

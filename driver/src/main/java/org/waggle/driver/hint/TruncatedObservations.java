@@ -1,10 +1,17 @@
 package org.waggle.driver.hint;
 
+import org.waggle.common.warning.TrainingWarning;
+import org.waggle.common.warning.WarningKind;
 import java.util.Optional;
 import org.waggle.common.episode.EpisodeMetrics;
 
 /** Warns when observations are truncated, so that the policy sees only their beginning. */
 record TruncatedObservations() implements Hint {
+    @Override
+    public WarningKind kind() {
+        return TrainingWarning.TRUNCATED_OBSERVATIONS;
+    }
+
     @Override
     public Optional<String> seenIn(RecentMetrics recent) {
         double share = recent.now(EpisodeMetrics.TRUNCATED_OBSERVATIONS).orElse(0);

@@ -1,5 +1,8 @@
 package org.waggle.driver.run;
 
+import org.waggle.driver.progress.RunConsole;
+import org.waggle.common.warning.TrainingWarning;
+import org.waggle.common.warning.Warning;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
@@ -53,6 +56,7 @@ final class RunJournal implements Journal {
     private final StageClock clock;
     private final JsonLinesLog log;
     private final ProgressDisplay display;
+    private final RunConsole console;
     private final Trackers trackers;
     private final RunCheckpoints checkpoints;
     private final StateProtection protection;
@@ -83,6 +87,7 @@ final class RunJournal implements Journal {
         this.clock = instruments.clock();
         this.log = instruments.log();
         this.display = instruments.display();
+        this.console = instruments.console();
         this.trackers = instruments.trackers();
         this.checkpoints = instruments.checkpoints();
         this.protection = instruments.protection();
@@ -103,6 +108,7 @@ final class RunJournal implements Journal {
             StageClock clock,
             JsonLinesLog log,
             ProgressDisplay display,
+            RunConsole console,
             Trackers trackers,
             RunCheckpoints checkpoints,
             StateProtection protection,
@@ -184,6 +190,7 @@ final class RunJournal implements Journal {
         listener.after(ending);
         ending.complete();
         stop.release();
+        console.enforce(run.warnings());
         stop.check();
     }
 
@@ -368,15 +375,15 @@ final class RunJournal implements Journal {
     }
 
     private void write(MetricsLine line) {
-        List<String> begun = new ArrayList<>(hints.next(line));
-        begun.addAll(trackers.drainMessages());
-        MetricsLine complete = line.withHints(begun);
+        List<Warning> begun = new ArrayList<>(hints.next(line));
+        begun.addAll(trackers.drainWarnings());
+        MetricsLine complete = line.withHints(begun.stream().map(Warning::message).toList());
         lines.add(complete);
         log.append(complete.toJson());
         trackers.show(complete);
         LatestMetrics.ofThisProcess().show(complete);
         display.show(complete);
-        begun.forEach(hint -> display.printLine("hint: " + hint));
+        begun.forEach(warning -> display.printLine(console.record(warning, line.step()).line()));
     }
 
     private static double secondsSince(long start) {

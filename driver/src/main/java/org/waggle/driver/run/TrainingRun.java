@@ -202,7 +202,7 @@ public final class TrainingRun {
             });
             throw e;
         } finally {
-            trackers.end(end, resume.command(), console::info);
+            trackers.end(end, resume.command(), console);
         }
     }
 
@@ -351,6 +351,7 @@ public final class TrainingRun {
                             session.clock(),
                             log,
                             display,
+                            console,
                             trackers,
                             checkpoints,
                             guard,

@@ -1,5 +1,8 @@
 package org.waggle.driver.track;
 
+import org.waggle.common.warning.Log;
+import org.waggle.common.warning.TrainingWarning;
+import org.waggle.common.warning.Warning;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.time.Instant;
@@ -135,11 +138,11 @@ public final class Trackers {
         return step.phase().sampling().isPresent() && (step.inPhase() == 1 || isDue);
     }
 
-    /** Returns and clears the pending messages for the user. */
-    public List<String> drainMessages() {
-        List<String> news = new ArrayList<>();
+    /** Returns and clears the pending warnings. */
+    public List<Warning> drainWarnings() {
+        List<Warning> news = new ArrayList<>();
         for (String next = drainMessages.poll(); next != null; next = drainMessages.poll()) {
-            news.add(next);
+            news.add(TrainingWarning.TRACKER_FAILURE.of(next));
         }
         return news;
     }
@@ -175,7 +178,7 @@ public final class Trackers {
      * @param again the command that sends any undelivered events
      * @param log receives messages for the user
      */
-    public void end(RunEnd how, String again, Consumer<String> log) {
+    public void end(RunEnd how, String again, Log log) {
         if (queues.isEmpty() || !isEnded.compareAndSet(false, true)) {
             return;
         }
@@ -188,7 +191,7 @@ public final class Trackers {
                 .map(TrackerQueue::stopAndReport)
                 .filter(unsent -> !unsent.isEmpty())
                 .forEach(unsent -> drainMessages.add("%s (send it with: %s)".formatted(unsent, again)));
-        drainMessages().forEach(news -> log.accept("hint: " + news));
+        drainWarnings().forEach(log::warn);
         if (!ShutdownHookManager.get().isShutdownInProgress()) {
             ShutdownHookManager.get().removeShutdownHook(hook);
         }

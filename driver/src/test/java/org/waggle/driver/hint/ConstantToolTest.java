@@ -3,6 +3,7 @@ package org.waggle.driver.hint;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import org.waggle.common.warning.Warning;
 import java.net.URLEncoder;
 import java.util.Collections;
 import java.util.List;
@@ -108,6 +109,6 @@ class ConstantToolTest {
         Map<String, Double> metrics = StepMetrics.ofLogged(groups);
         assertThat(metrics.keySet()).noneMatch(name -> name.startsWith(LoggedMetrics.HASHES));
         metrics.put("completions/count", (double) groups.size());
-        return Hints.ofEpisodes(metrics);
+        return Hints.ofEpisodes(metrics).stream().map(Warning::message).toList();
     }
 }

@@ -2,6 +2,7 @@ package org.waggle.driver.hint;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import org.waggle.common.warning.Warning;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
@@ -54,7 +55,7 @@ class EpisodeHintsTest {
                 LoggedMetrics.concat(Collections.nCopies(4, EpisodeMetrics.of(episode, truncated)).stream())
                         .means());
         numbers.put("completions/count", 4.0);
-        return hints.next(new MetricsLine(++step, "grpo", "", step, numbers, List.of()));
+        return hints.next(new MetricsLine(++step, "grpo", "", step, numbers, List.of())).stream().map(Warning::message).toList();
     }
 
     private List<String> next(Chat opening, Observation... observations) {

@@ -2,6 +2,8 @@ package org.waggle.driver.hint;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import org.waggle.common.warning.TrainingWarning;
+import org.waggle.common.warning.Warning;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -87,9 +89,9 @@ class HintsTest {
         next(1, equal);
 
         assertThat(hints.next(new MetricsLine(1, "grpo", "second", 1, equal, List.of())))
-                .containsExactly(EQUAL);
+                .containsExactly(new Warning("equal-rewards", EQUAL));
         assertThat(hints.next(new MetricsLine(2, "raft", "policy", 1, equal, List.of())))
-                .containsExactly(EQUAL);
+                .containsExactly(new Warning("equal-rewards", EQUAL));
     }
 
     @Test
@@ -207,7 +209,7 @@ class HintsTest {
         List<String> all = new ArrayList<>();
         for (int step = 1; step <= 3; step++) {
             Map<String, Double> losses = Map.of("loss", 4.0 - step, "eval/loss", 1.0 + step);
-            all.addAll(keeping.next(new MetricsLine(step, "sft", "policy", step, losses, List.of())));
+            all.addAll(keeping.next(new MetricsLine(step, "sft", "policy", step, losses, List.of())).stream().map(Warning::message).toList());
         }
 
         assertThat(all).singleElement().asString().endsWith("use the best checkpoint, which this run keeps");
@@ -221,6 +223,6 @@ class HintsTest {
     }
 
     private List<String> next(int step, Map<String, Double> numbers) {
-        return hints.next(new MetricsLine(step, "grpo", "policy", step, numbers, List.of()));
+        return hints.next(new MetricsLine(step, "grpo", "policy", step, numbers, List.of())).stream().map(Warning::message).toList();
     }
 }
