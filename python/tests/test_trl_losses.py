@@ -22,6 +22,7 @@ def plan(kind, **fields):
         ("sft", {"router_aux_loss_coef": 0.01}, "set it to 0"),
         ("dpo", {"loss_type": ["sigmoid", "hinge"]}, "exactly one of"),
         ("dpo", {"sync_ref_model": True}, "ref_model_mixup_alpha=1"),
+        ("grpo", {"multi_objective_aggregation": "product"}, "sum_then_normalize, normalize_then_sum"),
         ("grpo", {"loss_type": "vespo"}, "dapo, grpo"),
         ("grpo", {"loss_type": "bnpo", "gradient_accumulation_steps": 2}, '"dapo"'),
         ("grpo", {"importance_sampling_level": "sequence", "delta": 4}, '"token"'),

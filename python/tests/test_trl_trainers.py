@@ -69,6 +69,24 @@ def test_checkpoints_resume_and_a_rerun_loses_nothing(tmp_path):
     assert sorted(folder.name for folder in tmp_path.glob("run*")) == ["run", "run-2", "run-3"]
 
 
+def test_rewards_are_normalized_separately_even_if_one_returns_none(tmp_path):
+    def number(completions, **_):
+        return [100.0 * place for place in range(len(completions))]
+
+    def sometimes(completions, **_):
+        return [None, 1.0, 0.0, None]
+
+    sampling = {"num_generations": 4, "max_completion_length": 4, "multi_objective_aggregation": "normalize_then_sum"}
+    trainer = GRPOTrainer(BASE, [number, sometimes], GRPOConfig(tmp_path, **FAST | sampling), [{"prompt": "3 + 4 ="}])
+
+    assert math.isfinite(trainer.train().training_loss)
+
+    # Each reward's z-scores, with the divisor n - 1.
+    sums = torch.tensor([-1.5, -0.5, 0.5, 1.5]) / math.sqrt(5 / 3) + torch.tensor([0, 1, -1, 0]) / math.sqrt(2)
+    advantages = [row.advantage for row in trainer.spark_model.rollouts.orderBy("sample").collect()]
+    assert advantages == pytest.approx((sums / sums.std()).tolist(), abs=1e-3)
+
+
 def test_a_resumed_script_may_lower_its_memory_use(tmp_path):
     def trainer(**keys):
         return SFTTrainer(

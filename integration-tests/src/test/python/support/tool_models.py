@@ -39,6 +39,21 @@ def save_tool_model(folder: Path, call: dict, *, base: Path = TINY, words: int =
     return folder
 
 
+def save_reply_model(folder: Path, steps: list[list[str]], special: tuple[str, ...] = ()) -> Path:
+    """Saves a model whose reply is one text of each step, drawn uniformly, as one token. Those in `special` are special."""
+    folder.mkdir(parents=True, exist_ok=True)
+    tokenizer = Tokenizer.from_file(str(TINY / "tokenizer.json"))
+    texts = dict.fromkeys([*special, *itertools.chain(*steps)])
+    tokenizer.add_tokens([AddedToken(text, normalized=False, special=text in special) for text in texts])
+    tokenizer.save(str(folder / "tokenizer.json"))
+    chain = [[tokenizer.token_to_id(text) for text in step] for step in [*steps, ["<|im_end|>"]]]
+    config = json.loads((TINY / "config.json").read_text())
+    config |= {"vocab_size": tokenizer.get_vocab_size(), "tie_word_embeddings": False, "max_position_embeddings": 2048}
+    config |= {"dtype": "float32", "torch_dtype": "float32"}
+    _save(folder, config, _weights(config, chain), "qwen2_5")
+    return folder
+
+
 def save_scripted_model(folder: Path, scripts: dict[str, list[str]], template: str = "qwen2_5") -> Path:
     """Saves a model that takes given turns, with one of TRL's ChatML templates.
 

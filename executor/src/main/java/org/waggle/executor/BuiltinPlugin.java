@@ -1,6 +1,5 @@
 package org.waggle.executor;
 
-import org.waggle.executor.advantage.NormalizeThenSum;
 import org.waggle.common.recipe.RecipeTask;
 import org.waggle.common.spi.AdvantageEstimator;
 import org.waggle.common.spi.Allocator;
@@ -21,6 +20,7 @@ import org.waggle.executor.advantage.GroupMean;
 import org.waggle.executor.advantage.LeaveOneOut;
 import org.waggle.executor.advantage.MaskTruncated;
 import org.waggle.executor.advantage.NoAdvantage;
+import org.waggle.executor.advantage.NormalizeThenSum;
 import org.waggle.executor.advantage.RunningMean;
 import org.waggle.executor.advantage.TopEntropyTokens;
 import org.waggle.executor.allocator.DynamicSampling;

@@ -19,8 +19,9 @@ public record Reasoning(String reasoning, String content) {
     private static final int LONGEST_TAG = 7;
 
     /** Group 1 is present in a closing tag. An opening tag after a quotation mark is only mentioned. */
-    private static final Pattern ANY_TAG = Pattern.compile(
-            "(?i)(</(?:%1$s)>|\\[/THINK])|(?<![\"'`])(?:<(?:%1$s)>|\\[THINK])".formatted("think|thinking|reasoning|thought"));
+    private static final Pattern ANY_TAG =
+            Pattern.compile("(?i)(</(?:%1$s)>|\\[/THINK])|(?<![\"'`])(?:<(?:%1$s)>|\\[THINK])"
+                    .formatted("think|thinking|reasoning|thought"));
 
     /**
      * Splits a turn.

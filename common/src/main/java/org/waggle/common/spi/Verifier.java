@@ -15,8 +15,8 @@ public interface Verifier extends Reward {
         SCORE;
 
         /** The description of the recipe key. */
-        public static final String DOC = "Score of a completion that ends inside its reasoning, such as an unclosed"
-                + " <think>: zero gives 0; score checks its text like any other.";
+        public static final String DOC = "Score of a completion that ends inside its reasoning, such as after an"
+                + " unclosed think tag: zero gives 0; score checks its text like any other.";
     }
 
     /** Returns what a completion scores if it ends inside its reasoning. */

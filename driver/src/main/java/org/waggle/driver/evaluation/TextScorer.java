@@ -1,6 +1,5 @@
 package org.waggle.driver.evaluation;
 
-import org.waggle.common.data.Reasoning;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import java.util.HashSet;
@@ -17,6 +16,7 @@ import org.waggle.common.data.Group;
 import org.waggle.common.data.GroupId;
 import org.waggle.common.data.Origin;
 import org.waggle.common.data.Problem;
+import org.waggle.common.data.Reasoning;
 import org.waggle.common.data.SamplingSettings;
 import org.waggle.common.data.ScoredGroup;
 import org.waggle.common.data.Seed;

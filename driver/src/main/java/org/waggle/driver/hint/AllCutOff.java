@@ -1,9 +1,9 @@
 package org.waggle.driver.hint;
 
-import org.waggle.common.warning.TrainingWarning;
-import org.waggle.common.warning.WarningKind;
 import java.util.Optional;
 import org.waggle.common.recipe.PhaseRecipe;
+import org.waggle.common.warning.TrainingWarning;
+import org.waggle.common.warning.WarningKind;
 
 /** Warns when every completion is truncated. */
 record AllCutOff() implements Hint {

@@ -1,11 +1,11 @@
 package org.waggle.driver.hint;
 
-import org.waggle.common.warning.TrainingWarning;
-import org.waggle.common.warning.WarningKind;
 import java.util.Map;
 import java.util.Optional;
 import org.waggle.common.episode.EpisodeMetrics;
 import org.waggle.common.episode.RepeatedResults;
+import org.waggle.common.warning.TrainingWarning;
+import org.waggle.common.warning.WarningKind;
 
 /**
  * Warns when a tool's result does not depend on its arguments, as when the tool returns an error message as a normal

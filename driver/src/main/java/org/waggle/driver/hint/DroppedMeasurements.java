@@ -1,10 +1,10 @@
 package org.waggle.driver.hint;
 
-import org.waggle.common.warning.TrainingWarning;
-import org.waggle.common.warning.WarningKind;
 import java.util.Optional;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import org.waggle.common.warning.TrainingWarning;
+import org.waggle.common.warning.WarningKind;
 
 /** Warns when an evaluation excludes completions because a reward failed on them. */
 record DroppedMeasurements() implements Hint {

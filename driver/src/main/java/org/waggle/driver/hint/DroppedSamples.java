@@ -1,8 +1,8 @@
 package org.waggle.driver.hint;
 
+import java.util.Optional;
 import org.waggle.common.warning.TrainingWarning;
 import org.waggle.common.warning.WarningKind;
-import java.util.Optional;
 
 /** Warns when training skips completions because a reward failed or none applied. */
 record DroppedSamples() implements Hint {

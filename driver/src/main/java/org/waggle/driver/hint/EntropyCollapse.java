@@ -1,8 +1,8 @@
 package org.waggle.driver.hint;
 
+import java.util.Optional;
 import org.waggle.common.warning.TrainingWarning;
 import org.waggle.common.warning.WarningKind;
-import java.util.Optional;
 
 /**
  * Warns when an RL policy stops exploring: its entropy is below {@code floor}, or has dropped by more than {@code fall}

@@ -6,10 +6,10 @@ import static org.waggle.common.episode.EpisodeMetrics.INVALID;
 import static org.waggle.common.episode.EpisodeMetrics.STEP;
 import static org.waggle.common.episode.EpisodeMetrics.TOOLS;
 
-import org.waggle.common.warning.TrainingWarning;
-import org.waggle.common.warning.WarningKind;
 import java.util.Map;
 import java.util.Optional;
+import org.waggle.common.warning.TrainingWarning;
+import org.waggle.common.warning.WarningKind;
 
 /** Warns when nearly every call of a tool fails, for any reason, so that the policy learns to avoid the tool. */
 record FailingTool(String name) implements Hint {

@@ -1,9 +1,9 @@
 package org.waggle.driver.hint;
 
-import org.waggle.common.warning.TrainingWarning;
-import org.waggle.common.warning.WarningKind;
 import java.util.List;
 import java.util.Optional;
+import org.waggle.common.warning.TrainingWarning;
+import org.waggle.common.warning.WarningKind;
 
 /**
  * Warns when the gradient norm is not finite, or exceeds {@code factor} times its median over the phase's recent steps.

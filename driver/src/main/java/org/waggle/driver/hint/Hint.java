@@ -1,8 +1,8 @@
 package org.waggle.driver.hint;
 
-import org.waggle.common.warning.WarningKind;
 import java.util.Optional;
 import org.waggle.common.recipe.PhaseRecipe;
+import org.waggle.common.warning.WarningKind;
 
 /** Detects one training failure mode. To add one, write a record and list it in {@link Hints}. */
 interface Hint {
@@ -15,6 +15,11 @@ interface Hint {
     /** Returns whether to check this hint in a phase; false if its symptom is normal there. */
     default boolean appliesTo(PhaseRecipe phase) {
         return true;
+    }
+
+    /** Returns whether a symptom that is present is probably chance. It then still explains other symptoms. */
+    default boolean isPassing(RecentMetrics recent) {
+        return false;
     }
 
     /** Returns whether {@code other} explains this hint's symptom. If so, only {@code other} is reported. */

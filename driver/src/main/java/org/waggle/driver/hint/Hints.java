@@ -3,15 +3,18 @@ package org.waggle.driver.hint;
 import static org.waggle.common.episode.EpisodeMetrics.CALLS;
 import static org.waggle.common.episode.EpisodeMetrics.TOOLS;
 
-import org.waggle.common.warning.Warning;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
 import org.waggle.common.episode.TrlDifference;
+import org.waggle.common.recipe.Components;
 import org.waggle.common.recipe.PhaseRecipe;
+import org.waggle.common.recipe.Recipe;
 import org.waggle.common.spi.ActivityReporter;
+import org.waggle.common.warning.Warning;
 import org.waggle.driver.metrics.MetricsLine;
+import org.waggle.driver.phase.Reinforcement;
 
 /**
  * Watches a run's metrics and reports each symptom when it first appears, not at every step. A symptom must be absent
@@ -29,8 +32,7 @@ public final class Hints {
             new TruncatedObservations(),
             new EntropyCollapse(0.001, 0.9, 0.9),
             new GradientExplosion(10, 5),
-            new SkippedRows(),
-            new RewardZero(5));
+            new SkippedRows());
 
     private final Map<String, RecentMetrics> recents = new HashMap<>();
     private final Map<Symptom, Integer> lastSeen = new HashMap<>();
@@ -45,18 +47,42 @@ public final class Hints {
      * @param best the metric of {@code checkpoints.best}; empty if there is none
      */
     public Hints(List<PhaseRecipe> phases, List<ActivityReporter> components, String best) {
+        this(phases, components, best, Stream.empty());
+    }
+
+    private Hints(List<PhaseRecipe> phases, List<ActivityReporter> components, String best, Stream<Hint> ofRewards) {
         Stream<Hint> ofComponents =
                 components.stream().map(ActivityReporter::activity).distinct().map(StaysZero::new);
-        ofRecipe = Stream.concat(Stream.of(new Overfitting(0.02, !best.isEmpty())), ofComponents)
+        ofRecipe = Stream.of(Stream.<Hint>of(new Overfitting(0.02, !best.isEmpty())), ofComponents, ofRewards)
+                .flatMap(hints -> hints)
                 .toList();
         phases.forEach(phase -> this.phases.put(phase.name(), phase));
+    }
+
+    /** Creates a watcher for a run, which also watches each reward channel that a phase optimizes. */
+    public static Hints of(Recipe recipe) {
+        return new Hints(
+                recipe.phases(),
+                Components.find(recipe, ActivityReporter.class),
+                recipe.checkpoints().best(),
+                recipe.phases().stream().flatMap(phase -> ofRewards(recipe, phase)));
+    }
+
+    private static Stream<Hint> ofRewards(Recipe recipe, PhaseRecipe phase) {
+        if (!(phase instanceof Reinforcement rl) || !rl.trains() || rl.replays()) {
+            return Stream.empty();
+        }
+        return recipe.of(rl).rewards().entrySet().stream()
+                .filter(channel -> rl.composer().uses(channel.getKey()))
+                .flatMap(channel -> Stream.of(
+                        ConstantReward.of(rl, channel.getKey(), channel.getValue()),
+                        new RewardedTruncation(rl.name(), channel.getKey())));
     }
 
     private record Symptom(String node, String phase, Hint hint) {}
 
     /**
-     * Returns the warnings that are new at this step; usually none. After resuming, replay the earlier
-     * lines first.
+     * Returns the warnings that are new at this step; usually none. After resuming, replay the earlier lines first.
      *
      * @param line the run's next metrics line, in step order
      */
@@ -64,11 +90,12 @@ public final class Hints {
         RecentMetrics recent = remember(line);
         PhaseRecipe phase = phases.get(line.phase());
         return causes(candidates(recent).filter(hint -> phase == null || hint.appliesTo(phase)), recent)
+                .filter(hint -> !hint.isPassing(recent))
                 .flatMap(hint -> hint
                         .seenIn(recent)
                         .filter(text -> begins(new Symptom(line.node(), line.phase(), hint), line.step()))
                         .map(hint::inRun)
-.map(hint.kind()::of)
+                        .map(hint.kind()::of)
                         .stream())
                 .toList();
     }

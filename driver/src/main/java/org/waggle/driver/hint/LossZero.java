@@ -1,8 +1,8 @@
 package org.waggle.driver.hint;
 
+import java.util.Optional;
 import org.waggle.common.warning.TrainingWarning;
 import org.waggle.common.warning.WarningKind;
-import java.util.Optional;
 
 /**
  * Warns when both loss and gradient are exactly 0, so the model is not learning. A zero loss alone is normal: with

@@ -1,9 +1,9 @@
 package org.waggle.driver.hint;
 
-import org.waggle.common.warning.TrainingWarning;
-import org.waggle.common.warning.WarningKind;
 import java.util.Optional;
 import org.waggle.common.recipe.PhaseRecipe;
+import org.waggle.common.warning.TrainingWarning;
+import org.waggle.common.warning.WarningKind;
 
 /** Warns when the selector rejects every completion of a step, so that the step makes no update. */
 record NothingSelected() implements Hint {

@@ -5,9 +5,11 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Deque;
 import java.util.DoubleSummaryStatistics;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.OptionalDouble;
+import java.util.Set;
 import java.util.function.DoublePredicate;
 import org.waggle.driver.metrics.Accuracy;
 import org.waggle.driver.metrics.MetricsLine;
@@ -19,6 +21,7 @@ final class RecentMetrics {
     private final MetricsLine first;
     private final Deque<MetricsLine> latest = new ArrayDeque<>();
     private final List<Validated> validations = new ArrayList<>();
+    private final Set<String> changed = new HashSet<>();
     private DoubleSummaryStatistics losses = new DoubleSummaryStatistics();
     private double skipped;
 
@@ -47,10 +50,25 @@ final class RecentMetrics {
             losses = new DoubleSummaryStatistics();
         });
         skipped = line.number("eval/skipped").orElse(skipped);
+        line.numbers().forEach((name, value) -> {
+            if (!areSame(value, first.number(name).orElse(value))) {
+                changed.add(name);
+            }
+        });
         latest.add(line);
         if (latest.size() > LENGTH) {
             latest.removeFirst();
         }
+    }
+
+    /** Returns whether two values differ at most by the rounding of a mean. */
+    static boolean areSame(double one, double other) {
+        return Math.abs(one - other) <= 1e-12 * Math.max(1, Math.abs(one));
+    }
+
+    /** Returns whether a metric has ever differed from its value at the phase's first step. */
+    boolean hasChanged(String name) {
+        return changed.contains(name);
     }
 
     String phase() {

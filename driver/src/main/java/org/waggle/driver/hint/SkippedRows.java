@@ -1,8 +1,8 @@
 package org.waggle.driver.hint;
 
+import java.util.Optional;
 import org.waggle.common.warning.TrainingWarning;
 import org.waggle.common.warning.WarningKind;
-import java.util.Optional;
 
 /** Warns when the validation loss skips held-out rows that the phase could not train on. */
 record SkippedRows() implements Hint {

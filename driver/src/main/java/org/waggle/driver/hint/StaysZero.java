@@ -1,9 +1,9 @@
 package org.waggle.driver.hint;
 
-import org.waggle.common.warning.TrainingWarning;
-import org.waggle.common.warning.WarningKind;
 import java.util.Optional;
 import org.waggle.common.spi.ActivityReporter;
+import org.waggle.common.warning.TrainingWarning;
+import org.waggle.common.warning.WarningKind;
 
 /** Warns when a component's activity metric stays at 0, which means that the component has no effect. */
 record StaysZero(ActivityReporter.Activity activity) implements Hint {

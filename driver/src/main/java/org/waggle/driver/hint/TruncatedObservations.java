@@ -1,9 +1,9 @@
 package org.waggle.driver.hint;
 
-import org.waggle.common.warning.TrainingWarning;
-import org.waggle.common.warning.WarningKind;
 import java.util.Optional;
 import org.waggle.common.episode.EpisodeMetrics;
+import org.waggle.common.warning.TrainingWarning;
+import org.waggle.common.warning.WarningKind;
 
 /** Warns when observations are truncated, so that the policy sees only their beginning. */
 record TruncatedObservations() implements Hint {

@@ -4,12 +4,12 @@ import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import java.util.Arrays;
 import java.util.List;
-import java.util.regex.Pattern;
 import java.util.stream.IntStream;
 import org.waggle.common.data.TrainingItem;
 import org.waggle.common.data.TrainingSequence;
 import org.waggle.common.recipe.PhaseRecipe;
 import org.waggle.common.recipe.TrainingSignal;
+import org.waggle.driver.review.Excerpt;
 import org.waggle.executor.tokenizer.Tokenizer;
 
 /**
@@ -23,9 +23,6 @@ import org.waggle.executor.tokenizer.Tokenizer;
 public record ExampleSequence(String kind, int[] tokens, boolean[] mask, List<Float> labels) {
     /** Characters shown at each end of a long span. */
     private static final int EDGE = 600;
-
-    /** Characters that would break the line, drive a terminal, or make the output of check invalid YAML. */
-    private static final Pattern CONTROL = Pattern.compile("[\\p{Cc}\\p{Zl}\\p{Zp}\\x{FFFE}\\x{FFFF}]");
 
     /** Returns a copy that marks the first token as the scored one, which is where an encoder model's score is read. */
     ExampleSequence scoredAtStart() {
@@ -71,7 +68,7 @@ public record ExampleSequence(String kind, int[] tokens, boolean[] mask, List<Fl
         int from = 0;
         for (int to = 1; to <= tokens.length; to++) {
             if (to == tokens.length || mask[to] != mask[from]) {
-                String span = escaped(shortened(decoded(tokenizer, from, to)));
+                String span = Excerpt.of(decoded(tokenizer, from, to), EDGE);
                 text.append(mask[from] ? "[[" + span + "]]" : span);
                 from = to;
             }
@@ -91,22 +88,6 @@ public record ExampleSequence(String kind, int[] tokens, boolean[] mask, List<Fl
         return both.startsWith(before)
                 ? both.substring(before.length())
                 : tokenizer.decodeVerbatim(Arrays.copyOfRange(tokens, from, to));
-    }
-
-    private static String shortened(String span) {
-        int length = span.codePointCount(0, span.length());
-        return length <= 3 * EDGE
-                ? span
-                : "%s ... (%,d more characters) ... %s"
-                        .formatted(
-                                span.substring(0, span.offsetByCodePoints(0, EDGE)),
-                                length - 2 * EDGE,
-                                span.substring(span.offsetByCodePoints(span.length(), -EDGE)));
-    }
-
-    private static String escaped(String span) {
-        return CONTROL.matcher(span.replace("\n", "\\n").replace("\t", "\\t"))
-                .replaceAll(found -> "\\\\u%04x".formatted((int) found.group().charAt(0)));
     }
 
     /** Adds this sequence to a JSON object, under the names that transformers uses. */

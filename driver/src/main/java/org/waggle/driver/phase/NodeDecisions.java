@@ -1,6 +1,5 @@
 package org.waggle.driver.phase;
 
-import org.waggle.executor.advantage.NormalizeThenSum;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
@@ -26,6 +25,7 @@ import org.waggle.common.spi.StepComponent;
 import org.waggle.common.spi.StepContext;
 import org.waggle.driver.plan.ComponentStates;
 import org.waggle.driver.plan.Step;
+import org.waggle.executor.advantage.NormalizeThenSum;
 import org.waggle.executor.guard.Guarded;
 import org.waggle.executor.rollout.RolloutRequest;
 
@@ -158,7 +158,10 @@ public record NodeDecisions(
      */
     List<Guarded<AdvantageEstimator>> estimators(IntFunction<Batch> batches) {
         Guarded<AdvantageEstimator> estimator = guarded(Axis.ADVANTAGE, phase.advantage())
-                .with(NormalizeThenSum.weighted(phase.advantage(), phase.composer(), nodes.get(0).rewards().keySet()));
+                .with(NormalizeThenSum.weighted(
+                        phase.advantage(),
+                        phase.composer(),
+                        nodes.get(0).rewards().keySet()));
         return IntStream.range(0, nodes.size())
                 .mapToObj(node -> estimator.with(estimator.callWithoutTimeout(
                         about(node), it -> it.fittedTo(batches.apply(node), context(Axis.ADVANTAGE, node)))))

@@ -1,6 +1,5 @@
 package org.waggle.driver.phase;
 
-import org.waggle.executor.advantage.NormalizeThenSum;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
@@ -42,6 +41,7 @@ import org.waggle.driver.replay.RecordedStage;
 import org.waggle.driver.replay.RecordedTask;
 import org.waggle.driver.stage.RunContext;
 import org.waggle.driver.stage.SampleStore;
+import org.waggle.executor.advantage.NormalizeThenSum;
 import org.waggle.executor.guard.Guarded;
 import org.waggle.executor.policy.ModelSpec;
 import org.waggle.executor.policy.TokenizerCache;

@@ -6,6 +6,7 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import org.apache.spark.api.java.JavaRDD;
 import org.waggle.common.arrow.ArrowBatch;
+import org.waggle.common.data.GroupSummary;
 import org.waggle.common.data.Pick;
 import org.waggle.common.spi.Draw;
 import org.waggle.common.spi.StepContext;
@@ -14,6 +15,8 @@ import org.waggle.driver.plan.Experience;
 import org.waggle.driver.plan.Lookahead;
 import org.waggle.driver.plan.Step;
 import org.waggle.driver.plan.TrainingPlan;
+import org.waggle.driver.review.Review;
+import org.waggle.driver.review.TruncatedCredit;
 import org.waggle.driver.stage.AnnotationStage;
 import org.waggle.driver.stage.LearnStage;
 import org.waggle.driver.stage.RunContext;
@@ -55,6 +58,7 @@ final class ReinforcementSource implements ExperienceSource {
         LearnStage learning = new LearnStage(context, step, states);
         List<ScoreWorker> judges = scoreWorkers(step, learning);
         Scored own = rollouts.draw(decisions, judges, policies);
+        Experience.Findings findings = Review.of(context, step, own);
         Exchange.Round round = exchange.after(decisions, judges, own, policies);
         Scored annotated = withLogRatios(step, round.scored(), policies);
         Map<Integer, Float> biases = critics.initialBiases(step, annotated);
@@ -66,9 +70,8 @@ final class ReinforcementSource implements ExperienceSource {
                 batchLayout(),
                 context.seed().at("mini-batches").at(step.number()));
         ItemWorker worker = new ItemWorker(decisions.estimators(node -> scored.of(node, picks)), round.behaviour());
-        SortedMap<String, Double> numbers = StepMetrics.ofNodes(context.names(), own.summaries());
+        SortedMap<String, Double> numbers = ownMetrics(own.summaries());
         numbers.putAll(round.numbers());
-        numbers.putAll(rollouts.metrics(own.summaries()));
         numbers.putAll(advantageMetrics(scored, worker));
         numbers.putAll(StepMetrics.ofData(context.recipe().task(), step));
         SortedMap<String, byte[]> learned = phase.replays() ? states.learned() : learning.run(own.batches());
@@ -84,6 +87,7 @@ final class ReinforcementSource implements ExperienceSource {
                 rollouts.areFresh(),
                 decisions.statesAfter(scored.summaries()).with(learned),
                 biases,
+                findings,
                 () -> {
                     scored.close();
                     learning.release();
@@ -106,6 +110,13 @@ final class ReinforcementSource implements ExperienceSource {
                         scored,
                         policies,
                         new ReferenceLogRatios(context.engine().microBatchTokens())::noted);
+    }
+
+    private SortedMap<String, Double> ownMetrics(List<GroupSummary> own) {
+        SortedMap<String, Double> metrics = StepMetrics.ofNodes(context.names(), own);
+        metrics.putAll(rollouts.metrics(own));
+        metrics.putAll(TruncatedCredit.metrics(context.recipe().rewards(), own));
+        return metrics;
     }
 
     private Map<String, Double> advantageMetrics(Scored scored, ItemWorker worker) {

@@ -67,6 +67,7 @@ final class TextSource implements ExperienceSource {
                 true,
                 ComponentStates.NONE,
                 Map.of(),
+                Experience.Findings.NONE,
                 () -> {});
     }
 

@@ -1,8 +1,5 @@
 package org.waggle.driver.run;
 
-import org.waggle.driver.progress.RunConsole;
-import org.waggle.common.warning.TrainingWarning;
-import org.waggle.common.warning.Warning;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
@@ -20,11 +17,10 @@ import org.waggle.common.checkpoint.Manifest;
 import org.waggle.common.data.GroupSummary;
 import org.waggle.common.data.WeightedSums;
 import org.waggle.common.recipe.AuxiliaryGeneration;
-import org.waggle.common.recipe.Components;
 import org.waggle.common.recipe.NodeRecipe;
 import org.waggle.common.recipe.Recipe;
-import org.waggle.common.spi.ActivityReporter;
 import org.waggle.common.storage.JsonLinesLog;
+import org.waggle.common.warning.Warning;
 import org.waggle.driver.hint.Hints;
 import org.waggle.driver.loop.Journal;
 import org.waggle.driver.loop.Learner;
@@ -38,6 +34,7 @@ import org.waggle.driver.plan.Lengths;
 import org.waggle.driver.plan.Schedule;
 import org.waggle.driver.plan.Step;
 import org.waggle.driver.progress.ProgressDisplay;
+import org.waggle.driver.progress.RunConsole;
 import org.waggle.driver.recovery.StateProtection;
 import org.waggle.driver.spark.StageClock;
 import org.waggle.driver.stage.GradientStage;
@@ -95,10 +92,7 @@ final class RunJournal implements Journal {
         this.stop = instruments.stop();
         this.listener = instruments.listener();
         this.lines = new ArrayList<>(lines);
-        this.hints = new Hints(
-                recipe.phases(),
-                Components.find(recipe, ActivityReporter.class),
-                recipe.checkpoints().best());
+        this.hints = Hints.of(recipe);
         lines.forEach(hints::next);
     }
 
@@ -186,7 +180,7 @@ final class RunJournal implements Journal {
         numbers.putAll(memory.resident());
         StepMetrics.addLogged(experience.batch(), numbers);
         consumed(step, experience);
-        Ending ending = new Ending(step, policies, experience.states(), numbers);
+        Ending ending = new Ending(step, policies, experience, numbers);
         listener.after(ending);
         ending.complete();
         stop.release();
@@ -202,15 +196,17 @@ final class RunJournal implements Journal {
         private final Step step;
         private final Policies policies;
         private final ComponentStates states;
+        private final Experience.Findings findings;
         private final Map<String, Double> numbers;
         private boolean evaluated;
         private boolean mustSave;
         private boolean written;
 
-        Ending(Step step, Policies policies, ComponentStates states, Map<String, Double> numbers) {
+        Ending(Step step, Policies policies, Experience experience, Map<String, Double> numbers) {
             this.step = step;
             this.policies = policies;
-            this.states = states;
+            this.states = experience.states();
+            this.findings = experience.findings();
             this.numbers = numbers;
         }
 
@@ -262,7 +258,7 @@ final class RunJournal implements Journal {
             OptionalInt best = selection.best();
             Optional<Manifest> checkpoint = draft(best);
             numbers.put("time/step", secondsSince(started));
-            write(line());
+            write(line(), findings);
             earlyStop.ifPresent(display::printLine);
             checkpoint.ifPresent(draft -> checkpoints.publish(draft, best, lengths));
             unsaved = checkpoint.isPresent()
@@ -374,16 +370,20 @@ final class RunJournal implements Journal {
                         .forEach(checkpoints.ledger()::add));
     }
 
-    private void write(MetricsLine line) {
+    private void write(MetricsLine line, Experience.Findings findings) {
         List<Warning> begun = new ArrayList<>(hints.next(line));
+        begun.addAll(findings.warnings());
         begun.addAll(trackers.drainWarnings());
-        MetricsLine complete = line.withHints(begun.stream().map(Warning::message).toList());
+        MetricsLine complete =
+                line.withHints(begun.stream().map(Warning::message).toList());
         lines.add(complete);
         log.append(complete.toJson());
         trackers.show(complete);
         LatestMetrics.ofThisProcess().show(complete);
         display.show(complete);
-        begun.forEach(warning -> display.printLine(console.record(warning, line.step()).line()));
+        findings.lines().forEach(display::printLine);
+        begun.forEach(warning ->
+                display.printLine(console.record(warning, line.step()).line()));
     }
 
     private static double secondsSince(long start) {

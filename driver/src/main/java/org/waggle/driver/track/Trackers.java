@@ -1,8 +1,5 @@
 package org.waggle.driver.track;
 
-import org.waggle.common.warning.Log;
-import org.waggle.common.warning.TrainingWarning;
-import org.waggle.common.warning.Warning;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.time.Instant;
@@ -15,7 +12,6 @@ import java.util.Set;
 import java.util.SortedMap;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.atomic.AtomicBoolean;
-import java.util.function.Consumer;
 import java.util.stream.Collectors;
 import org.apache.hadoop.fs.Path;
 import org.apache.hadoop.util.ShutdownHookManager;
@@ -29,6 +25,9 @@ import org.waggle.common.spi.TrackedRun;
 import org.waggle.common.spi.TrackedSample;
 import org.waggle.common.spi.TrackedStep;
 import org.waggle.common.storage.Storage;
+import org.waggle.common.warning.Log;
+import org.waggle.common.warning.TrainingWarning;
+import org.waggle.common.warning.Warning;
 import org.waggle.driver.metrics.MetricsLine;
 import org.waggle.driver.plan.Schedule;
 import org.waggle.driver.plan.Step;

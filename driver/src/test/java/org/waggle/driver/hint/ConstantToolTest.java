@@ -3,7 +3,6 @@ package org.waggle.driver.hint;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import org.waggle.common.warning.Warning;
 import java.net.URLEncoder;
 import java.util.Collections;
 import java.util.List;
@@ -25,6 +24,7 @@ import org.waggle.common.episode.Chats;
 import org.waggle.common.episode.EpisodeMetrics;
 import org.waggle.common.episode.Trajectory;
 import org.waggle.common.storage.Json;
+import org.waggle.common.warning.Warning;
 import org.waggle.driver.phase.StepMetrics;
 
 class ConstantToolTest {

@@ -2,7 +2,6 @@ package org.waggle.driver.hint;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import org.waggle.common.warning.Warning;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
@@ -24,6 +23,7 @@ import org.waggle.common.episode.Trajectory;
 import org.waggle.common.episode.Trajectory.End;
 import org.waggle.common.episode.Trajectory.Turn;
 import org.waggle.common.episode.TrlDifference;
+import org.waggle.common.warning.Warning;
 import org.waggle.driver.metrics.MetricsLine;
 
 class EpisodeHintsTest {
@@ -55,7 +55,9 @@ class EpisodeHintsTest {
                 LoggedMetrics.concat(Collections.nCopies(4, EpisodeMetrics.of(episode, truncated)).stream())
                         .means());
         numbers.put("completions/count", 4.0);
-        return hints.next(new MetricsLine(++step, "grpo", "", step, numbers, List.of())).stream().map(Warning::message).toList();
+        return hints.next(new MetricsLine(++step, "grpo", "", step, numbers, List.of())).stream()
+                .map(Warning::message)
+                .toList();
     }
 
     private List<String> next(Chat opening, Observation... observations) {

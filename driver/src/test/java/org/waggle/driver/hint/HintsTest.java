@@ -2,14 +2,13 @@ package org.waggle.driver.hint;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import org.waggle.common.warning.TrainingWarning;
-import org.waggle.common.warning.Warning;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.waggle.common.spi.ActivityReporter.Activity;
+import org.waggle.common.warning.Warning;
 import org.waggle.driver.metrics.MetricsLine;
 
 class HintsTest {
@@ -25,9 +24,6 @@ class HintsTest {
                     + " and check for NaN or infinite rewards and advantages";
     private static final String EXPLODES = "the gradient norm grew more than 10 times: training may diverge; lower the"
             + " learning rate or clip-norm";
-    private static final String UNREWARDED =
-            "no completion was rewarded for 5 steps: the task is too hard, or the reward cannot"
-                    + " parse the answers; inspect the rollouts, and try a longer SFT warm-up or easier problems";
 
     private final Hints hints = new Hints(
             List.of(),
@@ -55,6 +51,16 @@ class HintsTest {
         assertThat(next(2, Map.of("frac_reward_zero_std", 1.0))).isEmpty();
         assertThat(next(3, Map.of("frac_reward_zero_std", 0.9))).isEmpty();
         assertThat(next(4, Map.of("frac_reward_zero_std", 1.0))).isEmpty();
+    }
+
+    @Test
+    void equalRewardsInARunThatLearnsAreReportedOnlyIfTheyLast() {
+        Map<String, Double> equal = Map.of("frac_reward_zero_std", 1.0, "selected_ratio", 0.0);
+        next(1, Map.of("frac_reward_zero_std", 0.0));
+        IntStream.rangeClosed(2, 5)
+                .forEach(step -> assertThat(next(step, equal)).isEmpty());
+
+        assertThat(next(6, equal)).containsExactly(EQUAL);
     }
 
     @Test
@@ -171,24 +177,6 @@ class HintsTest {
     }
 
     @Test
-    void rewardStuckAtZeroTakesFiveSteps() {
-        List<String> all = new ArrayList<>();
-        IntStream.rangeClosed(1, 4).forEach(step -> all.addAll(next(step, Map.of("reward/mean", 0.0))));
-
-        assertThat(all).isEmpty();
-        assertThat(next(5, Map.of("reward/mean", 0.0))).containsExactly(UNREWARDED);
-    }
-
-    @Test
-    void rewardsThatCancelAreNotStuck() {
-        List<String> all = new ArrayList<>();
-        IntStream.rangeClosed(1, 6)
-                .forEach(step -> all.addAll(next(step, Map.of("reward/mean", 0.0, "reward/std", 1.0))));
-
-        assertThat(all).isEmpty();
-    }
-
-    @Test
     void overfittingIsToldOnceAfterTwoRises() {
         assertThat(next(1, Map.of("loss", 3.0, "eval/loss", 2.0))).isEmpty();
         assertThat(next(2, Map.of("loss", 2.0, "eval/loss", 1.0))).isEmpty();
@@ -209,7 +197,9 @@ class HintsTest {
         List<String> all = new ArrayList<>();
         for (int step = 1; step <= 3; step++) {
             Map<String, Double> losses = Map.of("loss", 4.0 - step, "eval/loss", 1.0 + step);
-            all.addAll(keeping.next(new MetricsLine(step, "sft", "policy", step, losses, List.of())).stream().map(Warning::message).toList());
+            all.addAll(keeping.next(new MetricsLine(step, "sft", "policy", step, losses, List.of())).stream()
+                    .map(Warning::message)
+                    .toList());
         }
 
         assertThat(all).singleElement().asString().endsWith("use the best checkpoint, which this run keeps");
@@ -223,6 +213,8 @@ class HintsTest {
     }
 
     private List<String> next(int step, Map<String, Double> numbers) {
-        return hints.next(new MetricsLine(step, "grpo", "policy", step, numbers, List.of())).stream().map(Warning::message).toList();
+        return hints.next(new MetricsLine(step, "grpo", "policy", step, numbers, List.of())).stream()
+                .map(Warning::message)
+                .toList();
     }
 }

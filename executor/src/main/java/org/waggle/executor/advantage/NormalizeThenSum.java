@@ -40,7 +40,8 @@ public record NormalizeThenSum(
     /** Returns whether an estimator is or wraps this one, although the composer is no weighted sum of the channels. */
     public static boolean lacksWeights(AdvantageEstimator estimator, Composer composer, Collection<String> channels) {
         return !Components.find(estimator, NormalizeThenSum.class).isEmpty()
-                && channels.stream().anyMatch(channel -> composer.linearWeight(channel).isEmpty());
+                && channels.stream()
+                        .anyMatch(channel -> composer.linearWeight(channel).isEmpty());
     }
 
     /** Returns an estimator in which this one, at any depth, has the weights of a composer instead of 1. */
@@ -48,7 +49,8 @@ public record NormalizeThenSum(
             AdvantageEstimator estimator, Composer composer, Collection<String> channels) {
         return (AdvantageEstimator) Components.replace(estimator, NormalizeThenSum.class, found -> {
             Map<String, Double> weights = new TreeMap<>();
-            channels.forEach(name -> weights.put(name, composer.linearWeight(name).orElseThrow()));
+            channels.forEach(
+                    name -> weights.put(name, composer.linearWeight(name).orElseThrow()));
             return found.with(weights);
         });
     }
@@ -104,14 +106,17 @@ public record NormalizeThenSum(
             SortedMap<String, double[]> channels = new TreeMap<>();
             group.channels().forEach((name, scores) -> channels.put(name, scores.values()));
             return overBatch.estimate(new ScoredGroup(
-                    group.group(), group.channels(), sums(channels, group.group().size())));
+                    group.group(),
+                    group.channels(),
+                    sums(channels, group.group().size())));
         }
 
         private static SortedMap<String, double[]> channels(GroupSummary group) {
             SortedMap<String, double[]> channels = new TreeMap<>();
             int size = group.samples().size();
             for (int i = 0; i < size; i++) {
-                for (Map.Entry<String, Double> score : group.samples().get(i).channels().entrySet()) {
+                for (Map.Entry<String, Double> score :
+                        group.samples().get(i).channels().entrySet()) {
                     channels.computeIfAbsent(score.getKey(), name -> new double[size])[i] = score.getValue();
                 }
             }
@@ -130,8 +135,11 @@ public record NormalizeThenSum(
         }
 
         private Standardized standardizing(double[] values) {
-            Moments known = Moments.of(DoubleStream.of(values).filter(value -> !Double.isNaN(value)).toArray());
-            return new Standardized(known.mean(), Math.sqrt(known.squares() / Math.max(1, known.count() - 1)) + epsilon);
+            Moments known = Moments.of(DoubleStream.of(values)
+                    .filter(value -> !Double.isNaN(value))
+                    .toArray());
+            return new Standardized(
+                    known.mean(), Math.sqrt(known.squares() / Math.max(1, known.count() - 1)) + epsilon);
         }
     }
 }

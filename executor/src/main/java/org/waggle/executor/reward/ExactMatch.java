@@ -1,13 +1,13 @@
 package org.waggle.executor.reward;
 
-import org.waggle.common.spi.Verifier.UnfinishedReasoning;
-import org.waggle.common.spi.CompletionVerifier;
 import java.util.Set;
 import org.waggle.common.data.Completion;
 import org.waggle.common.data.Default;
 import org.waggle.common.data.Doc;
 import org.waggle.common.data.Problem;
 import org.waggle.common.recipe.Later;
+import org.waggle.common.spi.CompletionVerifier;
+import org.waggle.common.spi.Verifier.UnfinishedReasoning;
 
 /** Scores 1 if the completion equals the ground truth, ignoring surrounding whitespace, else 0. */
 @Doc("Returns 1 if the completion equals the ground truth, ignoring surrounding whitespace, else 0.")
@@ -18,7 +18,8 @@ public record ExactMatch(
         boolean anyListed,
 
         @Later("score") @Default("zero") @Doc(UnfinishedReasoning.DOC)
-        UnfinishedReasoning unfinishedReasoning) implements CompletionVerifier {
+        UnfinishedReasoning unfinishedReasoning)
+        implements CompletionVerifier {
     /** Requires the whole ground truth. */
     public ExactMatch() {
         this(false);

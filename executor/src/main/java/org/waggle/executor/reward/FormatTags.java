@@ -1,8 +1,5 @@
 package org.waggle.executor.reward;
 
-import org.waggle.common.spi.Verifier.UnfinishedReasoning;
-import org.waggle.common.spi.CompletionVerifier;
-import org.waggle.common.recipe.Later;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Set;
@@ -12,6 +9,9 @@ import org.waggle.common.data.Default;
 import org.waggle.common.data.Doc;
 import org.waggle.common.data.Problem;
 import org.waggle.common.failure.Check;
+import org.waggle.common.recipe.Later;
+import org.waggle.common.spi.CompletionVerifier;
+import org.waggle.common.spi.Verifier.UnfinishedReasoning;
 
 /**
  * Scores 1 if the completion is {@code <a>…</a><b>…</b>} for the tags a, b, …, each once and in order, with only
@@ -25,7 +25,8 @@ public record FormatTags(
         List<String> tags,
 
         @Later("score") @Default("zero") @Doc(UnfinishedReasoning.DOC)
-        UnfinishedReasoning unfinishedReasoning) implements CompletionVerifier {
+        UnfinishedReasoning unfinishedReasoning)
+        implements CompletionVerifier {
     /** Requires at least one tag, and valid, unique names. */
     public FormatTags {
         tags = List.copyOf(tags);

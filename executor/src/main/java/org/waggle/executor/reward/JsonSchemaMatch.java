@@ -1,9 +1,5 @@
 package org.waggle.executor.reward;
 
-import org.waggle.common.spi.Verifier.UnfinishedReasoning;
-import org.waggle.common.spi.CompletionVerifier;
-import org.waggle.common.data.Default;
-import org.waggle.common.recipe.Later;
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.DeserializationFeature;
 import com.fasterxml.jackson.databind.JsonNode;
@@ -21,9 +17,13 @@ import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import org.waggle.common.data.Completion;
+import org.waggle.common.data.Default;
 import org.waggle.common.data.Doc;
 import org.waggle.common.data.Problem;
 import org.waggle.common.failure.Check;
+import org.waggle.common.recipe.Later;
+import org.waggle.common.spi.CompletionVerifier;
+import org.waggle.common.spi.Verifier.UnfinishedReasoning;
 
 /** 1 if the completion is one JSON value that a JSON Schema (draft 2020-12) allows, else 0. */
 @Doc("Returns 1 if the completion is one JSON value that matches the schema, ignoring surrounding"
@@ -33,7 +33,8 @@ public record JsonSchemaMatch(
         String schema,
 
         @Later("score") @Default("zero") @Doc(UnfinishedReasoning.DOC)
-        UnfinishedReasoning unfinishedReasoning) implements CompletionVerifier {
+        UnfinishedReasoning unfinishedReasoning)
+        implements CompletionVerifier {
     private static final ObjectMapper MAPPER =
             new ObjectMapper().enable(DeserializationFeature.FAIL_ON_TRAILING_TOKENS);
 

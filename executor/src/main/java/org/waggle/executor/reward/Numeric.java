@@ -1,8 +1,5 @@
 package org.waggle.executor.reward;
 
-import org.waggle.common.spi.Verifier.UnfinishedReasoning;
-import org.waggle.common.spi.CompletionVerifier;
-import org.waggle.common.recipe.Later;
 import java.math.BigDecimal;
 import java.util.Optional;
 import java.util.Set;
@@ -14,6 +11,9 @@ import org.waggle.common.data.Doc;
 import org.waggle.common.data.Problem;
 import org.waggle.common.failure.Check;
 import org.waggle.common.failure.RunException;
+import org.waggle.common.recipe.Later;
+import org.waggle.common.spi.CompletionVerifier;
+import org.waggle.common.spi.Verifier.UnfinishedReasoning;
 
 /**
  * Compares the completion with the ground truth as numbers. Scores 1 within the tolerance, else 0 or, with partial
@@ -42,7 +42,8 @@ public record Numeric(
         Reading reading,
 
         @Later("score") @Default("zero") @Doc(UnfinishedReasoning.DOC)
-        UnfinishedReasoning unfinishedReasoning) implements CompletionVerifier {
+        UnfinishedReasoning unfinishedReasoning)
+        implements CompletionVerifier {
     /** How the number is extracted from a completion. */
     public enum Reading {
         WHOLE,

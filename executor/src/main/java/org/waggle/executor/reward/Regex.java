@@ -1,8 +1,5 @@
 package org.waggle.executor.reward;
 
-import org.waggle.common.spi.Verifier.UnfinishedReasoning;
-import org.waggle.common.spi.CompletionVerifier;
-import org.waggle.common.recipe.Later;
 import com.google.re2j.Pattern;
 import com.google.re2j.PatternSyntaxException;
 import java.util.Set;
@@ -11,6 +8,9 @@ import org.waggle.common.data.Default;
 import org.waggle.common.data.Doc;
 import org.waggle.common.data.Problem;
 import org.waggle.common.failure.Check;
+import org.waggle.common.recipe.Later;
+import org.waggle.common.spi.CompletionVerifier;
+import org.waggle.common.spi.Verifier.UnfinishedReasoning;
 
 /**
  * Scores 1 if the completion matches a regular expression, else 0. Uses RE2, which takes linear time on any input but
@@ -25,7 +25,8 @@ public record Regex(
         Extent extent,
 
         @Later("score") @Default("zero") @Doc(UnfinishedReasoning.DOC)
-        UnfinishedReasoning unfinishedReasoning) implements CompletionVerifier {
+        UnfinishedReasoning unfinishedReasoning)
+        implements CompletionVerifier {
     /** How much of the completion must match. */
     public enum Extent {
         WHOLE,

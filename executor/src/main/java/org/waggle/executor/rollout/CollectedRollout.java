@@ -122,7 +122,8 @@ public final class CollectedRollout implements Sampler.Rollout {
     public double[] score(int request, List<Completion> candidates) {
         spent(request, "reward_calls", candidates.size());
         Group group = groups.get(request).with(candidates);
-        double[] rewards = scorer().score(model == null ? group : ReasoningTokens.noted(model, group)).rewards();
+        double[] rewards = scorer().score(model == null ? group : ReasoningTokens.noted(model, group))
+                .rewards();
         double lowest = DoubleStream.of(rewards).filter(Double::isFinite).min().orElse(0);
         return DoubleStream.of(rewards)
                 .map(reward -> Double.isNaN(reward) ? lowest : reward)

@@ -1,6 +1,5 @@
 package org.waggle.executor.swarm;
 
-import org.waggle.executor.rollout.ReasoningTokens;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
@@ -21,6 +20,7 @@ import org.waggle.common.failure.RunException;
 import org.waggle.executor.policy.ModelSpec;
 import org.waggle.executor.prompt.Prompts;
 import org.waggle.executor.rollout.ContextLengthCheck;
+import org.waggle.executor.rollout.ReasoningTokens;
 import org.waggle.executor.tokenizer.Tokenizer;
 
 /**
@@ -47,7 +47,8 @@ record ReceivedGroup(ModelSpec model, SamplingSettings settings, double lengthFa
                     "%d tokens (at most %d)".formatted(received.length(), longest));
             completions.add(received);
         }
-        return ReasoningTokens.noted(model, new Group(id, shared.problem(), prompt, shared.policyVersion(), settings, completions));
+        return ReasoningTokens.noted(
+                model, new Group(id, shared.problem(), prompt, shared.policyVersion(), settings, completions));
     }
 
     private int[] prompt(Prompts prompts, SharedGroup shared) throws RejectedException {

@@ -41,10 +41,12 @@ public final class SpecialTokens {
         return Optional.empty();
     }
 
+    boolean isBos(int token) {
+        return bos.equals(OptionalInt.of(token));
+    }
+
     /** Removes a duplicate leading BOS token, which the tokenizer adds to a text that already starts with BOS. */
     public int[] withOneBos(int[] ids) {
-        return ids.length > 1 && ids[0] == ids[1] && bos.equals(OptionalInt.of(ids[0]))
-                ? Arrays.copyOfRange(ids, 1, ids.length)
-                : ids;
+        return ids.length > 1 && ids[0] == ids[1] && isBos(ids[0]) ? Arrays.copyOfRange(ids, 1, ids.length) : ids;
     }
 }

@@ -245,6 +245,13 @@ public final class Tokenizer implements AutoCloseable {
         return decode(tokens, false);
     }
 
+    /** Returns the text of a token that {@link #decode} skips, unless it only begins, ends or pads a sequence. */
+    public Optional<String> skippedMarkup(int token) {
+        int[] alone = {token};
+        boolean isBoundary = ends(token) || specialTokens.isBos(token) || padding.equals(OptionalInt.of(token));
+        return isBoundary || !decode(alone).isEmpty() ? Optional.empty() : specialTokens.firstIn(decodeVerbatim(alone));
+    }
+
     private String decode(int[] tokens, boolean skipSpecial) {
         try {
             return tokenizer.decode(Arrays.stream(tokens).asLongStream().toArray(), skipSpecial);

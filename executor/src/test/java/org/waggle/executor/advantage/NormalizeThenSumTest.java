@@ -44,7 +44,8 @@ class NormalizeThenSumTest {
 
         assertThat(NormalizeThenSum.lacksWeights(WRAPPED, gated, CHANNELS)).isTrue();
         assertThat(NormalizeThenSum.lacksWeights(WRAPPED, WEIGHTS, CHANNELS)).isFalse();
-        assertThat(NormalizeThenSum.lacksWeights(new LeaveOneOut(), gated, CHANNELS)).isFalse();
+        assertThat(NormalizeThenSum.lacksWeights(new LeaveOneOut(), gated, CHANNELS))
+                .isFalse();
     }
 
     @Test

@@ -1,6 +1,5 @@
 package org.waggle.executor.contract;
 
-import org.waggle.executor.advantage.NormalizeThenSum;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import java.util.List;
 import java.util.Map;
@@ -20,6 +19,7 @@ import org.waggle.executor.advantage.GroupMean;
 import org.waggle.executor.advantage.LeaveOneOut;
 import org.waggle.executor.advantage.MaskTruncated;
 import org.waggle.executor.advantage.NoAdvantage;
+import org.waggle.executor.advantage.NormalizeThenSum;
 import org.waggle.executor.advantage.RunningMean;
 import org.waggle.executor.advantage.TopEntropyTokens;
 import org.waggle.executor.allocator.DynamicSampling;

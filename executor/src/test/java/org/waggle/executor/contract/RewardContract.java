@@ -2,12 +2,12 @@ package org.waggle.executor.contract;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import org.waggle.common.data.Completion;
 import java.util.List;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
+import org.waggle.common.data.Completion;
 import org.waggle.common.data.Group;
 import org.waggle.common.data.Problem;
 import org.waggle.common.spi.Reward;
@@ -65,7 +65,8 @@ public abstract class RewardContract {
     @MethodSource("comparing")
     void theRightAnswerScoresZeroInsideUnfinishedReasoning(Reward reward) {
         Completion right = Examples.completion(0, right());
-        Group drafts = group().with(List.of(right.with(Completion.OPENED, "<think>"), Examples.completion(1, "<think>" + right())));
+        Group drafts = group().with(
+                        List.of(right.with(Completion.OPENED, "<think>"), Examples.completion(1, "<think>" + right())));
 
         assertThat(reward.score(drafts, Examples.CONTEXT).values()).containsExactly(0, 0);
     }

@@ -15,7 +15,8 @@ import org.waggle.executor.tokenizer.Tokenizer;
 
 class ReasoningTokensTest {
     /** The think tags are special tokens, which decoding removes; the other tags are ordinary ones. */
-    private static final Tokenizer TOKENIZER = Tokenizer.of("""
+    private static final Tokenizer TOKENIZER = Tokenizer.of(
+            """
             {"added_tokens": [
                {"id": 0, "content": "<eos>", "special": true, %1$s},
                {"id": 4, "content": "<think>", "special": true, %1$s},
@@ -25,8 +26,7 @@ class ReasoningTokensTest {
                {"id": 8, "content": "<Reasoning>", "special": false, %1$s}],
              "decoder": {"type": "Fuse"},
              "model": {"type": "BPE", "vocab": {"<eos>": 0, "7": 1, "?": 2, "`": 3}, "merges": []}}
-            """.formatted(
-                    "\"single_word\": false, \"lstrip\": false, \"rstrip\": false, \"normalized\": false"),
+            """.formatted("\"single_word\": false, \"lstrip\": false, \"rstrip\": false, \"normalized\": false"),
             "{\"eos_token\": \"<eos>\"}");
 
     @ParameterizedTest
@@ -47,13 +47,15 @@ class ReasoningTokensTest {
     void theTokensDecideWhetherTheReasoningIsUnfinished(String prompt, String turn, boolean isUnfinished) {
         Completion completion = OpenedTags.noted(prompt, List.of(sampled(turn))).get(0);
 
-        assertThat(ReasoningTokens.noted(TOKENIZER, TOKENIZER.encode(prompt), completion).endsInReasoning())
+        assertThat(ReasoningTokens.noted(TOKENIZER, TOKENIZER.encode(prompt), completion)
+                        .endsInReasoning())
                 .isEqualTo(isUnfinished);
     }
 
     @Test
     void nothingIsStoredIfTheTextTells() {
-        assertThat(ReasoningTokens.noted(TOKENIZER, TOKENIZER.encode("?"), sampled("[THINK]7")).extra())
+        assertThat(ReasoningTokens.noted(TOKENIZER, TOKENIZER.encode("?"), sampled("[THINK]7"))
+                        .extra())
                 .isEmpty();
     }
 

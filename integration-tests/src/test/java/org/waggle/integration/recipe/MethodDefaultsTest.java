@@ -2,7 +2,6 @@ package org.waggle.integration.recipe;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import org.waggle.common.warning.Warning;
 import java.util.List;
 import java.util.Map;
 import org.apache.hadoop.conf.Configuration;
@@ -165,7 +164,8 @@ class MethodDefaultsTest {
     void hintsFitTheMethod(String method, double equal, double selected, String expected) {
         MetricsLine line = new MetricsLine(
                 1, method, "policy", 0, Map.of("frac_reward_zero_std", equal, "selected_ratio", selected), List.of());
-        List<String> hints = new Hints(read(method).phases(), List.of(), "").next(line).stream().map(Warning::message).toList();
+        List<String> hints = new Hints(read(method).phases(), List.of(), "")
+                .next(line).stream().map(Warning::message).toList();
         assertThat(String.join("\n", hints).replaceAll(":.*", "")).isEqualTo(expected);
     }
 

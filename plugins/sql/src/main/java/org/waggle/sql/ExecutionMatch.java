@@ -1,7 +1,5 @@
 package org.waggle.sql;
 
-import org.waggle.common.spi.Verifier.UnfinishedReasoning;
-import org.waggle.common.spi.Verifier;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -14,9 +12,10 @@ import org.waggle.common.data.Remark;
 import org.waggle.common.data.Scores;
 import org.waggle.common.episode.Trajectory;
 import org.waggle.common.failure.RunException;
-import org.waggle.common.spi.Reward;
 import org.waggle.common.spi.StepContext;
 import org.waggle.common.spi.TableReader.ReferenceQueries;
+import org.waggle.common.spi.Verifier;
+import org.waggle.common.spi.Verifier.UnfinishedReasoning;
 import org.waggle.sql.database.Database;
 import org.waggle.sql.database.QueryException;
 import org.waggle.sql.database.RowMatch;
@@ -25,7 +24,8 @@ import org.waggle.sql.database.RowMatch;
  * The reward {@code sql-result}, bound to its databases. A generated query that fails or exceeds a limit scores 0, with
  * the reason as its remark. If the ground-truth query fails, that counts as a failure of the reward.
  */
-record ExecutionMatch(Databases databases, double tolerance, boolean anyColumnOrder, UnfinishedReasoning unfinishedReasoning)
+record ExecutionMatch(
+        Databases databases, double tolerance, boolean anyColumnOrder, UnfinishedReasoning unfinishedReasoning)
         implements Verifier, ReferenceQueries {
     static final Set<String> COLUMNS = Set.of("answer");
 

@@ -1,7 +1,5 @@
 package org.waggle.sql;
 
-import org.waggle.common.spi.Verifier.UnfinishedReasoning;
-import org.waggle.common.spi.Verifier;
 import java.util.List;
 import java.util.Set;
 import org.waggle.common.data.Default;
@@ -20,6 +18,8 @@ import org.waggle.common.spi.Resource;
 import org.waggle.common.spi.Reward;
 import org.waggle.common.spi.SqliteReader;
 import org.waggle.common.spi.StepContext;
+import org.waggle.common.spi.Verifier;
+import org.waggle.common.spi.Verifier.UnfinishedReasoning;
 import org.waggle.common.storage.Storage;
 import org.waggle.sql.database.SqlLimits;
 
@@ -48,7 +48,8 @@ public record SqlResult(
         @Default("{}") @Doc(DatabaseKeys.LIMITS) SqlLimits limits,
 
         @Later("score") @Default("zero") @Doc(UnfinishedReasoning.DOC)
-        UnfinishedReasoning unfinishedReasoning) implements Verifier, SqliteReader, NativeDependency.Dependent {
+        UnfinishedReasoning unfinishedReasoning)
+        implements Verifier, SqliteReader, NativeDependency.Dependent {
     /** Validates the keys. */
     public SqlResult {
         tables = List.copyOf(tables);
@@ -100,7 +101,8 @@ public record SqlResult(
         }
         return Components.find(environment, SqlEpisodes.class).stream()
                 .findFirst()
-                .map(episodes -> new ExecutionMatch(episodes.databases(), tolerance, anyColumnOrder, unfinishedReasoning))
+                .map(episodes ->
+                        new ExecutionMatch(episodes.databases(), tolerance, anyColumnOrder, unfinishedReasoning))
                 .orElseThrow(() -> RunException.input(
                         "Missing value: tables of the reward sql-result (set its tables, databases or url, or use the environment"
                                 + " sql)"));

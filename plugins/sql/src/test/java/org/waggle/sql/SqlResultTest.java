@@ -3,7 +3,6 @@ package org.waggle.sql;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import org.waggle.common.spi.Verifier.UnfinishedReasoning;
 import java.nio.file.Path;
 import java.sql.SQLException;
 import java.util.List;
@@ -30,6 +29,7 @@ import org.waggle.common.spi.Environment;
 import org.waggle.common.spi.Episode;
 import org.waggle.common.spi.Plugin;
 import org.waggle.common.spi.Reward;
+import org.waggle.common.spi.Verifier.UnfinishedReasoning;
 import org.waggle.executor.Examples;
 import org.waggle.executor.contract.ComponentContract;
 import org.waggle.executor.contract.RewardContract;
@@ -39,8 +39,8 @@ import org.waggle.sql.database.SqlLimits;
 class SqlResultTest {
     private static final SqlEnvironment ENVIRONMENT = new SqlEnvironment(
             List.of("lake.shop.orders"), List.of(), "", Engine.DUCKDB, "Write SQL.", 2, SqlLimits.DEFAULT);
-    private static final SqlResult REWARD =
-            new SqlResult(List.of(), List.of(), "", Engine.DUCKDB, 1e-12, false, SqlLimits.DEFAULT, UnfinishedReasoning.ZERO);
+    private static final SqlResult REWARD = new SqlResult(
+            List.of(), List.of(), "", Engine.DUCKDB, 1e-12, false, SqlLimits.DEFAULT, UnfinishedReasoning.ZERO);
 
     private Environment environment;
     private Reward reward;
@@ -184,7 +184,8 @@ class SqlResultTest {
         0 | SELECT id, item FROM orders | SELECT item, id, id FROM orders
         """)
     void columnsInAnotherOrderAreAcceptedOnRequestAndNamedOtherwise(int expected, String reference, String sql) {
-        Reward lenient = new SqlResult(List.of(), List.of(), "", Engine.DUCKDB, 0, true, SqlLimits.DEFAULT, UnfinishedReasoning.ZERO)
+        Reward lenient = new SqlResult(
+                        List.of(), List.of(), "", Engine.DUCKDB, 0, true, SqlLimits.DEFAULT, UnfinishedReasoning.ZERO)
                 .bind(List.of(), environment);
         Scores strict = score(reference, sql);
 
@@ -197,7 +198,15 @@ class SqlResultTest {
 
     @Test
     void referencesInSqlitesDialectNameTheEngineThatRunsThem(@TempDir Path folder) throws SQLException {
-        Reward sqlite = new SqlResult(List.of("orders"), List.of(), "", Engine.SQLITE, 0, false, SqlLimits.DEFAULT, UnfinishedReasoning.ZERO)
+        Reward sqlite = new SqlResult(
+                        List.of("orders"),
+                        List.of(),
+                        "",
+                        Engine.SQLITE,
+                        0,
+                        false,
+                        SqlLimits.DEFAULT,
+                        UnfinishedReasoning.ZERO)
                 .bind(Shop.snapshot(folder), new Environment.None());
 
         for (String reference : List.of(

@@ -3,7 +3,6 @@ package org.waggle.sql;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import org.waggle.common.spi.Verifier.UnfinishedReasoning;
 import java.io.IOException;
 import java.net.URI;
 import java.nio.file.Files;
@@ -29,6 +28,7 @@ import org.waggle.common.episode.Chats;
 import org.waggle.common.failure.RunException;
 import org.waggle.common.spi.Environment;
 import org.waggle.common.spi.TableReader.Snapshot;
+import org.waggle.common.spi.Verifier.UnfinishedReasoning;
 import org.waggle.common.storage.SerializableStorage;
 import org.waggle.executor.Examples;
 import org.waggle.sql.database.Database;
@@ -109,7 +109,15 @@ class SqliteTest {
                     "set"("Song Name" varchar(9), singer INT REFERENCES singer(id))
                     singer(id INTEGER, name TEXT, country, born DATE, PRIMARY KEY(id))
                     tour(a, b, FOREIGN KEY(b, a) REFERENCES singer(name, born))""", "Write SQL.\nold(cannot be queried)\npet(name)");
-        assertThat(new SqlResult(List.of(), List.of(), "", Engine.DUCKDB, 0, false, SqlLimits.DEFAULT, UnfinishedReasoning.ZERO)
+        assertThat(new SqlResult(
+                                List.of(),
+                                List.of(),
+                                "",
+                                Engine.DUCKDB,
+                                0,
+                                false,
+                                SqlLimits.DEFAULT,
+                                UnfinishedReasoning.ZERO)
                         .bind(List.of(), environment)
                         .score(
                                 Examples.group(

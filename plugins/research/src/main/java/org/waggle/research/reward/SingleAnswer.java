@@ -1,17 +1,17 @@
 package org.waggle.research.reward;
 
-import org.waggle.common.spi.Verifier.UnfinishedReasoning;
-import org.waggle.common.spi.CompletionVerifier;
-import org.waggle.common.data.Default;
-import org.waggle.common.recipe.Later;
 import java.util.List;
 import java.util.Set;
 import java.util.regex.MatchResult;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import org.waggle.common.data.Completion;
+import org.waggle.common.data.Default;
 import org.waggle.common.data.Doc;
 import org.waggle.common.data.Problem;
+import org.waggle.common.recipe.Later;
+import org.waggle.common.spi.CompletionVerifier;
+import org.waggle.common.spi.Verifier.UnfinishedReasoning;
 
 /**
  * The format gate of SPARK (arXiv:2512.03244): 1 if the completion ends with its only answer block, and its only
@@ -19,7 +19,8 @@ import org.waggle.common.data.Problem;
  * would judge in place of the first.
  */
 @Doc("Format reward: 1 if the completion ends with its only <answer> block, which contains its only \\boxed, else 0.")
-public record SingleAnswer(@Later("score") @Default("zero") @Doc(UnfinishedReasoning.DOC)
+public record SingleAnswer(
+        @Later("score") @Default("zero") @Doc(UnfinishedReasoning.DOC)
         UnfinishedReasoning unfinishedReasoning) implements CompletionVerifier {
     private static final List<String> MARKERS = List.of("<answer>", "\\boxed", "</answer>");
     private static final Pattern MARKER =

@@ -1,8 +1,5 @@
 package org.waggle.testbeds.grounding;
 
-import org.waggle.common.spi.Verifier.UnfinishedReasoning;
-import org.waggle.common.spi.CompletionVerifier;
-import org.waggle.common.recipe.Later;
 import java.util.Set;
 import org.waggle.common.data.Completion;
 import org.waggle.common.data.Default;
@@ -10,6 +7,9 @@ import org.waggle.common.data.Doc;
 import org.waggle.common.data.Problem;
 import org.waggle.common.failure.Check;
 import org.waggle.common.failure.RunException;
+import org.waggle.common.recipe.Later;
+import org.waggle.common.spi.CompletionVerifier;
+import org.waggle.common.spi.Verifier.UnfinishedReasoning;
 
 /**
  * Scores a completion's last bounding box, {@code left,top,right,bottom}, against the ground truth:
@@ -33,7 +33,8 @@ public record Grounding(
         double edges,
 
         @Later("score") @Default("zero") @Doc(UnfinishedReasoning.DOC)
-        UnfinishedReasoning unfinishedReasoning) implements CompletionVerifier {
+        UnfinishedReasoning unfinishedReasoning)
+        implements CompletionVerifier {
     /** Checks the weights. */
     public Grounding {
         check("hit", hit);

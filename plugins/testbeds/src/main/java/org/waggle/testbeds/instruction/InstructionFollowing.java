@@ -1,7 +1,5 @@
 package org.waggle.testbeds.instruction;
 
-import org.waggle.common.spi.Verifier.UnfinishedReasoning;
-import org.waggle.common.spi.CompletionVerifier;
 import java.util.List;
 import java.util.Set;
 import org.waggle.common.data.Completion;
@@ -9,6 +7,8 @@ import org.waggle.common.data.Default;
 import org.waggle.common.data.Doc;
 import org.waggle.common.data.Problem;
 import org.waggle.common.recipe.Later;
+import org.waggle.common.spi.CompletionVerifier;
+import org.waggle.common.spi.Verifier.UnfinishedReasoning;
 
 /**
  * Scores the fraction of a problem's constraints that a completion satisfies. Surrounding whitespace and any reasoning
@@ -28,7 +28,8 @@ public record InstructionFollowing(
         boolean allowEmpty,
 
         @Later("score") @Default("zero") @Doc(UnfinishedReasoning.DOC)
-        UnfinishedReasoning unfinishedReasoning) implements CompletionVerifier {
+        UnfinishedReasoning unfinishedReasoning)
+        implements CompletionVerifier {
     private static final String THOUGHT = "</think>";
 
     /** Gives no credit for unfinished reasoning. */

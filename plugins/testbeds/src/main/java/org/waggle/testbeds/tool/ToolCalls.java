@@ -1,8 +1,5 @@
 package org.waggle.testbeds.tool;
 
-import org.waggle.common.spi.Verifier.UnfinishedReasoning;
-import org.waggle.common.spi.Verifier;
-import org.waggle.common.recipe.Later;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
@@ -17,8 +14,10 @@ import org.waggle.common.data.Problem;
 import org.waggle.common.data.Scores;
 import org.waggle.common.failure.Check;
 import org.waggle.common.failure.RunException;
-import org.waggle.common.spi.Reward;
+import org.waggle.common.recipe.Later;
 import org.waggle.common.spi.StepContext;
+import org.waggle.common.spi.Verifier;
+import org.waggle.common.spi.Verifier.UnfinishedReasoning;
 import org.waggle.executor.reward.FormatTags;
 
 /**
@@ -52,7 +51,8 @@ public record ToolCalls(
         boolean think,
 
         @Later("score") @Default("zero") @Doc(UnfinishedReasoning.DOC)
-        UnfinishedReasoning unfinishedReasoning) implements Verifier {
+        UnfinishedReasoning unfinishedReasoning)
+        implements Verifier {
     private static final List<String> TAGS = List.of(SyntheticCall.TAG, "response");
     private static final Pattern BETWEEN_CALLS = Pattern.compile("</%1$s>\\s*+<%1$s>".formatted(SyntheticCall.TAG));
 
