@@ -2,6 +2,7 @@ package org.waggle.common.checkpoint;
 
 import java.nio.charset.StandardCharsets;
 import java.util.function.Predicate;
+import java.util.stream.Stream;
 import org.apache.hadoop.fs.FileStatus;
 import org.apache.hadoop.fs.Path;
 import org.waggle.common.failure.FailureKind;
@@ -43,6 +44,12 @@ public record RunFolder(Path root) {
             throw unwritable(root, e);
         }
         return folder;
+    }
+
+    /** Undoes the creation of a run that has not begun to train, so that a new one can start in its folder. */
+    public void withdraw(Storage storage) {
+        // The recipe goes first, since it is what makes the folder a run.
+        Stream.of(recipe(), rawRecipe(), placement()).forEach(storage::delete);
     }
 
     static RunException unwritable(Path root, RunException cause) {

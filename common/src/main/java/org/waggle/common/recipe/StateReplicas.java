@@ -17,8 +17,6 @@ public final class StateReplicas {
     public static final String KEY = "state-replicas";
 
     private static final Pattern VALUE = Pattern.compile("auto|\\+?([12])(?:\\.0*)?(?:[eE][-+]?0+)?");
-    private static final Pattern LINE = Pattern.compile("(?m)^(engine:\\n(?:  .*\\n)*?)  " + KEY + ": .*\\n");
-    private static final Pattern EMPTY_ENGINE = Pattern.compile("(?m)^engine:(?: \\{})?\\n(?! )");
 
     private StateReplicas() {}
 
@@ -35,18 +33,5 @@ public final class StateReplicas {
     /** Returns the most replicas that a run with this value can hold. */
     public static int max(String value) {
         return value.equals("1") ? 1 : 2;
-    }
-
-    /**
-     * Returns whether two recipes are equal apart from {@code state-replicas}. They must be formatted as by
-     * {@code RecipeWriter} or {@link RawRecipe}.
-     */
-    public static boolean equalOtherwise(String first, String second) {
-        return without(first).equals(without(second));
-    }
-
-    /** Removes {@code engine.state-replicas} from a formatted recipe. */
-    public static String without(String recipe) {
-        return EMPTY_ENGINE.matcher(LINE.matcher(recipe).replaceFirst("$1")).replaceFirst("");
     }
 }

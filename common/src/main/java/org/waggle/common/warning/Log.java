@@ -12,4 +12,14 @@ public interface Log extends Consumer<String> {
     default void warn(Warning warning) {
         accept(warning.line());
     }
+
+    /**
+     * Prints advice about a run that is correct as it is, such as that it will take long. Advice has no name, is not
+     * stored, and never stops a strict run. The empty string is no advice.
+     */
+    default void advise(String advice) {
+        if (!advice.isEmpty()) {
+            accept(Warning.HINT + advice);
+        }
+    }
 }

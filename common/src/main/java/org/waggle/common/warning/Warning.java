@@ -9,9 +9,12 @@ import java.io.Serializable;
  * @param message what was found, where, and what to do
  */
 public record Warning(String name, String message) implements Serializable {
+    /** The prefix of most printed warnings. */
+    public static final String HINT = "hint: ";
+
     /** Returns the printed form: the message after {@code hint:} or {@code warning:}. */
     public String line() {
         boolean isFault = WarningKinds.named(name).filter(WarningKind::isFault).isPresent();
-        return (isFault ? "warning: " : "hint: ") + message;
+        return (isFault ? "warning: " : HINT) + message;
     }
 }

@@ -5,8 +5,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.waggle.common.recipe.resolve.InertOverrides;
 import org.waggle.common.recipe.resolve.RecipeReader;
-import org.waggle.common.recipe.resolve.ReplicasOverride;
 import org.waggle.common.recipe.yaml.YamlText;
 
 class StateReplicasTest {
@@ -19,18 +19,19 @@ class StateReplicasTest {
             {engine: {lanes: 3}}            | {engine: {lanes: 2, state-replicas: 1}} | false
             {seed: 2}                       | {seed: 1, engine: {state-replicas: 1}}  | false
             {rewards: {state-replicas: a}}  | {rewards: {state-replicas: b}}          | false
+            {seed: 1}                       | {seed: 1, warnings: {allow: [a, b]}}    | true
+            {rewards: {warnings: a}}        | {rewards: {warnings: b}}                | false
             """)
-    void onlyTheEnginesKeyIsIgnored(String first, String second, boolean equal) {
-        assertThat(StateReplicas.equalOtherwise(
-                        given(first).text(), given(second).text()))
+    void onlyTheReplicasAndTheWarningsAreIgnored(String first, String second, boolean equal) {
+        assertThat(InertKeys.equalOtherwise(given(first).text(), given(second).text()))
                 .isEqualTo(equal);
     }
 
     @Test
     void aRecipeWithoutTheKeyKeepsTheStoredValue() {
-        assertThat(ReplicasOverride.of(given("seed: 1"))).isEmpty();
-        assertThat(ReplicasOverride.of(given("engine: {state-replicas: 1}")))
-                .containsExactly("engine.state-replicas=1");
+        assertThat(InertOverrides.of(given("seed: 1"))).containsExactly("warnings={}");
+        assertThat(InertOverrides.of(given("engine: {state-replicas: 1}")))
+                .containsExactly("engine.state-replicas=1", "warnings={}");
     }
 
     @ParameterizedTest

@@ -7,7 +7,6 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
-import java.util.stream.Stream;
 import org.apache.hadoop.fs.Path;
 import org.apache.spark.api.java.JavaSparkContext;
 import org.waggle.common.recipe.EnvironmentRecipe;
@@ -17,20 +16,19 @@ import org.waggle.common.spi.Environment;
 import org.waggle.common.spi.Task;
 import org.waggle.common.storage.Storage;
 import org.waggle.common.warning.Log;
+import org.waggle.common.warning.SetupWarning;
+import org.waggle.common.warning.Warning;
 import org.waggle.driver.dataset.Datasets;
 import org.waggle.driver.dataset.tables.ReferenceCheck;
 import org.waggle.driver.dataset.tables.TableSnapshots;
 import org.waggle.driver.dataset.validation.RequiredColumns;
 import org.waggle.driver.phase.EnvironmentCheck;
-import org.waggle.driver.phase.GuidedTraining;
 import org.waggle.driver.phase.PhaseExamples;
 import org.waggle.driver.phase.PhaseTasks;
-import org.waggle.driver.phase.RewardHacking;
 import org.waggle.driver.resolve.LazySpark;
+import org.waggle.driver.run.RecipeWarnings;
 import org.waggle.driver.run.RewardCheck;
 import org.waggle.driver.run.RowCounts;
-import org.waggle.driver.run.TemplateDateHint;
-import org.waggle.driver.stage.EvaluationStage;
 import org.waggle.executor.guard.Guarded;
 import org.waggle.executor.inference.EpisodeRunner;
 import org.waggle.executor.model.Model;
@@ -80,17 +78,11 @@ public final class DataCheck implements AutoCloseable {
             if (EnvironmentCheck.appliesTo(part)) {
                 new EnvironmentCheck(part, environment.orElseThrow(), model)
                         .beforeNewRun()
-                        .forEach(hint -> log.accept("hint: " + hint));
+                        .forEach(log::warn);
             }
             all.addAll(readPhases(part, model, environment));
         }
-        Stream.of(
-                        TemplateDateHint.message(opened, models),
-                        EvaluationStage.fewer(opened),
-                        RewardHacking.hint(opened),
-                        GuidedTraining.hint(opened))
-                .filter(hint -> !hint.isEmpty())
-                .forEach(hint -> log.accept("hint: " + hint));
+        RecipeWarnings.report(opened, models, log);
         return all;
     }
 
@@ -111,7 +103,7 @@ public final class DataCheck implements AutoCloseable {
         }
         RewardCheck rewards = RewardCheck.of(part, model, ownTasks, UnaryOperator.identity());
         // A text model's recipe passes on a machine that lacks the executors' packages.
-        rewards.run(phase -> rewards.scoresMedia()).forEach(hint -> log.accept("hint: " + hint));
+        rewards.run(phase -> rewards.scoresMedia()).forEach(log::warn);
         return all;
     }
 
@@ -124,8 +116,17 @@ public final class DataCheck implements AutoCloseable {
         Recipe bound = tables.bind(recipe);
         Task unvalidated = Datasets.opened(
                 spark.context(), recipe.task(), null, RequiredColumns.NONE, spark.folder("references"), line -> {});
-        new ReferenceCheck(tables).lines(bound.withTask(unvalidated)).forEach(log);
+        new ReferenceCheck(tables).lines(bound.withTask(unvalidated)).forEach(this::showReferenceLine);
         return bound;
+    }
+
+    /** The extension point that checks reference queries returns only lines, and marks its warnings by their prefix. */
+    private void showReferenceLine(String line) {
+        if (line.startsWith(Warning.HINT)) {
+            log.warn(SetupWarning.REFERENCE_QUERIES.of(line.substring(Warning.HINT.length())));
+        } else {
+            log.accept(line);
+        }
     }
 
     private Task ownTask(Recipe recipe, PhaseRecipe phase, ModelSpec model) {

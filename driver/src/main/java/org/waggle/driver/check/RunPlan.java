@@ -15,6 +15,8 @@ import org.waggle.common.recipe.PhaseRecipe;
 import org.waggle.common.recipe.Recipe;
 import org.waggle.common.recipe.RolloutsRecipe;
 import org.waggle.common.storage.Storage;
+import org.waggle.common.warning.Log;
+import org.waggle.common.warning.SetupWarning;
 import org.waggle.driver.memory.JudgePlan;
 import org.waggle.driver.memory.MemoryReport;
 import org.waggle.driver.memory.PlacedRun;
@@ -48,14 +50,12 @@ public final class RunPlan {
                 if (listed.add(model.spec().name())) {
                     lines.addAll(model(recipe, model.spec()));
                     lines.addAll(memory.model(part, node));
-                    model.hints().forEach(hint -> lines.add("hint          " + hint.message()));
                 }
             }
         }
         JudgePlan judges = new JudgePlan(recipe, storage);
         List<String> scoring = memory.judges(judges);
         lines.addAll(scoring);
-        judges.hints().forEach(hint -> lines.add("hint          " + hint.message()));
         if (listed.size() > 1 || !scoring.isEmpty()) {
             lines.add((recipe.nodes().size() > 1 ? "all nodes     " : "all models    ") + memory.total());
         }
@@ -67,8 +67,16 @@ public final class RunPlan {
         return "# " + String.join("\n# ", lines) + "\n";
     }
 
+    /** Reports the warnings about the files of the recipe's trained and scoring models. */
+    public static void warnOfModels(Recipe recipe, Storage storage, Log log) {
+        recipe.parts().stream()
+                .flatMap(part -> Models.ofNodes(part, storage).stream())
+                .forEach(model -> model.hints().forEach(log::warn));
+        new JudgePlan(recipe, storage).hints().forEach(log::warn);
+    }
+
     /** Returns a line each for the compute precision and batch invariance, which it tests if the run is for CPUs. */
-    public static String hardwareChecks(Recipe recipe, Storage storage, SparkConf conf) {
+    public static String hardwareChecks(Recipe recipe, Storage storage, SparkConf conf, Log log) {
         ModelSpec model = Models.ofNodes(recipe, storage).get(0).spec();
         EngineRecipe engine = recipe.engine();
         String type = engine.precision().name().toLowerCase(Locale.ROOT);
@@ -76,16 +84,26 @@ public final class RunPlan {
             return HARDWARE.formatted(type, model.isEncoder() ? model.modality().reproducibility() : ON_A_GPU);
         }
         return HARDWARE.formatted(
-                runCheck(() -> PrecisionStage.here(engine), type),
+                runCheck(() -> precision(engine, log), type),
                 runCheck(
                         () -> BatchInvarianceStage.here(model.modality(), model.adapter(), engine),
                         model.modality().reproducibility()));
     }
 
+    private static String precision(EngineRecipe engine, Log log) {
+        return SetupWarning.PRECISION_FALLBACK
+                .ifAny(PrecisionStage.here(engine))
+                .map(fallback -> {
+                    log.warn(fallback);
+                    return "float32, with weights rounded to bfloat16";
+                })
+                .orElse("");
+    }
+
     /** Returns a line for each inference server. One that is down is no error, since it may be started later. */
-    public static String servers(Recipe recipe) {
+    public static String servers(Recipe recipe, Log log) {
         return recipe.rollouts() instanceof RolloutsRecipe.Vllm vllm
-                ? Fleet.describe(vllm).stream()
+                ? Fleet.describe(vllm, log).stream()
                         .map(line -> "# vLLM server   " + line + "\n")
                         .collect(Collectors.joining())
                 : "";

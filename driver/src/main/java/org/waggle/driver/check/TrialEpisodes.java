@@ -4,7 +4,6 @@ import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.OptionalInt;
-import java.util.function.Consumer;
 import java.util.stream.IntStream;
 import org.waggle.common.data.Group;
 import org.waggle.common.data.Problem;
@@ -19,6 +18,8 @@ import org.waggle.common.spi.Episode;
 import org.waggle.common.spi.Sampler;
 import org.waggle.common.spi.ServerEnvironment;
 import org.waggle.common.storage.Storage;
+import org.waggle.common.warning.Log;
+import org.waggle.common.warning.SetupWarning;
 import org.waggle.driver.phase.PhaseExamples;
 import org.waggle.executor.engine.ComputeSettings;
 import org.waggle.executor.guard.Guarded;
@@ -34,7 +35,7 @@ import org.waggle.executor.policy.SlotPlanner;
  * @param count how many to play under the recipe's limits; if empty, a short trial is played where that is cheap
  * @param log receives a summary and hints
  */
-public record TrialEpisodes(OptionalInt count, Storage storage, Consumer<String> log) {
+public record TrialEpisodes(OptionalInt count, Storage storage, Log log) {
     private static final int SHORT_EPISODES = 8;
     private static final int SHORT_TURNS = 3;
     private static final int SHORT_CALL_SECONDS = 10;
@@ -79,11 +80,9 @@ public record TrialEpisodes(OptionalInt count, Storage storage, Consumer<String>
                                         + " (--episodes N plays whole ones, 0 none)")
                                 .formatted(SHORT_EPISODES, SHORT_TURNS, SHORT_CALL_SECONDS));
         try {
-            TrialReport.lines(played(recipe, first.get())).stream()
-                    .map(this::namingItsLimit)
-                    .forEach(log);
+            TrialReport.show(played(recipe, first.get()), this::namingItsLimit, log);
         } catch (RunException e) {
-            log.accept("hint: the episodes could not be played: " + e.getMessage());
+            log.warn(SetupWarning.TRIAL_EPISODES_FAILED.of("the episodes could not be played: " + e.getMessage()));
         }
     }
 

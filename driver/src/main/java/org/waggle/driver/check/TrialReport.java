@@ -1,13 +1,16 @@
 package org.waggle.driver.check;
 
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.function.UnaryOperator;
 import java.util.stream.Collectors;
 import org.waggle.common.data.Group;
 import org.waggle.common.data.LoggedMetrics;
 import org.waggle.common.data.Observation;
 import org.waggle.common.episode.Trajectory;
+import org.waggle.common.warning.Log;
+import org.waggle.common.warning.SetupWarning;
+import org.waggle.common.warning.Warning;
 import org.waggle.driver.hint.Hints;
 import org.waggle.driver.phase.StepMetrics;
 
@@ -15,7 +18,8 @@ import org.waggle.driver.phase.StepMetrics;
 final class TrialReport {
     private TrialReport() {}
 
-    static List<String> lines(List<Group> groups) {
+    /** Reports on the episodes. {@code namingLimit} rewrites the messages that may mention a time limit. */
+    static void show(List<Group> groups, UnaryOperator<String> namingLimit, Log log) {
         List<Trajectory> episodes = groups.stream()
                 .flatMap(group -> group.completions().stream())
                 .flatMap(completion -> Trajectory.of(completion).stream())
@@ -23,17 +27,17 @@ final class TrialReport {
         Map<String, Double> metrics =
                 StepMetrics.ofLogged(groups.stream().map(LoggedMetrics::of).toList());
         metrics.put("completions/count", (double) episodes.size());
-        List<String> lines = new ArrayList<>(observations(episodes));
-        Hints.ofEpisodes(metrics).forEach(hint -> lines.add(hint.line()));
+        observations(episodes).forEach(log);
+        Hints.ofEpisodes(metrics)
+                .forEach(hint -> log.warn(new Warning(hint.name(), namingLimit.apply(hint.message()))));
         List<String> failures = episodes.stream()
                 .map(Trajectory::failure)
                 .filter(failure -> !failure.isEmpty())
                 .toList();
         if (!failures.isEmpty()) {
-            lines.add("hint: %d of %d episodes failed. The first: %s"
-                    .formatted(failures.size(), episodes.size(), failures.get(0)));
+            log.warn(SetupWarning.TRIAL_EPISODES_FAILED.of("%d of %d episodes failed. The first: %s"
+                    .formatted(failures.size(), episodes.size(), namingLimit.apply(failures.get(0)))));
         }
-        return lines;
     }
 
     /**

@@ -10,6 +10,8 @@ import java.util.stream.Stream;
 import org.apache.spark.SparkConf;
 import org.waggle.common.failure.FailureKind;
 import org.waggle.common.failure.RunException;
+import org.waggle.common.warning.SetupWarning;
+import org.waggle.common.warning.Warning;
 import org.waggle.driver.spark.SparkSessions;
 
 /** Compares a run's plan with an executor's memory, for {@code check}, {@code doctor} and {@code train}. */
@@ -36,10 +38,11 @@ public record MemoryCheck(PlacedRun run) {
      */
     public record Result(String found, String advice) {
         /** Returns a warning if the run does not fit. */
-        public Optional<String> hint() {
+        public Optional<Warning> hint() {
             return advice.isEmpty()
                     ? Optional.empty()
-                    : Optional.of("memory may run out: the run %s; %s".formatted(found, advice));
+                    : Optional.of(SetupWarning.MEMORY_SHORTAGE.of(
+                            "memory may run out: the run %s; %s".formatted(found, advice)));
         }
     }
 

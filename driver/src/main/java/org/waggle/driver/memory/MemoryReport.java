@@ -4,7 +4,8 @@ import static org.waggle.driver.memory.MemoryPart.mebibytes;
 
 import java.util.ArrayList;
 import java.util.List;
-import java.util.stream.Stream;
+import org.waggle.common.warning.Log;
+import org.waggle.common.warning.Warning;
 import org.waggle.driver.spark.GpuSize;
 import org.waggle.driver.spark.SparkSessions;
 
@@ -48,25 +49,41 @@ public record MemoryReport(PlacedRun run) {
         new MemoryCheck(run).gpu().ifPresent(gpu -> {
             lines.add("offload       " + offload());
             lines.add("GPU           " + gpu.found());
-            if (GpuSize.isAssumed(run.conf())) {
-                lines.add(
-                        "hint          the GPU's size is assumed, whereas train asks an executor; state it as in --conf %s=24g"
-                                .formatted(GpuSize.SETTING));
-            }
-            gpu.hint().ifPresent(hint -> lines.add("hint          " + hint));
         });
         return lines;
     }
 
-    /** Returns the lines to print before the first step; nothing on CPUs with enough memory. */
-    public List<String> atStart() {
+    /**
+     * Warns of shortages as {@code check} can know them, and returns lines that say whether the run fits. The host
+     * memory of a cluster is unknown without its executors.
+     */
+    public List<String> verdict(Log log) {
         MemoryCheck check = new MemoryCheck(run);
-        return Stream.concat(
-                        check.gpu().stream().map(gpu -> "%s; offload: %s".formatted(gpu.found(), offload())),
-                        check.results().stream()
-                                .flatMap(result -> result.hint().stream())
-                                .map(hint -> "hint: " + hint))
-                .toList();
+        boolean isHere = SparkSessions.isOneProcess(run.conf());
+        List<MemoryCheck.Result> known =
+                isHere ? check.results() : check.gpu().stream().toList();
+        List<Warning> shortages =
+                known.stream().flatMap(result -> result.hint().stream()).toList();
+        shortages.forEach(log::warn);
+        String answer = shortages.isEmpty() ? "fits" : "may not fit";
+        List<String> lines =
+                new ArrayList<>(List.of("Memory: " + (known.isEmpty() ? "depends on the cluster" : answer)));
+        known.forEach(result -> lines.add("  " + result.found()));
+        if (!isHere) {
+            lines.add("  each executor needs %s (waggle doctor compares that with the cluster)".formatted(total()));
+        }
+        if (run.device().isGpu() && GpuSize.isAssumed(run.conf())) {
+            lines.add("  the GPU's size is assumed, whereas train asks an executor; state it as in --conf %s=24g"
+                    .formatted(GpuSize.SETTING));
+        }
+        return lines;
+    }
+
+    /** Reports the GPU's memory and any shortage before the first step; nothing on CPUs with enough memory. */
+    public void atStart(Log log) {
+        MemoryCheck check = new MemoryCheck(run);
+        check.gpu().ifPresent(gpu -> log.accept("%s; offload: %s".formatted(gpu.found(), offload())));
+        check.results().forEach(result -> result.hint().ifPresent(log::warn));
     }
 
     private String offload() {

@@ -20,6 +20,8 @@ import org.waggle.common.recipe.Recipe;
 import org.waggle.common.spi.Environment;
 import org.waggle.common.spi.Evaluator;
 import org.waggle.common.storage.Storage;
+import org.waggle.common.warning.SetupWarning;
+import org.waggle.common.warning.Warning;
 import org.waggle.driver.dataset.snapshot.SnapshotTask;
 import org.waggle.driver.dataset.tables.ReferenceCheck;
 import org.waggle.executor.environment.PythonEnvironment;
@@ -99,8 +101,8 @@ public record EnvironmentCheck(Recipe recipe, Guarded<Environment> environment, 
      *
      * @throws RunException if an episode cannot be opened
      */
-    public List<String> beforeNewRun() {
-        List<String> hints = hints();
+    public List<Warning> beforeNewRun() {
+        List<Warning> hints = hints();
         if (recipe.failedRewards() == FailedReward.STOP && recipe.task() instanceof SnapshotTask task) {
             Seed seed = new Seed(recipe.seed());
             PythonEnvironment.withUnknownFactory(environment.component(), task.problems())
@@ -114,7 +116,7 @@ public record EnvironmentCheck(Recipe recipe, Guarded<Environment> environment, 
      *
      * @throws org.waggle.common.failure.RunException if the episode cannot be opened
      */
-    public List<String> hints() {
+    public List<Warning> hints() {
         Seed seed = new Seed(recipe.seed());
         Problem problem = Guarded.of(recipe.task(), recipe.engine().componentTimeoutSeconds())
                 .call("training problem 0", task -> task.problem(seed, Split.TRAIN, 0));
@@ -125,15 +127,16 @@ public record EnvironmentCheck(Recipe recipe, Guarded<Environment> environment, 
         Chat opening = Openings.of(environment, problem, seed.at("check"), 0);
         Chat again = Openings.of(environment, problem, seed.at("check"), 1);
         EpisodeFormat format = new EpisodeFormat(TokenizerCache.prompts(model), opening);
-        List<String> hints = new ArrayList<>();
+        List<Warning> hints = new ArrayList<>();
         if (!Chats.tree(opening).equals(Chats.tree(again))) {
-            hints.add(
+            hints.add(SetupWarning.ENVIRONMENT_IGNORES_SEED.of(
                     "%s opened problem %s differently twice with one seed, so it ignores the seed: a group then trains on the common prefix of its openings, its advantages compare different starts, and the run is not reproducible"
-                            .formatted(environment.name(), problem.id()));
+                            .formatted(environment.name(), problem.id())));
         }
         if (format.bypassesTemplateTools()) {
-            hints.add("the model's chat template has no tool format that Waggle can parse, so the tool schemas go into"
-                    + " the system prompt, and calls are written in <tool_call> tags");
+            hints.add(SetupWarning.NO_TOOL_FORMAT.of(
+                    "the model's chat template has no tool format that Waggle can parse, so the tool schemas go into"
+                            + " the system prompt, and calls are written in <tool_call> tags"));
         }
         Problem longest = ReferenceCheck.withLongestSchemas(recipe, environment.component())
                 .orElse(problem);
@@ -141,9 +144,9 @@ public record EnvironmentCheck(Recipe recipe, Guarded<Environment> environment, 
                 longest.equals(problem) ? opening : Openings.of(environment, longest, seed.at("check"), 0);
         int tokens = new EpisodeFormat(TokenizerCache.prompts(model), longestOpening).prompt().length;
         if (tokens > room()) {
-            hints.add(
+            hints.add(SetupWarning.OPENING_TOO_LONG.of(
                     "the opening of problem %s has %,d tokens, so its episodes will fail (must be at most %,d: episodes.max-prompt-tokens, or the context length minus max-tokens)"
-                            .formatted(longest.id(), tokens, room()));
+                            .formatted(longest.id(), tokens, room())));
         }
         return hints;
     }

@@ -5,6 +5,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Collectors;
+import org.waggle.common.warning.RunWarning;
 import org.waggle.driver.metrics.MetricsLine;
 import org.waggle.driver.metrics.NumberText;
 import org.waggle.driver.metrics.ScoreChange;
@@ -17,7 +18,7 @@ import org.waggle.executor.evaluator.Drift;
  * @param run the run folder, as the user would type it
  * @param checkpoint the folder of the run's resulting model
  * @param lines the run's metrics, in order
- * @param training names of the phases that are meant to make updates
+ * @param warnings all that the run has stored
  * @param effort the steps and time of this process
  * @param question an example prompt, as command-line arguments for {@code generate}; empty for a reward model
  */
@@ -26,7 +27,7 @@ public record ClosingSummary(
         String run,
         String checkpoint,
         List<MetricsLine> lines,
-        List<String> training,
+        List<RunWarning> warnings,
         Effort effort,
         String question) {
     /**
@@ -47,7 +48,7 @@ public record ClosingSummary(
                 Try next:
                 %s""".formatted(
                         done(),
-                        withoutUpdates() + scores() + ValidationText.summary(lines) + EvaluationText.summary(lines),
+                        warningLines() + scores() + ValidationText.summary(lines) + EvaluationText.summary(lines),
                         new NodeTable(lines).text(),
                         checkpoint,
                         run,
@@ -63,33 +64,10 @@ public record ClosingSummary(
         return "Done: %s, %s%d steps in %s.".formatted(name, part, steps, NumberText.duration(effort.took()));
     }
 
-    private String withoutUpdates() {
-        return training.stream()
-                .flatMap(phase ->
-                        whyNoUpdate(phase)
-                                .map(why -> "  warning     phase %s made no update: %s\n".formatted(phase, why))
-                                .stream())
+    private String warningLines() {
+        return WarningList.lines(warnings, "  warning     ").stream()
+                .map("%s\n"::formatted)
                 .collect(Collectors.joining());
-    }
-
-    /**
-     * Returns why a phase did not train the model; empty if it did. Relies on the gradient norm, which only steps that
-     * reach the optimizer log.
-     */
-    private Optional<String> whyNoUpdate(String phase) {
-        List<MetricsLine> steps = lines.stream()
-                .filter(line ->
-                        line.phase().equals(phase) && line.number("grad_norm").isPresent())
-                .toList();
-        if (steps.isEmpty()) {
-            return Optional.of("no completion was selected; check its rewards and selector");
-        }
-        if (steps.stream().allMatch(line -> line.number("grad_norm").orElseThrow() == 0)) {
-            return Optional.of("every gradient was 0; check that its rewards differ");
-        }
-        return steps.stream().allMatch(line -> line.number("lr").orElse(1) == 0)
-                ? Optional.of("its learning rate was 0; train for more steps, or set optimizer.schedule.warm-up: 0")
-                : Optional.empty();
     }
 
     private String scores() {

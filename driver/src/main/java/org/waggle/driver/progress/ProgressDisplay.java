@@ -6,6 +6,7 @@ import java.time.InstantSource;
 import java.util.List;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
+import org.waggle.common.warning.Warning;
 import org.waggle.driver.metrics.Accuracy;
 import org.waggle.driver.metrics.MetricsLine;
 import org.waggle.driver.metrics.NumberText;
@@ -93,14 +94,15 @@ public abstract sealed class ProgressDisplay implements AutoCloseable permits Ba
         });
     }
 
-    /** Returns an early warning that the run will take long, with settings for a shorter one. */
+    /** Returns early advice that the run will take long, with settings for a shorter one. */
     private static String isLong(MetricsLine line, Duration left) {
         String phase = "phases." + line.phase();
         String shorter = line.number("completions/count").orElse(0) > 0
                 ? "--set %1$s.steps=20 --set %1$s.problems=8 --set %1$s.sampler.settings.max-tokens=128"
                 : "--set %1$s.steps=20 --set %1$s.batch-size=8";
-        return "hint: estimated time remaining is %s; for a short run add %s"
-                .formatted(NumberText.duration(left), shorter.formatted(phase));
+        return Warning.HINT
+                + "estimated time remaining is %s; for a short run add %s"
+                        .formatted(NumberText.duration(left), shorter.formatted(phase));
     }
 
     /** Prints a line of text, such as a hint, without garbling the bar. */

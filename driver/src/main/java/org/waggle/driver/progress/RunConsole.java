@@ -23,7 +23,7 @@ public final class RunConsole implements Log {
     private final PrintStream out;
     private final Surface surface;
     private final Set<RunWarning> reported = new LinkedHashSet<>();
-    private UnaryOperator<String> wording = UnaryOperator.identity();
+    private volatile UnaryOperator<String> wording = UnaryOperator.identity();
     private @Nullable RunWarnings stored;
 
     /**
@@ -67,6 +67,26 @@ public final class RunConsole implements Log {
     @Override
     public void warn(Warning warning) {
         info(record(warning, 0).line());
+    }
+
+    /** Returns a log that records warnings like this console, but prints around a progress display. */
+    public Log on(ProgressDisplay display) {
+        return new Log() {
+            @Override
+            public void accept(String line) {
+                display.printLine(line);
+            }
+
+            @Override
+            public void warn(Warning warning) {
+                accept(record(warning, 0).line());
+            }
+        };
+    }
+
+    @Override
+    public void advise(String advice) {
+        Log.super.advise(wording.apply(advice));
     }
 
     /**

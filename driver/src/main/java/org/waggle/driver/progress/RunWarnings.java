@@ -13,6 +13,7 @@ import org.waggle.common.checkpoint.RunFolder;
 import org.waggle.common.failure.RunException;
 import org.waggle.common.storage.Storage;
 import org.waggle.common.warning.RunWarning;
+import org.waggle.common.warning.Warning;
 
 /** A run's {@code warnings.jsonl}: one object with name, message and step for each distinct warning, oldest first. */
 public final class RunWarnings {
@@ -42,6 +43,13 @@ public final class RunWarnings {
                 .filter(line -> !line.isBlank())
                 .map(line -> parsed(line, folder))
                 .toList();
+    }
+
+    /** Gives a new run its first warnings, in place of those of a start that failed in the same folder. */
+    public static void begin(Storage storage, RunFolder folder, List<Warning> warnings) {
+        storage.delete(folder.warnings());
+        new RunWarnings(storage, folder)
+                .add(warnings.stream().map(warning -> RunWarning.at(0, warning)).toList());
     }
 
     private static RunWarning parsed(String line, RunFolder folder) {

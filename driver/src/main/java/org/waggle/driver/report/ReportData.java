@@ -2,6 +2,7 @@ package org.waggle.driver.report;
 
 import java.util.List;
 import java.util.Optional;
+import org.waggle.common.warning.RunWarning;
 import org.waggle.driver.metrics.MetricsLine;
 
 /**
@@ -12,6 +13,7 @@ import org.waggle.driver.metrics.MetricsLine;
  * @param placement which executors the stages ran on; empty if unknown
  * @param checkpoint the folder of the run's resulting checkpoint; empty if there is none
  * @param lines metrics in the order they were written
+ * @param warnings the run's stored warnings
  * @param previews sorted by step; runs from earlier releases have none
  * @param group a training group, if the run has rollouts
  */
@@ -21,11 +23,13 @@ public record ReportData(
         String placement,
         String checkpoint,
         List<MetricsLine> lines,
+        List<RunWarning> warnings,
         List<Preview> previews,
         Optional<SampleGroup> group) {
     /** Copies the lists. */
     public ReportData {
         lines = List.copyOf(lines);
+        warnings = List.copyOf(warnings);
         previews = List.copyOf(previews);
     }
 }

@@ -20,11 +20,11 @@ public final class ReportPage {
         ChartSections charts = new ChartSections(run.byNode());
         SetupSection setup = new SetupSection(RecipeKeys.of("recipe.yaml", data.recipe()));
         String body = "<h1>" + Markup.escape(data.name()) + "</h1>\n"
+                + WarningSection.html(data.warnings(), data.lines())
                 + setup.html(data.checkpoint())
                 + (data.lines().isEmpty() ? "<p>No step has ended yet.</p>\n" : facts(run) + charts.overview())
                 + (setup.hasModels() ? PreviewSection.html(data.previews()) : "")
                 + data.group().map(GroupSection::html).orElse("")
-                + hints(data.lines())
                 + charts.details()
                 + placement(data.placement())
                 + Page.collapsed("Recipe", data.recipe())
@@ -72,13 +72,5 @@ public final class ReportPage {
 
     private static String placement(String message) {
         return message.isEmpty() ? "" : "<p>" + Markup.escape(message) + "</p>\n";
-    }
-
-    private static String hints(List<MetricsLine> lines) {
-        String items = lines.stream()
-                .flatMap(line -> line.hints().stream()
-                        .map(hint -> "<li>Step %d: %s</li>\n".formatted(line.step(), Markup.escape(hint))))
-                .collect(Collectors.joining());
-        return items.isEmpty() ? "" : "<h2>Hints</h2>\n<ul class=\"hints\">\n" + items + "</ul>\n";
     }
 }

@@ -1,7 +1,7 @@
 package org.waggle.driver.resolve;
 
-import java.util.HashSet;
 import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
@@ -57,7 +57,7 @@ public final class RunResolutionContext implements ResolutionContext {
     private final Map<String, Map<String, String>> columns;
     private final List<String> models;
     private final LongSupplier executorGpu;
-    private final Set<Warning> hints = new HashSet<>();
+    private final Set<Warning> warnings;
     private final Map<String, String> decisions = new LinkedHashMap<>();
 
     /**
@@ -76,7 +76,7 @@ public final class RunResolutionContext implements ResolutionContext {
      *     determine the size
      */
     public RunResolutionContext(Storage storage, SparkConf settings, LongSupplier executorGpu) {
-        this(storage, settings, executorGpu, new ConcurrentHashMap<>(), List.of());
+        this(storage, settings, executorGpu, new ConcurrentHashMap<>(), List.of(), new LinkedHashSet<>());
     }
 
     private RunResolutionContext(
@@ -84,17 +84,19 @@ public final class RunResolutionContext implements ResolutionContext {
             SparkConf settings,
             LongSupplier executorGpu,
             Map<String, Map<String, String>> columns,
-            List<String> models) {
+            List<String> models,
+            Set<Warning> warnings) {
         this.storage = storage;
         this.settings = settings;
         this.columns = columns;
         this.models = models;
+        this.warnings = warnings;
         this.executorGpu = executorGpu;
     }
 
     @Override
     public ResolutionContext forModels(List<String> folders) {
-        return new RunResolutionContext(storage, settings, executorGpu, columns, folders);
+        return new RunResolutionContext(storage, settings, executorGpu, columns, folders, warnings);
     }
 
     private boolean generatesImages() {
@@ -142,15 +144,20 @@ public final class RunResolutionContext implements ResolutionContext {
                     model.modality().valueInputs(),
                     model.adapter() instanceof AdapterRecipe.Lora,
                     model.modality().samplingDefaults().maxTokens(),
-                    selection -> new LoraSelection(model.shape(), selection).targets(this::hint));
+                    selection -> new LoraSelection(model.shape(), selection).targets(this::warn));
         });
     }
 
-    /** Logs each hint only once, because a recipe may be resolved several times. */
-    private void hint(Warning warning) {
-        if (hints.add(warning)) {
+    /** Logs each warning only once, because a recipe may be resolved several times. */
+    public void warn(Warning warning) {
+        if (warnings.add(warning)) {
             LoggerFactory.getLogger(RunResolutionContext.class).warn("{}", warning.line());
         }
+    }
+
+    /** Returns the warnings that resolving has logged, for the run to store. */
+    public List<Warning> warnings() {
+        return List.copyOf(warnings);
     }
 
     @Override

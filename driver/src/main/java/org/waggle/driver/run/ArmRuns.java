@@ -17,8 +17,8 @@ import org.waggle.common.checkpoint.Manifest;
 import org.waggle.common.checkpoint.RunFolder;
 import org.waggle.common.failure.FailureKind;
 import org.waggle.common.failure.RunException;
+import org.waggle.common.recipe.InertKeys;
 import org.waggle.common.recipe.Recipe;
-import org.waggle.common.recipe.StateReplicas;
 import org.waggle.common.recipe.resolve.FormerDefaults;
 import org.waggle.common.recipe.yaml.RecipeWriter;
 import org.waggle.common.storage.Storage;
@@ -125,7 +125,7 @@ public final class ArmRuns implements ArmRunner {
             branch(given, folder);
         }
         String stored = new String(storage.read(folder.recipe()), StandardCharsets.UTF_8);
-        Recipe recipe = FormerDefaults.resuming(given, arms.stored(folder), stored, console.out()::println);
+        Recipe recipe = FormerDefaults.resuming(given, arms.stored(folder), stored, console);
         requireSame(recipe, folder);
         return Reports.withInitial(storage, folder, train(recipe, folder));
     }
@@ -141,7 +141,7 @@ public final class ArmRuns implements ArmRunner {
     /** Rejects a folder that holds the results of a different recipe. */
     private void requireSame(Recipe recipe, RunFolder folder) {
         // Re-serialize the stored recipe, because earlier releases wrote fewer keys.
-        if (!StateReplicas.equalOtherwise(writer.write(arms.stored(folder)), writer.write(recipe))) {
+        if (!InertKeys.equalOtherwise(writer.write(arms.stored(folder)), writer.write(recipe))) {
             throw RunException.input(
                     "Cannot resume %s: its recipe differs from the arm's (remove that folder, or choose another --run)",
                     Storage.shown(folder.root()));

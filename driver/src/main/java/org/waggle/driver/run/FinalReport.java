@@ -5,15 +5,15 @@ import org.apache.hadoop.fs.Path;
 import org.waggle.common.checkpoint.RunFolder;
 import org.waggle.common.data.Seed;
 import org.waggle.common.data.Split;
-import org.waggle.common.recipe.PhaseRecipe;
 import org.waggle.common.recipe.Recipe;
 import org.waggle.common.storage.Storage;
+import org.waggle.common.warning.RunWarning;
 import org.waggle.driver.metrics.MetricsLine;
 import org.waggle.driver.progress.ClosingSummary;
 import org.waggle.driver.progress.ClosingSummary.Effort;
 
 /** Writes the summary that a run ends with. */
-record FinalReport(Recipe recipe, RunFolder folder) {
+record FinalReport(Recipe recipe, RunFolder folder, List<RunWarning> warnings) {
     String summary(Session session, Path model, List<MetricsLine> lines, Effort effort) {
         Split split = session.context().recipe().task().size(Split.HELD_OUT) > 0 ? Split.HELD_OUT : Split.TRAIN;
         String example = session.context()
@@ -26,10 +26,7 @@ record FinalReport(Recipe recipe, RunFolder folder) {
                         Storage.shown(folder.root()),
                         Storage.shown(model),
                         Reports.withInitial(session.storage(), folder, lines),
-                        recipe.phases().stream()
-                                .filter(PhaseRecipe::trains)
-                                .map(PhaseRecipe::name)
-                                .toList(),
+                        warnings,
                         effort,
                         new GenerateArguments(recipe, folder)
                                 .of(session.models().get(0).spec(), example))

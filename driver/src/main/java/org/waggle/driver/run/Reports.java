@@ -11,6 +11,7 @@ import org.waggle.common.recipe.yaml.RecipeSecrets;
 import org.waggle.common.storage.Storage;
 import org.waggle.driver.metrics.MetricsFile;
 import org.waggle.driver.metrics.MetricsLine;
+import org.waggle.driver.progress.RunWarnings;
 import org.waggle.driver.report.ReportData;
 import org.waggle.driver.report.ReportPage;
 import org.waggle.driver.report.SampleGroup;
@@ -70,6 +71,7 @@ public final class Reports {
                 placement,
                 checkpoint,
                 withInitial(storage, folder, lines),
+                RunWarnings.read(storage, folder),
                 Previews.read(storage, folder, step),
                 SampleGroup.pick(new RolloutTable(storage, folder.rollouts()))));
     }

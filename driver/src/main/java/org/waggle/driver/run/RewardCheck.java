@@ -18,6 +18,8 @@ import org.waggle.common.recipe.Recipe;
 import org.waggle.common.recipe.TrainingSignal;
 import org.waggle.common.spi.Reward;
 import org.waggle.common.spi.Task;
+import org.waggle.common.warning.SetupWarning;
+import org.waggle.common.warning.Warning;
 import org.waggle.driver.phase.RunRules;
 import org.waggle.executor.evaluator.EvaluatorTask;
 import org.waggle.executor.guard.Guarded;
@@ -84,7 +86,7 @@ public record RewardCheck(List<Use> uses, long seed, int timeoutSeconds, boolean
      * @return a warning for each other function that cannot be loaded
      * @throws RunException if a function cannot take its arguments, or must load and does not
      */
-    public List<String> run(Predicate<String> mustLoad) {
+    public List<Warning> run(Predicate<String> mustLoad) {
         String run = UUID.randomUUID().toString();
         Map<String, String> warnings = new LinkedHashMap<>();
         try {
@@ -93,7 +95,9 @@ public record RewardCheck(List<Use> uses, long seed, int timeoutSeconds, boolean
                     check(use, planned(run, use), mustLoad).ifPresent(warning -> warnings.put(use.channel(), warning));
                 }
             }
-            return List.copyOf(warnings.values());
+            return warnings.values().stream()
+                    .map(SetupWarning.REWARD_NOT_LOADED::of)
+                    .toList();
         } finally {
             WorkerProgram.stopAll(run);
         }

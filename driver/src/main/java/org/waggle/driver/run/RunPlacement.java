@@ -5,9 +5,9 @@ import java.util.OptionalLong;
 import java.util.function.Supplier;
 import org.apache.spark.api.java.JavaSparkContext;
 import org.waggle.common.failure.RunException;
-import org.waggle.common.failure.Secrets;
 import org.waggle.common.recipe.Recipe;
 import org.waggle.common.storage.Storage;
+import org.waggle.common.warning.SetupWarning;
 import org.waggle.driver.memory.MemoryCheck;
 import org.waggle.driver.memory.MemoryReport;
 import org.waggle.driver.memory.PlacedRun;
@@ -36,12 +36,12 @@ record RunPlacement(Recipe recipe, Optional<PlacedRun> placed) {
             memory = RunMemory.of(recipe, storage);
         } catch (RunException e) {
             // A run can resume without the files of its finished phases. If it needs them, it fails when it reads them.
-            console.info("hint: memory was not planned: " + Secrets.redact(String.valueOf(e.getMessage())));
+            console.warn(SetupWarning.MEMORY_NOT_PLANNED.of("memory was not planned: " + e.getMessage()));
             return new RunPlacement(recipe, Optional.empty());
         }
         PlacedRun placed = PlacedRun.on(spark, memory);
         new MemoryCheck(placed).requireGpu();
-        new MemoryReport(placed).atStart().forEach(console::info);
+        new MemoryReport(placed).atStart(console);
         return new RunPlacement(placed.recipe(), Optional.of(placed));
     }
 

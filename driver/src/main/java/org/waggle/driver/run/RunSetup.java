@@ -1,6 +1,8 @@
 package org.waggle.driver.run;
 
 import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.LongSupplier;
@@ -15,6 +17,7 @@ import org.waggle.common.recipe.PhaseRecipe;
 import org.waggle.common.recipe.Recipe;
 import org.waggle.common.spi.SetupCheck;
 import org.waggle.common.storage.Storage;
+import org.waggle.common.warning.Warning;
 import org.waggle.driver.dataset.Datasets;
 import org.waggle.driver.dataset.TemporaryData;
 import org.waggle.driver.dataset.incremental.DataIncrement;
@@ -27,6 +30,8 @@ import org.waggle.driver.memory.RunMemory;
 import org.waggle.driver.phase.EnvironmentCheck;
 import org.waggle.driver.phase.RunRules;
 import org.waggle.driver.plan.Lengths;
+import org.waggle.driver.progress.RunWarnings;
+import org.waggle.driver.progress.StrictWarnings;
 import org.waggle.driver.spark.GpuSize;
 import org.waggle.driver.spark.HadoopSettings;
 import org.waggle.driver.spark.OnExecutor;
@@ -91,7 +96,10 @@ record RunSetup(JavaSparkContext spark, Recipe recipe, String yaml) {
             }
             Recipe opened = RunData.opened(spark, recipe, folder, message -> {});
             checkEnvironment(storage, opened);
-            checkRewards(storage, opened);
+            List<Warning> warnings = checkRewards(storage, opened);
+            warnings.forEach(warning -> LOG.warn(warning.line()));
+            RunWarnings.begin(storage, folder, warnings);
+            StrictWarnings.require(recipe.warnings(), RunWarnings.read(storage, folder));
             ReferenceCheck.prepare(opened, storage, folder);
             checkLaterData(storage);
             RowCounts.of(spark, recipe, folder, Lengths.NONE);
@@ -143,18 +151,20 @@ record RunSetup(JavaSparkContext spark, Recipe recipe, String yaml) {
      * Checks the Python rewards on an executor. Only those of the first phase must load, since a later one may import
      * what the run has yet to write.
      */
-    private void checkRewards(Storage storage, Recipe opened) {
+    private List<Warning> checkRewards(Storage storage, Recipe opened) {
         if (Components.find(recipe, PythonFunction.class).isEmpty()) {
-            return;
+            return List.of();
         }
+        List<Warning> warnings = new ArrayList<>();
         String first = recipe.phases().get(0).name();
         try (RunCode code = new RunCode(spark, recipe, StoredCode.originals(recipe))) {
             for (Recipe part : opened.parts()) {
                 ModelSpec model = Models.ofNodes(part, storage).get(0).spec();
                 RewardCheck check = RewardCheck.of(part, model, Map.of(), code::beforeTraining);
-                OnExecutor.run(spark, () -> check.run(first::equals)).forEach(LOG::warn);
+                warnings.addAll(OnExecutor.run(spark, () -> check.run(first::equals)));
             }
         }
+        return warnings;
     }
 
     /**

@@ -12,20 +12,18 @@ import org.waggle.common.recipe.Recipe;
 import org.waggle.common.recipe.TrainingSignal;
 import org.waggle.common.storage.ExclusiveCreate;
 import org.waggle.common.storage.Storage;
+import org.waggle.common.warning.SetupWarning;
+import org.waggle.common.warning.WarningKind;
 import org.waggle.driver.memory.JudgePlan;
 import org.waggle.driver.phase.EnvironmentCheck;
-import org.waggle.driver.phase.GuidedTraining;
 import org.waggle.driver.phase.PhaseExamples;
-import org.waggle.driver.phase.RewardHacking;
 import org.waggle.driver.phase.ServerLimits;
-import org.waggle.driver.phase.Validation;
 import org.waggle.driver.plan.Schedule;
 import org.waggle.driver.progress.RunConsole;
 import org.waggle.driver.spark.OnExecutor;
 import org.waggle.driver.spark.SparkSessions;
 import org.waggle.driver.stage.BatchInvarianceStage;
 import org.waggle.driver.stage.DeterminismStage;
-import org.waggle.driver.stage.EvaluationStage;
 import org.waggle.driver.stage.GpuStage;
 import org.waggle.driver.stage.Placement;
 import org.waggle.driver.stage.PrecisionStage;
@@ -46,19 +44,14 @@ record StartupSummary(JavaSparkContext spark, Recipe recipe, RunFolder folder, S
         printPlacement(session);
         checkEnvironment(session.context(), finished);
         showExamples(session, finished);
-        hint(ServerLimits.slotsHint(session.context()));
-        hint(RewardHacking.hint(session.context().recipe()));
-        hint(GuidedTraining.hint(session.context().recipe()));
-        SkippedRewards.hints(session.context().recipe()).forEach(this::hint);
-        new StoredCode(storage, folder).hints(recipe).forEach(this::hint);
-        hint(TemplateDateHint.message(session.context().recipe(), session.models()));
-        hint(EvaluationStage.fewer(session.context().recipe()));
-        hint(Validation.hint(session.context().recipe()));
+        warn(SetupWarning.TOO_FEW_TASK_SLOTS, ServerLimits.slotsHint(session.context()));
+        RecipeWarnings.report(session.context().recipe(), session.models(), console);
+        new StoredCode(storage, folder).hints(recipe).forEach(edit -> warn(SetupWarning.EDITED_CODE, edit));
         if (finished == 0) {
             new JudgePlan(recipe, storage).hints().forEach(console::warn);
         }
-        warnOfSampling(session, finished);
-        hint(DeterminismStage.onExecutor(session.context()));
+        adviseOnSampling(session, finished);
+        warn(SetupWarning.NONDETERMINISTIC_GPU, DeterminismStage.onExecutor(session.context()));
     }
 
     private void checkEnvironment(RunContext context, int finished) {
@@ -68,7 +61,7 @@ record StartupSummary(JavaSparkContext spark, Recipe recipe, RunFolder folder, S
                     context.recipe(),
                     context.environment().orElseThrow(),
                     context.specs().get(0));
-            OnExecutor.run(spark, check::hints).forEach(this::hint);
+            OnExecutor.run(spark, check::hints).forEach(console::warn);
         }
     }
 
@@ -97,28 +90,28 @@ record StartupSummary(JavaSparkContext spark, Recipe recipe, RunFolder folder, S
             console.info(message);
         }
         storage.replace(folder.placement(), message.getBytes(StandardCharsets.UTF_8));
-        hint(storage.weakness(folder.root()));
-        hint(ExclusiveCreate.weakness(storage, folder.lease())
-                .map(weakness -> weakness + "; " + ExclusiveCreate.REMEDY)
-                .orElse(""));
-        GpuStage.onExecutor(session.context()).lines().forEach(console::info);
-        hint(PrecisionStage.onExecutor(session.context()));
+        warn(SetupWarning.NON_ATOMIC_STORAGE, storage.weakness(folder.root()));
+        warn(
+                SetupWarning.WEAK_LEASE,
+                ExclusiveCreate.weakness(storage, folder.lease())
+                        .map(weakness -> weakness + "; " + ExclusiveCreate.REMEDY)
+                        .orElse(""));
+        GpuStage.report(session.context(), console);
+        warn(SetupWarning.PRECISION_FALLBACK, PrecisionStage.onExecutor(session.context()));
     }
 
-    private void warnOfSampling(Session session, int finished) {
+    private void adviseOnSampling(Session session, int finished) {
         boolean samples = !recipe.evaluators().isEmpty()
                 || recipe.phases().stream().anyMatch(phase -> phase.sampling().isPresent());
         if (samples
                 && finished < recipe.totalSteps()
                 && new AuxiliaryGeneration(session.context().recipe()).evaluatesOnExecutors()) {
-            hint(BatchInvarianceStage.onExecutor(session.context()));
+            console.advise(BatchInvarianceStage.onExecutor(session.context()));
         }
     }
 
-    void hint(String warning) {
-        if (!warning.isEmpty()) {
-            console.info("hint: " + warning);
-        }
+    private void warn(WarningKind kind, String message) {
+        kind.ifAny(message).ifPresent(console::warn);
     }
 
     private String size(Session session, int finished, boolean isNextPart) {

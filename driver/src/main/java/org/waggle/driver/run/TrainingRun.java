@@ -16,7 +16,6 @@ import org.waggle.common.checkpoint.Manifest;
 import org.waggle.common.checkpoint.RunFolder;
 import org.waggle.common.failure.FailureKind;
 import org.waggle.common.failure.RunException;
-import org.waggle.common.recipe.DeferredRecipeError;
 import org.waggle.common.recipe.Recipe;
 import org.waggle.common.spi.RunEnd;
 import org.waggle.common.storage.JsonLinesLog;
@@ -30,19 +29,18 @@ import org.waggle.driver.loop.TrainingLoop;
 import org.waggle.driver.memory.ResidentMemory;
 import org.waggle.driver.metrics.MetricsLine;
 import org.waggle.driver.observe.LatestMetrics;
-import org.waggle.driver.phase.EnvironmentCheck;
 import org.waggle.driver.phase.Exchange;
-import org.waggle.driver.phase.FirstProblems;
-import org.waggle.driver.phase.MediaCheck;
 import org.waggle.driver.phase.PhaseTasks;
 import org.waggle.driver.plan.ComponentStates;
 import org.waggle.driver.plan.Lengths;
 import org.waggle.driver.plan.Schedule;
 import org.waggle.driver.plan.Step;
 import org.waggle.driver.progress.ClosingSummary.Effort;
+import org.waggle.driver.progress.MissingUpdates;
 import org.waggle.driver.progress.ProgressDisplay;
 import org.waggle.driver.progress.ProgressDisplay.Progress;
 import org.waggle.driver.progress.RunConsole;
+import org.waggle.driver.progress.StrictWarnings;
 import org.waggle.driver.recovery.ExecutorLosses;
 import org.waggle.driver.recovery.Recovery;
 import org.waggle.driver.recovery.ResumeHint;
@@ -56,8 +54,6 @@ import org.waggle.driver.state.StateStorage;
 import org.waggle.driver.track.Trackers;
 import org.waggle.executor.model.Model;
 import org.waggle.executor.model.Models;
-import org.waggle.executor.task.DerivedTask;
-import org.waggle.executor.task.RowTask;
 import org.waggle.executor.vllm.NoServerException;
 
 /** Starts or resumes a run, and writes its recipe, metrics, rollouts, checkpoints and report to its folder. */
@@ -70,6 +66,7 @@ public final class TrainingRun {
     private final ExecutorLosses losses;
     private StepListener listener = StepListener.NONE;
     private boolean finishedEarly;
+    private boolean isUnbegun;
     private int begunAfter = -1;
     private RunPlacement placement;
     private Lengths lengths = Lengths.NONE;
@@ -96,30 +93,6 @@ public final class TrainingRun {
     public TrainingRun steeredBy(StepListener steering) {
         listener = steering;
         return this;
-    }
-
-    /**
-     * Opens a recipe's models, including reward models and LLM judges, and checks its first problems against them.
-     * Writes nothing. Problems from datasets are checked later, when they are read.
-     *
-     * @return the first incompatibility found, if any
-     * @throws RunException if a model can't be opened
-     */
-    public static Optional<DeferredRecipeError> validate(Recipe recipe, Storage storage) {
-        StoredCode.originals(recipe);
-        recipe.parts().forEach(part -> Models.ofNodes(part, storage));
-        Optional<DeferredRecipeError> early = MediaCheck.findError(recipe, storage)
-                .or(() -> RunPart.findError(recipe, storage))
-                .or(() -> EnvironmentCheck.findError(recipe, storage));
-        List<Model> models = Models.ofNodes(recipe, storage);
-        if (early.isPresent() || DerivedTask.source(recipe.task()) instanceof RowTask) {
-            return early;
-        }
-        return models.stream()
-                .map(Model::spec)
-                .filter(spec -> !(DerivedTask.source(recipe.node(spec.name()).task()) instanceof RowTask))
-                .flatMap(spec -> new FirstProblems(recipe, recipe.node(spec.name()), spec).findError().stream())
-                .findFirst();
     }
 
     /**
@@ -178,6 +151,7 @@ public final class TrainingRun {
         Trackers trackers = new Trackers(recipe, folder, storage);
         ResumeHint resume = ResumeHint.of(folder);
         RunEnd end = RunEnd.FAILED;
+        isUnbegun = !storage.exists(folder.placement()) && !storage.exists(folder.metrics());
         try {
             console.open(storage, folder);
             recipe = new RunResources(spark, folder).prepare(recipe, Lengths.of(store), newest(store));
@@ -269,17 +243,22 @@ public final class TrainingRun {
             requireSteps(finished);
             console.deleteAfter(finished);
             begunAfter = begunAfter < 0 ? finished : begunAfter;
-            opening().print(session, finished, (finishedEarly || finished == part.from()) && finished > begunAfter);
+            new StartupSummary(spark, recipe, folder, storage, console)
+                    .print(session, finished, (finishedEarly || finished == part.from()) && finished > begunAfter);
+            enforceAtStart();
             StateProtection protection = new StateProtection(session.context(), losses);
             List<MetricsLine> lines = train(
                     session, checkpoints, protection, startingPoint(part, manifest, session, checkpoints), trackers);
+            MissingUpdates.of(part.recipe().phases(), lines).forEach(warning -> console.record(warning, 0));
             Reports.write(storage, folder, lines);
+            console.enforce(recipe.warnings());
             int last = newest(store);
             Effort effort = new Effort(last - begunAfter, Duration.between(start, Instant.now()));
             int result = store.at(last).resultStep();
             trackers.model(result, checkpoints.models(result));
             Path model = checkpoints.models(result).get(0);
-            return new Finished(new FinalReport(recipe, folder).summary(session, model, lines, effort), lines);
+            return new Finished(
+                    new FinalReport(recipe, folder, console.warnings()).summary(session, model, lines, effort), lines);
         }
     }
 
@@ -305,14 +284,25 @@ public final class TrainingRun {
         StateStorage stateStorage = placement.holding(spark);
         StoredCode code = new StoredCode(storage, folder);
         code.store(recipe);
-        Recipe opened = RunData.opened(spark, own, folder, console::info);
-        ReferenceCheck.warnings(opened, storage, folder).forEach(opening()::hint);
+        Recipe opened = RunData.opened(spark, own, folder, console);
+        ReferenceCheck.warnings(opened, storage, folder).stream()
+                .map(SetupWarning.REFERENCE_QUERIES::of)
+                .forEach(console::warn);
         return Session.open(spark, opened, models, stop, stateStorage, new RunCode(spark, recipe, code.read(recipe)))
                 .withServers(folder);
     }
 
-    private StartupSummary opening() {
-        return new StartupSummary(spark, recipe, folder, storage, console);
+    /** Leaves no run behind if warnings stop it this early, so that the same command works once they are mended. */
+    private void enforceAtStart() {
+        try {
+            console.enforce(recipe.warnings());
+            isUnbegun = false;
+        } catch (RunException e) {
+            if (isUnbegun) {
+                folder.withdraw(storage);
+            }
+            throw e;
+        }
     }
 
     private void requireSteps(int finished) {
@@ -362,7 +352,7 @@ public final class TrainingRun {
             try (Exchange exchange = Exchange.of(
                     session.context(), new Exchange.Run(folder, finished, journal::lines, display::printLine))) {
                 PhaseTasks tasks = new PhaseTasks(
-                        session.context(), folder, storage, start.part()::withRewardModels, display::printLine);
+                        session.context(), folder, storage, start.part()::withRewardModels, console.on(display));
                 tasks.deleteStaleSnapshots(schedule.phasesAfter(finished), lengths);
                 Phases phases = session.phases(tasks, store, exchange, start.states());
                 TrainingLoop loop = new TrainingLoop(phases, new Learner(session.context(), session.update()), journal);
@@ -377,7 +367,8 @@ public final class TrainingRun {
     }
 
     /**
-     * Runs the loop. A requested stop or a server outage leaves the state intact, so the last finished step is saved.
+     * Runs the loop. A requested stop, a server outage or a forbidden warning leaves the state intact, so the last
+     * finished step is saved.
      */
     private void run(TrainingLoop loop, StartingPoint start, Schedule schedule, RunJournal journal) {
         List<Step> steps = schedule.between(start.finished(), start.part().to());
@@ -388,11 +379,13 @@ public final class TrainingRun {
                     start.policies(),
                     () -> steps.stream()
                             .takeWhile(step -> !journal.isFinished())
+                            .peek(step -> console.enforce(recipe.warnings()))
                             .iterator());
             finishedEarly = journal.isFinished();
         } catch (Exception e) {
             if ((stop.isRequested() && !stop.isCommitted())
-                    || NoServerException.in(e).isPresent()) {
+                    || NoServerException.in(e).isPresent()
+                    || StrictWarnings.caused(e)) {
                 journal.save();
             }
             throw e;

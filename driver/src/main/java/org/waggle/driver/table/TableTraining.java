@@ -31,6 +31,7 @@ import org.waggle.driver.progress.ProgressDisplay.Surface;
 import org.waggle.driver.progress.RunConsole;
 import org.waggle.driver.resolve.RunResolutionContext;
 import org.waggle.driver.run.LengthChange;
+import org.waggle.driver.run.RecipeValidation;
 import org.waggle.driver.run.Reports;
 import org.waggle.driver.run.StepListener;
 import org.waggle.driver.run.TrainingRun;
@@ -160,7 +161,7 @@ public record TableTraining(String recipe, List<String> overrides, String run) {
         RunResolutionContext resolution = new RunResolutionContext(
                 storage, context.getConf(), () -> Hardware.ofExecutor(context).gpu());
         return new RecipeReader(components, resolution)
-                .read(name, recipe, overrides, tried -> TrainingRun.validate(tried, storage));
+                .read(name, recipe, overrides, tried -> RecipeValidation.findError(tried, storage));
     }
 
     /** Resumes a run with its stored recipe and data, and returns the closing summary. */

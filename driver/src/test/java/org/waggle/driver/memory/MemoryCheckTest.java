@@ -45,8 +45,10 @@ class MemoryCheckTest {
         assertThat(run.need().gpuBytes(1)).isGreaterThan(16.4e9);
         assertThat(run.need().heapBytes(8) + run.need().offHeapBytes(1)).isLessThan(GIB);
         assertThat(RunPlan.of(run, STORAGE))
-                .contains("# executors     each of 8 needs", "# offload       none", "size is assumed")
+                .contains("# executors     each of 8 needs", "# offload       none")
                 .doesNotContain("packed");
+        assertThat(String.join("\n", new MemoryReport(run).verdict(line -> {})))
+                .contains("each executor needs", "size is assumed");
     }
 
     @Test
@@ -54,9 +56,8 @@ class MemoryCheckTest {
         assertThatThrownBy(new MemoryCheck(models.placed("llama3-70b", local(24), LORA, NF4))::requireGpu)
                 .hasMessageContaining("the GPU has 24.0 (generate with vLLM servers");
         PlacedRun served = models.placed("llama3-70b", local(24), LORA, NF4, VLLM);
-        assertThat(RunPlan.of(served, STORAGE))
-                .contains("# offload       base")
-                .doesNotContain("KV cache", "may run out");
+        assertThat(RunPlan.of(served, STORAGE)).contains("# offload       base").doesNotContain("KV cache");
+        assertThat(new MemoryCheck(served).gpu().orElseThrow().hint()).isEmpty();
         assertThat(served.need().offHeapBytes(0)).isEqualTo(0.5625 * 80 * 8192 * (2 * 8192 + 2 * 1024 + 3 * 28672));
     }
 
@@ -65,8 +66,11 @@ class MemoryCheckTest {
         SparkConf conf = cluster(8).set("spark.executor.memoryOverhead", "256m");
         MemoryCheck check = check(models.recipe("qwen2.5-7b", conf), conf, new Hardware(16 * GIB, 999 * GIB, 44 * GIB));
         check.requireGpu();
+        List<String> printed = new ArrayList<>();
 
-        assertThat(String.join("\n", new MemoryReport(check.run()).atStart()))
+        new MemoryReport(check.run()).atStart(printed::add);
+
+        assertThat(String.join("\n", printed))
                 .contains(
                         "raise spark.executor.memory,",
                         "raise spark.executor.memoryOverhead",

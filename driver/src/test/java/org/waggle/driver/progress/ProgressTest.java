@@ -12,7 +12,9 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
+import org.waggle.common.warning.RunWarning;
 import org.waggle.driver.metrics.Accuracy;
 import org.waggle.driver.metrics.MetricsLine;
 import org.waggle.driver.progress.ProgressDisplay.Progress;
@@ -239,7 +241,10 @@ class ProgressTest {
                         "runs/my run",
                         "runs/my run/checkpoints/step-000340/policy",
                         lines,
-                        List.of(training),
+                        Stream.of(training)
+                                .flatMap(phase -> MissingUpdates.of(phase, lines).stream())
+                                .map(warning -> RunWarning.at(0, warning))
+                                .toList(),
                         new ClosingSummary.Effort(stepsNow, Duration.ofSeconds(252)),
                         "47+35=")
                 .text();

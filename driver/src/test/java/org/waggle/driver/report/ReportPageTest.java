@@ -23,6 +23,7 @@ import org.waggle.common.episode.Chats;
 import org.waggle.common.episode.Trajectory;
 import org.waggle.common.recipe.yaml.RecipeKeys;
 import org.waggle.common.storage.Json;
+import org.waggle.common.warning.RunWarning;
 import org.waggle.driver.metrics.MetricsLine;
 import org.waggle.driver.store.StoredSample;
 
@@ -112,11 +113,11 @@ class ReportPageTest {
     }
 
     @Test
-    void hintsNameTheirStep() {
+    void theUnnamedHintsOfAnEarlierReleaseAreShownWithTheirStep() {
         List<MetricsLine> lines =
                 List.of(new MetricsLine(7, "grpo", "policy", 7, Map.of("loss", 0.0), List.of("loss is <0>")));
 
-        assertThat(page(lines)).contains("<ul class=\"hints\">\n<li>Step 7: loss is &lt;0&gt;</li>\n</ul>");
+        assertThat(page(lines)).contains("<ul class=\"warnings\">\n<li>step 7: loss is &lt;0&gt;</li>\n</ul>");
     }
 
     @Test
@@ -201,8 +202,15 @@ class ReportPageTest {
         Map<String, Double> numbers = Map.of("reward/" + NASTY, 1.0, "reward/b", 1.0, "eval/" + NASTY + "/pass@1", 0.5);
         List<MetricsLine> lines = List.of(new MetricsLine(1, NASTY, NASTY, 1, numbers, List.of(NASTY)));
 
-        String html = ReportPage.html(
-                new ReportData(NASTY, recipe, NASTY, NASTY, lines, List.of(preview), Optional.of(group)));
+        String html = ReportPage.html(new ReportData(
+                NASTY,
+                recipe,
+                NASTY,
+                NASTY,
+                lines,
+                List.of(new RunWarning(NASTY, NASTY, 0)),
+                List.of(preview),
+                Optional.of(group)));
 
         assertThat(parse(html).getElementsByTagName("script").getLength()).isZero();
     }
@@ -220,7 +228,7 @@ class ReportPageTest {
         List<MetricsLine> lines = List.of(new MetricsLine(1, "rl", "policy", 1, numbers, List.of()));
 
         String html = ReportPage.html(
-                new ReportData("r", "models: {m: {type: t}}", "", "", lines, previews, Optional.of(group)));
+                new ReportData("r", "models: {m: {type: t}}", "", "", lines, List.of(), previews, Optional.of(group)));
 
         assertThat(parse(html).getElementsByTagName("script").getLength()).isZero();
         assertThat(titles(html)).containsExactly("Turns and tool calls", "Episodes cut off by a limit");
@@ -292,7 +300,14 @@ class ReportPageTest {
 
     private static String page(List<MetricsLine> lines) {
         return ReportPage.html(new ReportData(
-                "my-run", "models: {m: {type: t}}\n", "placement plain: here", "", lines, List.of(), Optional.empty()));
+                "my-run",
+                "models: {m: {type: t}}\n",
+                "placement plain: here",
+                "",
+                lines,
+                List.of(),
+                List.of(),
+                Optional.empty()));
     }
 
     private static List<MetricsLine> run() {

@@ -2,21 +2,27 @@ package org.waggle.driver.stage;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.waggle.driver.spark.EveryExecutor.Answer;
+import org.waggle.driver.stage.GpuStage.Use;
 
 class GpuStageTest {
     @Test
     void executorsThatFallBackAreNamedBesideOneThatComputesOnItsGpu() {
-        List<Answer<String>> answers = List.of(
-                new Answer<>("0", "a", "hint: no PyTorch"),
-                new Answer<>("1", "b", "computes on GPU 0"),
-                new Answer<>("2", "b", "computes on GPU 1"),
-                new Answer<>("3", "c", "hint: no PyTorch"),
-                new Answer<>("4", "d", "hint: no driver"));
+        List<Answer<Use>> answers = List.of(
+                new Answer<>("0", "a", new Use("no PyTorch", true)),
+                new Answer<>("1", "b", new Use("computes on GPU 0", false)),
+                new Answer<>("2", "b", new Use("computes on GPU 1", false)),
+                new Answer<>("3", "c", new Use("no PyTorch", true)),
+                new Answer<>("4", "d", new Use("no driver", true)));
 
-        assertThat(GpuStage.summary(answers).lines())
+        List<String> printed = new ArrayList<>();
+
+        GpuStage.summary(answers).forEach(use -> use.report(printed::add));
+
+        assertThat(printed)
                 .containsExactly(
                         "computes on GPU 0",
                         "hint: no PyTorch, on executor 0 (a) and 1 more",

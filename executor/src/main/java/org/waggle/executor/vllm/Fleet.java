@@ -17,6 +17,8 @@ import org.waggle.common.recipe.AdapterRecipe.Lora;
 import org.waggle.common.recipe.EngineRecipe;
 import org.waggle.common.recipe.Quantization;
 import org.waggle.common.recipe.RolloutsRecipe;
+import org.waggle.common.warning.Log;
+import org.waggle.common.warning.SetupWarning;
 import org.waggle.executor.guard.Background;
 import org.waggle.executor.policy.ModelSpec;
 
@@ -49,20 +51,31 @@ public final class Fleet implements AutoCloseable {
         this.pool = Background.pool("waggle-publish", members.size());
     }
 
-    /** Returns a line about each server's model, or why it is unusable. Changes nothing on the servers. */
-    public static List<String> describe(RolloutsRecipe.Vllm settings) {
-        return settings.urls().parallelStream()
+    /**
+     * Returns a line about each server's model, and warns of those that are unusable. Changes nothing on the servers.
+     */
+    public static List<String> describe(RolloutsRecipe.Vllm settings, Log log) {
+        // In parallel, since each server that is down takes a timeout.
+        List<Description> all = settings.urls().parallelStream()
                 .map(url -> describe(new VllmServer(url, settings)))
                 .toList();
+        all.stream()
+                .filter(server -> !server.isUsable())
+                .forEach(server -> log.warn(SetupWarning.VLLM_UNAVAILABLE.of(server.text())));
+        return all.stream().filter(Description::isUsable).map(Description::text).toList();
     }
 
-    private static String describe(VllmServer server) {
+    private record Description(String text, boolean isUsable) {}
+
+    private static Description describe(VllmServer server) {
         try {
             VllmServer.Listing listing = server.list();
-            return "%s serves %s with a context length of %,d"
-                    .formatted(server.url(), OneLine.of(listing.base()), listing.contextLength());
+            return new Description(
+                    "%s serves %s with a context length of %,d"
+                            .formatted(server.url(), OneLine.of(listing.base()), listing.contextLength()),
+                    true);
         } catch (RunException e) {
-            return "warning: " + e.getMessage();
+            return new Description(String.valueOf(e.getMessage()), false);
         }
     }
 

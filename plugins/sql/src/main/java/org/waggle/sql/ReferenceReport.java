@@ -11,6 +11,7 @@ import org.waggle.common.data.Problem;
 import org.waggle.common.failure.RunException;
 import org.waggle.common.spi.TableReader.ReferenceQueries.Findings;
 import org.waggle.common.spi.TableReader.ReferenceQueries.Request;
+import org.waggle.common.warning.Warning;
 import org.waggle.sql.database.Database;
 import org.waggle.sql.database.DuckDb;
 import org.waggle.sql.database.QueryException;
@@ -53,7 +54,7 @@ final class ReferenceReport {
         lines.addAll(examples(failing));
         lines.addAll(examples(empty));
         lines.addAll(examples(tied));
-        hints("").forEach(hint -> lines.add("hint: " + hint));
+        hints("").forEach(hint -> lines.add(Warning.HINT + hint));
         if (databases instanceof Databases.Shared shared && shared.database() instanceof DuckDb duckDb) {
             RowMatch match = new RowMatch(Math.max(tolerance, SPARK_TOLERANCE));
             List<String> differing = comparable.stream()

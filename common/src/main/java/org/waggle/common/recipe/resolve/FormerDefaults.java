@@ -5,7 +5,6 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.TreeMap;
-import java.util.function.Consumer;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.waggle.common.data.Records;
@@ -17,15 +16,16 @@ import org.waggle.common.recipe.yaml.RecordReader;
 import org.waggle.common.recipe.yaml.YamlNode;
 import org.waggle.common.recipe.yaml.YamlPath;
 import org.waggle.common.spi.ComponentRegistry;
+import org.waggle.common.warning.Log;
 
 /**
  * Lets a recipe that was resolved with today's defaults resume a run that was resolved with earlier ones. Keys declare
  * their earlier values with {@link Later} or {@link FormerDefault}.
  */
 public final class FormerDefaults {
-    private final Consumer<String> log;
+    private final Log log;
 
-    private FormerDefaults(Consumer<String> log) {
+    private FormerDefaults(Log log) {
         this.log = log;
     }
 
@@ -36,7 +36,7 @@ public final class FormerDefaults {
      * @param storedYaml the text that {@code stored} was read from
      * @param log receives a line for each restored key
      */
-    public static Recipe resuming(Recipe given, Recipe stored, String storedYaml, Consumer<String> log) {
+    public static Recipe resuming(Recipe given, Recipe stored, String storedYaml, Log log) {
         YamlNode root = RecipeReader.parsed("the stored recipe", storedYaml);
         Recipe merged = (Recipe) new FormerDefaults(log).merge(given, stored, root, "");
         boolean predatesInheritance =
@@ -97,7 +97,7 @@ public final class FormerDefaults {
     private Object mergeKey(RecipeSchema.Key key, Object given, Object stored, YamlNode written, String path) {
         Optional<YamlNode> former = defaultWhenStored(key, written);
         if (has(stored, key, former) && has(given, key, key.defaultValue())) {
-            log.accept("hint: the run keeps %s: %s, which was the default of an earlier release"
+            log.advise("the run keeps %s: %s, which was the default of an earlier release"
                     .formatted(RecordReader.below(path, key.name()), shown(former.orElseThrow())));
             return key.of(stored);
         }

@@ -15,9 +15,9 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.TreeMap;
+import org.waggle.common.recipe.InertKeys;
 import org.waggle.common.recipe.Names;
 import org.waggle.common.recipe.Recipe;
-import org.waggle.common.recipe.StateReplicas;
 import org.waggle.common.spi.ComponentRegistry;
 
 /**
@@ -43,7 +43,7 @@ public final class RecipeWriter {
      */
     public String hash(Recipe recipe) {
         try {
-            byte[] text = StateReplicas.without(write(recipe)).getBytes(StandardCharsets.UTF_8);
+            byte[] text = InertKeys.without(write(recipe)).getBytes(StandardCharsets.UTF_8);
             return HexFormat.of().formatHex(MessageDigest.getInstance("SHA-256").digest(text));
         } catch (NoSuchAlgorithmException e) {
             throw new IllegalStateException("Cannot hash a recipe: this Java has no SHA-256", e);

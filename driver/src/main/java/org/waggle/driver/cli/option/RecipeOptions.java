@@ -20,7 +20,7 @@ import org.waggle.common.storage.Storage;
 import org.waggle.common.warning.SetupWarning;
 import org.waggle.driver.phase.PhasePlugin;
 import org.waggle.driver.resolve.RunResolutionContext;
-import org.waggle.driver.run.TrainingRun;
+import org.waggle.driver.run.RecipeValidation;
 import org.waggle.executor.BuiltinPlugin;
 import picocli.CommandLine.Option;
 
@@ -53,9 +53,13 @@ public final class RecipeOptions {
     /** Resolves a recipe for training, and validates its models and the first problems of its tasks. */
     public static Recipe tried(RecipeText recipe, List<String> overrides, RunResolutionContext context) {
         ComponentRegistry components = components();
-        components.replaced().forEach(replaced -> ModelOptions.printHint(SetupWarning.REPLACED_COMPONENT.of(replaced)));
+        components.replaced().forEach(replaced -> context.warn(SetupWarning.REPLACED_COMPONENT.of(replaced)));
         Recipe tried = new RecipeReader(components, context)
-                .read(recipe.name(), recipe.text(), overrides, read -> TrainingRun.validate(read, context.storage()));
+                .read(
+                        recipe.name(),
+                        recipe.text(),
+                        overrides,
+                        read -> RecipeValidation.findError(read, context.storage()));
         context.requireRecorded(tried);
         return tried;
     }

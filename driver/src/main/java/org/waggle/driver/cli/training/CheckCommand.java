@@ -19,9 +19,9 @@ import picocli.CommandLine.Parameters;
         name = "check",
         description = {
             "Validates a recipe and its dataset without training.",
-            "Prints the recipe with all defaults and with secrets masked, how each auto",
-            "value was resolved, the training plan, a memory estimate, and one formatted",
-            "example per phase."
+            "Prints the data, one example per phase, the warnings and whether the run fits",
+            "in memory. Then prints the recipe with all defaults and with secrets masked,",
+            "how each auto value was resolved, and the training plan."
         })
 public final class CheckCommand implements Callable<Integer> {
     @Mixin

@@ -108,7 +108,7 @@ public final class TrainCommand implements Callable<Integer> {
                 .toList();
         if (run != null || !changes.stream().allMatch(RecipeReader::appliesOnResume)) {
             throw RunException.input(
-                    "Invalid command: --resume uses the run's stored recipe (omit --run, --seed and settings other than --steps and --num-train-epochs; --set may change only its length, checkpoints, evaluation interval, servers and memory use, as in --set engine.slots=8)");
+                    "Invalid command: --resume uses the run's stored recipe (omit --run, --seed and settings other than --steps, --num-train-epochs, --strict and --allow-warnings; --set may change only its length, checkpoints, evaluation interval, warnings, servers and memory use, as in --set engine.slots=8)");
         }
         Storage storage = spark.storage();
         RunFolder folder = RunFolder.open(storage, storage.qualified(root));

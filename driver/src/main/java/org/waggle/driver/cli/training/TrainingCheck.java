@@ -9,6 +9,7 @@ import org.waggle.common.failure.Secrets;
 import org.waggle.common.recipe.Recipe;
 import org.waggle.common.recipe.yaml.RecipeSecrets;
 import org.waggle.common.storage.Storage;
+import org.waggle.driver.check.CheckLog;
 import org.waggle.driver.check.DataCheck;
 import org.waggle.driver.check.RunPlan;
 import org.waggle.driver.check.TrialEpisodes;
@@ -16,9 +17,11 @@ import org.waggle.driver.cli.option.RecipeOptions;
 import org.waggle.driver.cli.option.RecipeText;
 import org.waggle.driver.cli.option.SparkOptions;
 import org.waggle.driver.memory.MemoryCheck;
+import org.waggle.driver.memory.MemoryReport;
 import org.waggle.driver.memory.PlacedRun;
 import org.waggle.driver.memory.RunMemory;
 import org.waggle.driver.phase.PhaseExamples;
+import org.waggle.driver.progress.StrictWarnings;
 import org.waggle.driver.resolve.RunResolutionContext;
 import org.waggle.driver.spark.GpuSize;
 
@@ -26,18 +29,26 @@ import org.waggle.driver.spark.GpuSize;
 record TrainingCheck(RecipeOptions recipes, SparkOptions spark, Launcher.CheckOptions options) {
     private static final String SOURCE = "the resolved recipe";
 
+    /** Prints the findings first, since they are what a person reads, and then the recipe and its plan. */
     void run(RecipeText text, List<String> overrides) {
         RunResolutionContext resolution = spark.resolutionContext();
         Storage storage = resolution.storage();
         Recipe read = RecipeOptions.tried(text, overrides, resolution);
-        printRedacted(read);
         PlacedRun placed = PlacedRun.fromSettings(RunMemory.of(read, storage), spark.conf());
-        System.out.print(Secrets.redact(resolution.decisions() + RunPlan.of(placed, storage)));
-        System.out.print(RunPlan.hardwareChecks(read, storage, spark.conf()));
-        System.out.print(RunPlan.servers(read));
-        tryData(read, storage);
+        CheckLog log = new CheckLog(System.out);
+        resolution.warnings().forEach(log::warn);
+        RunPlan.warnOfModels(read, storage, log);
+        String machines = RunPlan.hardwareChecks(read, storage, spark.conf(), log) + RunPlan.servers(read, log);
+        tryData(read, storage, log);
+        List<String> memory = new MemoryReport(placed).verdict(log);
+        log.printWarnings();
+        memory.forEach(log);
+        System.out.println();
+        printRedacted(read, log);
+        System.out.print(Secrets.redact(resolution.decisions() + RunPlan.of(placed, storage)) + machines);
         // Last, so that a cluster's recipe and data can be validated on any machine.
         requireMemory(new MemoryCheck(placed));
+        StrictWarnings.require(read.warnings(), log.warnings());
     }
 
     private void requireMemory(MemoryCheck memory) {
@@ -50,26 +61,27 @@ record TrainingCheck(RecipeOptions recipes, SparkOptions spark, Launcher.CheckOp
         }
     }
 
-    private void tryData(Recipe read, Storage storage) {
-        try (DataCheck data = new DataCheck(() -> spark.open("check"), storage, TrainingCheck::comment)) {
+    private void tryData(Recipe read, Storage storage, CheckLog log) {
+        try (DataCheck data = new DataCheck(() -> spark.open("check"), storage, log)) {
             List<PhaseExamples> phases = data.read(read);
             write(phases);
-            new TrialEpisodes(options.episodes(), storage, line -> comment(Secrets.redact(line))).play(read, phases);
+            new TrialEpisodes(options.episodes(), storage, log).play(read, phases);
+        } catch (RunException e) {
+            // They may explain the failure.
+            if (!log.warnings().isEmpty()) {
+                log.printWarnings();
+            }
+            throw e;
         }
     }
 
     /** Prints the recipe with its secrets masked, because the output ends up in CI logs and bug reports. */
-    private void printRedacted(Recipe resolved) {
+    private void printRedacted(Recipe resolved, CheckLog log) {
         String yaml = recipes.write(resolved);
         System.out.println(RecipeSecrets.redact(SOURCE, yaml));
         if (RecipeSecrets.containsSecrets(SOURCE, yaml)) {
-            comment("Secrets and URL queries are redacted above; restore them before you train from this output.");
+            log.accept("Secrets and URL queries are redacted above; restore them before you train from this output.");
         }
-    }
-
-    /** Prints text as YAML comments, so the output stays a valid recipe. */
-    private static void comment(String text) {
-        text.lines().forEach(line -> System.out.println("# " + line));
     }
 
     private void write(List<PhaseExamples> phases) {

@@ -8,18 +8,20 @@ import org.apache.hadoop.fs.Path;
 import org.apache.spark.api.java.JavaSparkContext;
 import org.waggle.common.checkpoint.Lease;
 import org.waggle.common.checkpoint.RunFolder;
+import org.waggle.common.recipe.InertKeys;
 import org.waggle.common.recipe.RawRecipe;
 import org.waggle.common.recipe.Recipe;
-import org.waggle.common.recipe.StateReplicas;
 import org.waggle.common.recipe.resolve.FormerDefaults;
-import org.waggle.common.recipe.resolve.ReplicasOverride;
+import org.waggle.common.recipe.resolve.InertOverrides;
 import org.waggle.common.storage.Storage;
 import org.waggle.driver.cli.option.RecipeOptions;
 import org.waggle.driver.cli.option.RecipeText;
 import org.waggle.driver.cli.option.SparkOptions;
 import org.waggle.driver.compare.ArmRunner;
 import org.waggle.driver.memory.RunMemory;
+import org.waggle.driver.progress.RunConsole;
 import org.waggle.driver.resolve.LazySpark;
+import org.waggle.driver.resolve.RunResolutionContext;
 import org.waggle.driver.run.ArmRuns;
 import org.waggle.driver.run.LengthChange;
 import org.waggle.driver.run.TrainingRun;
@@ -31,6 +33,7 @@ final class TrainingLauncher implements Launcher<Recipe> {
     private final RecipeOptions recipes;
     private final SparkOptions spark;
     private final Storage storage;
+    private final RunConsole console = Launcher.console();
 
     TrainingLauncher(RecipeOptions recipes, SparkOptions spark) {
         this.recipes = recipes;
@@ -55,7 +58,7 @@ final class TrainingLauncher implements Launcher<Recipe> {
 
     @Override
     public boolean matches(Recipe recipe, RunFolder folder) {
-        return StateReplicas.equalOtherwise(
+        return InertKeys.equalOtherwise(
                 recipes.write(recipes.stored(storage, folder.recipe()).connectedLike(recipe)), recipes.write(recipe));
     }
 
@@ -77,7 +80,7 @@ final class TrainingLauncher implements Launcher<Recipe> {
 
     @Override
     public String run(JavaSparkContext context, Recipe recipe, RunFolder folder, StopSignal stop, Lease lease) {
-        return new TrainingRun(context, recipe, folder, Launcher.console(), stop)
+        return new TrainingRun(context, recipe, folder, console, stop)
                 .run(lease)
                 .summary();
     }
@@ -127,8 +130,10 @@ final class TrainingLauncher implements Launcher<Recipe> {
 
         @Override
         public Recipe resolve(LazySpark cluster) {
-            return RecipeOptions.tried(
-                    text, parts.with(recipes.overrides(), storage), spark.resolutionContext(cluster));
+            RunResolutionContext resolution = spark.resolutionContext(cluster);
+            Recipe recipe = RecipeOptions.tried(text, parts.with(recipes.overrides(), storage), resolution);
+            resolution.warnings().forEach(warning -> console.record(warning, 0));
+            return recipe;
         }
 
         @Override
@@ -139,14 +144,14 @@ final class TrainingLauncher implements Launcher<Recipe> {
             if (folder.isOf(storage, this::isGiven)
                     || isGiven(RecipeOptions.readRaw(stored, List.of(), spark.resolutionContext())
                             .text())) {
-                return recipes.stored(storage, folder.recipe(), ReplicasOverride.of(given));
+                return recipes.stored(storage, folder.recipe(), InertOverrides.of(given));
             }
             return FormerDefaults.resuming(
                     resolve(cluster), recipes.stored(storage, folder.recipe()), stored.text(), System.err::println);
         }
 
         private boolean isGiven(String yaml) {
-            return StateReplicas.equalOtherwise(yaml, given.text());
+            return InertKeys.equalOtherwise(yaml, given.text());
         }
 
         @Override

@@ -1,0 +1,44 @@
+package org.waggle.driver.run;
+
+import java.util.List;
+import java.util.Optional;
+import org.waggle.common.failure.RunException;
+import org.waggle.common.recipe.DeferredRecipeError;
+import org.waggle.common.recipe.Recipe;
+import org.waggle.common.storage.Storage;
+import org.waggle.driver.phase.EnvironmentCheck;
+import org.waggle.driver.phase.FirstProblems;
+import org.waggle.driver.phase.MediaCheck;
+import org.waggle.executor.model.Model;
+import org.waggle.executor.model.Models;
+import org.waggle.executor.task.DerivedTask;
+import org.waggle.executor.task.RowTask;
+
+/** Checks a resolved recipe against its models, before a run is created. */
+public final class RecipeValidation {
+    private RecipeValidation() {}
+
+    /**
+     * Opens a recipe's models, including reward models and LLM judges, and checks its first problems against them.
+     * Writes nothing. Problems from datasets are checked later, when they are read.
+     *
+     * @return the first incompatibility found, if any
+     * @throws RunException if a model can't be opened
+     */
+    public static Optional<DeferredRecipeError> findError(Recipe recipe, Storage storage) {
+        StoredCode.originals(recipe);
+        recipe.parts().forEach(part -> Models.ofNodes(part, storage));
+        Optional<DeferredRecipeError> early = MediaCheck.findError(recipe, storage)
+                .or(() -> RunPart.findError(recipe, storage))
+                .or(() -> EnvironmentCheck.findError(recipe, storage));
+        List<Model> models = Models.ofNodes(recipe, storage);
+        if (early.isPresent() || DerivedTask.source(recipe.task()) instanceof RowTask) {
+            return early;
+        }
+        return models.stream()
+                .map(Model::spec)
+                .filter(spec -> !(DerivedTask.source(recipe.node(spec.name()).task()) instanceof RowTask))
+                .flatMap(spec -> new FirstProblems(recipe, recipe.node(spec.name()), spec).findError().stream())
+                .findFirst();
+    }
+}
