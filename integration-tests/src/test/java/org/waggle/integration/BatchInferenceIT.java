@@ -82,6 +82,14 @@ class BatchInferenceIT {
     }
 
     @Test
+    void aTemplateBuildsThePromptFromSeveralColumns() {
+        PolicyModel templated = model().setInputCol("Add {a} and {b.c}.");
+
+        assertThat(score(templated, "SELECT 1 a, struct('2' c) b, 'Hi' question, '3' reply"))
+                .isEqualTo(score(model(), "SELECT 'Add 1 and 2.' prompt, '3' reply"));
+    }
+
+    @Test
     void aScoredColumnIsNoPartOfThePrompt() {
         Row row = first(model().setReplyCol("story"), "SELECT 'Hi' prompt, '2' story");
 

@@ -6,89 +6,40 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.ArrayList;
 import java.util.List;
-import java.util.Optional;
-import java.util.stream.Stream;
-import org.apache.spark.api.java.JavaSparkContext;
 import org.apache.spark.sql.types.Metadata;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
-import org.waggle.common.recipe.Recipe;
-import org.waggle.common.recipe.resolve.RecipeReader;
 import org.waggle.common.recipe.resolve.Setting;
-import org.waggle.common.spi.ComponentRegistry;
-import org.waggle.common.storage.Storage;
-import org.waggle.driver.dataset.Datasets;
-import org.waggle.driver.phase.PhaseExamples;
-import org.waggle.driver.phase.PhasePlugin;
-import org.waggle.driver.resolve.RunResolutionContext;
-import org.waggle.executor.BuiltinPlugin;
-import org.waggle.executor.model.Model;
-import org.waggle.executor.model.Models;
 import org.waggle.executor.tokenizer.Tokenizer;
 
 /** What check and train show of rows that are easily misread. JSON is written with single quotes. */
 @ExtendWith(SharedSpark.class)
 class RowHintsIT {
-    private static final String CHATML = "{% for m in messages %}<|im_start|>{{ m.role }}:{{ m.content }}"
-            + "{% for c in m.tool_calls or [] %}{{ c.function | tojson }}{% endfor %}<|im_end|>{% endfor %}"
-            + "{% if add_generation_prompt %}<|im_start|>assistant:{% endif %}";
+    private static final String CHATML = DataPreview.CHATML;
     private static final String RENDERED = "<|im_start|>user:Hi<|im_end|><|im_start|>assistant:";
     private static final String USER = "{'role':'user','content':'Hi'}";
     private static final String CHAT = "{'messages':[" + USER + ",{'role':'assistant','content':'No'}]}";
-    private static final String GRPO = "{type: grpo, sampler: {settings: {max-tokens: 4}}}";
-
-    private final JavaSparkContext spark =
-            JavaSparkContext.fromSparkContext(SharedSpark.session().sparkContext());
+    private static final String GRPO = DataPreview.GRPO;
 
     @TempDir
     private Path folder;
 
-    private Path model;
-    private List<Model> opened = List.of();
+    private DataPreview data;
 
     @BeforeEach
     void writeModel() throws IOException {
-        model = Files.createDirectory(folder.resolve("model"));
-        try (Stream<Path> files = Files.list(Path.of("../executor/src/test/resources/golden/models/qwen3"))) {
-            for (Path file : files.toList()) {
-                Files.copy(file, model.resolve(file.getFileName()));
-            }
-        }
-        Files.writeString(model.resolve("chat_template.jinja"), CHATML);
-        endAt("<|im_end|>");
-    }
-
-    private void endAt(String token) throws IOException {
-        Files.writeString(model.resolve("tokenizer_config.json"), "{\"eos_token\": \"%s\"}".formatted(token));
-        Files.writeString(model.resolve("generation_config.json"), "{}");
+        data = new DataPreview(folder);
     }
 
     private String file(String name, String... lines) throws IOException {
-        Path file =
-                Files.writeString(folder.resolve(name), String.join("\n", lines).replace('\'', '"'));
-        return "{path: '%s', held-out: 0}".formatted(file);
+        return data.file(name, lines);
     }
 
     private String shown(String task, String phase, String... overrides) throws IOException {
-        Storage storage = new Storage(spark.hadoopConfiguration());
-        String yaml = "{models: {policy: '%s'}, task: %s, rewards: {r: finished}, evaluators: {}, phases: [%s]}"
-                .formatted(model, task, phase);
-        Recipe recipe = new RecipeReader(
-                        ComponentRegistry.of(new BuiltinPlugin(), new PhasePlugin()),
-                        new RunResolutionContext(storage, spark.getConf()))
-                .read("test.yaml", yaml, List.of(overrides));
-        opened = Models.ofNodes(recipe, storage);
-        List<String> log = new ArrayList<>();
-        String snapshot = Files.createTempDirectory(folder, "snapshot").toString();
-        Recipe read = Datasets.opened(spark, recipe, opened.get(0).spec(), storage.qualified(snapshot), log::add);
-        PhaseExamples.of(read, read.phases().get(0), opened.get(0).spec(), read.task(), Optional.empty())
-                .orElseThrow()
-                .show(log::add);
-        return String.join("\n", log);
+        return data.shown(task, phase, overrides);
     }
 
     private static String flag(String name, String value) {
@@ -106,17 +57,14 @@ class RowHintsIT {
     }
 
     @Test
-    void pairsInAnUnknownLayoutGetAMappingThatWorks() throws IOException {
+    void pairsInAnUnknownLayoutAreReportedAndCanBeMapped() throws IOException {
         String rejected =
                 "],'rejected_score':3,'rejected_messages':[" + USER + ",{'role':'assistant','content':'Ho'}]}";
         String task = file("a.jsonl", CHAT.replace("]}", rejected));
         String chosenColumn = "task.columns.chosen=messages";
         String rejectedColumn = "task.columns.rejected=rejected_messages";
 
-        assertThat(shown(task, "sft"))
-                .contains(
-                        "hint: SFT does not use column 'rejected_messages'",
-                        "--method dpo --set %s --set %s)".formatted(chosenColumn, rejectedColumn));
+        assertThat(shown(task, "sft")).contains("hint: columns that are not read: rejected_messages (1 row");
         assertThat(shown(task, "dpo", chosenColumn, rejectedColumn))
                 .containsSubsequence(RENDERED + "[[No<|im_end|>]]", "[[Ho<|im_end|>]]");
     }
@@ -153,9 +101,9 @@ class RowHintsIT {
     void listsOfAnswersAndCompletionsAreReported() throws IOException {
         String task = file("a.jsonl", "{'question':'Hi','answer':['Ho','Hey']}");
         assertThat(shown(task, "sft, " + GRPO, "rewards.r=exact-match"))
-                .contains("hint: column 'answer' lists several answers", "with completion: answer.0");
+                .contains("hint: column 'answer' lists several answers", "read as one text: column 'answer'");
         assertThat(shown(file("b.jsonl", "{'instruction':'Hi','output':['Ho','No']}"), "sft"))
-                .contains("hint: the texts listed in column 'output' are trained as the lines of one completion");
+                .contains("hint: lists or objects that are read as one text: column 'output'");
     }
 
     @Test
@@ -168,13 +116,13 @@ class RowHintsIT {
 
     @Test
     void aBaseModelGetsAHintUntilItsEosTokenIsSet() throws IOException {
-        endAt("<|endoftext|>");
+        data.endAt("<|endoftext|>");
         String task = file("a.jsonl", CHAT);
         assertThat(shown(task, "sft")).contains("hint: no stop token is among the trained", "--eos-token '<|im_end|>'");
         assertThat(shown(task, GRPO)).contains("hint: the chat template ends turns with <|im_end|>");
 
         assertThat(shown(task, "sft", flag("eos-token", "<|im_end|>"))).doesNotContain("hint");
-        Tokenizer saved = Tokenizer.of(opened.get(0).spec().files());
+        Tokenizer saved = Tokenizer.of(data.opened().get(0).spec().files());
         assertThat(saved.decodeVerbatim(new int[] {saved.endOfSequence()})).isEqualTo("<|im_end|>");
         assertThat(saved.ends()).contains(saved.encode("<|endoftext|><|im_end|>"));
         assertThatThrownBy(() -> shown(task, "sft", flag("eos-token", "<EOS_TOKEN>")))
@@ -183,7 +131,7 @@ class RowHintsIT {
 
     @Test
     void aTemplateThatEndsNoTurnGetsTheSameHint() throws IOException {
-        Files.writeString(model.resolve("chat_template.jinja"), CHATML.replace("<|im_end|>", "."));
+        Files.writeString(data.model().resolve("chat_template.jinja"), CHATML.replace("<|im_end|>", "."));
         assertThat(shown(file("a.jsonl", CHAT), "sft")).contains("hint: no stop token", "end each assistant turn");
     }
 
@@ -209,7 +157,7 @@ class RowHintsIT {
     void aClassColumnGetsTheKeyOfTheAnswer() throws IOException {
         String task = file("a.csv", "text,category", "Hi,greeting");
         String keys = "--set task.columns.prompt=text --set task.columns.answer=category";
-        assertThat(shown(task, "sft")).contains(keys);
+        assertThat(shown(task, "sft")).contains("hint: columns that are not read: category (");
         SharedSpark.session()
                 .sql("select 'Hi' as text, 'greeting' as category")
                 .createOrReplaceGlobalTempView("classes");
@@ -226,9 +174,7 @@ class RowHintsIT {
     @Test
     void reasoningThatSftLeavesOutIsReported() throws IOException {
         String task = file("a.jsonl", "{'problem':'Hi','solution':'So 2','answer':'2','has_cot':true}");
-        assertThat(shown(task, "sft"))
-                .contains("hint: SFT trains on column 'answer' without the reasoning in 'solution'")
-                .contains("--set task.columns.completion=solution");
+        assertThat(shown(task, "sft")).contains("hint: columns that are not read: solution (1 row, such as \"So 2\")");
         assertThat(shown(task, "sft", "task.columns.prompt=problem", "task.columns.completion=solution"))
                 .doesNotContain("hint")
                 .endsWith("[[So 2<|im_end|>]]");
@@ -238,7 +184,7 @@ class RowHintsIT {
     @Test
     void toolsBesideATextPromptAreReported() throws IOException {
         assertThat(shown(file("a.jsonl", "{'query':'Hi','tools':[{'name':'f'}]}"), GRPO))
-                .contains("hint: the model is not shown column 'tools'");
+                .contains("hint: columns that are not read: tools (");
     }
 
     @Test
@@ -273,16 +219,16 @@ class RowHintsIT {
     void whatTrlWouldNotAddToAPromptIsReported() throws IOException {
         assertThat(shown(file("a.jsonl", "{'prompt':'Hi','context':'Ice'}"), GRPO))
                 .contains(
-                        "hint: the prompt includes the column context", "hint: text in column 'prompt' becomes a user");
+                        "note: the prompt includes the column context", "note: text in column 'prompt' becomes a user");
     }
 
     @Test
     void aPromptColumnThatIsNotReadAsItLooksIsReported() throws IOException {
         assertThat(shown(file("a.jsonl", "{'prompt':'" + RENDERED + "','messages':[" + USER + "]}"), GRPO))
-                .contains("hint: column 'prompt' is not used", "--set task.columns.prompt=prompt");
+                .contains("hint: columns that are not read: prompt (");
         String sql = "SELECT to_json(array(named_struct('role', 'user', 'content', 'Hi'))) prompt";
         assertThat(shown("{type: table, held-out: 0, sql: \"%s\"}".formatted(sql), GRPO))
-                .contains("hint: column 'prompt' holds messages as JSON");
+                .contains("read as one text: column 'prompt'");
     }
 
     @Test

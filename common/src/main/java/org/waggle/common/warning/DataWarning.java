@@ -2,7 +2,24 @@ package org.waggle.common.warning;
 
 /** Warnings about a dataset's files, columns and rows. */
 public enum DataWarning implements WarningKind {
-    COLUMNS_UNLIKE_TRL("Inferred columns are read differently than in TRL."),
+    UNREAD_COLUMNS(
+            "Column detection left out columns or nested fields that hold text, lists, or values that tell rows apart, such as a split or a weight. Give one a role in `task.columns`, join several with a template such as `prompt: \"{body} {question}\"`, or select rows with SQL. Setting `task.columns` confirms that the others are not needed."),
+    UNREAD_MESSAGE_KEYS(
+            "A key of a message, a content part or a template variable changes neither the tokens nor the loss mask. Move text into `content` and calls into `tool_calls`, mask a turn with `weight: 0`, or use a chat template that reads the key."),
+    UNKNOWN_ROLES(
+            "A message has a role that is not standard, and that the chat template does not name. The model sees the role as it is, and the message does not count as the assistant's. Rename it to `system`, `user`, `assistant` or `tool`."),
+    UNREAD_CONFIGURATIONS(
+            "A dataset has several configurations and no default, so only the first is read. Give a pattern such as `math/*/train*` to read all, or one configuration's folder."),
+    UNREAD_FILES(
+            "A dataset's folder has data files that are in no split that is read, or have another format. Give a pattern of the files to read, or join them with SQL."),
+    HELD_OUT_FILES_TRAINED(
+            "Some of the training files are named like a validation or test split. Name only the training files in `task.path`, and the others in `task.held-out`."),
+    PROMPTS_ALSO_HELD_OUT(
+            "Most training rows are dropped because the held-out set has their prompt. If the rows differ in what the reward reads, keep them with `task.preprocessing: trl`."),
+    MANY_EMPTY_COMPLETIONS(
+            "Rows with an empty completion are dropped, and there is more than one for 20 training rows. Check which column `task.columns` takes as the completion."),
+    UNAPPLIED_ATTENTION_MASK(
+            "Tokenized rows have an `attention_mask` with zeros, which is not applied, so the padding is part of the examples. Store the rows without padding."),
     CLASS_INDICES(
             "The answer column holds the indices of a `ClassLabel`, so the model learns to write numbers. Map it to a new column with `ClassLabel.int2str`."),
     STRUCTURE_AS_TEXT(

@@ -1,6 +1,7 @@
 package org.waggle.driver.dataset;
 
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.apache.hadoop.fs.Path;
 import org.apache.spark.api.java.JavaSparkContext;
 import org.jspecify.annotations.Nullable;
@@ -13,8 +14,10 @@ import org.waggle.common.spi.Task;
 import org.waggle.common.storage.SerializableStorage;
 import org.waggle.common.storage.Storage;
 import org.waggle.common.warning.Log;
+import org.waggle.common.warning.Warning;
 import org.waggle.driver.dataset.incremental.DataIncrement;
 import org.waggle.driver.dataset.snapshot.DataCounts;
+import org.waggle.driver.dataset.snapshot.DropWarnings;
 import org.waggle.driver.dataset.snapshot.Snapshot;
 import org.waggle.driver.dataset.snapshot.SnapshotManifest;
 import org.waggle.driver.dataset.snapshot.SnapshotTask;
@@ -80,8 +83,11 @@ public final class Datasets {
                     "Cannot train on data %s: no usable rows remain (%s)%s",
                     settings.path(),
                     DataCounts.of(manifest),
-                    manifest.summary().stream()
-                            .filter(line -> line.startsWith(SnapshotManifest.LENGTH_LIMITS))
+                    Stream.concat(
+                                    manifest.summary().stream()
+                                            .filter(line -> line.startsWith(SnapshotManifest.LENGTH_LIMITS)),
+                                    new DropWarnings(manifest.counts())
+                                            .all().stream().map(Warning::message))
                             .map("; "::concat)
                             .collect(Collectors.joining()));
         }

@@ -87,7 +87,7 @@ public record Pairs(
         }
         if (!recipe.task().hasPreferences()) {
             found.add(
-                    "Invalid phases.%s: pairs (must have a task with preference pairs: columns chosen and rejected, or others mapped to these roles in task.columns)"
+                    "Invalid phases.%s: pairs (must have a task with preference pairs: columns chosen and rejected, or others mapped to these roles in task.columns; for rated completions, use the method attribute-reward-model and list the ratings in task.columns, or pair them with SQL)"
                             .formatted(name));
         }
         return found;

@@ -14,6 +14,7 @@ import org.waggle.common.data.Chat;
 import org.waggle.common.data.Problem;
 import org.waggle.common.data.Seed;
 import org.waggle.common.data.Split;
+import org.waggle.common.recipe.Components;
 import org.waggle.common.recipe.PhaseRecipe;
 import org.waggle.common.recipe.Recipe;
 import org.waggle.common.recipe.TrainingSignal;
@@ -24,6 +25,7 @@ import org.waggle.common.warning.Log;
 import org.waggle.common.warning.Warning;
 import org.waggle.driver.dataset.Datasets;
 import org.waggle.driver.dataset.snapshot.SnapshotTask;
+import org.waggle.driver.review.Excerpt;
 import org.waggle.driver.spark.OnExecutor;
 import org.waggle.driver.stage.RunContext;
 import org.waggle.executor.episode.ExpertTask;
@@ -34,6 +36,8 @@ import org.waggle.executor.policy.TokenizerCache;
 import org.waggle.executor.prompt.EpisodeFormat;
 import org.waggle.executor.prompt.PromptInspection;
 import org.waggle.executor.prompt.Prompts;
+import org.waggle.executor.reward.math.MathAnswer;
+import org.waggle.executor.reward.math.MathText;
 import org.waggle.executor.task.DerivedTask;
 import org.waggle.executor.task.RowTask;
 import org.waggle.executor.tokenizer.LengthLimit;
@@ -47,17 +51,23 @@ import org.waggle.executor.tokenizer.Tokenizer;
  * @param task its problems; a dataset must have been read
  * @param seed decides their order
  * @param environment null unless the phase samples episodes, whose openings are then its prompts
+ * @param extractsAnswer whether a reward extracts a final answer from the ground truth, as {@code math} does
  */
 public record PhaseExamples(
         Phase phase,
         ModelSpec model,
         Guarded<Task> task,
         Seed seed,
-        @Nullable Guarded<Environment> environment) implements Serializable {
+        @Nullable Guarded<Environment> environment,
+        boolean extractsAnswer)
+        implements Serializable {
     static final String PROMPT_ONLY = "prompt only";
 
     /** The number of problems that are searched for parts that the chat template omits. */
     private static final int PROBED = 64;
+
+    /** The characters shown at each end of a long ground truth. */
+    private static final int GROUND_TRUTH_EDGE = 100;
 
     /**
      * Returns the examples of a phase on a task; empty if the task's rows have not been read.
@@ -76,7 +86,8 @@ public record PhaseExamples(
                 model,
                 phase instanceof Supervised sft ? sft.examples(own, environment, recipe.episodes()) : own,
                 new Seed(recipe.node(model.name()).seed()),
-                environment.filter(any -> phase.sampling().isPresent()).orElse(null)));
+                environment.filter(any -> phase.sampling().isPresent()).orElse(null),
+                !Components.find(recipe.of(phase).rewards(), MathAnswer.class).isEmpty()));
     }
 
     /** The lines that show a first example, and the warnings about the first problems. */
@@ -115,7 +126,18 @@ public record PhaseExamples(
         if (sequences.size() > 2) {
             lines.add("  and %,d more in the same pack".formatted(sequences.size() - 2));
         }
+        if (phase.signals().contains(TrainingSignal.REWARDS) && !first.answer().isBlank()) {
+            lines.add("  ground truth: " + groundTruth(first.answer()));
+        }
         return new Findings(lines, warnings(prompts, first));
+    }
+
+    private String groundTruth(String answer) {
+        String read = extractsAnswer ? MathText.ofGroundTruth(answer) : answer;
+        return read.equals(answer)
+                ? Excerpt.of(answer, GROUND_TRUTH_EDGE)
+                : "%s, as math reads it in: %s"
+                        .formatted(Excerpt.of(read, GROUND_TRUTH_EDGE), Excerpt.of(answer, GROUND_TRUTH_EDGE));
     }
 
     private List<Warning> warnings(Prompts prompts, Problem first) {

@@ -21,6 +21,7 @@ import org.apache.spark.sql.types.StructType;
 import org.waggle.common.failure.RunException;
 import org.waggle.driver.dataset.schema.BadRow;
 import org.waggle.driver.dataset.schema.ColumnPath;
+import org.waggle.driver.dataset.schema.ColumnTemplate;
 
 /** Resolves the columns of a table as its session does: case-insensitively, unless that is turned off. */
 record TableColumns(StructType schema, SQLConf conf) {
@@ -52,7 +53,21 @@ record TableColumns(StructType schema, SQLConf conf) {
 
     /** Finds a column or a value inside one. The name may be quoted with backticks, as in Spark SQL. */
     Optional<Resolved> find(String name) {
-        return findPlain(name).or(() -> findPlain(name.replaceAll("`(`?)", "$1")));
+        return findPlain(name)
+                .or(() -> findPlain(name.replaceAll("`(`?)", "$1")))
+                .or(() -> Optional.of(name)
+                        .filter(this::isTemplate)
+                        .map(template -> new Resolved(
+                                DataTypes.createStructField(template, DataTypes.StringType, true),
+                                "",
+                                DataTypes.StringType)));
+    }
+
+    /** Returns whether a name is a template of {@code task.columns} that this table's columns can fill. */
+    boolean isTemplate(String name) {
+        return ColumnTemplate.is(name)
+                && isFree(name)
+                && ColumnTemplate.paths(name).stream().allMatch(this::has);
     }
 
     private Optional<Resolved> findPlain(String name) {
@@ -127,7 +142,7 @@ record TableColumns(StructType schema, SQLConf conf) {
 
     /** Returns whether at least one column matches the path; see {@link #holder}. */
     boolean has(String path) {
-        return isRepeated(path) || holder(path).isPresent();
+        return isTemplate(path) || isRepeated(path) || holder(path).isPresent();
     }
 
     /** Returns whether several columns match the path, as after a join, which makes {@link #holder} ambiguous. */

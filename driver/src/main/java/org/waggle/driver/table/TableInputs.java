@@ -20,6 +20,7 @@ import org.waggle.common.recipe.PromptRecipe;
 import org.waggle.common.warning.ModelWarning;
 import org.waggle.driver.dataset.format.InferenceRows;
 import org.waggle.driver.dataset.reader.RowDecoder;
+import org.waggle.driver.dataset.schema.ColumnTemplate;
 import org.waggle.driver.dataset.source.Source;
 import org.waggle.driver.dataset.validation.RequiredColumns;
 import org.waggle.executor.inference.InferenceModel;
@@ -165,6 +166,7 @@ record TableInputs(TableColumns table, InferenceModel model, Map<String, String>
     Encoded encoded(Dataset<Row> rows, Source.Selection selection) {
         Set<StructField> fields = new LinkedHashSet<>();
         Stream.concat(roles.values().stream(), others.stream())
+                .flatMap(name -> table.isTemplate(name) ? ColumnTemplate.paths(name).stream() : Stream.of(name))
                 .forEach(name -> table.holder(name).ifPresent(fields::add));
         if (selection != Source.Selection.WITH_ROLE) {
             Stream.of(table.schema().fieldNames())

@@ -121,6 +121,11 @@ record TableRoles(TableColumns table) {
      * @param infer infers the table's roles, given the new names of its columns in order
      */
     SortedMap<String, String> named(String input, Function<String[], SortedMap<String, String>> infer) {
+        if (table.isTemplate(input)) {
+            SortedMap<String, String> roles = new TreeMap<>(Map.of(RowTask.PROMPT, input));
+            table.holder(RowTask.ANSWER).ifPresent(answer -> roles.put(RowTask.ANSWER, answer.name()));
+            return roles;
+        }
         Resolved column = table.input(input);
         Optional<SortedMap<String, String>> nested = column.below().isEmpty()
                 ? Optional.empty()

@@ -181,7 +181,7 @@ class ContradictionsTest {
                         "Invalid phases.pairs.objective: it trains on single completions (must be a pairwise"
                                 + " objective)",
                         "Invalid phases.pairs: pairs (must have a task with preference pairs: columns chosen and"
-                                + " rejected, or others mapped to these roles in task.columns)");
+                                + " rejected, or others mapped to these roles in task.columns; for rated completions, use the method attribute-reward-model and list the ratings in task.columns, or pair them with SQL)");
         assertThat(problems(pairs(new Dpo(0.1), none), sums, "exact"))
                 .containsExactly(
                         "Invalid phases.pairs.reference: none (must not be none: the objective needs a reference"

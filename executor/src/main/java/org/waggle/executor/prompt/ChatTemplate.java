@@ -90,6 +90,12 @@ public final class ChatTemplate {
                 : Optional.of(new ChatTemplate(sources, templates, defaults(files)));
     }
 
+    /** Returns whether a template has a word as a string literal. */
+    boolean quotes(String word) {
+        return sources.values().stream()
+                .anyMatch(source -> source.contains("'" + word + "'") || source.contains('"' + word + '"'));
+    }
+
     /** Returns the names of the templates' optional variables. */
     Set<String> optional() {
         return sources.values().stream()

@@ -13,6 +13,11 @@ public record PromptInspection(Prompts prompts) {
         return prompts.usesTemplate(problem);
     }
 
+    /** Whether the chat template names a role, and does not merely print whichever one it gets. */
+    public boolean namesRole(String role) {
+        return prompts.template().quotes(role);
+    }
+
     /** Whether a text prompt has already been rendered by the model's chat template. */
     public boolean isRendered(Problem problem) {
         return prompts.isRendered(problem);

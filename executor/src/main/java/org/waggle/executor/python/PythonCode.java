@@ -9,6 +9,7 @@ import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.Serializable;
 import java.io.UncheckedIOException;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
@@ -22,6 +23,7 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.regex.Pattern;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import java.util.zip.ZipEntry;
@@ -148,6 +150,21 @@ public record PythonCode(byte[] archive) implements Serializable {
         return entries().entrySet().stream()
                 .allMatch(entry ->
                         entry.getKey().equals(MANIFEST) || Arrays.equals(entry.getValue(), others.get(entry.getKey())));
+    }
+
+    /** Returns whether the code has a name as a parameter or a string, as it does if it reads that keyword. */
+    public boolean names(String name) {
+        String bytes = new String(name.getBytes(StandardCharsets.UTF_8), StandardCharsets.ISO_8859_1);
+        Pattern inSource = Pattern.compile(
+                "[(,]\\s*+%1$s\\s*+[,):=]|(?m:^\\s*+%1$s\\s*+[,:])|[\"']%1$s[\"']".formatted(Pattern.quote(bytes)));
+        // A pickle writes a short string after its length.
+        String inPickle = (char) bytes.length() + bytes;
+        return entries().entrySet().stream().anyMatch(entry -> {
+            String content = new String(entry.getValue(), StandardCharsets.ISO_8859_1);
+            return entry.getKey().endsWith(".py")
+                    ? inSource.matcher(content).find()
+                    : entry.getKey().endsWith(".pkl") && content.contains(inPickle);
+        });
     }
 
     /**

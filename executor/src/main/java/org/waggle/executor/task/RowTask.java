@@ -16,6 +16,7 @@ import org.waggle.common.data.Seed;
 import org.waggle.common.data.Split;
 import org.waggle.common.failure.Check;
 import org.waggle.common.failure.RunException;
+import org.waggle.common.recipe.AutoMap;
 import org.waggle.common.spi.Task;
 import org.waggle.executor.tokenizer.Truncation;
 
@@ -89,6 +90,9 @@ public sealed interface RowTask extends Task permits Dataset, Query, Table {
     /** Column with the token ids of a document, for {@link Preprocessing.Trl}. */
     String INPUT_IDS = "input_ids";
 
+    /** The column with which tokenizers mark the padding of {@link #INPUT_IDS}. It has no role. */
+    String ATTENTION_MASK = "attention_mask";
+
     /** Column with an integer by which {@link Preprocessing.Trl} sorts the rows. */
     String ORDER = "row_order";
 
@@ -98,7 +102,7 @@ public sealed interface RowTask extends Task permits Dataset, Query, Table {
             + " chosen_probability (a soft label) and chosen_margin (for the Bradley-Terry loss)."
             + " prompt_context, prompt_input, prompt_choices, prompt_history, prompt_tools,"
             + " chat and chat_template_kwargs extend the prompt (see docs/guides/datasets.md); other names are passed to the"
-            + " rewards. Nested fields use dots, as in reward_model.ground_truth. Pairs with an implicit prompt"
+            + " rewards. Nested fields use dots, as in reward_model.ground_truth. A text with {column} placeholders builds a value from several columns. Pairs with an implicit prompt"
             + " need no prompt column. The role text alone names documents for language modeling.";
 
     /** Documentation of {@link #extract}. */
@@ -133,6 +137,11 @@ public sealed interface RowTask extends Task permits Dataset, Query, Table {
 
     /** Returns the dataset's column name for each column role, such as prompt or answer. */
     Map<String, String> columns();
+
+    /** Returns whether the columns were detected. A stored recipe lists them, as if the user had. */
+    default boolean hasDetectedColumns() {
+        return columns() instanceof AutoMap;
+    }
 
     /** Returns the regular expressions that extract part of a column's value, by role. */
     Map<String, String> extract();
@@ -213,7 +222,8 @@ public sealed interface RowTask extends Task permits Dataset, Query, Table {
      * role, which phases other than SFT read.
      */
     static Map<String, String> completed(Map<String, String> columns) {
-        Map<String, String> all = new TreeMap<>(columns);
+        Map<String, String> all = columns instanceof AutoMap ? new AutoMap<>() : new TreeMap<>();
+        all.putAll(columns);
         String text = all.getOrDefault(INPUT_IDS, all.get(TEXT));
         if (text != null
                 && Stream.of(PROMPT, MESSAGES, CHOSEN, COMPLETION, ANSWER).noneMatch(all::containsKey)) {
@@ -221,7 +231,7 @@ public sealed interface RowTask extends Task permits Dataset, Query, Table {
             all.put(PROMPT, text);
             all.remove(TEXT, TEXT);
         }
-        return Collections.unmodifiableMap(all);
+        return all instanceof AutoMap ? all : Collections.unmodifiableMap(all);
     }
 
     /** Returns whether a column with this role holds an optional part of the prompt. */

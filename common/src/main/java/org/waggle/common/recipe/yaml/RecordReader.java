@@ -20,6 +20,7 @@ import org.waggle.common.failure.FailureKind;
 import org.waggle.common.failure.OneLine;
 import org.waggle.common.failure.RunException;
 import org.waggle.common.failure.Secrets;
+import org.waggle.common.recipe.AutoMap;
 import org.waggle.common.recipe.Names;
 
 /**
@@ -71,7 +72,7 @@ public final class RecordReader {
     }
 
     private SortedMap<String, Object> map(Type of, YamlNode node, String path) {
-        SortedMap<String, Object> map = new TreeMap<>();
+        SortedMap<String, Object> map = node.place().startsWith("auto of ") ? new AutoMap<>() : new TreeMap<>();
         mapping(node, path, "must be a map of names").values().forEach((name, value) -> {
             String below = below(path, name);
             requireName(name, value, below);

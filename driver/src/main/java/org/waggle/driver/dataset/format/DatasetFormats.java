@@ -5,7 +5,10 @@ import java.util.Map;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.function.Consumer;
+import java.util.stream.Collectors;
 import org.waggle.common.failure.RunException;
+import org.waggle.driver.dataset.schema.ColumnPath;
+import org.waggle.driver.dataset.schema.Quote;
 import org.waggle.driver.dataset.schema.Schema;
 import org.waggle.executor.task.RowTask;
 
@@ -46,16 +49,25 @@ public final class DatasetFormats {
         if (!roles.hasPrompt() && !roles.has(RowTask.CHOSEN)) {
             if (schema.find("input_ids").isPresent()) {
                 throw RunException.input(
-                        "Cannot use data %s: it has %s, and token ids are not read (pass the text from before"
-                                + " tokenization; if a column has it, name that in task.columns)",
-                        path, String.join(", ", schema.names()));
+                        "Cannot use data %s: it has %s, and token ids are not detected (set task.preprocessing=trl and"
+                                + " task.columns.input_ids=input_ids, or pass the text from before tokenization)",
+                        path, ColumnPath.listed(schema.names()));
             }
             throw RunException.input(
                     "Cannot infer which column of data %s is the prompt: it has %s (set task.columns, such"
-                            + " as {prompt: question, answer: answer}; a CSV file needs a header line)",
-                    path, String.join(", ", schema.names()));
+                            + " as {prompt: question, answer: answer}; a template builds the prompt from several columns,"
+                            + " as in --set 'task.columns.prompt=\"Your text with %s\"'; a CSV file needs a header line)",
+                    path, ColumnPath.listed(schema.names()), placeholders(schema));
         }
         return roles.columns();
+    }
+
+    private static String placeholders(Schema schema) {
+        return schema.names().stream()
+                .filter(name -> !ColumnPath.isInternal(name))
+                .limit(2)
+                .map(name -> "{" + Quote.of(name) + "}")
+                .collect(Collectors.joining(" and "));
     }
 
     /**

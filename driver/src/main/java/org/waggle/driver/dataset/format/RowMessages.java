@@ -37,7 +37,7 @@ public final class RowMessages {
     }
 
     /** Like {@link #of}, for the value of the column. */
-    static ArrayNode conversation(JsonNode value, String column) throws BadRow {
+    public static ArrayNode conversation(JsonNode value, String column) throws BadRow {
         ArrayNode messages = list(value, column);
         if (messages.isEmpty()) {
             throw new BadRow("column '%s' is empty", column);

@@ -70,7 +70,7 @@ public final class ColumnText {
         return type instanceof StringType ? "coalesce(octet_length(%s), 0L)".formatted(value) : "0L";
     }
 
-    private static Column text(StructField field) {
+    static Column text(StructField field) {
         Column column = col(RowColumns.quoted(field.name()));
         if (isNested(field.dataType())) {
             return to_json(column);

@@ -7,6 +7,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.apache.hadoop.fs.FSDataInputStream;
@@ -84,15 +85,42 @@ public record ParquetFiles(SparkSession spark, List<FileStatus> files) {
      */
     public void requireFits(Collection<StructField> columns) {
         Set<String> names = columns.stream().map(StructField::name).collect(Collectors.toSet());
-        long heap = spark.sparkContext().isLocal()
-                ? Runtime.getRuntime().maxMemory()
-                : spark.sparkContext().getConf().getSizeAsMb("spark.executor.memory", "1g") << 20;
+        long limit = pageLimit();
         Optional<String> error = files.parallelStream()
-                .flatMap(file -> findError(file.getPath(), names, heap / HEAP_PER_PAGE).stream())
+                .flatMap(file -> findError(file.getPath(), names, limit).stream())
                 .findFirst();
         if (error.isPresent()) {
             throw RunException.input("%s", error.get());
         }
+    }
+
+    /**
+     * Returns the names of the columns that reading could fail on: their types differ between files, or a page is too
+     * large.
+     */
+    public Set<String> unloadable() {
+        long limit = pageLimit();
+        Map<String, Type> types = new ConcurrentHashMap<>();
+        Set<String> names = ConcurrentHashMap.newKeySet();
+        files.parallelStream().forEach(file -> {
+            ParquetMetadata footer = footer(file.getPath());
+            footer.getFileMetaData().getSchema().getFields().stream()
+                    .filter(type -> !type.equals(types.computeIfAbsent(type.getName(), name -> type)))
+                    .forEach(type -> names.add(type.getName()));
+            footer.getBlocks().stream()
+                    .flatMap(block -> block.getColumns().stream())
+                    .filter(chunk ->
+                            chunk.getTotalUncompressedSize() > limit && largestPage(file.getPath(), chunk) > limit)
+                    .forEach(chunk -> names.add(chunk.getPath().toArray()[0]));
+        });
+        return names;
+    }
+
+    private long pageLimit() {
+        long heap = spark.sparkContext().isLocal()
+                ? Runtime.getRuntime().maxMemory()
+                : spark.sparkContext().getConf().getSizeAsMb("spark.executor.memory", "1g") << 20;
+        return heap / HEAP_PER_PAGE;
     }
 
     private Optional<String> findError(Path file, Set<String> names, long limit) {

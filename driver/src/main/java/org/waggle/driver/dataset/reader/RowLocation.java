@@ -10,11 +10,12 @@ import org.apache.hadoop.fs.Path;
 import org.apache.hadoop.io.Text;
 import org.apache.hadoop.util.LineReader;
 import org.apache.spark.sql.Row;
-import org.apache.spark.sql.RowFactory;
+import org.apache.spark.sql.catalyst.expressions.GenericRowWithSchema;
 import org.apache.spark.sql.types.DataTypes;
 import org.apache.spark.sql.types.StructType;
 import org.waggle.common.failure.OneLine;
 import org.waggle.common.storage.Storage;
+import org.waggle.driver.dataset.schema.ColumnPath;
 import org.waggle.driver.dataset.schema.SizeLimit;
 import org.waggle.executor.task.DataFormat;
 
@@ -79,7 +80,7 @@ public final class RowLocation {
     private static String excerpt(Row row) {
         String values = IntStream.range(0, row.size())
                 .filter(i -> row.get(i) instanceof String text && !text.isEmpty() && !text.equals(ColumnText.OVERSIZED))
-                .filter(i -> !row.schema().fieldNames()[i].equals(TypedRow.VALUES))
+                .filter(i -> !ColumnPath.isInternal(row.schema().fieldNames()[i]))
                 .mapToObj(i -> "%s '%s'".formatted(row.schema().fieldNames()[i], OneLine.of(row.get(i))))
                 .collect(Collectors.joining(", "));
         return values.length() > SHOWN ? values.substring(0, SHOWN) + "…" : values.isEmpty() ? "nothing" : values;
@@ -88,9 +89,9 @@ public final class RowLocation {
     /** Captures the current row's location, for {@link #ofKept} to resolve later in any process. */
     public Row kept(Row row) {
         boolean isCounted = row.schema().getFieldIndex(RowColumns.LINE).isEmpty() || row.getAs(RowColumns.ROW) != null;
-        return isCounted
-                ? RowFactory.create(of(row), file, null)
-                : RowFactory.create("", file, row.getAs(RowColumns.LINE));
+        Object[] values =
+                isCounted ? new Object[] {of(row), file, null} : new Object[] {"", file, row.getAs(RowColumns.LINE)};
+        return new GenericRowWithSchema(values, KEPT);
     }
 
     /** Resolves a location captured by {@link #kept}, searching the file for the line if necessary. */

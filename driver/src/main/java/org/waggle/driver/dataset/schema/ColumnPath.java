@@ -83,10 +83,13 @@ public final class ColumnPath {
         return Character.isWhitespace(letter) || Character.isSpaceChar(letter) || letter == BYTE_ORDER_MARK;
     }
 
-    /** Returns the row's value at a path, or a missing node if there is none. */
+    /** Returns the row's value at a path, or a missing node if there is none; or fills a {@link ColumnTemplate}. */
     public static JsonNode value(JsonNode row, String name) throws BadRow {
         if (row.has(name)) {
             return row.get(name);
+        }
+        if (ColumnTemplate.is(name)) {
+            return ColumnTemplate.filled(row, name);
         }
         JsonNode value = row;
         String rest = name;
@@ -128,7 +131,7 @@ public final class ColumnPath {
     public static BadRow missing(JsonNode row, String name) throws BadRow {
         Optional<Step> step = step(RowValues.names(row), name);
         if (step.isEmpty()) {
-            return new BadRow("it has no column '%s' (it has: %s)", name, String.join(", ", RowValues.names(row)));
+            return new BadRow("it has no column '%s' (it has: %s)", name, listed(RowValues.names(row)));
         }
         String column = step.get().column();
         JsonNode opened = opened(row.path(column));
@@ -141,6 +144,17 @@ public final class ColumnPath {
                 : new BadRow(
                         "column '%s' is %s (must be JSON that has '%s')",
                         column, RowValues.kind(row.path(column)), step.get().rest());
+    }
+
+    /** Returns whether Waggle added a column, so that no message may name it. */
+    public static boolean isInternal(String column) {
+        return column.startsWith("waggle_");
+    }
+
+    /** Lists the user's columns for a message. */
+    public static String listed(Collection<String> columns) {
+        return String.join(
+                ", ", columns.stream().filter(name -> !isInternal(name)).toList());
     }
 
     private static Optional<Step> item(String name) {

@@ -10,6 +10,7 @@ import java.util.stream.Collectors;
 import org.waggle.common.failure.OneLine;
 import org.waggle.driver.dataset.schema.BadRow;
 import org.waggle.driver.dataset.schema.ColumnPath;
+import org.waggle.driver.dataset.schema.ColumnTemplate;
 import org.waggle.driver.dataset.schema.Schema;
 import org.waggle.driver.dataset.validation.RequiredColumns;
 import org.waggle.driver.dataset.validation.ReservedValues;
@@ -25,11 +26,12 @@ record ColumnSummary(RowTask settings, RequiredColumns required, Schema schema) 
         Map<String, List<String>> roles = new TreeMap<>();
         schema.names().forEach(name -> roles.put(name, new ArrayList<>()));
         settings.columns()
-                .forEach((role, path) -> step(path)
-                        .ifPresent(step -> roles.computeIfAbsent(step.column(), name -> new ArrayList<>())
-                                .add(step.rest().isEmpty() ? role : role + " from " + step.rest())));
+                .forEach((role, name) -> paths(name)
+                        .forEach(path -> step(path)
+                                .ifPresent(step -> roles.computeIfAbsent(step.column(), column -> new ArrayList<>())
+                                        .add(step.rest().isEmpty() ? role : role + " from " + step.rest()))));
         String columns = roles.entrySet().stream()
-                .filter(column -> content.isStored(column.getKey()))
+                .filter(column -> content.isStored(column.getKey()) && !ColumnPath.isInternal(column.getKey()))
                 .map(column -> "%s (%s)"
                         .formatted(
                                 OneLine.of(column.getKey()),
@@ -38,6 +40,10 @@ record ColumnSummary(RowTask settings, RequiredColumns required, Schema schema) 
                                         : String.join(", ", column.getValue())))
                 .collect(Collectors.joining(", "));
         return List.of("format: " + content.format(settings, schema), "columns: " + columns);
+    }
+
+    private List<String> paths(String name) {
+        return schema.names().contains(name) ? List.of(name) : ColumnTemplate.paths(name);
     }
 
     /**

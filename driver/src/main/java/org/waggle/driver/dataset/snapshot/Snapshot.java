@@ -179,8 +179,7 @@ public record Snapshot(
     }
 
     org.apache.spark.sql.Dataset<Row> validatedRows(DataOrigin origin, boolean heldOut, int buckets) {
-        Source source =
-                Source.open(session(), settings, origin, required.consumers().selection(settings));
+        Source source = Source.open(session(), settings, origin, selection(heldOut));
         observed.declare(source.declared());
         RowValidator validator = new RowValidator(
                 settings,
@@ -192,6 +191,12 @@ public record Snapshot(
                 buckets,
                 observed);
         return source.rows().mapPartitions(validator, Encoders.row(ValidatedRows.SCHEMA));
+    }
+
+    private Source.Selection selection(boolean heldOut) {
+        Source.Selection needed = required.consumers().selection(settings);
+        boolean isSurveyed = !heldOut && rules().filter(DataRules::surveysRows).isPresent();
+        return needed == Source.Selection.WITH_ROLE && isSurveyed ? Source.Selection.WITH_PREVIEW : needed;
     }
 
     private Optional<DataRules> rules() {
@@ -249,14 +254,14 @@ public record Snapshot(
                 sources.stream().flatMap(source -> source.files().stream()).toList(),
                 dropped(summaries),
                 absent,
-                Stream.of(fileSummary, columns.lines(content()), lengths(summaries))
+                Stream.of(fileSummary, columns.lines(content()), lengths(summaries), notes())
                         .flatMap(List::stream)
                         .toList(),
                 columns.sourceColumns(),
-                warnings(sources));
+                warnings(sources, counts));
     }
 
-    private List<Warning> warnings(List<DataOrigin> sources) {
+    private List<Warning> warnings(List<DataOrigin> sources, Map<RowStatus, Long> counts) {
         DataOrigin trained = sources.get(0);
         String benchmarks = settings.decontaminate() instanceof Decontamination.NGrams grams ? grams.benchmarks() : "";
         return Stream.of(
@@ -266,7 +271,9 @@ public record Snapshot(
                                 .toList(),
                         new EvaluationQuestions(this).warnings(benchmarks),
                         observed.warnings(settings, required, storage(), trained),
-                        rules().map(rules -> rules.fileHints(storage())).orElse(List.of()))
+                        rules().map(rules -> rules.fileHints(storage(), sources))
+                                .orElse(List.of()),
+                        new DropWarnings(counts).all())
                 .flatMap(List::stream)
                 .toList();
     }
@@ -282,6 +289,10 @@ public record Snapshot(
                         row.getAs(BucketFiles.BYTES)))
                 .sorted(Comparator.comparing(Part::file))
                 .toList();
+    }
+
+    private List<String> notes() {
+        return rules().map(rules -> rules.notes(observed.merged())).orElse(List.of());
     }
 
     private List<String> lengths(List<Row> summaries) {

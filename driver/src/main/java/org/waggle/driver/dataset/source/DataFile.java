@@ -16,6 +16,12 @@ record DataFile(FileStatus status, String name, Use use, String note) {
         HELD_OUT,
         /** Data of another split or configuration. */
         OTHER_SPLIT,
+        /** Data of a configuration that is passed over although the one that is read is no default. */
+        OTHER_CONFIGURATION,
+
+        /** Data that belong to none of the dataset's configurations. */
+        UNLISTED,
+
         /** Metadata, or a file of another type. */
         NO_DATA
     }

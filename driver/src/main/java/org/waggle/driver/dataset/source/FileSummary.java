@@ -84,7 +84,7 @@ public final class FileSummary {
                 : file;
     }
 
-    private static DataFile withReason(DataFile file) {
+    static DataFile withReason(DataFile file) {
         if (file.use() == DataFile.Use.TRAIN) {
             return file.as(file.use(), "not selected for this run");
         }

@@ -22,6 +22,9 @@ import org.waggle.executor.task.DataFormat;
  * @param declared the configurations of the folder's dataset card
  */
 record FolderLayout(DataFormat format, List<Config> declared) {
+    /** Precedes the name in the note of a file of {@link Use#OTHER_CONFIGURATION}. */
+    static final String CONFIGURATION = "configuration ";
+
     private static final Pattern METADATA = Pattern.compile(
             "(dataset[-_])?(infos?|dict|state|config|meta|metadata|manifest|stats|schema|croissant)\\.json|(readme|licen[cs]e)(\\.(md|txt))?|cache-\\w+\\.arrow",
             Pattern.CASE_INSENSITIVE);
@@ -64,10 +67,20 @@ record FolderLayout(DataFormat format, List<Config> declared) {
             return file.as(Use.NO_DATA, "metadata");
         }
         return format.fits(file.name())
-                ? file.as(
-                        Use.OTHER_SPLIT,
-                        "not in configuration " + config.orElseThrow().name())
+                ? outside(file, config.orElseThrow())
                 : file.as(Use.NO_DATA, "not " + format.name().toLowerCase(Locale.ROOT));
+    }
+
+    private DataFile outside(DataFile file, Config chosen) {
+        Optional<Config> own = declared.stream()
+                .filter(config -> config.split(file.name()).isPresent())
+                .findFirst();
+        if (own.isPresent() && !chosen.isDefault() && !DEFAULT_CONFIGS.contains(chosen.name())) {
+            return file.as(Use.OTHER_CONFIGURATION, CONFIGURATION + own.get().name());
+        }
+        // Without a card, each subfolder is a configuration.
+        boolean isListed = own.isPresent() || (declared.isEmpty() && file.name().contains("/"));
+        return file.as(isListed ? Use.OTHER_SPLIT : Use.UNLISTED, "not in configuration " + chosen.name());
     }
 
     /** Whether a file describes the dataset, as its card or license does. */

@@ -11,6 +11,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.apache.hadoop.fs.FileStatus;
 import org.apache.spark.api.java.JavaSparkContext;
 import org.apache.spark.sql.Column;
@@ -24,6 +25,7 @@ import org.waggle.common.failure.RunException;
 import org.waggle.common.storage.SerializableStorage;
 import org.waggle.common.storage.Storage;
 import org.waggle.driver.dataset.reader.ColumnDecoder;
+import org.waggle.driver.dataset.reader.ColumnPreview;
 import org.waggle.driver.dataset.reader.ColumnText;
 import org.waggle.driver.dataset.reader.FilePart;
 import org.waggle.driver.dataset.reader.FileRecords;
@@ -33,6 +35,7 @@ import org.waggle.driver.dataset.reader.RowDecoder;
 import org.waggle.driver.dataset.reader.TypedRow;
 import org.waggle.driver.dataset.schema.BadRow;
 import org.waggle.driver.dataset.schema.ColumnPath;
+import org.waggle.driver.dataset.schema.ColumnTemplate;
 import org.waggle.driver.files.DriverFiles;
 import org.waggle.driver.files.SharedPaths;
 import org.waggle.driver.spark.HadoopSettings;
@@ -52,10 +55,17 @@ public record Source(org.apache.spark.sql.Dataset<Row> rows, RowDecoder decoder,
     public enum Selection {
         /** Only the columns that have a role, such as prompt or answer. */
         WITH_ROLE,
+        /** As {@link #WITH_ROLE}, plus a {@link ColumnPreview} of the others that may be reported as not read. */
+        WITH_PREVIEW,
+
         /** All columns. */
         ALL,
         /** All columns, plus their exact values and types for {@link RowDecoder#typed}. */
-        ALL_TYPED
+        ALL_TYPED;
+
+        private boolean decodesAll() {
+            return this == ALL || this == ALL_TYPED;
+        }
     }
 
     /** Opens the rows lazily, reading only metadata such as column names. */
@@ -66,8 +76,8 @@ public record Source(org.apache.spark.sql.Dataset<Row> rows, RowDecoder decoder,
                         table.rows().schema(),
                         settings,
                         selection,
-                        lit(""),
-                        lit(null).cast(DataTypes.LongType))
+                        previewed(settings, table.rows().schema(), selection),
+                        List.of(lit(""), lit(null).cast(DataTypes.LongType)))
                 : open(spark, (Dataset) settings, ((DataOrigin.Files) origin).found(), selection);
     }
 
@@ -85,9 +95,18 @@ public record Source(org.apache.spark.sql.Dataset<Row> rows, RowDecoder decoder,
         }
         ParquetRows rows = ParquetRows.open(spark, settings.path(), files);
         StructType schema = rows.schema();
-        rows.footers()
-                .requireFits(selection == Selection.WITH_ROLE ? wanted(settings, schema) : List.of(schema.fields()));
-        return columns(rows.located(), schema, settings, selection, col(RowColumns.FILE), col(RowColumns.ROW));
+        rows.footers().requireFits(selection.decodesAll() ? List.of(schema.fields()) : wanted(settings, schema));
+        List<StructField> previewed = previewed(settings, schema, selection);
+        Set<String> unloadable = previewed.isEmpty() ? Set.of() : rows.footers().unloadable();
+        return columns(
+                rows.located(),
+                schema,
+                settings,
+                selection,
+                previewed.stream()
+                        .filter(field -> !unloadable.contains(field.name()))
+                        .toList(),
+                List.of(col(RowColumns.FILE), col(RowColumns.ROW)));
     }
 
     private static Source text(SparkSession spark, Dataset settings, List<FileStatus> files) {
@@ -113,7 +132,7 @@ public record Source(org.apache.spark.sql.Dataset<Row> rows, RowDecoder decoder,
         return settings.columns().entrySet().stream()
                 .filter(role -> !RowTask.isPromptPart(role.getKey()))
                 .map(Map.Entry::getValue)
-                .filter(column -> !column.equals(ImageColumns.NO_PROMPT))
+                .filter(column -> !column.equals(ImageColumns.NO_PROMPT) && !ColumnTemplate.is(column))
                 .collect(Collectors.toCollection(TreeSet::new));
     }
 
@@ -123,11 +142,13 @@ public record Source(org.apache.spark.sql.Dataset<Row> rows, RowDecoder decoder,
             StructType schema,
             RowTask settings,
             Selection selection,
-            Column file,
-            Column number) {
+            List<StructField> previewed,
+            List<Column> location) {
         Encoded encoded = encoded(wanted(settings, schema), schema, selection);
         List<Column> columns = new ArrayList<>(encoded.columns());
-        columns.addAll(List.of(file.as(RowColumns.FILE), number.as(RowColumns.ROW)));
+        ColumnPreview.column(previewed).ifPresent(columns::add);
+        columns.addAll(
+                List.of(location.get(0).as(RowColumns.FILE), location.get(1).as(RowColumns.ROW)));
         return new Source(
                 MediaReferences.withoutPixels(rows, settings).select(columns.toArray(Column[]::new)),
                 encoded.decoder(),
@@ -145,7 +166,7 @@ public record Source(org.apache.spark.sql.Dataset<Row> rows, RowDecoder decoder,
     /** Encodes the wanted columns of a table, or all columns if {@code selection} requests them. */
     public static Encoded encoded(Collection<StructField> wanted, StructType table, Selection selection) {
         Set<StructField> fields = new LinkedHashSet<>(wanted);
-        if (selection != Selection.WITH_ROLE) {
+        if (selection.decodesAll()) {
             fields.addAll(List.of(table.fields()));
         }
         List<Column> columns = new ArrayList<>();
@@ -161,14 +182,30 @@ public record Source(org.apache.spark.sql.Dataset<Row> rows, RowDecoder decoder,
         return new Encoded(columns, decoder);
     }
 
+    /**
+     * Returns the fields without a role that may be reported. Explicit roles confirm that the others are not needed.
+     */
+    private static List<StructField> previewed(RowTask settings, StructType schema, Selection selection) {
+        boolean isTokenized = settings.columns().containsKey(RowTask.INPUT_IDS);
+        Set<StructField> wanted = wanted(settings, schema);
+        return Stream.of(schema.fields())
+                .filter(field -> selection == Selection.WITH_PREVIEW && !wanted.contains(field))
+                .filter(field -> settings.hasDetectedColumns()
+                        || (isTokenized && field.name().equals(RowTask.ATTENTION_MASK)))
+                .toList();
+    }
+
     /** Returns the top-level fields that contain the columns named in the recipe. */
     private static Set<StructField> wanted(RowTask settings, StructType schema) {
         Set<StructField> wanted = new LinkedHashSet<>();
         for (String name : new TreeSet<>(settings.columns().values())) {
             try {
-                wanted.add(column(schema, name));
+                for (String path :
+                        schema.getFieldIndex(name).isDefined() ? List.of(name) : ColumnTemplate.paths(name)) {
+                    wanted.add(column(schema, path));
+                }
             } catch (BadRow e) {
-                if (required(settings).contains(name)) {
+                if (required(settings).contains(name) || ColumnTemplate.is(name)) {
                     throw RunException.input("Cannot read data %s: %s", settings.path(), e.reason());
                 }
             }
@@ -180,7 +217,7 @@ public record Source(org.apache.spark.sql.Dataset<Row> rows, RowDecoder decoder,
     private static StructField column(StructType type, String name) throws BadRow {
         List<String> names = List.of(type.fieldNames());
         ColumnPath.Step step = ColumnPath.step(names, name)
-                .orElseThrow(() -> new BadRow("it has no column '%s' (it has: %s)", name, String.join(", ", names)));
+                .orElseThrow(() -> new BadRow("it has no column '%s' (it has: %s)", name, ColumnPath.listed(names)));
         StructField column = type.apply(step.column());
         if (!step.rest().isEmpty() && column.dataType() instanceof StructType parts) {
             column(parts, step.rest());

@@ -9,6 +9,8 @@ import org.waggle.common.spi.Task;
 import org.waggle.common.storage.Storage;
 import org.waggle.common.warning.Warning;
 import org.waggle.driver.dataset.reader.RowDecoder;
+import org.waggle.driver.dataset.schema.Schema;
+import org.waggle.driver.dataset.source.DataOrigin;
 import org.waggle.executor.policy.ModelSpec;
 import org.waggle.executor.task.Dataset;
 import org.waggle.executor.task.RowTask;
@@ -44,8 +46,14 @@ public sealed interface DataRules permits TextDataRules, MediaDataRules {
      */
     void requireCompletions(Storage storage, Dataset files);
 
-    /** Returns hints about the dataset's files. */
-    List<Warning> fileHints(Storage storage);
+    /** Returns warnings about the dataset's files, given where its rows come from: the training rows first. */
+    List<Warning> fileHints(Storage storage, List<DataOrigin> origins);
+
+    /** Returns lines for the summary on how the rows are read. */
+    List<String> notes(Schema schema);
+
+    /** Returns whether the rows are searched for content that is not read. */
+    boolean surveysRows();
 
     /** Describes the limits above which a row is too long. */
     String lengthLimits();

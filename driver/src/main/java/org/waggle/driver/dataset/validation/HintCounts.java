@@ -7,12 +7,11 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.function.Supplier;
-import java.util.stream.IntStream;
 import org.apache.spark.TaskContext;
 import org.apache.spark.sql.Row;
-import org.apache.spark.sql.catalyst.expressions.GenericRowWithSchema;
 import org.waggle.common.warning.Warning;
 import org.waggle.driver.dataset.reader.RowLocation;
+import org.waggle.driver.dataset.schema.Quote;
 
 /**
  * Counts, for each {@link RowHint}, the rows of one partition that trigger it, and keeps the first such row as an
@@ -27,6 +26,10 @@ public final class HintCounts {
      * @param example the location of the first such row, as returned by {@link RowLocation#kept}
      */
     public record Count(RowHint hint, int partition, long rows, String text, Row example) implements Serializable {
+        Warning warning(RowLocation locations) {
+            return hint.kind().of("%s; %s, first %s".formatted(text, Quote.rows(rows), locations.ofKept(example)));
+        }
+
         Count plus(long more) {
             return new Count(hint, partition, rows + more, text, example);
         }
@@ -36,39 +39,22 @@ public final class HintCounts {
         hints.forEach((hint, text) -> counts.compute(
                 hint,
                 (key, count) -> count == null
-                        ? new Count(hint, TaskContext.getPartitionId(), 1, text, withSchema(example.get()))
+                        ? new Count(hint, TaskContext.getPartitionId(), 1, text, example.get())
                         : count.plus(1)));
-    }
-
-    /**
-     * Attaches the schema to a row location. Rows normally get their field names from a shuffle, but this row is never
-     * shuffled.
-     */
-    private static Row withSchema(Row kept) {
-        return new GenericRowWithSchema(
-                IntStream.range(0, kept.size()).mapToObj(kept::get).toArray(), RowLocation.KEPT);
     }
 
     Collection<Count> all() {
         return counts.values();
     }
 
-    /** Returns one warning for each hint. A partition that was computed twice counts once. */
-    static List<Warning> warnings(List<Count> counts, RowLocation locations) {
+    /** Returns the total of each hint. A partition that was computed twice counts once. */
+    static List<Count> totals(List<Count> counts) {
         Map<RowHint, Map<Integer, Count>> byHint = new EnumMap<>(RowHint.class);
         counts.forEach(count ->
                 byHint.computeIfAbsent(count.hint(), hint -> new TreeMap<>()).put(count.partition(), count));
         return byHint.values().stream()
                 .flatMap(partitions ->
                         partitions.values().stream().reduce((first, next) -> first.plus(next.rows())).stream())
-                .map(count -> count.hint()
-                        .kind()
-                        .of("%s; %,d %s, first %s"
-                                .formatted(
-                                        count.text(),
-                                        count.rows(),
-                                        count.rows() == 1 ? "row" : "rows",
-                                        locations.ofKept(count.example()))))
                 .toList();
     }
 }

@@ -10,6 +10,8 @@ import org.waggle.common.spi.Task;
 import org.waggle.common.storage.Storage;
 import org.waggle.common.warning.Warning;
 import org.waggle.driver.dataset.reader.RowDecoder;
+import org.waggle.driver.dataset.schema.Schema;
+import org.waggle.driver.dataset.source.DataOrigin;
 import org.waggle.driver.dataset.source.FileSchemaInference;
 import org.waggle.driver.dataset.source.ImageHints;
 import org.waggle.executor.policy.MediaShape;
@@ -47,7 +49,17 @@ record MediaDataRules(RowTask settings, RequiredColumns required, ModelSpec mode
     }
 
     @Override
-    public List<Warning> fileHints(Storage storage) {
+    public List<String> notes(Schema schema) {
+        return List.of();
+    }
+
+    @Override
+    public boolean surveysRows() {
+        return false;
+    }
+
+    @Override
+    public List<Warning> fileHints(Storage storage, List<DataOrigin> origins) {
         return settings instanceof Dataset files && shape.readsPrompts()
                 ? ImageHints.warnings(storage, files)
                 : List.of();

@@ -5,6 +5,8 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import java.io.Serializable;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
 import org.apache.spark.TaskContext;
 import org.apache.spark.api.java.JavaSparkContext;
 import org.apache.spark.util.CollectionAccumulator;
@@ -17,6 +19,9 @@ import org.waggle.driver.dataset.schema.RowValues;
 import org.waggle.driver.dataset.schema.Schema;
 import org.waggle.driver.dataset.source.ClassLabels;
 import org.waggle.driver.dataset.source.DataOrigin;
+import org.waggle.driver.dataset.unread.ColumnSurvey;
+import org.waggle.driver.dataset.unread.Findings;
+import org.waggle.driver.dataset.unread.UnreadColumns;
 import org.waggle.executor.task.RowTask;
 
 /**
@@ -25,12 +30,19 @@ import org.waggle.executor.task.RowTask;
  *
  * @param partitions the samples of each partition's schema, as JSON
  * @param hints the hints about each partition's rows
+ * @param surveys what each partition's rows hold that is not read
  */
-public record ObservedSchema(CollectionAccumulator<String> partitions, CollectionAccumulator<HintCounts.Count> hints)
+public record ObservedSchema(
+        CollectionAccumulator<String> partitions,
+        CollectionAccumulator<HintCounts.Count> hints,
+        CollectionAccumulator<PartitionSurvey> surveys)
         implements Serializable {
     /** Creates an empty collector. */
     public static ObservedSchema on(JavaSparkContext spark) {
-        return new ObservedSchema(spark.sc().collectionAccumulator(), spark.sc().collectionAccumulator());
+        return new ObservedSchema(
+                spark.sc().collectionAccumulator(),
+                spark.sc().collectionAccumulator(),
+                spark.sc().collectionAccumulator());
     }
 
     /** Adds column names without values, so that the schema also lists columns that are never decoded. */
@@ -56,14 +68,47 @@ public record ObservedSchema(CollectionAccumulator<String> partitions, Collectio
         return counts;
     }
 
+    /** Returns a survey of the running task's rows, which is collected when the task ends unless it is empty. */
+    PartitionSurvey surveyOfTask(RowTask settings) {
+        PartitionSurvey survey = new PartitionSurvey(
+                TaskContext.getPartitionId(),
+                new ColumnSurvey(settings.columns().values()),
+                new Findings());
+        TaskContext.get().addTaskCompletionListener((TaskCompletionListener) context -> {
+            // One task may read held-out rows too, whose empty survey must not replace that of its training rows.
+            if (!survey.columns().isEmpty() || !survey.findings().isEmpty()) {
+                surveys.add(survey);
+            }
+        });
+        return survey;
+    }
+
     /** Returns the warnings about the columns and rows; call it on the driver after the job. */
     public List<Warning> warnings(RowTask settings, RequiredColumns required, Storage storage, DataOrigin train) {
-        ColumnHints columns = new ColumnHints(settings, required, merged());
-        List<Warning> warnings = new ArrayList<>(columns.warnings());
-        columns.classIndices(ClassLabels.of(storage, settings, train))
+        RowLocation locations = new RowLocation(storage);
+        List<Warning> warnings = unread(settings, required.consumers(), locations);
+        new ColumnHints(settings, required, merged())
+                .classIndices(ClassLabels.of(storage, settings, train))
                 .map(DataWarning.CLASS_INDICES::of)
                 .ifPresent(warnings::add);
-        warnings.addAll(HintCounts.warnings(hints.value(), new RowLocation(storage)));
+        HintCounts.totals(hints.value()).forEach(count -> warnings.add(count.warning(locations)));
+        return warnings;
+    }
+
+    private List<Warning> unread(RowTask settings, Consumers consumers, RowLocation locations) {
+        // A partition that was computed twice counts once.
+        Map<Integer, PartitionSurvey> distinct = new TreeMap<>();
+        surveys.value().forEach(survey -> distinct.put(survey.partition(), survey));
+        ColumnSurvey columns = new ColumnSurvey(settings.columns().values());
+        Findings findings = new Findings();
+        for (PartitionSurvey survey : distinct.values()) {
+            columns.addAll(survey.columns());
+            findings.addAll(survey.findings());
+        }
+        CodeReaders code = new CodeReaders(consumers);
+        List<Warning> warnings = new ArrayList<>();
+        new UnreadColumns(settings, consumers.imitate(), code).of(columns).ifPresent(warnings::add);
+        warnings.addAll(findings.warnings(locations, code));
         return warnings;
     }
 

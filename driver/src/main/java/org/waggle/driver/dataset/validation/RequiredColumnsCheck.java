@@ -10,6 +10,7 @@ import java.util.function.Consumer;
 import org.waggle.common.data.Problem;
 import org.waggle.common.spi.Reward;
 import org.waggle.driver.dataset.schema.BadRow;
+import org.waggle.driver.dataset.schema.ColumnPath;
 import org.waggle.driver.dataset.schema.RowValues;
 import org.waggle.executor.task.Labels;
 import org.waggle.executor.task.RowTask;
@@ -86,7 +87,7 @@ record RequiredColumnsCheck(RowTask settings, RequiredColumns required) implemen
         String candidate = ColumnHints.answerCandidate(settings, names).orElse("COLUMN");
         return new MissingRole(
                 "task.columns names no answer among %s (the reward %s needs it; %s)",
-                String.join(", ", names), reward, ColumnHints.asAnswer(settings, candidate));
+                ColumnPath.listed(names), reward, ColumnHints.asAnswer(settings, candidate));
     }
 
     /**
@@ -95,7 +96,10 @@ record RequiredColumnsCheck(RowTask settings, RequiredColumns required) implemen
      */
     private void checkAnswer(JsonNode row, Problem problem) throws BadRow {
         if (settings.columns().containsKey(RowTask.COMPLETION)) {
-            throw new BadRow("%s", lack(row, RowTask.COMPLETION));
+            String lack = lack(row, RowTask.COMPLETION);
+            boolean isText = ColumnPath.value(row, settings.columns().get(RowTask.COMPLETION))
+                    .isTextual();
+            throw isText ? new EmptyCompletion(lack) : new BadRow("%s", lack);
         }
         if (problem.answer().isBlank()) {
             throw new BadRow(

@@ -19,14 +19,9 @@ enum RowHint {
     SETTINGS_UNUSED(
             DataWarning.RENDERED_PROMPT_LACKS_PART,
             "already rendered prompts are used as they are, without %s (render them with it, or pass messages)"),
-    TEXT_TEMPLATED(
-            DataWarning.COLUMNS_UNLIKE_TRL,
-            "text in column '%s' becomes a user message in the chat template; TRL uses it as it is (for that, use"
-                    + " --set models.MODEL.prompts=plain)"),
-    MESSAGES_AS_TEXT(
-            DataWarning.STRUCTURE_AS_TEXT,
-            "column '%1$s' holds messages as JSON, which are read as one text (to parse them, set task.columns"
-                    + " with messages: %1$s in place of prompt)"),
+    ATTENTION_MASK(
+            DataWarning.UNAPPLIED_ATTENTION_MASK,
+            "column '%s' is not applied, so the padding that it marks is part of the examples (store the rows without padding)"),
     FINAL_TURN(
             DataWarning.FINAL_ASSISTANT_TURN,
             "the final assistant message in column '%s' is left out of the RL prompt (to continue it as a prefill, set"
@@ -43,14 +38,6 @@ enum RowHint {
             DataWarning.SEVERAL_ANSWERS,
             "column '%s' lists several answers: math and numeric accept any one (to require all, join them into"
                     + " one text), but exact-match requires the list itself (for any one, set its any-listed: true)"),
-    LIST_TRAINED(
-            DataWarning.STRUCTURE_AS_TEXT,
-            "the list in column '%1$s' is trained as text, with its brackets and quotes (for its first item, set"
-                    + " task.columns with completion: %1$s.0)"),
-    LIST_JOINED(
-            DataWarning.STRUCTURE_AS_TEXT,
-            "the texts listed in column '%1$s' are trained as the lines of one completion (if they are alternatives,"
-                    + " set task.columns with completion: %1$s.0, or for pairs chosen: %1$s.0 and rejected: %1$s.1)"),
     TRAINED_ANYWAY(DataWarning.INVALID_ROWS_TRAINED, "rows are trained as TRL trains them, despite this: %s"),
     REPEATED_EOS(
             DataWarning.REPEATED_EOS,

@@ -12,7 +12,6 @@ import org.waggle.common.episode.Chats;
 import org.waggle.common.failure.RunException;
 import org.waggle.common.recipe.PromptRecipe;
 import org.waggle.driver.dataset.format.RenderedChat;
-import org.waggle.driver.dataset.format.RowMessages;
 import org.waggle.driver.dataset.schema.RowValues;
 import org.waggle.executor.policy.ModelSpec;
 import org.waggle.executor.policy.TokenizerCache;
@@ -54,28 +53,11 @@ record RowInspection(RowTask settings, RequiredColumns required, ModelSpec model
             inspectArguments(problem, found);
             flaw(problem).ifPresent(flaw -> found.put(RowHint.TRAINED_ANYWAY, flaw));
         }
-        if (read.chat().isEmpty() && RowMessages.isConversation(new TextNode(read.prompt()))) {
-            found.remove(RowHint.TEXT_TEMPLATED);
-            found.put(RowHint.MESSAGES_AS_TEXT, settings.columns().getOrDefault(RowTask.PROMPT, RowTask.PROMPT));
+        if (AcceptedAnswers.listed(problem.answer()).size() > 1
+                && !required.consumers().train().rewards().isEmpty()) {
+            found.put(RowHint.SEVERAL_ANSWERS, settings.columns().getOrDefault(RowTask.ANSWER, RowTask.ANSWER));
         }
-        inspectLists(problem, found);
         return found;
-    }
-
-    private void inspectLists(Problem problem, Map<RowHint, String> found) {
-        int answers = AcceptedAnswers.listed(problem.answer()).size();
-        String column = settings.columns().getOrDefault(RowTask.ANSWER, RowTask.ANSWER);
-        if (answers > 1 && !required.consumers().train().rewards().isEmpty()) {
-            found.put(RowHint.SEVERAL_ANSWERS, column);
-        }
-        if (answers > 0 && required.reply() && !problem.extra().containsKey(RowTask.COMPLETION)) {
-            found.put(RowHint.LIST_TRAINED, column);
-        }
-        if (required.reply()
-                && !settings.hasLabels()
-                && ReservedExtra.json(problem, ReservedExtra.STEPS).size() > 1) {
-            found.put(RowHint.LIST_JOINED, settings.columns().getOrDefault(RowTask.COMPLETION, RowTask.COMPLETION));
-        }
     }
 
     /**
@@ -97,10 +79,8 @@ record RowInspection(RowTask settings, RequiredColumns required, ModelSpec model
         Optional<String> marker = RenderedChat.marker(problem.prompt());
         if (marker.isPresent() && !found.containsKey(RowHint.CONTROL_TOKEN)) {
             found.put(RowHint.OTHER_TEMPLATE, marker.get());
-        } else if (marker.isEmpty() && problem.chat().isEmpty() && isTrlPrompt(RowTask.PROMPT)) {
-            found.put(RowHint.TEXT_TEMPLATED, RowTask.PROMPT);
         }
-        if (isTrlPrompt(RowTask.MESSAGES)
+        if (isTrlPrompt(settings, RowTask.MESSAGES)
                 && required.consumers().train().sampledTokens() > 0
                 && !required.reply()
                 && !settings.columns().containsKey(RowTask.COMPLETION)
@@ -113,7 +93,7 @@ record RowInspection(RowTask settings, RequiredColumns required, ModelSpec model
      * Returns whether a role's column is named {@code prompt}, the only column that TRL reads prompts from. Queries are
      * excluded, because they may read the run's own rollouts.
      */
-    private boolean isTrlPrompt(String role) {
+    static boolean isTrlPrompt(RowTask settings, String role) {
         return RowTask.PROMPT.equals(settings.columns().get(role))
                 && !(settings instanceof Table table && table.name().isBlank());
     }

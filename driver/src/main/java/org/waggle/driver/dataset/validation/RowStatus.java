@@ -10,6 +10,9 @@ public enum RowStatus {
     NEGATIVE("labelled as bad and skipped by SFT"),
     /** A tied pair, or one with an empty completion. */
     NO_PREFERENCE("dropped as tied or empty pairs"),
+    /** A row to imitate whose completion is empty text. */
+    EMPTY_COMPLETION("dropped for an empty completion"),
+
     /** A duplicate of another row. */
     DUPLICATE("dropped as duplicates"),
     /** A training row whose question is also in the held-out set. */

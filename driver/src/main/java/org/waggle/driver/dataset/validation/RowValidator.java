@@ -1,11 +1,11 @@
 package org.waggle.driver.dataset.validation;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
-import java.util.EnumMap;
 import java.util.Iterator;
 import java.util.List;
-import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.SortedSet;
 import java.util.function.Predicate;
@@ -24,6 +24,7 @@ import org.waggle.common.storage.SerializableStorage;
 import org.waggle.driver.dataset.format.Fingerprint;
 import org.waggle.driver.dataset.format.NoPreference;
 import org.waggle.driver.dataset.format.RowProblem;
+import org.waggle.driver.dataset.reader.ColumnPreview;
 import org.waggle.driver.dataset.reader.RowDecoder;
 import org.waggle.driver.dataset.reader.RowLocation;
 import org.waggle.driver.dataset.schema.BadRow;
@@ -31,6 +32,7 @@ import org.waggle.driver.dataset.schema.RowValues;
 import org.waggle.driver.dataset.schema.Schema;
 import org.waggle.executor.policy.ModelSpec;
 import org.waggle.executor.policy.TokenizerCache;
+import org.waggle.executor.prompt.Prompts;
 import org.waggle.executor.task.BadRowAction;
 import org.waggle.executor.task.HeldOut;
 import org.waggle.executor.task.Labels;
@@ -63,36 +65,39 @@ public record RowValidator(
     public Iterator<Row> call(Iterator<Row> rows) {
         RowLocation location = new RowLocation(hadoop.open());
         BadRows bad = new BadRows(location);
-        Schema schema = observed.ofTask();
-        HintCounts hints = observed.hintsOfTask();
+        Observers observers = new Observers(observed.ofTask(), observed.hintsOfTask(), observed.surveyOfTask(settings));
         Iterable<Row> all = () -> rows;
         return StreamSupport.stream(all.spliterator(), false)
                 .peek(location::next)
                 .filter(Predicate.not(decoder::isBlank))
-                .map(row -> inspected(validateRow(row, location, bad, schema), hints, () -> location.kept(row)))
+                .map(row -> validateRow(row, location, bad, observers))
                 .iterator();
     }
 
-    private Row inspected(Row examined, HintCounts hints, Supplier<Row> place) {
-        if (model != null
-                && !heldOut
-                && !required.consumers().phases().isEmpty()
-                && ValidatedRows.status(examined).isKept()) {
-            ModelSpec spec = model.value();
-            Map<RowHint, String> texts = new EnumMap<>(RowHint.class);
-            DataRules.of(settings, required, spec)
-                    .rowHints(ValidatedRows.problem(examined), decoder)
-                    .forEach((hint, detail) -> texts.put(hint, hint.text(detail, spec.name())));
-            hints.add(texts, place);
-        }
-        return examined;
-    }
+    /** What a task collects about its rows. */
+    private record Observers(Schema schema, HintCounts hints, PartitionSurvey survey) {}
 
-    private Row validateRow(Row row, RowLocation location, BadRows bad, Schema schema) {
+    private Row validateRow(Row row, RowLocation location, BadRows bad, Observers observers) {
         try {
             JsonNode decoded = decoder.decode(row);
-            schema.add(decoded);
-            return validated(decoded, decoder.typed(row), () -> location.of(row));
+            observers.schema().add(decoded);
+            Row examined = validated(decoded, decoder.typed(row), () -> location.of(row));
+            if (model != null
+                    && !heldOut
+                    && !required.consumers().phases().isEmpty()
+                    && ValidatedRows.status(examined).isKept()) {
+                new RowReport(settings, required, model.value(), decoder, this::tokens)
+                        .add(
+                                decoded,
+                                ColumnPreview.of(row),
+                                ValidatedRows.problem(examined),
+                                observers.hints(),
+                                observers.survey(),
+                                () -> location.kept(row));
+            }
+            return examined;
+        } catch (EmptyCompletion e) {
+            return ValidatedRows.counted(RowStatus.EMPTY_COMPLETION);
         } catch (NoPreference e) {
             return ValidatedRows.counted(RowStatus.NO_PREFERENCE);
         } catch (BadRow e) {
@@ -155,6 +160,14 @@ public record RowValidator(
                         && !required.consumers().openEpisodes()
                 ? Optional.of(new TrlReader(settings, rules, required))
                 : Optional.empty();
+    }
+
+    private List<MaskedTokens> tokens(JsonNode row) throws BadRow {
+        Prompts prompts = TokenizerCache.prompts(Objects.requireNonNull(model).value());
+        List<MaskedTokens> sequences = trl().isPresent() ? trl().get().sequences(row, prompts) : List.of();
+        return sequences.isEmpty()
+                ? RowTokens.of(prompts, read(row, JsonNodeFactory.instance.objectNode()))
+                : sequences;
     }
 
     private Problem read(JsonNode row, ObjectNode typed) throws BadRow {

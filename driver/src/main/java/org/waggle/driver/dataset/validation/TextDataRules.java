@@ -9,6 +9,9 @@ import org.waggle.common.spi.Task;
 import org.waggle.common.storage.Storage;
 import org.waggle.common.warning.Warning;
 import org.waggle.driver.dataset.reader.RowDecoder;
+import org.waggle.driver.dataset.schema.Schema;
+import org.waggle.driver.dataset.source.DataOrigin;
+import org.waggle.driver.dataset.source.UnreadFiles;
 import org.waggle.executor.policy.ModelSpec;
 import org.waggle.executor.task.Dataset;
 import org.waggle.executor.task.RowTask;
@@ -36,8 +39,20 @@ record TextDataRules(RowTask settings, RequiredColumns required, ModelSpec model
     }
 
     @Override
-    public List<Warning> fileHints(Storage storage) {
-        return List.of();
+    public List<Warning> fileHints(Storage storage, List<DataOrigin> origins) {
+        return settings instanceof Dataset files && surveysRows()
+                ? new UnreadFiles(storage, files).warnings(origins)
+                : List.of();
+    }
+
+    @Override
+    public List<String> notes(Schema schema) {
+        return new TrlDifferences(settings, required, schema, model).lines();
+    }
+
+    @Override
+    public boolean surveysRows() {
+        return !required.consumers().phases().isEmpty();
     }
 
     @Override

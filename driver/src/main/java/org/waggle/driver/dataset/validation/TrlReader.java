@@ -110,7 +110,9 @@ public record TrlReader(RowTask settings, Preprocessing.Trl rules, RequiredColum
 
     private int[] integers(JsonNode json, String role) throws BadRow {
         JsonNode list = RowValues.present(json, column(role));
-        if (!list.isArray() || !Json.elements(list).allMatch(item -> item.isInt() || item.isBoolean())) {
+        if (!list.isArray()
+                || !Json.elements(list)
+                        .allMatch(item -> (item.isIntegralNumber() && item.canConvertToInt()) || item.isBoolean())) {
             throw new BadRow("column '%s' must be a list of integers", column(role));
         }
         return Json.elements(list).mapToInt(JsonNode::asInt).toArray();

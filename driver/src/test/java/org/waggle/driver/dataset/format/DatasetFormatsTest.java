@@ -57,7 +57,7 @@ class DatasetFormatsTest {
     @Test
     void tokenIdsAreRefusedAsSuch() {
         assertThatThrownBy(() -> roles(row("{'input_ids':[5,6],'labels':[-100,6]}")))
-                .hasMessageContaining("it has input_ids, labels, and token ids are not read");
+                .hasMessageContaining("it has input_ids, labels, and token ids are not detected");
     }
 
     @ParameterizedTest

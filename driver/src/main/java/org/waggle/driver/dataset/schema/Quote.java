@@ -1,0 +1,42 @@
+package org.waggle.driver.dataset.schema;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import java.util.List;
+import java.util.regex.Pattern;
+
+/** Shortens the values and lists that a one-line message quotes. */
+public final class Quote {
+    /** The number of items that {@link #listed} shows. */
+    public static final int ITEMS = 10;
+
+    private static final int CHARACTERS = 60;
+
+    /** Characters that would break the line or drive a terminal. */
+    private static final Pattern CONTROL = Pattern.compile("[\\p{Cc}\\p{Cs}\\p{Zl}\\p{Zp}\\x{FFFE}\\x{FFFF}]");
+
+    private Quote() {}
+
+    /** Returns the start of a value as JSON. */
+    public static String of(JsonNode value) {
+        return of(value.toString());
+    }
+
+    /** Returns the start of a text, on one line. */
+    public static String of(String text) {
+        String start = text.codePoints().limit(CHARACTERS + 1L).count() <= CHARACTERS
+                ? text
+                : text.substring(0, text.offsetByCodePoints(0, CHARACTERS)) + "…";
+        return CONTROL.matcher(start).replaceAll(" ");
+    }
+
+    /** Joins the first items, and counts the rest. */
+    public static String listed(List<String> items) {
+        return String.join(", ", items.subList(0, Math.min(ITEMS, items.size())))
+                + (items.size() > ITEMS ? " and %,d more".formatted(items.size() - ITEMS) : "");
+    }
+
+    /** Returns a count of rows, such as {@code 1 row}. */
+    public static String rows(long count) {
+        return "%,d %s".formatted(count, count == 1 ? "row" : "rows");
+    }
+}

@@ -1,0 +1,36 @@
+package org.waggle.driver.dataset.snapshot;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import org.waggle.common.warning.DataWarning;
+import org.waggle.common.warning.Warning;
+import org.waggle.driver.dataset.schema.Quote;
+import org.waggle.driver.dataset.validation.RowStatus;
+
+/** Warns if far more rows are dropped for a routine reason than in published datasets. */
+public record DropWarnings(Map<RowStatus, Long> counts) {
+    /** Empty completions are usual up to one for this many training rows. */
+    private static final int ROWS_PER_EMPTY = 20;
+
+    /** Returns the warnings. */
+    public List<Warning> all() {
+        List<Warning> warnings = new ArrayList<>();
+        if (count(RowStatus.EMPTY_COMPLETION) * ROWS_PER_EMPTY > count(RowStatus.TRAIN)) {
+            warnings.add(DataWarning.MANY_EMPTY_COMPLETIONS.of(
+                    "the completion is empty in %s, which are dropped (check its column in task.columns)"
+                            .formatted(Quote.rows(count(RowStatus.EMPTY_COMPLETION)))));
+        }
+        if (count(RowStatus.IN_HELD_OUT) > count(RowStatus.TRAIN)) {
+            warnings.add(
+                    DataWarning.PROMPTS_ALSO_HELD_OUT.of(("the held-out set has the prompt of %s, which are dropped (if"
+                                    + " such rows differ in what the reward reads, keep them with task.preprocessing=trl)")
+                            .formatted(Quote.rows(count(RowStatus.IN_HELD_OUT)))));
+        }
+        return warnings;
+    }
+
+    private long count(RowStatus status) {
+        return counts.getOrDefault(status, 0L);
+    }
+}

@@ -1,0 +1,156 @@
+package org.waggle.driver.dataset.source;
+
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.waggle.common.failure.RunException;
+import org.waggle.common.storage.Storage;
+import org.waggle.common.warning.DataWarning;
+import org.waggle.common.warning.Warning;
+import org.waggle.driver.dataset.schema.Quote;
+import org.waggle.driver.dataset.schema.Schema;
+import org.waggle.driver.dataset.source.DataFile.Use;
+import org.waggle.executor.task.DataFormat;
+import org.waggle.executor.task.Dataset;
+
+/** Reports the files of a text dataset that are passed over though they look like training data, and the reverse. */
+public record UnreadFiles(Storage storage, Dataset settings) {
+    private static final Pattern OTHER_DATA = Pattern.compile(
+            "(?is).*(\\.(xls[xmb]?|ods|zip|tar|tgz|7z|xz|avro|orc|feather|pkl)|\\.tar\\.\\w+|train[^/]*\\.txt)");
+
+    /** Splits for another stage of training, as UltraChat and UltraFeedback have them. */
+    private static final Pattern STAGE = Pattern.compile("train_(sft|prefs|gen) split");
+
+    private static final Pattern HELD_OUT = Pattern.compile("(?is).*h[eo]ld[-_ ]?out.*");
+
+    /** Returns the warnings, given where the rows come from: the training rows first. */
+    public List<Warning> warnings(List<DataOrigin> origins) {
+        if (settings.format() == DataFormat.IMAGES || !(origins.get(0) instanceof DataOrigin.Files)) {
+            return List.of();
+        }
+        List<DataFile> files = new DataFiles(storage, settings.format()).list(settings.path());
+        Set<String> heldOut = origins.stream()
+                .skip(1)
+                .flatMap(origin -> origin.files().stream())
+                .map(SourceFile::path)
+                .collect(Collectors.toSet());
+        List<DataFile> rest = files.stream()
+                .filter(file -> !heldOut.contains(file.status().getPath().toString()))
+                .toList();
+        List<DataFile> trained =
+                rest.stream().filter(file -> file.use() == Use.TRAIN).toList();
+        return trained.isEmpty()
+                ? List.of()
+                : Stream.of(configurations(rest, trained.get(0)), skipped(rest, trained), heldOut(trained))
+                        .flatMap(Optional::stream)
+                        .toList();
+    }
+
+    private Optional<Warning> configurations(List<DataFile> files, DataFile trained) {
+        List<String> names = files.stream()
+                .filter(file -> file.use() == Use.OTHER_CONFIGURATION)
+                .map(file -> Quote.of(file.note().substring(FolderLayout.CONFIGURATION.length())))
+                .distinct()
+                .toList();
+        String pattern = trained.name().replaceFirst("[^/]+/(?=[^/]+$)", "*/").replaceFirst("train[^/]*$", "train*");
+        return Optional.of(names)
+                .filter(any -> !any.isEmpty())
+                .map(any -> DataWarning.UNREAD_CONFIGURATIONS.of(
+                        ("configurations that are not read: %s. The dataset has no default, so only its first is read, in %s. To"
+                                        + " read all, give a pattern as the data's path%s; to choose one, give its folder or files")
+                                .formatted(
+                                        Quote.listed(names),
+                                        trained.name(),
+                                        pattern.contains("*/")
+                                                ? ", such as '%s/%s'"
+                                                        .formatted(
+                                                                settings.path().replaceFirst("/$", ""), pattern)
+                                                : "")));
+    }
+
+    private Optional<Warning> skipped(List<DataFile> files, List<DataFile> trained) {
+        Set<String> folders = trained.stream().map(UnreadFiles::folder).collect(Collectors.toSet());
+        List<String> names = files.stream()
+                .filter(file -> file.status().getLen() > 0 && looksLikeTrainingData(file))
+                .filter(file -> (folders.contains(folder(file)) && !file.name().endsWith(".json")) || hasColumns(file))
+                .map(file -> "%s (%,d bytes, %s)"
+                        .formatted(
+                                file.name(),
+                                file.status().getLen(),
+                                FileSummary.withReason(file).note()))
+                .toList();
+        return Optional.of(names)
+                .filter(any -> !any.isEmpty())
+                .map(any -> DataWarning.UNREAD_FILES.of(
+                        ("data files that are not read: %s. To train on them, give a pattern of files of one format as the data's"
+                                        + " path, or join them with SQL; otherwise name only the files to read")
+                                .formatted(Quote.listed(names))));
+    }
+
+    private boolean looksLikeTrainingData(DataFile file) {
+        return switch (file.use()) {
+            case UNLISTED -> true;
+            case OTHER_SPLIT ->
+                file.note().isEmpty()
+                        || (file.note().endsWith(" split")
+                                && !STAGE.matcher(file.note()).matches()
+                                && !isHeldOut(file.note()));
+            // An Iceberg table keeps JSON and Avro files in its metadata folder.
+            case NO_DATA ->
+                !settings.format().fits(file.name())
+                        && !FolderLayout.isMetadata(file)
+                        && !("/" + file.name()).contains("/metadata/")
+                        && (format(file).isPresent()
+                                || OTHER_DATA.matcher(file.name()).matches());
+            default -> false;
+        };
+    }
+
+    /** Whether a file may have rows of this dataset. Side tables and descriptions share no column with it. */
+    private boolean hasColumns(DataFile file) {
+        try {
+            Optional<Schema> schema =
+                    format(file).map(format -> new FirstRows(storage, format, file.status()).schema());
+            return schema.isEmpty()
+                    || settings.columns().values().stream()
+                            .anyMatch(column -> !schema.get().sample(column).isMissingNode());
+        } catch (RunException e) {
+            return !file.name().endsWith(".json");
+        }
+    }
+
+    private static Optional<DataFormat> format(DataFile file) {
+        return Stream.of(DataFormat.JSONL, DataFormat.PARQUET, DataFormat.CSV, DataFormat.ARROW)
+                .filter(format -> format.fits(file.name()))
+                .findFirst();
+    }
+
+    private static String folder(DataFile file) {
+        return file.name().substring(0, file.name().lastIndexOf('/') + 1);
+    }
+
+    /** A test file that is given alone is meant. */
+    private static Optional<Warning> heldOut(List<DataFile> trained) {
+        List<String> names = trained.stream()
+                .filter(file -> file.note().isEmpty() && isHeldOut(file.name()))
+                .map(DataFile::name)
+                .toList();
+        return Optional.of(names)
+                .filter(any -> !any.isEmpty() && any.size() < trained.size())
+                .map(any -> DataWarning.HELD_OUT_FILES_TRAINED.of(
+                        ("files that are named like a held-out split, but are trained on: %s."
+                                        + " Name only the training files as the data's path, and these in task.held-out")
+                                .formatted(Quote.listed(names))));
+    }
+
+    private static boolean isHeldOut(String name) {
+        return HELD_OUT.matcher(name).matches()
+                || SplitName.of(name)
+                        .kind()
+                        .filter(kind -> kind != SplitName.Kind.TRAIN)
+                        .isPresent();
+    }
+}

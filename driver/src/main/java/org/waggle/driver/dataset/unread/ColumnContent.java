@@ -1,0 +1,104 @@
+package org.waggle.driver.dataset.unread;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import java.io.Serializable;
+import java.util.List;
+import java.util.regex.Pattern;
+import org.waggle.driver.dataset.schema.Quote;
+import org.waggle.driver.dataset.schema.Schema;
+import org.waggle.executor.task.DataFormat;
+
+/**
+ * What the non-empty values of one column hold. Each count is a number of rows.
+ *
+ * @param added values that add to what the row's other columns give the model
+ * @param phrases those of them with a few words, or the name of an image
+ * @param sentences those of them with more words than a category or a title has
+ * @param lists those of them that list several numbers or texts
+ * @param flags booleans, and lists of them
+ * @param splits values that name a split, such as {@code test}
+ * @param first the first value
+ * @param other the first value that differs from it; empty if there is none
+ */
+record ColumnContent(
+        long rows,
+        long added,
+        long phrases,
+        long sentences,
+        long lists,
+        long flags,
+        long splits,
+        String first,
+        String other)
+        implements Serializable {
+    private static final int PHRASE_WORDS = 3;
+    private static final int SENTENCE_WORDS = 7;
+
+    /** A word; in a script without spaces, two characters. A very long run, as in code, counts several times. */
+    private static final Pattern WORD = Pattern.compile(
+            "[\\p{IsHan}\\p{IsHiragana}\\p{IsKatakana}\\p{IsThai}]{1,2}|[^\\s\\p{IsHan}\\p{IsHiragana}\\p{IsKatakana}\\p{IsThai}]{1,64}");
+
+    private static final Pattern SPLIT =
+            Pattern.compile("(?i)train(ing)?|val(id(ation)?)?|dev|test(ing)?|eval(uation)?|h[eo]ld[-_ ]?out");
+
+    /** Describes one value, given the texts of its row that are read. */
+    static ColumnContent of(JsonNode value, ReadTexts read) {
+        List<String> texts = ReadTexts.leaves(value);
+        boolean isFlag =
+                ReadTexts.scalars(value).allMatch(item -> Schema.typed(item).isBoolean());
+        List<String> added =
+                texts.stream().filter(text -> !isFlag && !read.has(text)).toList();
+        long words = added.stream()
+                .mapToLong(text ->
+                        WORD.matcher(text).results().limit(SENTENCE_WORDS).count())
+                .max()
+                .orElse(0);
+        return new ColumnContent(
+                1,
+                count(!added.isEmpty()),
+                count(words >= PHRASE_WORDS || added.stream().anyMatch(DataFormat.IMAGES::fits)),
+                count(words >= SENTENCE_WORDS),
+                count(texts.size() > 1 && !added.isEmpty()),
+                count(isFlag),
+                count(SPLIT.matcher(value.asText()).matches()),
+                Quote.of(Schema.typed(value)),
+                "");
+    }
+
+    private static long count(boolean isTrue) {
+        return isTrue ? 1 : 0;
+    }
+
+    ColumnContent and(ColumnContent later) {
+        String differing = later.first.equals(first) ? later.other : later.first;
+        return new ColumnContent(
+                rows + later.rows,
+                added + later.added,
+                phrases + later.phrases,
+                sentences + later.sentences,
+                lists + later.lists,
+                flags + later.flags,
+                splits + later.splits,
+                first,
+                varies() ? other : differing);
+    }
+
+    boolean varies() {
+        return !other.isEmpty();
+    }
+
+    /** Whether one of the counts covers at least half of the values. */
+    boolean isUsual(long count) {
+        return 2 * count >= rows;
+    }
+
+    /** Whether every value is one boolean. A list of them describes the items of another column. */
+    boolean isFlag() {
+        return flags == rows && !first.startsWith("[");
+    }
+
+    /** Returns a sample: one text, or two short values that show how the rows differ. */
+    String sample() {
+        return varies() && !isUsual(phrases) && !isUsual(lists) ? first + " and " + other : first;
+    }
+}

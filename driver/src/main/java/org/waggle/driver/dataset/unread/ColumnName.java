@@ -1,0 +1,101 @@
+package org.waggle.driver.dataset.unread;
+
+import java.util.List;
+import java.util.Locale;
+import java.util.Set;
+import java.util.regex.Pattern;
+
+/**
+ * What a column's name says about its values. Content decides whether a column is reported; its name only excuses
+ * metadata, or shows that a short value matters.
+ *
+ * @param words the lower-case words of the name, at least one
+ */
+public record ColumnName(List<String> words) {
+    private static final Pattern BREAK = Pattern.compile("[^\\p{L}]+|(?<=\\p{Ll})(?=\\p{Lu})");
+
+    private static final Set<String> METADATA = set("id uid uuid guid idx index hash source dataset origin file type"
+            + " kind category categories topic topics domain tag tags task ability style level difficulty language"
+            + " lang model models name title author url uri link license date time timestamp at version count"
+            + " length start end reasons formatting synthetic");
+
+    private static final Set<String> CLASSES = set("category class intent sentiment topic emotion tag label labels");
+    private static final Set<String> PROMPTS = set("prompt question query problem instruction");
+    private static final Set<String> SOURCES = set("original orig raw source");
+    private static final Set<String> SOLUTIONS = set("solution solutions generation generations");
+    private static final Set<String> ANSWERS = set("answer answers");
+
+    private static final Set<String> CONTENTS =
+            set("answer answers label labels target truth gt gold expected reference"
+                    + " result solution output response reply completion chosen rejected prompt question query instruction"
+                    + " instructions input context passage body text system hint prefix suffix choices options tools functions"
+                    + " image images audio video reasoning rationale explanation unit units");
+
+    private static final Set<String> SELECTORS = set("split fold weight weights mask loss margin correct verified valid"
+            + " keep skip ignore exclude excluded deleted train trainable test holdout is");
+
+    private static final Set<String> RATINGS = set("score rating reward quality rank helpfulness correctness");
+
+    private static Set<String> set(String words) {
+        return Set.of(words.split(" ", -1));
+    }
+
+    /** Splits a name into its words. */
+    public static ColumnName of(String name) {
+        List<String> words = BREAK.splitAsStream(name)
+                .filter(word -> !word.isEmpty())
+                .map(word -> word.toLowerCase(Locale.ROOT))
+                .toList();
+        return new ColumnName(words.isEmpty() ? List.of(name) : words);
+    }
+
+    /** Whether it says where a row is from or what kind it is, as {@code data_source} does. */
+    boolean isMetadata() {
+        return METADATA.contains(last());
+    }
+
+    /** Whether it marks rows that were made in a special way, as {@code custom_instruction} does. */
+    boolean isProvenance() {
+        return words.get(0).equals("custom");
+    }
+
+    /** Whether it is the text that the prompt was derived from, as {@code original_question} is. */
+    boolean isSourceOfPrompt() {
+        return words.size() > 1 && SOURCES.contains(words.get(0)) && PROMPTS.contains(last());
+    }
+
+    /** Whether it is named like the class of a text. */
+    public boolean isClass() {
+        return CLASSES.contains(words.get(0));
+    }
+
+    boolean isSolution() {
+        return hasAny(SOLUTIONS);
+    }
+
+    boolean isAnswer() {
+        return hasAny(ANSWERS);
+    }
+
+    /** Whether it is part of an example, however short its values are. */
+    boolean isContent() {
+        return hasAny(CONTENTS);
+    }
+
+    /** Whether its values choose or weight rows, if they vary. */
+    boolean isSelector() {
+        return hasAny(SELECTORS);
+    }
+
+    boolean isRating() {
+        return hasAny(RATINGS);
+    }
+
+    private String last() {
+        return words.get(words.size() - 1);
+    }
+
+    private boolean hasAny(Set<String> known) {
+        return words.stream().anyMatch(known::contains);
+    }
+}

@@ -1,0 +1,97 @@
+package org.waggle.driver.dataset.unread;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import java.io.Serializable;
+import java.util.Collection;
+import java.util.HashSet;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Set;
+import org.waggle.driver.dataset.schema.BadRow;
+import org.waggle.driver.dataset.schema.ColumnPath;
+import org.waggle.driver.dataset.schema.RowValues;
+
+/** Describes the columns and nested fields that have no role, over some rows. */
+public final class ColumnSurvey implements Serializable {
+    private static final long serialVersionUID = 1;
+
+    /** An object may be a map whose keys differ in every row, so nested fields are limited more than columns. */
+    private static final int MAX_FIELDS = 256;
+
+    private static final int MAX_COLUMNS = 4096;
+
+    private final Set<String> roles;
+    private final Set<String> normalized = new HashSet<>();
+    private final Map<String, ColumnContent> contents = new LinkedHashMap<>();
+
+    /** Starts a survey, given the paths of the columns that have a role. */
+    public ColumnSurvey(Collection<String> roles) {
+        this.roles = new HashSet<>(roles);
+        roles.forEach(path -> normalized.add(normalized(path)));
+    }
+
+    private static String normalized(String path) {
+        return path.strip().toLowerCase(Locale.ROOT);
+    }
+
+    /**
+     * Adds a valid row.
+     *
+     * @param preview the row's columns that were not decoded
+     */
+    public void add(JsonNode row, JsonNode preview) throws BadRow {
+        Map<String, JsonNode> unread = new LinkedHashMap<>();
+        for (JsonNode columns : List.of(row, preview)) {
+            columns.properties().stream()
+                    .filter(column -> !ColumnPath.isInternal(column.getKey()))
+                    .forEach(column -> collect(column.getKey(), column.getValue(), row, unread));
+        }
+        if (!unread.isEmpty()) {
+            ReadTexts read = ReadTexts.of(row, roles);
+            unread.forEach((path, value) -> merge(path, ColumnContent.of(value, read)));
+        }
+    }
+
+    private void collect(String path, JsonNode value, JsonNode row, Map<String, JsonNode> unread) {
+        if (hasRole(path, row)) {
+            return;
+        }
+        JsonNode parsed = RowValues.parsed(value);
+        if (parsed.isObject()) {
+            parsed.properties().forEach(field -> collect(path + "." + field.getKey(), field.getValue(), row, unread));
+        } else if (normalized.stream().noneMatch(role -> role.startsWith(normalized(path) + "."))
+                && ReadTexts.scalars(parsed).findAny().isPresent()) {
+            unread.put(path, parsed);
+        }
+    }
+
+    /** A role finds its column regardless of case, unless the row also has the exact name. */
+    private boolean hasRole(String path, JsonNode row) {
+        return roles.contains(path)
+                || (normalized.contains(normalized(path))
+                        && roles.stream().noneMatch(role -> role.equalsIgnoreCase(path) && row.has(role)));
+    }
+
+    private void merge(String path, ColumnContent content) {
+        if (contents.containsKey(path) || contents.size() < (path.contains(".") ? MAX_FIELDS : MAX_COLUMNS)) {
+            contents.merge(path, content, ColumnContent::and);
+        }
+    }
+
+    /** Returns whether no row had a value without a role. */
+    public boolean isEmpty() {
+        return contents.isEmpty();
+    }
+
+    /** Adds the survey of later rows. */
+    public void addAll(ColumnSurvey later) {
+        later.contents.forEach(this::merge);
+    }
+
+    /** Returns the content at each path, in order of first appearance. */
+    Map<String, ColumnContent> contents() {
+        return contents;
+    }
+}

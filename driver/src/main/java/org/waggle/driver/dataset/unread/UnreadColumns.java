@@ -1,0 +1,105 @@
+package org.waggle.driver.dataset.unread;
+
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.function.Predicate;
+import java.util.stream.Collectors;
+import org.waggle.common.warning.DataWarning;
+import org.waggle.common.warning.Warning;
+import org.waggle.driver.dataset.schema.Quote;
+import org.waggle.executor.task.RowTask;
+
+/**
+ * Reports the columns without a role whose values could have changed what the model learns: text that the other columns
+ * lack, lists, and values that tell rows apart, such as a split or a weight.
+ *
+ * @param imitates whether a phase trains on the rows' own completions
+ * @param isReadByCode tests a column's name for whether a reward or an environment reads it
+ */
+public record UnreadColumns(RowTask settings, boolean imitates, Predicate<String> isReadByCode) {
+    /** Returns the warning, if any column deserves it. */
+    public Optional<Warning> of(ColumnSurvey survey) {
+        List<Map.Entry<String, ColumnContent>> unread = survey.contents().entrySet().stream()
+                .filter(column -> matters(ColumnName.of(leaf(column.getKey())), column.getValue()))
+                .filter(column -> !isReadByCode.test(column.getKey())
+                        && !isReadByCode.test(column.getKey().replaceFirst("(?s)\\..*", "")))
+                .toList();
+        List<String> items = unread.stream()
+                .map(column -> "%s (%s, such as %s)"
+                        .formatted(
+                                Quote.of(column.getKey()),
+                                Quote.rows(column.getValue().rows()),
+                                column.getValue().sample()))
+                .toList();
+        return items.isEmpty()
+                ? Optional.empty()
+                : Optional.of(DataWarning.UNREAD_COLUMNS.of(("columns that are not read: %s. To use one, or to confirm"
+                                + " that none is needed, set task.columns, now %s%s; to select rows, use SQL")
+                        .formatted(Quote.listed(items), roles(), template(unread))));
+    }
+
+    private static String leaf(String path) {
+        return path.substring(path.lastIndexOf('.') + 1);
+    }
+
+    private boolean matters(ColumnName name, ColumnContent content) {
+        if (name.isSourceOfPrompt() || isSpareReference(name, content)) {
+            return false;
+        }
+        if (content.isUsual(content.sentences()) || (content.varies() && content.isUsual(content.splits()))) {
+            return true;
+        }
+        // Beside a plain document, a category is more likely the answer to it than metadata.
+        if (name.isClass() && imitates && RowTask.isPlainText(settings.columns())) {
+            return true;
+        }
+        if (name.isMetadata()) {
+            return false;
+        }
+        if (content.flags() == content.rows()) {
+            return content.isFlag() && content.varies() && !name.isProvenance();
+        }
+        return content.isUsual(content.phrases())
+                || content.isUsual(content.lists())
+                || (name.isContent() && !name.isRating() && content.isUsual(content.added()))
+                || (content.varies() && (name.isSelector() || (name.isRating() && imitatesEveryCompletion())));
+    }
+
+    /** Whether a column is one more solution beside a ground truth or a pair, which is what the rows are judged by. */
+    private boolean isSpareReference(ColumnName name, ColumnContent content) {
+        if (settings.hasPreferences()) {
+            return name.isSolution() || name.isAnswer();
+        }
+        boolean imitatesAnswer = imitates && !has(RowTask.COMPLETION) && !has(RowTask.MESSAGES);
+        return has(RowTask.ANSWER)
+                && !imitatesAnswer
+                && (name.isSolution() || (name.isAnswer() && content.isUsual(content.sentences())));
+    }
+
+    private boolean imitatesEveryCompletion() {
+        return imitates && !settings.hasPreferences() && !settings.hasLabels();
+    }
+
+    private boolean has(String role) {
+        return settings.columns().containsKey(role);
+    }
+
+    private String roles() {
+        return settings.columns().entrySet().stream()
+                .filter(role -> !role.getKey().equals(RowTask.TEXT))
+                .map(role -> role.getKey() + ": " + Quote.of(role.getValue()))
+                .collect(Collectors.joining(", ", "{", "}"));
+    }
+
+    private String template(List<Map.Entry<String, ColumnContent>> unread) {
+        return unread.stream()
+                .filter(column -> has(RowTask.PROMPT) && column.getValue().phrases() > 0)
+                .findFirst()
+                .map(column -> "; a template joins columns, as in prompt: \"{%s} {%s}\""
+                        .formatted(
+                                Quote.of(column.getKey()),
+                                Quote.of(settings.columns().getOrDefault(RowTask.PROMPT, ""))))
+                .orElse("");
+    }
+}

@@ -1,0 +1,322 @@
+package org.waggle.integration;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.waggle.integration.DataPreview.GRPO;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.ExtendWith;
+import org.junit.jupiter.api.io.TempDir;
+import org.waggle.common.warning.DataWarning;
+import org.waggle.common.warning.Warning;
+
+/** Unknown columns, message keys, roles and files are applied or reported. JSON is written with single quotes. */
+@ExtendWith(SharedSpark.class)
+class UnreadDataIT {
+    private static final String PLAIN = "{'question':'What is # plus 2?','answer':'#'}";
+    private static final String MATH = "rewards.r=math";
+
+    @TempDir
+    private Path folder;
+
+    private DataPreview data;
+
+    @BeforeEach
+    void writeModel() throws IOException {
+        data = new DataPreview(folder);
+    }
+
+    /** Writes four rows, in which # is the row's number and {@code <a|b>} alternates. */
+    private String rows(String name, String row) throws IOException {
+        return data.file(
+                name,
+                IntStream.range(0, 4)
+                        .mapToObj(i -> row.replace("#", String.valueOf(i))
+                                .replaceAll("<([^<>|]*)\\|([^<>|]*)>", i % 2 == 0 ? "$1" : "$2"))
+                        .toArray(String[]::new));
+    }
+
+    private String task(String path) {
+        return "{path: '%s', held-out: 0}".formatted(folder.resolve(path));
+    }
+
+    private String warning(DataWarning kind) {
+        List<Warning> found = data.warnings().stream()
+                .filter(warning -> warning.name().equals(kind.id()))
+                .toList();
+        assertThat(found).as(data.warnings().toString()).hasSize(1);
+        return found.get(0).message();
+    }
+
+    @Test
+    void unusedColumnsAreReportedUntilTheColumnsAreSet() throws IOException {
+        String task = rows(
+                "a.jsonl",
+                "{'Body':'Ann has # pens.','Question':'How many on day #?','id':#,"
+                        + "'solution':'She has 3, by rule 99.','final_answer':'3','split':'<train|test>'}");
+
+        assertThat(data.shown(task, GRPO, MATH))
+                .contains("ground truth: 99, as math reads it in: She has 3, by rule 99.");
+        assertThat(warning(DataWarning.UNREAD_COLUMNS))
+                .isEqualTo(
+                        "columns that are not read: Body (4 rows, such as \"Ann has 0 pens.\"), final_answer (4 rows, such as 3),"
+                                + " split (4 rows, such as \"train\" and \"test\"). To use one, or to confirm that none is needed,"
+                                + " set task.columns, now {answer: solution, prompt: Question}; a template joins columns, as in"
+                                + " prompt: \"{Body} {Question}\"; to select rows, use SQL");
+        assertThat(data.shown(task, GRPO, MATH, "task.columns={prompt: Question, answer: solution}"))
+                .doesNotContain("hint");
+    }
+
+    @Test
+    void columnsAreJudgedByTheirContentInFilesAndTables() throws IOException {
+        String lines = rows(
+                "a.jsonl",
+                "{'question':'What is # plus 2?','answer':'#','zq':'Use the table on page #.',"
+                        + "'背景':'小明有三支钢笔和两本书','cards':[#,8,9],'part':'<train|val>','ok':<true|false>,'sample_weight':<0.5|2.5>,"
+                        + "'scan':'#.png','meta':{'id':#,'note':'Round the result down.'},'source':'A long article that the"
+                        + " question is about, and that it needs.','copy':'What is # plus 2?','weight':1,'lang':'<en|de>'}");
+        String parquet = data.asParquet("a.jsonl", "a.parquet");
+        String table =
+                "{type: table, held-out: 0, sql: 'SELECT * FROM parquet.`%s`'}".formatted(folder.resolve("a.parquet"));
+
+        for (String task : List.of(lines, parquet, table)) {
+            data.shown(task, GRPO, MATH);
+
+            assertThat(warning(DataWarning.UNREAD_COLUMNS))
+                    .contains(
+                            "zq (4 rows",
+                            "背景 (",
+                            "cards (",
+                            "part (",
+                            "ok (",
+                            "sample_weight (",
+                            "scan (",
+                            "meta.note (",
+                            "source (")
+                    .doesNotContain("copy", " weight", "lang", "meta.id", "waggle");
+        }
+    }
+
+    @Test
+    void sftReportsTheCodeBesideATaskTextAndTheRatingsOfResponses() throws IOException {
+        data.shown(
+                rows(
+                        "a.jsonl",
+                        "{'task_id':#,'text':'Add # to a number.','code':'def add(x):\\n    return x + #',"
+                                + "'test_list':['assert add(0) == #']}"),
+                "sft");
+        assertThat(warning(DataWarning.UNREAD_COLUMNS))
+                .contains("code (4 rows", "test_list (", "task.columns")
+                .doesNotContain("task_id");
+
+        String rated = rows("b.jsonl", "{'prompt':'Add 1 and 2.','response':'#','helpfulness':#,'verbosity':1}");
+        data.shown(rated, "sft");
+        assertThat(warning(DataWarning.UNREAD_COLUMNS)).contains("helpfulness (4 rows, such as 0 and 1)");
+        assertThatThrownBy(() -> data.shown(rated, "reward-model")).hasMessageContaining("attribute-reward-model");
+    }
+
+    @Test
+    void aColumnOfOnlyTheLastRowIsReported() throws IOException {
+        data.shown(data.file("a.jsonl", PLAIN, PLAIN.replace("}", ",'remark':'Answer in French, please.'}")), "sft");
+
+        assertThat(warning(DataWarning.UNREAD_COLUMNS)).contains("remark (1 row,");
+    }
+
+    @Test
+    void aRewardReadsTheColumnsThatItsCodeNamesAndNotAllOfItsKeywords() throws IOException {
+        Path code = Files.writeString(folder.resolve("r.py"), """
+                def reward(completions, cases, **kwargs):
+                    return [len(c.split()) + len(kwargs["rubric"]) for c in completions]
+                """);
+        String task = rows(
+                "a.jsonl",
+                "{'question':'Hi #','cases':[1,#],'rubric':'Be kind to all.','body':'Ann has # pens.','split':'<train|test>'}");
+
+        data.shown(task, GRPO, "rewards.r={type: trl, file: '%s'}".formatted(code));
+
+        assertThat(warning(DataWarning.UNREAD_COLUMNS))
+                .contains("body (", "split (")
+                .doesNotContain("cases", "rubric");
+    }
+
+    @Test
+    void messageKeysAreReportedUnlessTheyChangeTheTokensOrTheMask() throws IOException {
+        String task = rows(
+                "a.jsonl",
+                "{'messages':[{'role':'user','content':'Count #.','images':['#.png'],'name':'Ann'},"
+                        + "{'role':'assistant','content':'None','loss_weight':0,'train':true,'annotations':[]},{'role':'user','content':"
+                        + "[{'type':'text','text':'Again.','lang':'en'}]},{'role':'assistant','content':[{'type':'reasoning','text':'Hm.'}],"
+                        + "'thought':'Small.','toolCalls':[{'name':'zoom'}]}],'chat_template_kwargs':{'tone':'dry'}}");
+
+        data.shown(task, "sft");
+        assertThat(warning(DataWarning.UNREAD_MESSAGE_KEYS))
+                .contains(
+                        "key 'images' (4 rows, such as [\"0.png\"])",
+                        "key 'name'",
+                        "key 'loss_weight'",
+                        "key 'thought'",
+                        "key 'toolCalls'",
+                        "part key 'lang'",
+                        "part type 'reasoning'",
+                        "variable 'tone'",
+                        "a.jsonl line 1")
+                .doesNotContain("'train'", "annotations");
+
+        String reading = DataPreview.CHATML.replace("{{ m.content }}", "{{ m.name }}{{ tone }}{{ m.content }}");
+        data.shown(task, "sft", "models.policy.chat-template='%s'".formatted(reading));
+        assertThat(warning(DataWarning.UNREAD_MESSAGE_KEYS))
+                .contains("'images'")
+                .doesNotContain("'name'", "'tone'");
+    }
+
+    @Test
+    void keysOfPairsAndOfMessagesInJsonTextAreReported() throws IOException {
+        String side = "[{'role':'user','content':'Hi #','file':'a.pdf'},{'role':'assistant','content':'%s'}]";
+        data.shown(
+                rows("a.jsonl", "{'chosen':%s,'rejected':%s}".formatted(side.formatted("Ho"), side.formatted("No"))),
+                "dpo");
+        assertThat(warning(DataWarning.UNREAD_MESSAGE_KEYS)).contains("key 'file' (4 rows");
+
+        data.shown(
+                rows(
+                        "b.jsonl",
+                        "{'messages':'%s'}".formatted(side.formatted("Ho").replace("'", "\\'"))),
+                GRPO);
+        assertThat(warning(DataWarning.UNREAD_MESSAGE_KEYS)).contains("key 'file' (4 rows");
+    }
+
+    @Test
+    void aRoleIsReportedUnlessItIsStandardOrTheTemplateNamesIt() throws IOException {
+        String task = rows(
+                "a.jsonl",
+                "{'messages':[{'role':'sys','content':'Be brief.'},{'role':'human','content':'Hi #'},"
+                        + "{'role':'Assistant','content':'Ho'},{'role':'critic','content':'More'},{'role':'assistant','content':'No'}]}");
+        String naming = DataPreview.CHATML.replace(
+                "{{ m.content }}", "{% if m.role == \"critic\" %}!{% endif %}{{ m.content }}");
+
+        data.shown(task, "sft", "models.policy.chat-template='%s'".formatted(naming));
+
+        assertThat(warning(DataWarning.UNKNOWN_ROLES))
+                .contains("role 'sys' (4 rows, such as \"Be brief.\")", "role 'Assistant'")
+                .doesNotContain("critic", "human");
+    }
+
+    @Test
+    void listsAndObjectsThatBecomeTextAreReported() throws IOException {
+        data.shown(rows("a.jsonl", "{'question':'Hi #','context':{'title':['A']},'answer':{'value':#}}"), GRPO, MATH);
+        assertThat(warning(DataWarning.STRUCTURE_AS_TEXT)).contains("column 'context' (4 rows", "column 'answer'");
+
+        data.shown(rows("b.jsonl", "{'prompt':[{'role':'user','content':{'ask':'Hi #'}}]}"), GRPO);
+        assertThat(warning(DataWarning.STRUCTURE_AS_TEXT)).contains("the content of role 'user'");
+    }
+
+    @Test
+    void configurationsBesideTheFirstAreReportedWithAPatternThatReadsThem() throws IOException {
+        StringBuilder card = new StringBuilder("---\nconfigs:\n");
+        for (String subject : List.of("algebra", "geometry", "number_theory")) {
+            rows("math/%s/train.jsonl".formatted(subject), PLAIN.replace("What", subject));
+            card.append("- {config_name: %1$s, data_files: [{split: train, path: %1$s/train*}]}\n".formatted(subject));
+        }
+        rows("math/loose.jsonl", PLAIN);
+        Files.writeString(folder.resolve("math/README.md"), card + "---\n");
+
+        data.shown(task("math"), GRPO);
+        assertThat(warning(DataWarning.UNREAD_CONFIGURATIONS))
+                .contains("not read: geometry, number_theory.", "math/*/train*'");
+        assertThat(warning(DataWarning.UNREAD_FILES)).contains("loose.jsonl");
+        assertThat(data.shown(task("math/*/train*"), GRPO))
+                .contains("12 to train on")
+                .doesNotContain("hint");
+    }
+
+    @Test
+    void dataFilesThatArePassedOverOrLookHeldOutAreReported() throws IOException {
+        for (String name : List.of(
+                "a/train.jsonl",
+                "a/part2.jsonl",
+                "a/more/b.jsonl",
+                "a/test.jsonl",
+                "b/rows.jsonl",
+                "b/holdout.jsonl")) {
+            rows(name, PLAIN);
+        }
+        data.file("a/extra.csv", "question,answer", "Hi,1");
+        data.file("a/sheet.xlsx", "PK");
+        data.file("a/lengths.json", "{'longest':3}");
+
+        data.shown(task("a"), GRPO);
+        assertThat(warning(DataWarning.UNREAD_FILES))
+                .contains("part2.jsonl (", "more/b.jsonl (", "extra.csv (", "sheet.xlsx (")
+                .doesNotContain("test.jsonl", "lengths.json");
+        data.shown(task("b"), GRPO);
+        assertThat(warning(DataWarning.HELD_OUT_FILES_TRAINED))
+                .contains("holdout.jsonl")
+                .doesNotContain("rows.jsonl");
+    }
+
+    @Test
+    void aTemplateBuildsThePromptFromSeveralColumns() throws IOException {
+        String lines = rows("a.jsonl", "{'target':5,'nums':[0,2,3],'id':#}");
+        String columns = "task.columns={prompt: 'Make {target} from {nums} in \\boxed{}.', answer: target}";
+
+        assertThatThrownBy(() -> data.shown(lines, GRPO))
+                .hasMessageContaining("task.columns.prompt=\"Your text with {target} and {nums}\"");
+        for (String task : List.of(lines, data.asParquet("a.jsonl", "a.parquet"))) {
+            assertThat(data.shown(task, GRPO, MATH, columns))
+                    .contains(
+                            "user:Make 5 from [0, 2, 3] in \\boxed{}.<|im_end|>",
+                            "nums (prompt), target (answer, prompt)")
+                    .endsWith("ground truth: 5");
+            assertThatThrownBy(() -> data.shown(task, GRPO, columns.replace("nums", "numbers")))
+                    .hasMessageContaining("it has no column 'numbers' (it has: ");
+        }
+    }
+
+    @Test
+    void emptyCompletionsAreDroppedAndReportedIfThereAreMany() throws IOException {
+        String[] few = IntStream.range(0, 30)
+                .mapToObj(i -> "{'instruction':'Add %d.','input':'','output':'%s'}".formatted(i, i == 7 ? "" : "2"))
+                .toArray(String[]::new);
+
+        assertThat(data.shown(data.file("a.jsonl", few), "sft"))
+                .contains("29 to train on, 0 held out, 1 dropped for an empty completion")
+                .doesNotContain("hint");
+        data.shown(data.file("b.jsonl", few[6], few[7]), "sft");
+        assertThat(warning(DataWarning.MANY_EMPTY_COMPLETIONS)).contains("empty in 1 row");
+    }
+
+    @Test
+    void rowsThatShareTheirPromptWithTheHeldOutSetCanBeKept() throws IOException {
+        String row = "{'prompt':[{'role':'user','content':'Guess my number.'}],'secret':#}";
+        rows("test.jsonl", row.replace("#", "1#"));
+        String task = rows("train.jsonl", row);
+        String heldOut = "task.held-out=" + folder.resolve("test.jsonl");
+
+        assertThatThrownBy(() -> data.shown(task, GRPO, heldOut))
+                .hasMessageContaining("keep them with task.preprocessing=trl");
+        assertThat(data.shown(task, GRPO, heldOut, "task.preprocessing=trl")).contains("4 to train on, 4 held out");
+    }
+
+    @Test
+    void tokenizedLinesAreReadAndTheirPaddingIsReportedWithoutInternalColumns() throws IOException {
+        String lines = rows("a.jsonl", "{'input_ids':[0,5#,60,2],'attention_mask':[0,1,1,1],'waggle_row_order':#}");
+        String columns = "task.columns={input_ids: input_ids, row_order: waggle_row_order}";
+        data.asParquet("a.jsonl", "a.parquet");
+        String table =
+                "{type: table, held-out: 0, sql: 'SELECT * FROM parquet.`%s`'}".formatted(folder.resolve("a.parquet"));
+
+        for (String task : List.of(lines, table)) {
+            assertThat(data.shown(task, "sft", "task.preprocessing=trl", columns))
+                    .contains("4 to train on")
+                    .doesNotContain("waggle_");
+            assertThat(warning(DataWarning.UNAPPLIED_ATTENTION_MASK))
+                    .contains("'attention_mask' is not applied", "4 rows");
+        }
+    }
+}
