@@ -101,7 +101,7 @@ class EvaluationIT {
         // Rows 6 to 11 are in a held-out set.
         assertThat(shown)
                 .contains(
-                        "data: 6 train", "before training on a: ", "evaluation at step 2 on b: ", "  set         b: ");
+                        "6 to train on", "before training on a: ", "evaluation at step 2 on b: ", "  set         b: ");
         assertThat(run("run").root().resolve("report.html")).content().contains("Validation loss by set");
 
         Files.delete(other);
