@@ -101,7 +101,11 @@ class EvaluationIT {
         // Rows 6 to 11 are in a held-out set.
         assertThat(shown)
                 .contains(
-                        "6 to train on", "before training on a: ", "evaluation at step 2 on b: ", "  set         b: ");
+                        "6 to train on",
+                        "3 of at most 100 problems of set b",
+                        "before training on a: ",
+                        "evaluation at step 2 on b: ",
+                        "  set         b: ");
         assertThat(run("run").root().resolve("report.html")).content().contains("Validation loss by set");
 
         Files.delete(other);

@@ -34,6 +34,7 @@ import org.waggle.executor.score.ChannelWorker;
 import org.waggle.executor.score.EvaluationWorker;
 import org.waggle.executor.score.EvaluationWorker.Measured;
 import org.waggle.executor.score.ScoreWorker;
+import org.waggle.executor.task.HeldOutSets;
 
 /**
  * Samples completions for held-out problems as in training, and scores them on the executors. Only metrics reach the
@@ -159,16 +160,22 @@ public final class EvaluationStage {
 
     /** Returns a hint naming the evaluators that get fewer problems than they request; empty if none does. */
     public static String fewer(Recipe recipe) {
+        SortedMap<String, Long> sizes = new TreeMap<>();
+        HeldOutSets.of(recipe.task()).forEach((name, set) -> sizes.put(" of set " + name, set.size(Split.HELD_OUT)));
+        if (sizes.isEmpty()) {
+            sizes.put("", recipe.task().size(Split.HELD_OUT));
+        }
         String fewer = recipe.evaluators().entrySet().stream()
                 // Integer.MAX_VALUE means all problems.
                 .filter(entry -> entry.getValue().problems() < Integer.MAX_VALUE)
-                .filter(entry ->
-                        recipe.problems(entry.getValue()) < entry.getValue().problems())
-                .map(entry -> "%s evaluates on %,d of at most %,d problems"
-                        .formatted(
-                                entry.getKey(),
-                                recipe.problems(entry.getValue()),
-                                entry.getValue().problems()))
+                .flatMap(entry -> sizes.entrySet().stream()
+                        .filter(set -> set.getValue() < entry.getValue().problems())
+                        .map(set -> "%s evaluates on %,d of at most %,d problems%s"
+                                .formatted(
+                                        entry.getKey(),
+                                        set.getValue(),
+                                        entry.getValue().problems(),
+                                        set.getKey())))
                 .collect(Collectors.joining(", "));
         return fewer.isEmpty() ? "" : fewer + " (the held-out split has no more; task.held-out sets its size)";
     }

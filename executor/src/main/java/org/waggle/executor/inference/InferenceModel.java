@@ -43,7 +43,7 @@ public record InferenceModel(
     /** Saves the columns and the limits of training with an export. */
     public void saveTraining(SavedSettings settings) {
         settings.saveColumns(columns);
-        Optional.ofNullable(limits).ifPresent(settings::saveLimits);
+        Optional.ofNullable(limits).ifPresent(new SavedLimits(settings.storage(), settings.folder())::write);
     }
 
     /** Returns the model's shape, files and prompt settings. */

@@ -50,7 +50,7 @@ public record ModelLoader(Storage storage) {
                 new Model(spec, model.weights(), model.base(), hints),
                 precision(source),
                 saved.columns(),
-                saved.limits().orElse(null));
+                new SavedLimits(storage, folder).read().orElse(null));
     }
 
     /** Reads a model for a recipe's evaluators, with that recipe's prompt settings. */

@@ -11,7 +11,6 @@ import org.waggle.common.data.Precision;
 import org.waggle.common.failure.RunException;
 import org.waggle.common.recipe.PromptRecipe;
 import org.waggle.common.recipe.Quantization;
-import org.waggle.common.recipe.resolve.CompletionLimits;
 import org.waggle.common.recipe.resolve.StoredPrompts;
 import org.waggle.common.storage.Storage;
 import org.waggle.executor.engine.config.ClassifierConfig;
@@ -30,8 +29,10 @@ public record SavedSettings(Storage storage, Path folder) {
      */
     static final String PROMPTS_FILE = "waggle_prompts.yaml";
 
+    /** File name of the length limit and the stop strings of training. */
+    public static final String LIMITS_FILE = "waggle_limits.yaml";
+
     static final String COLUMNS_FILE = "waggle_columns.yaml";
-    static final String LIMITS_FILE = "waggle_limits.yaml";
     static final String PRECISION_FILE = "waggle_precision.txt";
 
     /**
@@ -139,24 +140,6 @@ public record SavedSettings(Storage storage, Path folder) {
                     new Path(folder, COLUMNS_FILE),
                     StoredPrompts.writeColumns(columns).getBytes(StandardCharsets.UTF_8));
         }
-    }
-
-    /** Returns where the model's completions ended in training; empty if that is unknown, or it never sampled. */
-    public Optional<CompletionLimits> limits() {
-        return text(LIMITS_FILE)
-                .map(yaml -> CompletionLimits.read(shown(LIMITS_FILE), yaml))
-                .or(() -> new ModelFolder(storage, folder)
-                        .run()
-                        .map(RunFolder::recipe)
-                        .flatMap(recipe -> CompletionLimits.ofRun(
-                                Storage.shown(recipe),
-                                new String(storage.read(recipe), StandardCharsets.UTF_8),
-                                folder.getName())));
-    }
-
-    /** Records where completions ended in training. */
-    public void saveLimits(CompletionLimits limits) {
-        storage.replace(new Path(folder, LIMITS_FILE), limits.write().getBytes(StandardCharsets.UTF_8));
     }
 
     private Optional<String> text(String name) {
