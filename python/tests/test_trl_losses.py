@@ -51,8 +51,8 @@ def test_generation_kwargs_override_the_sampling_fields():
 def test_a_models_own_dropout_and_router_loss_are_not_dropped_silently():
     config = {"attention_dropout": 0.0, "resid_pdrop": 0.1, "router_aux_loss_coef": 0.001}
     dropout, router = _omitted.differences(plan("sft"), config)
-    assert "(resid_pdrop) has no effect" in dropout
-    assert "no load-balancing loss" in router
+    assert "(resid_pdrop) has no effect" in dropout.message
+    assert "no load-balancing loss" in router.message
     assert not list(_omitted.differences(plan("dpo", router_aux_loss_coef=0), config))
 
 

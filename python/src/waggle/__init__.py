@@ -14,6 +14,7 @@ from waggle._plugins import by_class_name as _by_class_name
 from waggle._plugins import method
 from waggle._session import session
 from waggle._training import resume
+from waggle._warnings import RunWarning
 from waggle.errors import Error
 from waggle.estimator import Method
 from waggle.jars import jars
@@ -21,7 +22,7 @@ from waggle.model import Model
 from waggle.trainers import *  # noqa: F403
 
 __version__ = "0.1.0"
-__all__ = ["Error", "Method", "Model", "jars", "method", "resume", "session"]
+__all__ = ["Error", "Method", "Model", "RunWarning", "jars", "method", "resume", "session"]
 __all__ += trainers.__all__
 
 # Hidden from type checkers, which would otherwise accept any misspelt name.

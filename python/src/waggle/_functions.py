@@ -1,7 +1,7 @@
 """Pickles Python callables so that executors can run them.
 
-A pickle file starts with one line of JSON, which the JVM reads without unpickling anything: the interpreter, and the user's
-modules whose sources the run stores with the function.
+A pickle file starts with one line of JSON, which the JVM reads without unpickling anything: the interpreter, the user's
+modules whose sources the run stores with the function, and the fingerprints that resuming compares.
 """
 
 from __future__ import annotations
@@ -21,11 +21,9 @@ import pickle
 import random
 import re
 import sys
-import sysconfig
 import textwrap
 import threading
-import warnings
-from collections.abc import Callable
+from collections.abc import Callable, Iterable
 from pathlib import Path
 from types import BuiltinMethodType, CodeType, FunctionType, MethodType, ModuleType
 from typing import Any, get_type_hints
@@ -34,11 +32,12 @@ import pyspark
 from pyspark import cloudpickle as _cloudpickle
 
 from waggle import _broadcasts
+from waggle._fingerprints import Fingerprint, fingerprint, is_installed
+from waggle._warnings import Kind, warn
 
 cloudpickle: Any = _cloudpickle  # It has no type annotations.
 
 _FRAMEWORK = {"__main__", "py4j", "pyspark", "waggle"}
-_STANDARD_LIBRARY = Path(sysconfig.get_path("stdlib"))
 _RESERVED_NAMES = {"mean", "std", "dropped", "type"}
 _STORED = "cloudpickle"
 _CACHED_FUNCTION = type(functools.cache(len))
@@ -68,6 +67,15 @@ def reward_entry(function: Callable[..., Any], folder: Path) -> dict[str, str]:
     return {"type": "trl", "file": _written(function, folder, name, f"the reward function {name}"), "function": name}
 
 
+def fingerprints(members: Iterable[Any]) -> list[Fingerprint]:
+    """Returns the fingerprints of reward functions, tools and environment factories, by the names that a run gives them."""
+    return [fingerprint(_member_name(member), member) for member in members]
+
+
+def _member_name(member: Any) -> str:
+    return "environments" if isinstance(member, dict) else reward_name(member)
+
+
 class Bundle:
     """An environment's tools, classes and reward functions. They are pickled together, so that they share their globals."""
 
@@ -76,7 +84,7 @@ class Bundle:
 
     def add(self, member: Any) -> str:
         """Returns the name that a recipe refers to it by."""
-        stem = "environments" if isinstance(member, dict) else reward_name(member)
+        stem = _member_name(member)
         name = next(name for name in (stem + "_" * count for count in itertools.count()) if name not in self._members)
         self._members[name] = member
         return name
@@ -95,6 +103,7 @@ def _written(value: Any, folder: Path, stem: str, shown: str) -> str:
             "the function or in a module that it imports, and use no SparkSession or DataFrame in it)"
         ) from None
     manifest = pickler.manifest() | ({"bundle": True} if isinstance(value, dict) else {})
+    manifest["fingerprints"] = fingerprints(value.values() if isinstance(value, dict) else [value])
     content = json.dumps(manifest).encode() + b"\n" + pickler.output.getvalue()
     file = folder / f"{stem}-{hashlib.sha256(content).hexdigest()[:12]}.pkl"
     file.write_bytes(content)
@@ -138,11 +147,7 @@ def _is_own(name: str, module: object) -> bool:
     if type(module) is not ModuleType or name.partition(".")[0] in _FRAMEWORK or module.__name__ != name:
         return False
     file = vars(module).get("__file__")
-    return isinstance(file, str) and file.endswith(".py") and not _is_installed(Path(file))
-
-
-def _is_installed(path: Path) -> bool:
-    return not {"site-packages", "dist-packages"}.isdisjoint(path.parts) or path.is_relative_to(_STANDARD_LIBRARY)
+    return isinstance(file, str) and file.endswith(".py") and not is_installed(Path(file))
 
 
 class _Pickler(cloudpickle.CloudPickler):  # type: ignore[misc]
@@ -202,11 +207,12 @@ class _Pickler(cloudpickle.CloudPickler):  # type: ignore[misc]
             if type(value) is ModuleType:  # After `import urllib.parse`, the variable is `urllib`.
                 state["_cloudpickle_submodules"] += _submodules(value)
         if omitted:
-            warnings.warn(
-                f"Code that {function.__name__} evaluates cannot use the global variables {', '.join(omitted)}: they exceed "
-                "1 MB, cannot be pickled, are a library's objects, or are named like secrets. If it needs one, name it in the "
-                "function",
-                stacklevel=1,
+            warn(
+                Kind.GLOBALS_NOT_SENT.of(
+                    f"Code that {function.__name__} evaluates cannot use the global variables {', '.join(omitted)}: they exceed "
+                    "1 MB, cannot be pickled, are a library's objects, or are named like secrets. If it needs one, name it in"
+                    " the function"
+                )
             )
 
     def _record(self, code: CodeType) -> None:
@@ -229,7 +235,7 @@ class _Pickler(cloudpickle.CloudPickler):  # type: ignore[misc]
             "executable": sys.executable,
             "pyspark": str(Path(pyspark.__file__).parents[1]),
             "includes": getattr(pyspark.SparkContext._active_spark_context, "_python_includes", []),
-            "roots": [str(root) for root in dict.fromkeys(roots) if root.exists() and not _is_installed(root)],
+            "roots": [str(root) for root in dict.fromkeys(roots) if root.exists() and not is_installed(root)],
             "modules": sorted(name for name in self._modules if name.partition(".")[0] not in _FRAMEWORK),
             "lines": self._lines,
         }

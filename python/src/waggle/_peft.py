@@ -4,11 +4,11 @@ from __future__ import annotations
 
 import dataclasses
 import math
-import warnings
 from collections.abc import Mapping
 from typing import Any
 
 from waggle._params import ArgumentError, plain
+from waggle._warnings import Kind, warn
 
 # The modules of a classification head, which every adapter trains in full.
 HEADS = frozenset({"score", "classifier", "pre_classifier", "pooler"})
@@ -50,7 +50,7 @@ def adapter(value: Any) -> Any:
         remedies = (f"{name} ({_REMEDIES.get(name, 'remove it to train a plain LoRA')})" for name in unsupported)
         raise ArgumentError(f"Unsupported LoRA options: {', '.join(remedies)}")
     if options.get("lora_dropout"):
-        warnings.warn("lora_dropout has no effect: Waggle trains without dropout", stacklevel=2)
+        warn(Kind.DROPOUT_NOT_APPLIED.of("lora_dropout has no effect: Waggle trains without dropout"))
     return _keys(options)
 
 

@@ -5,7 +5,6 @@ from __future__ import annotations
 import contextlib
 import importlib
 import itertools
-import warnings
 from typing import Any
 
 from pyspark.sql import DataFrame, SparkSession
@@ -16,6 +15,7 @@ from waggle._jvm import active, is_running, java
 from waggle._params import ArgumentError, plain
 from waggle._session import session
 from waggle._values import fit_doubles, json_text, needs_json, require_size
+from waggle._warnings import Kind, warn
 from waggle.errors import Error
 
 # The field metadata that the JVM's JsonColumns reads.
@@ -164,10 +164,11 @@ def _transformed_rows(dataset: Any) -> list[Any]:
     rows = list(dataset)
     again = list(itertools.islice(dataset, _COMPARED_ROWS))
     if repr(plain(again)) != repr(plain(rows[:_COMPARED_ROWS])):  # NaN equals itself only as text.
-        warnings.warn(
-            "The dataset's transform is random, but Waggle reads the rows once, so all epochs see the same ones "
-            "(for new ones, train one epoch on dataset.repeat(epochs).with_transform(...))",
-            stacklevel=1,
+        warn(
+            Kind.RANDOM_TRANSFORM.of(
+                "The dataset's transform is random, but Waggle reads the rows once, so all epochs see the same ones "
+                "(for new ones, train one epoch on dataset.repeat(epochs).with_transform(...))"
+            )
         )
     return rows
 

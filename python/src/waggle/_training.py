@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import functools
+import json
 import threading
 import uuid
 from collections.abc import Callable, Iterator, Sequence
@@ -10,9 +11,11 @@ from contextlib import closing, contextmanager
 
 from pyspark.sql import SparkSession
 
+from waggle import _stored_code, _warnings
 from waggle._jvm import JavaObject, hadoop_settings, java, translated
-from waggle._messages import KEYWORD
-from waggle._params import PathLike, absolute
+from waggle._messages import KEYWORD, Interface
+from waggle._params import PathLike, absolute, plain
+from waggle._settings import CommonSettings
 from waggle._steps import Steps
 from waggle._tables import any_session
 from waggle.errors import Error
@@ -20,6 +23,9 @@ from waggle.model import Model
 from waggle.watching import watched
 
 Follow = Callable[[Steps], None]
+
+# The keywords that all estimators have.
+COMMON = Interface([name for name in vars(CommonSettings) if not name.startswith("_")])
 
 _FITTING = threading.Lock()
 _THREAD = threading.local()
@@ -55,50 +61,82 @@ class Stop:
         self._signal.request()
 
 
-def resume(run: PathLike, *, num_train_epochs: float | None = None, max_steps: int | None = None) -> Model:
+def resume(
+    run: PathLike,
+    *,
+    num_train_epochs: float | None = None,
+    max_steps: int | None = None,
+    strict: bool | None = None,
+    allow_warnings: str | Sequence[str] | None = None,
+) -> Model:
     """Resumes a run from its latest checkpoint, with the settings, data and code that it stored.
+
+    It warns if the run's data files have changed, or if the script now defines one of the run's functions differently.
 
     Args:
         num_train_epochs, max_steps: A new total length for a run of one phase, which may have finished.
+        strict, allow_warnings: Replace the run's own, as for an estimator.
     """
-    setting = java(any_session()).org.waggle.common.recipe.resolve.Setting
-    length = {"num_train_epochs": num_train_epochs, "max_steps": max_steps}
+    spark = any_session()
+    setting = java(spark).org.waggle.common.recipe.resolve.Setting
+    changes = {"num_train_epochs": num_train_epochs, "max_steps": max_steps, "strict": strict, "allow_warnings": allow_warnings}
     overrides = [
-        setting.named(keyword.replace("_", "-")).get().override(KEYWORD + keyword, str(value))
-        for keyword, value in length.items()
+        setting.named(keyword.replace("_", "-")).get().override(KEYWORD + keyword, json.dumps(plain(value)))
+        for keyword, value in changes.items()
         if value is not None
     ]
-    return resumed(run, overrides)
+    with _warnings.collected(_warnings.current()):
+        folder = absolute(spark, run)
+        stored = _stored_code.stored(spark, folder)
+        _stored_code.warn_of_changes(folder, stored, _stored_code.redefined(stored), "fit a trainer in another run folder")
+        return resumed(run, overrides)
 
 
-def resumed(run: PathLike, overrides: Sequence[str] = (), follow: Follow | None = None) -> Model:
+def resumed(run: PathLike, overrides: Sequence[str] = (), follow: Follow | None = None, interface: Interface = COMMON) -> Model:
     """Resumes a run, with overrides of the recipe keys that may change."""
     spark = any_session()
     folder = absolute(spark, run)
-    training = java(spark).org.waggle.driver.table.TableTraining
+    start = functools.partial(
+        java(spark).org.waggle.driver.table.TableTraining.resume, spark._jsparkSession, folder, [*overrides]
+    )
     with exclusive():
-        return train(spark, folder, functools.partial(training.resume, spark._jsparkSession, folder, list(overrides)), follow)
+        return train(spark, folder, start, follow, interface)
 
 
 def train(
-    spark: SparkSession, folder: str, start: Callable[[JavaObject, JavaObject, JavaObject], str], follow: Follow | None = None
+    spark: SparkSession,
+    folder: str,
+    start: Callable[[JavaObject, JavaObject, JavaObject], str],
+    follow: Follow | None,
+    interface: Interface,
 ) -> Model:
-    """Calls start with a PrintStream, a StopSignal and a StepListener, and returns the model of the run that it wrote.
+    """Calls start with a RunConsole, a StopSignal and a StepListener, and returns the model of the run that it wrote.
+
+    The run gets the warnings that this thread has collected, and those that it raises until the run ends.
 
     Args:
         folder: The run folder as the JVM reads it: a relative path starts at the JVM's working directory.
         follow: Steers the run from this thread. If it raises, the run stops with a checkpoint.
+        interface: The names that the run's warnings use.
     """
     jvm = java(spark)
     stop = Stop(spark)
     channel = jvm.org.waggle.driver.table.StepChannel()
     storage = jvm.org.waggle.common.storage.Storage(hadoop_settings(spark))
+    collector = _warnings.current()
     with translated():
         written = storage.qualified(folder)
 
     def logged(file: str) -> str:
         with closing(channel), closing(jvm.java.io.PrintStream(file, "UTF-8")) as out, translated():
-            return start(out, stop.for_this_thread(), channel)
+            console = jvm.org.waggle.driver.table.PythonWording.console(out, interface.to_json())
+            with collector.forwarding(functools.partial(record, console)):
+                return start(console, stop.for_this_thread(), channel)
+
+    def record(console: JavaObject, warning: _warnings.RunWarning) -> None:
+        # Python has shown it already.
+        with translated():
+            console.record(jvm.org.waggle.common.warning.Warning(warning.name, warning.message), 0)
 
     def interrupt() -> None:
         with closing(channel):

@@ -19,17 +19,18 @@ from pyspark.ml.param import Param
 from pyspark.ml.util import DefaultParamsReader, MLReadable, MLWritable, MLWriter
 from pyspark.sql import DataFrame, SparkSession
 
-from waggle import _environments, _functions, _peft, _rewards, _trl
+from waggle import _environments, _functions, _peft, _rewards, _stored_code, _trl, _warnings
 from waggle._environments import Environment, with_prompts
 from waggle._held_out import each, held_out_keys
 from waggle._images import image_column
 from waggle._jvm import JavaObject, java, translated
+from waggle._messages import Interface
 from waggle._overrides import override, overrides
 from waggle._params import ArgumentError, AssignableParams, PathLike, absolute, alias, located, param, plain
 from waggle._saving import ParamsReader, ParamsWriter
 from waggle._settings import CommonSettings
 from waggle._tables import any_session, data_frame, has_splits, splits
-from waggle._training import Follow, exclusive, train
+from waggle._training import COMMON, Follow, exclusive, train
 from waggle.model import Model, ParamMap
 
 ModelLike = PathLike | Model | Mapping[str, Any]
@@ -95,6 +96,8 @@ class Method(Estimator[Model], CommonSettings, AssignableParams, MLReadable["Met
     """
 
     name = ""
+    # The warnings that setting a keyword raised, with the value that it got. Each fit gives them to its run.
+    _raised: Mapping[str, tuple[Any, list[_warnings.RunWarning]]] = {}
 
     base_model = param("base_model", "The model to train.", _model)
     reward = param("reward", "A reward or a list of rewards.", _rewards.checked)
@@ -174,7 +177,8 @@ class Method(Estimator[Model], CommonSettings, AssignableParams, MLReadable["Met
 
     def setParams(self: _Self, **keys: Any) -> _Self:
         """Sets keywords of the constructor; None restores a default."""
-        keys = _trl.effective(keys) if self._keywords() else keys
+        with self._remembering("logging_steps"):
+            keys = _trl.effective(keys) if self._keywords() else keys
         known, owner = self._keywords(), type(self).__name__
         if known and (unknown := [name for key in keys if (name := key.replace("-", "_")) not in known]):
             otherwise = f"help(waggle.{owner}) lists the keywords; settings takes any other recipe key"
@@ -194,6 +198,20 @@ class Method(Estimator[Model], CommonSettings, AssignableParams, MLReadable["Met
             else:
                 self.set(target, value)
         return self
+
+    def set(self, param: Param[Any], value: Any) -> None:
+        """Sets a Param."""
+        with self._remembering(param.name):
+            super().set(param, value)
+
+    @contextmanager
+    def _remembering(self, name: str) -> Iterator[None]:
+        with _warnings.collected(_warnings.Collector()) as collector:
+            yield
+        if collector.raised:
+            self._raised = {**self._raised, name: (self._values().get(name), collector.raised)}
+        elif self.hasParam(name):
+            self._raised = {key: raised for key, raised in self._raised.items() if key != name}
 
     @classmethod
     def _keywords(cls) -> list[str]:
@@ -244,17 +262,48 @@ class Method(Estimator[Model], CommonSettings, AssignableParams, MLReadable["Met
             run, params = None, run
         if isinstance(params, list | tuple):
             trainer = self.copy({self.output_dir: run} if run else None)
-            return [trainer.copy(one)._fit(table, None, eval_dataset) for one in params]
-        return self.copy(params)._fit(table, run, eval_dataset)
+            return [trainer._fit_copy(one, table, None, eval_dataset) for one in params]
+        return self._fit_copy(params, table, run, eval_dataset)
 
-    def _fit(self, dataset: object, run: PathLike | None = None, held_out: object = None, follow: Follow | None = None) -> Model:
-        with self._job(dataset, run, held_out) as (spark, job, table, needs_no_prompts):
+    def _fit_copy(self, params: ParamMap | None, dataset: object, run: PathLike | None, held_out: object) -> Model:
+        # Converting the values of params can raise warnings too.
+        with _warnings.collected(_warnings.Collector()):
+            return self.copy(params)._fit(dataset, run, held_out)
+
+    def _fit(
+        self,
+        dataset: object,
+        run: PathLike | None = None,
+        held_out: object = None,
+        follow: Follow | None = None,
+        interface: Interface | None = None,
+    ) -> Model:
+        interface = interface or Interface(self._keywords() or COMMON.keywords)
+        with (
+            _warnings.collected(_warnings.current()) as collector,
+            self._job(dataset, run, held_out) as (spark, job, table, needs_no_prompts),
+        ):
+            for warning in self._keyword_warnings():
+                collector.add(warning)
+            self._warn_of_changed_code(spark, job.run())
             start = (
                 functools.partial(job.train, spark._jsparkSession) if table is None else functools.partial(job.fit, table._jdf)
             )
-            model = train(spark, job.run(), start, follow).setParams(outputCol=self._values().get("outputCol"))
+            model = train(spark, job.run(), start, follow, interface).setParams(outputCol=self._values().get("outputCol"))
         model._needs_no_prompts = needs_no_prompts
         return model
+
+    def _keyword_warnings(self) -> list[_warnings.RunWarning]:
+        """Leaves out those about a value that has since been replaced, as by a parameter grid."""
+        values = self._values()
+        return [warning for name, (value, raised) in self._raised.items() if values.get(name) == value for warning in raised]
+
+    def _warn_of_changed_code(self, spark: SparkSession, run: str) -> None:
+        """The JVM refuses a folder that holds a run, and advises resuming it, which would ignore this trainer's code."""
+        if stored := _stored_code.stored(spark, run):
+            values = self._values()
+            now = _stored_code.given(values.get("reward"), values.get("tools"), values.get("environment_factory"))
+            _stored_code.warn_of_changes(run, stored, now, "choose another run folder")
 
     @contextmanager
     def _job(self, dataset: object, run: PathLike | None, held_out: object) -> Iterator[_Job]:

@@ -22,6 +22,7 @@ from waggle._jvm import JavaObject, hadoop_settings, is_running, java, translate
 from waggle._params import ArgumentError, AssignableParams, PathLike, param
 from waggle._search import Sampler, reward_spec, sampler_spec
 from waggle._tables import any_session
+from waggle._warnings import RunWarning, from_java
 from waggle.errors import Error
 
 ParamMap = dict[Param[Any], Any]
@@ -108,6 +109,12 @@ class Model(ml.Model, AssignableParams, JavaMLWritable, MLReadable["Model"]):
     def turns(self) -> DataFrame:
         """The turns of the episodes that the run sampled, with their tool calls and observations."""
         return self._of_run("turns")
+
+    @property
+    def warnings(self) -> list[RunWarning]:
+        """The warnings of the run that trained the model, oldest first. A saved model keeps them."""
+        with translated():
+            return from_java(self._stage().warnings())
 
     def _of_run(self, name: str) -> DataFrame:
         spark = any_session()

@@ -3,9 +3,9 @@
 from __future__ import annotations
 
 import math
-import warnings
 from typing import Any
 
+from waggle._warnings import Kind, warn
 from waggle.trl._fields import honored
 from waggle.trl._plan import Plan
 
@@ -27,7 +27,7 @@ def translate(plan: Plan) -> None:
         plan.refuse(name, "must be a positive integer")
     if invalid:
         return
-    if plan.is_online and args.num_devices == 1 and not args.generation_batch_size:
+    if plan.is_online and not args.generation_batch_size:
         _infer_devices(args)
     micro_batch = args.per_device_train_batch_size * args.num_devices
     if plan.is_online:
@@ -39,12 +39,16 @@ def translate(plan: Plan) -> None:
 def _infer_devices(args: Any) -> None:
     """A script whose groups do not divide one device's batch was written for several, and its launcher said how many."""
     sampled = args.per_device_train_batch_size * (args.steps_per_generation or args.gradient_accumulation_steps)
-    args.num_devices = args.num_generations // math.gcd(sampled, args.num_generations)
-    if args.num_devices > 1:
-        warnings.warn(
-            f"num_generations={args.num_generations} does not divide one device's {sampled} completions, so the batch is that"
-            f" of {args.num_devices} devices, the fewest that TRL accepts (set num_devices to the script's number of GPUs)",
-            stacklevel=1,
+    fewest = args.num_generations // math.gcd(sampled, args.num_generations)
+    if args.num_devices == 1 and fewest > 1:
+        # Marked, so that each training with this config records the warning.
+        args.num_devices = args._inferred_devices = fewest
+    if args.num_devices == getattr(args, "_inferred_devices", None):
+        warn(
+            Kind.DEVICES_INFERRED.of(
+                f"num_generations={args.num_generations} does not divide one device's {sampled} completions, so the batch is that"
+                f" of {args.num_devices} devices, the fewest that TRL accepts (set num_devices to the script's number of GPUs)"
+            )
         )
 
 

@@ -2,12 +2,12 @@
 
 from __future__ import annotations
 
-import warnings
 from itertools import pairwise
 from typing import Any
 
 from pyspark.sql import DataFrame, functions
 
+from waggle._warnings import Kind, warn
 from waggle.errors import Error
 from waggle.trl._columns import MASKS
 from waggle.trl._plan import Plan
@@ -68,17 +68,19 @@ def warn_of_padding(name: str, table: DataFrame, collator: Any, args: Any) -> No
     rows = table.select("attention_mask", "labels" if "labels" in columns else "input_ids").take(_INSPECTED_ROWS)
     trl_applies_mask = _origin(collator)[0] == "transformers" and not args.remove_unused_columns
     if trl_applies_mask and any((0, 1) in pairwise(mask or ()) for mask, _ in rows):
-        warnings.warn(
-            f"{name} is padded on the left, and unlike in TRL, the model attends to that padding (tokenize without padding,"
-            " or pad on the right)",
-            stacklevel=1,
+        warn(
+            Kind.LEFT_PADDING_ATTENDED.of(
+                f"{name} is padded on the left, and unlike in TRL, the model attends to that padding (tokenize without padding,"
+                " or pad on the right)"
+            )
         )
     if "labels" not in columns and columns.intersection(MASKS):
         return
     tokens = (token for mask, labels in rows for token in zip(mask or (), labels or (), strict=False))
     if any(attended == 0 and label != _IGNORED_LABEL for attended, label in tokens):
-        warnings.warn(
-            f"{name} is padded, and as in TRL, its padding is trained on whatever attention_mask says (tokenize without"
-            " padding, or set the labels of padding to -100)",
-            stacklevel=1,
+        warn(
+            Kind.PADDING_TRAINED.of(
+                f"{name} is padded, and as in TRL, its padding is trained on whatever attention_mask says (tokenize without"
+                " padding, or set the labels of padding to -100)"
+            )
         )

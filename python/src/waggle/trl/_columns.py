@@ -9,6 +9,7 @@ from typing import Any
 
 from pyspark.sql import DataFrame
 
+from waggle._warnings import Kind, hint
 from waggle.errors import Error
 
 _TEMPLATE_INPUTS = ("tools", "chat_template_kwargs")
@@ -70,7 +71,11 @@ def _of_example(args: Any, row: _Row, is_formatted: bool) -> dict[str, str]:
         _require(row, args.dataset_text_field, otherwise="have messages, or prompt and completion; or set dataset_text_field")
         found = {"messages" if _first_message(row[args.dataset_text_field]) else "text": args.dataset_text_field}
     if is_formatted and found != {"text": "text"}:
-        print(f"hint: as in TRL, {' and '.join(found.values())} is trained on, not what formatting_func returns (rename it)")
+        hint(
+            Kind.FORMATTING_FUNC_UNUSED.of(
+                f"as in TRL, {' and '.join(found.values())} is trained on, not what formatting_func returns (rename it)"
+            )
+        )
     if args.assistant_only_loss and "messages" not in found:
         raise Error("Cannot use assistant_only_loss: the dataset is not conversational (pass lists of messages, or remove it)")
     return found | (_present(row, *_TEMPLATE_INPUTS) if "messages" in found else {})

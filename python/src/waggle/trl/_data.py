@@ -2,7 +2,6 @@
 
 from __future__ import annotations
 
-import hashlib
 import json
 from collections.abc import Callable, Mapping
 from dataclasses import dataclass
@@ -12,7 +11,7 @@ from pyspark.sql import Column, DataFrame, functions
 
 from waggle._environments import with_empty_prompts
 from waggle._held_out import each
-from waggle._images import with_encoded_images
+from waggle._messages import ROW_ORDER
 from waggle._tables import data_frame, is_distributed, local_rows
 from waggle.errors import Error
 from waggle.trl import _collators, _columns, _templates
@@ -32,7 +31,6 @@ FIELDS = (
     without_effect("group_by_length length_column_name", "each random batch is sorted by length, to save padding"),
 )
 
-_ORDER = "waggle_row_order"
 _CHOICES = {
     "truncation_mode": ("keep_start", "keep_end"),
     "packing_strategy": ("bfd", "bfd_split", "wrapped"),
@@ -127,9 +125,9 @@ def prepare(
 
     def ordered(table: DataFrame, order: Column) -> DataFrame:
         kept = table.drop(*(name for name in table.columns if not keeps_all and name not in used))
-        return kept.withColumn(_ORDER, order)
+        return kept.withColumn(ROW_ORDER, order)
 
-    settings = {"task.columns": roles | {"row_order": _ORDER}, **_limits(kind, args), **_prompt_format(args, roles)}
+    settings = {"task.columns": roles | {"row_order": ROW_ORDER}, **_limits(kind, args), **_prompt_format(args, roles)}
     settings["task.preprocessing"] = {
         "type": "trl",
         "shuffle": not _is_sequential(kind, args),
@@ -140,16 +138,6 @@ def prepare(
         return Data(train, None, settings | {"task.held-out": 0})
     held_out = each(eval_dataset, lambda one: ordered(read("eval_dataset", one), functions.monotonically_increasing_id()))
     return Data(train, held_out, settings)
-
-
-def digest(dataset: Any) -> str | None:
-    """Returns a hash of the rows, whatever their order. A Spark DataFrame has none, as it would be computed once more."""
-    if dataset is None or is_distributed(dataset):
-        return None
-    if isinstance(dataset, Mapping):
-        return hashlib.sha256(repr(sorted((str(key), digest(one)) for key, one in dataset.items())).encode()).hexdigest()
-    rows = (repr(sorted(row.items(), key=lambda item: str(item[0]))) for row in local_rows(with_encoded_images(dataset)))
-    return hashlib.sha256(b"".join(sorted(hashlib.sha256(row.encode()).digest() for row in rows))).hexdigest()
 
 
 def _table(name: str, dataset: Any, formatting_func: FormattingFunc | None) -> DataFrame:

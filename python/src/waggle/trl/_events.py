@@ -6,6 +6,7 @@ from abc import ABC, abstractmethod
 from collections.abc import Iterable
 from typing import Any
 
+from waggle._warnings import Collector, RunWarning, collected, current
 from waggle.trl import _reporting
 from waggle.trl._flow import Flow
 from waggle.trl._handler import CallbackHandler
@@ -24,6 +25,8 @@ class Events(ABC):
     eval_dataset: Any = None
     _tokenizer: Any
     _kind: str
+    # The warnings that this trainer has shown. Each training records them again.
+    _shown: set[RunWarning]
     _running: Flow | None = None
 
     def _init_events(self, kind: str, callbacks: Iterable[Any] | None) -> None:
@@ -37,7 +40,8 @@ class Events(ABC):
 
     def add_callback(self, callback: Any) -> None:
         """Appends a callback, or a new instance of a callback class."""
-        self.callback_handler.add_callback(callback)
+        with collected(Collector(self._shown, run=current().run)):
+            self.callback_handler.add_callback(callback)
 
     def pop_callback(self, callback: Any) -> Any:
         """Removes and returns a callback, or the first one of a class; None if there is none."""

@@ -4,10 +4,10 @@ from __future__ import annotations
 
 import inspect
 import sys
-import warnings
 from contextlib import suppress
 from typing import Any, NoReturn
 
+from waggle._warnings import Kind, warn
 from waggle.errors import Error
 from waggle.trl._state import TrainerControl, TrainerState
 
@@ -53,19 +53,9 @@ class CallbackHandler:
     def add_callback(self, callback: Any) -> None:
         """Appends a callback, or a new instance of its class. Warns of what will not work."""
         added = callback() if isinstance(callback, type) else callback
-        name = type(added).__name__
         if not any(attribute.startswith("on_") for attribute in dir(added)):
-            raise Error(f"Invalid callback: a {name} (must be a TrainerCallback)")
-        methods = {
-            key: value for base in type(added).__mro__ if base.__name__ != "TrainerCallback" for key, value in vars(base).items()
-        }
-        if missed := [event for event in _UNDELIVERED if event in methods]:
-            message = f"{name} will not get {', '.join(missed)}: only Spark's executors see them (use on_step_end or on_evaluate)"
-            warnings.warn(message, stacklevel=3)
-        if _refers_to_torch_module(added, list(methods.values())):
-            warnings.warn(
-                f"{name} refers to a PyTorch model, which keeps its old weights during training ({_LOAD})", stacklevel=3
-            )
+            raise Error(f"Invalid callback: a {type(added).__name__} (must be a TrainerCallback)")
+        warn_of_limits(added)
         self.callbacks.append(added)
 
     def pop_callback(self, callback: Any) -> Any:
@@ -97,10 +87,31 @@ class CallbackHandler:
         for name, stored in states.items():
             places = [index for index, callback in enumerate(self.callbacks) if type(callback).__name__ == name]
             if not places:
-                warnings.warn(f"The checkpoint has the state of a {name}, but the trainer has no such callback", stacklevel=2)
+                warn(
+                    Kind.CALLBACK_STATE_UNUSED.of(
+                        f"The checkpoint has the state of a {name}, but the trainer has no such callback"
+                    )
+                )
             for index, state in zip(places, stored, strict=False):
                 self.callbacks[index] = type(self.callbacks[index])(**state.get("args", {}))
                 vars(self.callbacks[index]).update(state.get("attributes", {}))
+
+
+def warn_of_limits(callback: Any) -> None:
+    """Warns of what a callback expects and will not get."""
+    name = type(callback).__name__
+    methods = {
+        key: value for base in type(callback).__mro__ if base.__name__ != "TrainerCallback" for key, value in vars(base).items()
+    }
+    if missed := [event for event in _UNDELIVERED if event in methods]:
+        message = f"{name} will not get {', '.join(missed)}: only Spark's executors see them (use on_step_end or on_evaluate)"
+        warn(Kind.CALLBACK_EVENT_NOT_DELIVERED.of(message))
+    if _refers_to_torch_module(callback, list(methods.values())):
+        warn(
+            Kind.CALLBACK_HOLDS_MODEL.of(
+                f"{name} refers to a PyTorch model, which keeps its old weights during training ({_LOAD})"
+            )
+        )
 
 
 def _refers_to_torch_module(callback: Any, members: list[Any]) -> bool:

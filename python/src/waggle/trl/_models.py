@@ -240,7 +240,7 @@ def _saved(scratch: Path, write: Callable[[Path], None], reason: str) -> str:
         folder = scratch.absolute() / (_COPY + _digest(draft))
         if not folder.exists():
             draft.rename(folder)
-    print(f"hint: {reason}; using a copy in {folder}")
+    print(f"model: {reason}; using a copy in {folder}")
     return str(folder)
 
 

@@ -4,7 +4,6 @@ from __future__ import annotations
 
 import json
 import re
-import warnings
 from collections.abc import Iterator, Mapping
 from typing import Any
 
@@ -12,11 +11,12 @@ from waggle._jvm import java, translated
 from waggle._params import located
 from waggle._peft import HEADS
 from waggle._tables import any_session
+from waggle._warnings import Kind, RunWarning, warn
 from waggle.trl._folder import storage
 from waggle.trl._plan import Plan
 
 
-def warn(plan: Plan, model: str) -> None:
+def warn_of_differences(plan: Plan, model: str) -> None:
     """Warns of each difference for a Hub id, a folder or a run."""
     spark = any_session()
     jvm = java(spark).org.waggle
@@ -24,19 +24,25 @@ def warn(plan: Plan, model: str) -> None:
         path = jvm.driver.table.TableTraining.model(spark._jsparkSession, located(spark, model))
         files = jvm.executor.model.ModelSource.resolve(storage(), path).folder().spec().files()
     for difference in differences(plan, json.loads(files.get("config.json", "{}"))):
-        warnings.warn(difference, stacklevel=4)
+        warn(difference)
 
 
-def differences(plan: Plan, config: Mapping[str, Any]) -> Iterator[str]:
+def differences(plan: Plan, config: Mapping[str, Any]) -> Iterator[RunWarning]:
     """Yields one warning for each difference, given the model's config.json."""
     config = config.get("text_config") or config
     rates = [name for name, rate in config.items() if re.search("dropout|pdrop", name) and rate]
     if rates and not getattr(plan.args, "disable_dropout", False):
-        yield f"The model's dropout ({', '.join(rates)}) has no effect: Waggle trains without dropout"
+        yield Kind.DROPOUT_NOT_APPLIED.of(
+            f"The model's dropout ({', '.join(rates)}) has no effect: Waggle trains without dropout"
+        )
     if config.get("router_aux_loss_coef") and getattr(plan.args, "router_aux_loss_coef", 0) is None:
-        yield "The model's router_aux_loss_coef has no effect: Waggle has no load-balancing loss (set router_aux_loss_coef=0)"
+        yield Kind.ROUTER_LOSS_NOT_APPLIED.of(
+            "The model's router_aux_loss_coef has no effect: Waggle has no load-balancing loss (set router_aux_loss_coef=0)"
+        )
     if plan.kind == "reward" and _freezes_head(plan.given.get("peft_config")):
-        yield 'The score head is trained, although PEFT would leave it frozen (set modules_to_save=["score"])'
+        yield Kind.SCORE_HEAD_TRAINED.of(
+            'The score head is trained, although PEFT would leave it frozen (set modules_to_save=["score"])'
+        )
 
 
 def _freezes_head(config: Any) -> bool:

@@ -3,19 +3,21 @@
 from __future__ import annotations
 
 import tempfile
-import warnings
 from collections.abc import Mapping, Sequence
 from concurrent.futures import Future
 from typing import Any
 
 from huggingface_hub import CommitInfo
 
+from waggle._jvm import JavaObject, java, translated
 from waggle._params import PathLike
+from waggle._tables import any_session
+from waggle._warnings import Kind, RunWarning, from_java, hint, warn
 from waggle.errors import Error
 from waggle.estimator import Method
 from waggle.trl import _card, _hub, _runs
 from waggle.trl._events import Events
-from waggle.trl._folder import Folder
+from waggle.trl._folder import Folder, storage
 from waggle.trl._policy import Policy
 
 
@@ -35,12 +37,20 @@ class Outputs(Events):
     def _output(self) -> Folder:
         return Folder.at(self.args.output_dir)
 
+    @property
+    def warnings(self) -> list[RunWarning]:
+        """The warnings of the latest run, oldest first, also while it is under way or after it has failed."""
+        with translated():
+            return from_java(_model_warnings(self._run).read()) if self._policy.source else []
+
     def save_model(self, output_dir: PathLike | None = None) -> None:
         """Writes the model and its tokenizer as TRL would: an adapter alone, or all weights in the dtype of loading.
 
         The folder is args.output_dir by default, and keeps its other files. With args.push_to_hub, also uploads the model.
         """
-        self._write_model(Folder.at(output_dir or self.args.output_dir))
+        folder = Folder.at(output_dir or self.args.output_dir)
+        self._write_model(folder)
+        self._write_warnings(folder)
         if self.args.push_to_hub:
             self._upload("Model save")
 
@@ -64,6 +74,7 @@ class Outputs(Events):
             self.args.hub_private_repo = private
         self._fire("on_push_begin")
         self._write_model(self._output)
+        self._write_warnings(self._output)
         self.create_model_card(**card)
         commit: Future[CommitInfo] = Future()
         commit.set_result(self._upload(commit_message, token, revision, **card))
@@ -101,6 +112,12 @@ class Outputs(Events):
             self._running.save()
             self._policy.save(folder, _runs.checkpoint(self._run, self._running.step))
 
+    def _write_warnings(self, folder: Folder) -> None:
+        """They are not uploaded with the model, because they can quote the training data."""
+        if self._policy.source:
+            with translated():
+                _model_warnings(self._run).copyTo(storage().qualified(folder.uri))
+
     def _write_card(self, folder: str, model_name: str | None = None, **card: Any) -> None:
         name = model_name or self.hub_model_id or self._repository
         _card.write(
@@ -134,13 +151,18 @@ class Outputs(Events):
         """Writes checkpoint-N, and removes those whose steps the run no longer keeps."""
         folder = self._output / f"checkpoint-{self.state.global_step}"
         if self._policy.starts_from(folder):
-            print(f"hint: {folder} is left as it is, because training started from it")
+            hint(Kind.CHECKPOINT_NOT_REPLACED.of(f"{folder} is left as it is, because training started from it"))
             return
         self._policy.save(folder, _runs.checkpoint(self._run, step))
         self._write_state(folder)
+        self._write_warnings(folder)
         _runs.register(folder, self._run, step)
         if self.args.push_to_hub and self.args.hub_strategy == "every_save":
             try:
                 self._upload(f"Training in progress, step {self.state.global_step}")
             except Error as error:
-                warnings.warn(f"{error}; training continues", stacklevel=1)
+                warn(Kind.CHECKPOINT_UPLOAD_FAILED.of(f"{error}; training continues"))
+
+
+def _model_warnings(run: Folder) -> JavaObject:
+    return java(any_session()).org.waggle.driver.table.ModelWarnings(storage(), run.uri)

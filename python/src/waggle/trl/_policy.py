@@ -8,7 +8,6 @@ import os
 import shutil
 import tempfile
 import uuid
-import warnings
 from collections.abc import Iterator
 from contextlib import ExitStack, contextmanager
 from dataclasses import replace
@@ -16,6 +15,7 @@ from pathlib import Path
 from typing import Any
 
 from waggle._params import PathLike
+from waggle._warnings import Kind, hint, warn
 from waggle.errors import Error
 from waggle.model import Model
 from waggle.trl import _adapters, _loading, _models, _objects
@@ -145,10 +145,11 @@ class Policy:
             if self.is_adapter and self._held is not None and is_resized(self._held, _models.origin(self.name)[0]):
                 _adapters.add_embeddings(self._held, weights)
             if self.is_adapter and (base := _models.changed_base(weights)):
-                warnings.warn(
-                    f"The adapter works only with the changed base model in {base}, which is not saved or pushed with it"
-                    " (keep that folder, or save trainer.model.merge_and_unload())",
-                    stacklevel=1,
+                warn(
+                    Kind.ADAPTER_NEEDS_CHANGED_BASE.of(
+                        f"The adapter works only with the changed base model in {base}, which is not saved or pushed with it"
+                        " (keep that folder, or save trainer.model.merge_and_unload())"
+                    )
                 )
             written = set(os.listdir(local))
         # transformers would prefer an earlier single file to new shards, and combine an adapter with any full weights.
@@ -157,7 +158,7 @@ class Policy:
             for name in stale:
                 target.copy(name, aside)
                 target.delete(name)
-            print(f"hint: moved {', '.join(stale)} of an earlier model to {aside}")
+            hint(Kind.EARLIER_WEIGHTS_MOVED.of(f"moved {', '.join(stale)} of an earlier model to {aside}"))
 
     def starts_from(self, folder: Folder) -> bool:
         """Returns whether the given model was read from a folder."""
@@ -190,7 +191,7 @@ class Policy:
         export = local / "export"
         Model(path).save(f"file:{export}", dtype=dtype, adapter_only=self.is_adapter)
         for file in export.iterdir():
-            if file.name != "metadata" and not file.name.startswith("."):
+            if file.name not in ("metadata", "warnings.jsonl") and not file.name.startswith("."):
                 file.rename(local / file.name)
         shutil.rmtree(export)
         if _adapters.has_adapter(self._held) and _adapters.splits_base(self._held):

@@ -4,10 +4,10 @@ from __future__ import annotations
 
 import importlib.util
 import os
-import warnings
 from numbers import Real
 from typing import TYPE_CHECKING, Any
 
+from waggle._warnings import Kind, warn
 from waggle.trl._callbacks import TrainerCallback
 from waggle.trl._completions import CompletionsCallback
 from waggle.trl._fields import honored, refused, without_effect
@@ -57,7 +57,7 @@ _SKIPPED = (
 
 
 def translate(plan: Plan) -> None:
-    """Validates the logging fields, and sets the run's trackers."""
+    """Validates the logging fields, sets the run's trackers, and warns of those that are skipped."""
     args, names = plan.args, _destinations(plan.args)
     if args.logging_strategy not in ("no", "steps", "epoch"):
         plan.refuse("logging_strategy", 'use "no", "steps" or "epoch"')
@@ -69,17 +69,18 @@ def translate(plan: Plan) -> None:
         plan.refuse("report_to", "wandb is not installed (run: pip install wandb)")
     if trackers := [name for name in names if name in _TRACKERS]:
         plan.keywords["report_to"] = trackers
+    if skipped := [name for name in names if name in _SKIPPED]:
+        warn(
+            Kind.TRACKER_SKIPPED.of(
+                f"Nothing is reported to {', '.join(skipped)}. The curves are in the run's report.html; "
+                'report_to also takes "wandb", "tensorboard" and "mlflow", and on_log of a callback gets every entry.'
+            )
+        )
 
 
 def callbacks(trainer: Events) -> list[TrainerCallback]:
-    """Returns the callbacks that a trainer's config asks for, and warns of the trackers that are skipped."""
+    """Returns the callbacks that a trainer's config asks for."""
     names = _destinations(trainer.args)
-    if skipped := [name for name in names if name in _SKIPPED]:
-        warnings.warn(
-            f"Nothing is reported to {', '.join(skipped)}. The curves are in the run's report.html; "
-            'report_to also takes "wandb", "tensorboard" and "mlflow", and on_log of a callback gets every entry.',
-            stacklevel=4,
-        )
     wandb = WandbCallback(trainer) if "wandb" in names else None
     completions = CompletionsCallback(trainer, wandb) if getattr(trainer.args, "log_completions", False) else None
     return [callback for callback in (wandb, completions) if callback]

@@ -4,20 +4,21 @@ from __future__ import annotations
 
 import json
 import re
-import warnings
 from dataclasses import replace
 from pathlib import Path
 from typing import Any
 
 from waggle._jvm import java, translated
+from waggle._keys import as_json
+from waggle._messages import KEYWORD
 from waggle._params import PathLike, plain
 from waggle._tables import any_session
 from waggle.errors import Error
-from waggle.trl import _adapters
-from waggle.trl._data import digest
+from waggle.trl import _adapters, _stored_inputs
 from waggle.trl._folder import Folder, storage
 from waggle.trl._models import Source
 from waggle.trl._plan import Plan
+from waggle.trl._policy import name_of
 
 # In an output_dir: the copies of model objects.
 INPUTS = "inputs"
@@ -38,8 +39,8 @@ _FREE = (
 )
 # These may change too, but otherwise keep what the run chose for "auto".
 _MEMORY = tuple(f"engine.{key}" for key in ("slots", "micro-batch-tokens", "head-chunk-tokens", "offload", "deterministic"))
-# Code has no stable text, and trackers' names often hold the time.
-_NOT_COMPARED = ("tools", "environment_factory", "report_to", "trackers")
+# Code is compared separately, trackers' names often hold the time, and each start has its own rule for warnings.
+_NOT_COMPARED = ("tools", "environment_factory", "report_to", "trackers", "strict", "allow_warnings", "warnings")
 
 
 def _numbered(output: Folder) -> dict[int, Folder]:
@@ -56,8 +57,7 @@ def create(output: Folder, plan: Plan, start: Source) -> Folder:
     """Returns the folder of a new run, and records what resuming it needs."""
     run = _next(output)
     model = {"path": start.path, "name": start.name, "original": start.original, "adapter": start.adapter and True}
-    data = {name: digest(plan.given.get(name)) for name in ("train_dataset", "eval_dataset")}
-    run.write(_SETTINGS, {"model": model, "data": data, "settings": _settings(plan)})
+    run.write(_SETTINGS, {"model": model, **_stored_inputs.record(plan), "settings": _settings(plan)})
     return run
 
 
@@ -68,15 +68,11 @@ def source(run: Folder) -> Source:
     return replace(start, path=str(inputs / name)) if inputs.is_local and name in inputs.names() else start
 
 
-def warn_of_other_data(run: Folder, plan: Plan) -> None:
-    """Warns of each dataset that differs from the run's. It is no error, so that a script with an unseeded split resumes."""
-    for name, stored in run.read(_SETTINGS).get("data", {}).items():
-        if stored != digest(plan.given.get(name)):
-            warnings.warn(
-                f"{name} is not the one that {run} started with. Unlike in TRL, it is ignored, and the run continues on its"
-                " stored rows (to use it, pass the checkpoint as model instead of resuming)",
-                stacklevel=4,
-            )
+def warn_of_changes(run: Folder, plan: Plan) -> None:
+    """Warns of what the script passes in place of the run's model, data and code. A checkpoint may stand for the model."""
+    name = name_of(plan.given["model"])
+    is_checkpoint = re.search(r"checkpoint-\d+/?$", name) or (Path(name).is_dir() and Folder.at(name) == run.parent)
+    _stored_inputs.warn_of_changes(run, run.read(_SETTINGS), plan, "" if is_checkpoint else name)
 
 
 def register(export: Folder, run: Folder, step: int) -> None:
@@ -135,7 +131,20 @@ def overrides(run: Folder, step: int, plan: Plan) -> list[str]:
             " memory settings, and how often to log, evaluate and save may change; or pass a checkpoint as model)"
         )
     keys = [*_FREE, *(key for key in different if key in _MEMORY)]
-    return [f"{key}={json.dumps(wanted[key])}" for key in keys if key in wanted]
+    return [f"{key}={json.dumps(wanted[key])}" for key in keys if key in wanted] + _rule_for_warnings(plan.args)
+
+
+def _rule_for_warnings(args: Any) -> list[str]:
+    setting = java(any_session()).org.waggle.common.recipe.resolve.Setting
+    fields = {"strict": args.strict, "allow_warnings": args.allow_warnings or []}
+    keys = {key: value for key, value in (args.recipe_settings or {}).items() if key.partition(".")[0] == "warnings"}
+    return [
+        *(
+            setting.named(name.replace("_", "-")).get().override(KEYWORD + name, as_json(name, plain(value)))
+            for name, value in fields.items()
+        ),
+        *(f"{key}={as_json(key, plain(value))}" for key, value in keys.items()),
+    ]
 
 
 def continued(output: Folder, run: Folder, step: int) -> Folder:

@@ -16,6 +16,7 @@ FIELDS = (
     honored("push_to_hub hub_model_id hub_token hub_private_repo hub_revision", "uploads the model and its card"),
     honored("hub_strategy", "`end` or `every_save`"),
     honored("recipe_settings", "recipe values by path, which take precedence"),
+    honored("strict allow_warnings", "`warnings.strict` and `warnings.allow`"),
     honored("do_train do_eval do_predict", "read only by the script"),
     honored("evaluation_strategy max_seq_length", "earlier names of `eval_strategy` and `max_length`"),
     without_effect("log_multimodal", "prompts have no images"),
@@ -77,9 +78,10 @@ REFUSED_ARGUMENTS = {
 
 
 def translate(plan: Plan) -> None:
-    """Sets the seed and activation checkpointing, and refuses what needs PyTorch's loop or processes."""
+    """Sets the seed, activation checkpointing and strict mode, and refuses what needs PyTorch's loop or processes."""
     args = plan.args
     plan.keywords.update(seed=args.seed, gradient_checkpointing=args.activation_checkpointing is not False)
+    plan.keywords.update({name: getattr(args, name) for name in ("strict", "allow_warnings") if plan.is_set(name)})
     for name, instead in REFUSED_ARGUMENTS.items():
         if plan.given.get(name) not in (None, (None, None)):
             plan.refuse(name, instead.replace("`", ""))

@@ -4,11 +4,11 @@ from __future__ import annotations
 
 import json
 import os
-import warnings
 from pathlib import Path
 from typing import Any
 
 from waggle._download import download
+from waggle._warnings import Kind, warn
 from waggle.trl._plan import Plan
 
 _FIELD = "chat_template_path"
@@ -45,7 +45,11 @@ def _clone(plan: Plan, folder: Path) -> None:
             f"the model lacks the tokens {', '.join(missing)}; pass the model and tokenizer that trl.clone_chat_template returns",
         )
     elif missing:
-        warnings.warn(f"Unlike in TRL, {', '.join(missing)} of the chat template are not added to the vocabulary", stacklevel=1)
+        warn(
+            Kind.TEMPLATE_TOKENS_NOT_ADDED.of(
+                f"Unlike in TRL, {', '.join(missing)} of the chat template are not added to the vocabulary"
+            )
+        )
     plan.settings |= {"models.policy.chat-template": template, "models.policy.eos-token": eos}
 
 

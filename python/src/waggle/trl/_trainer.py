@@ -4,19 +4,22 @@ from __future__ import annotations
 
 import dataclasses
 import inspect
-import warnings
 from collections.abc import Callable, Mapping
 from pathlib import PurePath
-from typing import Any
+from typing import Any, cast
+
+from pyspark.sql import DataFrame
 
 from waggle._jvm import is_running
+from waggle._messages import Interface
 from waggle._params import PathLike
 from waggle._training import resumed
 from waggle._trl import unknown_keywords
+from waggle._warnings import Collector, Kind, collected, hint, warn
 from waggle.errors import Error
 from waggle.estimator import Method
 from waggle.model import Model
-from waggle.trl import _data, _evaluation, _foreign, _loading, _logs, _omitted, _reward_funcs, _runs, _table
+from waggle.trl import _data, _evaluation, _foreign, _handler, _loading, _logs, _omitted, _reward_funcs, _runs, _table
 from waggle.trl._accelerator import Accelerator
 from waggle.trl._configs import CONFIGS
 from waggle.trl._flow import Flow
@@ -53,12 +56,13 @@ class Trainer(Outputs):
         self.train_dataset, self.eval_dataset = given.pop("train_dataset"), given.pop("eval_dataset")
         self.accelerator = Accelerator()
         self._given = given
-        plan = self._translate(self.eval_dataset)
+        self._shown = set()
+        with collected(Collector(self._shown)):
+            plan = self._translate(self.eval_dataset)
         for name in unknown:
             plan.refuse(name, f"not a field of {config.__name__} in current TRL; remove it")
         _loading.check_reference(plan)
         plan.check()
-        self._listed: set[str] = set()
         self._policy = Policy(plan, self._tokenizer)
         self._init_events(self._kind, given["callbacks"])
 
@@ -72,7 +76,8 @@ class Trainer(Outputs):
     @model.setter
     def model(self, model: Any) -> None:
         self._given.update(model=model, peft_config=None)
-        self._policy = Policy(self._translate(self.eval_dataset), self._policy.load_tokenizer())
+        with collected(Collector(self._shown)):
+            self._policy = Policy(self._translate(self.eval_dataset), self._policy.load_tokenizer())
 
     @property
     def processing_class(self) -> Any:
@@ -103,10 +108,16 @@ class Trainer(Outputs):
 
         Args:
             resume_from_checkpoint: True for the latest checkpoint in output_dir, or a checkpoint-N folder. The run
-                continues with its stored data and reward functions. Its length may change, and settings that do not affect
-                what it learns, such as save_steps.
+                continues with its stored data and reward functions, and warns if the script's differ. Its length may
+                change, and settings that do not affect what it learns, such as save_steps.
         """
+        with collected(Collector(self._shown)):
+            return self._train(resume_from_checkpoint)
+
+    def _train(self, resume_from_checkpoint: bool | PathLike | None) -> TrainOutput:
         plan = self._checked_plan(self.eval_dataset)
+        for callback in self.callback_handler.callbacks:
+            _handler.warn_of_limits(callback)
         if self.args.push_to_hub:
             self._open_repository()
         start = self.args.resume_from_checkpoint if resume_from_checkpoint is None else resume_from_checkpoint
@@ -121,9 +132,11 @@ class Trainer(Outputs):
             # In a notebook, the next cell saves what has been trained.
             if flow.step and is_running() and _runs.steps(self._run):
                 self._policy.adopt(Model(self._run.uri))
-                print(
-                    f"hint: training did not finish; the trainer's model is now the one that {self._run} saved."
-                    " To continue with its callbacks, call trainer.train(resume_from_checkpoint=True)"
+                hint(
+                    Kind.TRAINING_UNFINISHED.of(
+                        f"training did not finish; the trainer's model is now the one that {self._run} saved."
+                        " To continue with its callbacks, call trainer.train(resume_from_checkpoint=True)"
+                    )
                 )
             raise
         self._policy.adopt(trained)
@@ -136,29 +149,33 @@ class Trainer(Outputs):
                 " resume_from_checkpoint=True, or create another trainer)"
             )
         if self._policy.trained is not None:
-            warnings.warn(
-                "Unlike in TRL, training again resets AdamW's moments (to keep them, raise num_train_epochs or max_steps and"
-                " pass resume_from_checkpoint=True)",
-                stacklevel=3,
+            warn(
+                Kind.OPTIMIZER_RESET.of(
+                    "Unlike in TRL, training again resets AdamW's moments (to keep them, raise num_train_epochs or max_steps and"
+                    " pass resume_from_checkpoint=True)"
+                )
             )
         source = self._policy.current(self._scratch)
-        _omitted.warn(plan, source.path)
+        _omitted.warn_of_differences(plan, source.path)
         estimator, data = self._estimator(plan, source, self.train_dataset, self.eval_dataset)
         if self.args.eval_on_start and self.eval_dataset is None:
             raise Error("Missing value: eval_dataset (eval_on_start needs one)")
         flow = self._flow()
         self._policy.source, self._run = source, _runs.create(self._output, plan, source)
-        return flow, lambda: estimator._fit(data.train, self._run.uri, data.held_out, follow=flow.follow)
+        return flow, lambda: estimator._fit(data.train, self._run.uri, data.held_out, flow.follow, self._interface)
 
     def _resuming(self, plan: Plan, start: bool | PathLike) -> tuple[Flow, Callable[[], Model]]:
         run, step = _runs.find(self._output, start)
         overrides = _runs.overrides(run, step, plan)
-        _runs.warn_of_other_data(run, plan)
+        _runs.warn_of_changes(run, plan)
         self._run = _runs.continued(self._output, run, step)
         self._policy.source = _runs.source(self._run)
-        print(f"hint: resuming with the model, data and reward functions that {run} stored")
         flow = self._flow()
-        return flow, lambda: resumed(self._run.uri, overrides, flow.follow)
+        return flow, lambda: resumed(self._run.uri, overrides, flow.follow, self._interface)
+
+    @property
+    def _interface(self) -> Interface:
+        return Interface([field.name for field in dataclasses.fields(CONFIGS[self._kind])], "recipe_settings")
 
     def evaluate(self, eval_dataset: Any = None, ignore_keys: object = None, metric_key_prefix: str = "eval") -> dict[str, float]:
         """Evaluates the model as it is now, logs the metrics and returns them by TRL's names.
@@ -182,12 +199,18 @@ class Trainer(Outputs):
     def _measure(self, dataset: Any) -> dict[str, float]:
         if dataset is None:
             raise Error("Missing value: eval_dataset (pass it to the trainer or to evaluate)")
-        # The metric for the best model may name a dataset of the trainer's dict, and nothing is selected here.
-        plan, policy = self._checked_plan(self.eval_dataset if isinstance(self.eval_dataset, Mapping) else dataset), self._policy
-        plan.settings |= {"checkpoints.best": "", "checkpoints.result": "last"}
-        source = policy.source if policy.trained and policy.source else policy.current(self._scratch)
-        estimator, data = self._estimator(plan, source, dataset, dataset)
-        return _evaluation.evaluate(estimator, data.held_out, run=policy.trained.path if policy.trained else None)
+        with collected(Collector(self._shown)):
+            # The metric for the best model may name a dataset of the trainer's dict, and nothing is selected here.
+            plan, policy = (
+                self._checked_plan(self.eval_dataset if isinstance(self.eval_dataset, Mapping) else dataset),
+                self._policy,
+            )
+            plan.settings |= {"checkpoints.best": "", "checkpoints.result": "last"}
+            source = policy.source if policy.trained and policy.source else policy.current(self._scratch)
+            estimator, data = self._estimator(plan, source, dataset, dataset)
+            # evaluate() takes a dict of datasets apart.
+            table = cast("DataFrame | None", data.held_out)
+            return _evaluation.evaluate(estimator, table, run=policy.trained.path if policy.trained else None)
 
     @property
     def _scratch(self) -> str:
@@ -214,9 +237,8 @@ class Trainer(Outputs):
     def _checked_plan(self, eval_dataset: Any) -> Plan:
         plan = self._translate(eval_dataset)
         plan.check()
-        if unlisted := set(plan.ignored) - self._listed:
-            print(f"hint: these have no effect in Waggle: {', '.join(sorted(unlisted))}")
-            self._listed |= unlisted
+        if plan.ignored:
+            hint(Kind.SETTING_WITHOUT_EFFECT.of(f"these have no effect in Waggle: {', '.join(sorted(set(plan.ignored)))}"))
         self._policy.plan = plan
         return plan
 

@@ -6,9 +6,9 @@ import importlib
 import json
 import os
 import re
-import warnings
 from typing import TYPE_CHECKING, Any
 
+from waggle._warnings import Kind, warn
 from waggle.errors import Error
 from waggle.trl._callbacks import TrainerCallback
 from waggle.trl._state import TrainerControl, TrainerState
@@ -36,7 +36,7 @@ class WandbCallback(TrainerCallback):
     def on_train_begin(self, args: Any, state: TrainerState, control: TrainerControl, **kwargs: Any) -> None:
         for name in ("WANDB_LOG_MODEL", "WANDB_WATCH"):
             if os.environ.get(name, "").lower() not in ("", "false"):
-                warnings.warn(f"{name} is ignored: Waggle sends W&B neither weights nor gradients", stacklevel=2)
+                warn(Kind.SETTING_WITHOUT_EFFECT.of(f"{name} is ignored: Waggle sends W&B neither weights nor gradients"))
         if flow := self._trainer._running:
             run = self._run(json.loads(flow.steps.read(_FILE) or "{}"))
             if not run.disabled:

@@ -140,6 +140,7 @@ class PipelineIT {
                 .hasMessageContaining("there is no such folder");
         assertThatThrownBy(() -> model.save(path)).hasMessageContaining("already exists");
         assertPredictsAsReleased(model);
+        assertThat(model.warnings()).isEmpty();
         assertThat(new File(path, "..").list()).containsExactlyInAnyOrder("metadata", "model");
     }
 

@@ -18,8 +18,6 @@ public enum SetupWarning implements WarningKind {
             "A plugin defines a component under the name of another one, and replaces it. Rename yours if that is not intended."),
     PYTORCH_PATH_OVERRIDES_INSTALL(
             "`PYTORCH_LIBRARY_PATH` names another PyTorch than the one that was just installed, and takes precedence. Unset it to use the new one."),
-    EDITED_CODE(
-            "A Python file was edited after the run stored its copy. The run keeps using the copy; start a new run to use the edit."),
     ENVIRONMENT_IGNORES_SEED(
             "The environment opened one problem in two ways with the same seed, so a group's episodes are not comparable. Take all its randomness from the seed."),
     NO_TOOL_FORMAT(

@@ -17,7 +17,8 @@ public final class WarningKinds {
             new Topic("Rewards and training", List.of(TrainingWarning.values())),
             new Topic("Evaluation", List.of(EvaluationWarning.values())),
             new Topic("Recipes, hardware and storage", List.of(SetupWarning.values())),
-            new Topic("Python programs", List.of(ScriptWarning.values())));
+            new Topic("Resuming", List.of(ResumeWarning.values())),
+            new Topic("Python and Spark ML programs", List.of(ScriptWarning.values())));
 
     // Fails if two topics use the same name.
     private static final Map<String, WarningKind> BY_NAME = TOPICS.stream()

@@ -19,6 +19,7 @@ import org.waggle.common.recipe.JobRecipe;
 import org.waggle.common.spi.Job;
 import org.waggle.common.storage.JsonLinesLog;
 import org.waggle.common.storage.Storage;
+import org.waggle.common.warning.ResumeWarning;
 import org.waggle.common.warning.SetupWarning;
 import org.waggle.driver.files.ClusterResources;
 import org.waggle.driver.metrics.MetricsLine;
@@ -88,7 +89,7 @@ public final class JobRun {
         StoredCode stored = new StoredCode(storage, folder);
         stored.store(recipe);
         console.open(storage, folder);
-        stored.hints(recipe).forEach(edit -> console.warn(SetupWarning.EDITED_CODE.of(edit)));
+        stored.hints(recipe).forEach(edit -> console.warn(ResumeWarning.CHANGED_CODE_IGNORED.of(edit)));
         JobCheckpoints checkpoints = new JobCheckpoints(storage, folder, recipe, lease);
         int finished = checkpoints
                 .store()

@@ -12,6 +12,7 @@ import org.waggle.common.recipe.Recipe;
 import org.waggle.common.recipe.TrainingSignal;
 import org.waggle.common.storage.ExclusiveCreate;
 import org.waggle.common.storage.Storage;
+import org.waggle.common.warning.ResumeWarning;
 import org.waggle.common.warning.SetupWarning;
 import org.waggle.common.warning.WarningKind;
 import org.waggle.driver.memory.JudgePlan;
@@ -46,7 +47,7 @@ record StartupSummary(JavaSparkContext spark, Recipe recipe, RunFolder folder, S
         showExamples(session, finished);
         warn(SetupWarning.TOO_FEW_TASK_SLOTS, ServerLimits.slotsHint(session.context()));
         RecipeWarnings.report(session.context().recipe(), session.models(), console);
-        new StoredCode(storage, folder).hints(recipe).forEach(edit -> warn(SetupWarning.EDITED_CODE, edit));
+        new StoredCode(storage, folder).hints(recipe).forEach(edit -> warn(ResumeWarning.CHANGED_CODE_IGNORED, edit));
         if (finished == 0) {
             new JudgePlan(recipe, storage).hints().forEach(console::warn);
         }

@@ -21,6 +21,7 @@ import org.waggle.common.recipe.resolve.RecipeReader;
 import org.waggle.common.recipe.yaml.RecipeWriter;
 import org.waggle.common.spi.ComponentRegistry;
 import org.waggle.common.storage.Storage;
+import org.waggle.driver.dataset.ChangedData;
 import org.waggle.driver.memory.Hardware;
 import org.waggle.driver.memory.MemoryCheck;
 import org.waggle.driver.memory.PlacedRun;
@@ -34,6 +35,7 @@ import org.waggle.driver.run.LengthChange;
 import org.waggle.driver.run.RecipeValidation;
 import org.waggle.driver.run.Reports;
 import org.waggle.driver.run.StepListener;
+import org.waggle.driver.run.StoredPaths;
 import org.waggle.driver.run.TrainingRun;
 import org.waggle.driver.spark.HadoopSettings;
 import org.waggle.driver.spark.Versions;
@@ -92,12 +94,16 @@ public record TableTraining(String recipe, List<String> overrides, String run) {
 
     /** Trains until the end or a stop signal, after which the run can be resumed. */
     public String fit(Dataset<Row> table, PrintStream out, StopSignal stop) {
-        return fit(table, out, stop, StepListener.NONE);
+        return fit(table, plain(out), stop, StepListener.NONE);
     }
 
-    /** Trains with a listener that sees each step. */
-    public String fit(Dataset<Row> table, PrintStream out, StopSignal stop, StepListener listener) {
-        return onTable(table, job -> job.train(table.sparkSession(), out, stop, listener));
+    /** Trains with a listener that sees each step, and a console that may already hold the caller's own warnings. */
+    public String fit(Dataset<Row> table, RunConsole console, StopSignal stop, StepListener listener) {
+        return onTable(table, job -> job.train(table.sparkSession(), console, stop, listener));
+    }
+
+    private static RunConsole plain(PrintStream out) {
+        return new RunConsole(out, Surface.LOG);
     }
 
     /** Calls {@code work} with a copy of this training that uses the table as its task. */
@@ -130,29 +136,33 @@ public record TableTraining(String recipe, List<String> overrides, String run) {
 
     /** Trains on the task that the overrides name, and returns the closing summary. */
     public String train(SparkSession spark, PrintStream out, StopSignal stop) {
-        return train(spark, out, stop, StepListener.NONE);
+        return train(spark, plain(out), stop, StepListener.NONE);
     }
 
     /** Trains on the task that the overrides name, with a listener that sees each step. */
-    public String train(SparkSession spark, PrintStream out, StopSignal stop, StepListener listener) {
+    public String train(SparkSession spark, RunConsole console, StopSignal stop, StepListener listener) {
         return Termination.delayedFor(
                         stop,
-                        () -> prepared(spark, out, stop).steeredBy(listener).run())
+                        () -> prepared(spark, console, stop).steeredBy(listener).run())
                 .summary();
     }
 
-    private TrainingRun prepared(SparkSession spark, PrintStream out, StopSignal stop) {
+    private TrainingRun prepared(SparkSession spark, RunConsole console, StopSignal stop) {
         JavaSparkContext context = JavaSparkContext.fromSparkContext(spark.sparkContext());
         Storage storage = new Storage(HadoopSettings.of(context));
         Path root = storage.qualified(run);
-        RunFolder.requireUnused(storage, root);
         ComponentRegistry components = components();
         Recipe read = read(context, components, root.getName());
+        if (storage.exists(new RunFolder(root).recipe())) {
+            // The refusal advises resuming, so first say what that would ignore.
+            new ExistingRun(context, new RunFolder(root)).ignoredOf(read).forEach(console::warn);
+        }
+        RunFolder.requireUnused(storage, root);
         if (context.isLocal()) {
             new MemoryCheck(PlacedRun.on(context, RunMemory.of(read, storage))).requireHeap();
         }
         RunFolder folder = TrainingRun.prepare(context, read, root, new RecipeWriter(components).write(read));
-        return new TrainingRun(context, read, folder, new RunConsole(out, Surface.LOG), stop);
+        return new TrainingRun(context, read, folder, console, stop);
     }
 
     /** Resolves and validates the recipe. */
@@ -175,7 +185,7 @@ public record TableTraining(String recipe, List<String> overrides, String run) {
      */
     public static String resume(
             SparkSession spark, String run, List<String> overrides, PrintStream out, StopSignal stop) {
-        return resume(spark, run, overrides, out, stop, StepListener.NONE);
+        return resume(spark, run, overrides, plain(out), stop, StepListener.NONE);
     }
 
     /** Resumes a run with a listener that sees each step. */
@@ -183,19 +193,20 @@ public record TableTraining(String recipe, List<String> overrides, String run) {
             SparkSession spark,
             String run,
             List<String> overrides,
-            PrintStream out,
+            RunConsole console,
             StopSignal stop,
             StepListener listener) {
         Versions.requireSupported();
         JavaSparkContext context = JavaSparkContext.fromSparkContext(spark.sparkContext());
         Storage storage = new Storage(HadoopSettings.of(context));
         RunFolder folder = RunFolder.open(storage, storage.qualified(run));
-        Recipe stored = new RecipeReader(components())
-                .resumed(folder.recipe().toString(), new RunFolders(storage).recipe(run), overrides);
+        Recipe stored = new ExistingRun(context, folder).recipe(overrides);
         try (Lease lease = Lease.acquire(storage, folder.lease())) {
             new LengthChange(storage, folder, components()).store(stored);
-            TrainingRun training = new TrainingRun(context, stored, folder, new RunConsole(out, Surface.LOG), stop)
-                    .steeredBy(listener);
+            new ChangedData(context, folder)
+                    .warnings(new StoredPaths(storage, folder).resolve(stored))
+                    .forEach(console::warn);
+            TrainingRun training = new TrainingRun(context, stored, folder, console, stop).steeredBy(listener);
             return Termination.delayedFor(stop, () -> training.run(lease)).summary();
         }
     }

@@ -18,6 +18,7 @@ import org.apache.hadoop.fs.Path;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import org.waggle.common.storage.Storage;
+import org.waggle.common.warning.ScriptWarning;
 import org.waggle.common.weights.WeightFiles;
 import org.waggle.executor.model.export.ModelExport;
 
@@ -55,10 +56,11 @@ final class ModelBackup {
             return backup;
         } catch (IOException e) {
             backup.ifPresent(partial -> partial.deletion.clean());
-            LOG.warn(
-                    "Cannot back up {} in java.io.tmpdir: {}. Saving a pipeline over that path would delete its weights",
-                    model,
-                    e.toString());
+            LOG.warn(ScriptWarning.MODEL_BACKUP_FAILED
+                    .of(
+                            "Cannot back up %s in java.io.tmpdir: %s. Saving a pipeline over that path would delete its weights"
+                                    .formatted(model, e))
+                    .line());
             return Optional.empty();
         }
     }

@@ -1,5 +1,6 @@
 package org.waggle.ml;
 
+import java.util.List;
 import java.util.Optional;
 import java.util.regex.Pattern;
 import org.apache.hadoop.fs.Path;
@@ -14,13 +15,14 @@ import org.apache.spark.sql.Row;
 import org.apache.spark.sql.SparkSession;
 import org.apache.spark.sql.types.StructType;
 import org.jspecify.annotations.Nullable;
-import org.slf4j.LoggerFactory;
 import org.waggle.common.data.SamplingSettings;
 import org.waggle.common.failure.RunException;
 import org.waggle.common.recipe.resolve.CompletionLimits;
 import org.waggle.common.storage.Storage;
+import org.waggle.common.warning.RunWarning;
 import org.waggle.driver.resolve.SamplerSpec;
 import org.waggle.driver.spark.HadoopSettings;
+import org.waggle.driver.table.ModelWarnings;
 import org.waggle.driver.table.RowSampling;
 import org.waggle.driver.table.TableModel;
 import org.waggle.driver.table.TrainedColumns;
@@ -69,14 +71,7 @@ public final class PolicyModel extends SamplingParams implements DefaultParamsWr
 
     /** Returns a reader for models saved by {@link #write}. */
     public static MLReader<PolicyModel> read() {
-        return new ParamsReader<>() {
-            @Override
-            public PolicyModel load(String path) {
-                return super.load(path)
-                        .withoutCode(path)
-                        .readFrom(new Storage(HadoopSettings.of(sc())), new Path(path));
-            }
-        };
+        return new PolicyModelReader();
     }
 
     /** Loads a model saved by {@code save}. */
@@ -113,23 +108,6 @@ public final class PolicyModel extends SamplingParams implements DefaultParamsWr
         return storage.exists(nested) ? nested : stage;
     }
 
-    private PolicyModel withoutCode(String path) {
-        unload(
-                environment,
-                "{} was saved with an environment, which is not loaded; call setEnvironment to use one",
-                path);
-        unload(reward(), "{} was saved with a reward, which is not loaded; call setReward to use one", path);
-        return this;
-    }
-
-    private void unload(Param<String> param, String warning, String path) {
-        if (!getOrDefault(param).isEmpty()) {
-            LoggerFactory.getLogger(PolicyModel.class).warn(warning, path);
-        }
-        setDefault(param, "");
-        clear(param);
-    }
-
     /** Takes the weights from a saved stage, and backs them up. */
     PolicyModel readFrom(Storage storage, Path stage) {
         Path folder = weights(storage, stage);
@@ -149,6 +127,16 @@ public final class PolicyModel extends SamplingParams implements DefaultParamsWr
         return Optional.ofNullable(loaded)
                 .filter(it -> it.source().equals(getOrDefault(source)))
                 .map(Loaded::backup);
+    }
+
+    /** Returns where the model's files are now: in its backup if it has one, since the source may be overwritten. */
+    String files() {
+        return backup().map(ModelBackup::path).orElseGet(() -> getOrDefault(source));
+    }
+
+    /** Returns the warnings of the run that trained this model, oldest first. A saved model keeps them. */
+    public List<RunWarning> warnings() {
+        return new ModelWarnings(new Storage(HadoopSettings.of(SparkSession.active())), files()).read();
     }
 
     /** Makes the prompt column of training the default input column. */

@@ -16,6 +16,7 @@ import org.waggle.common.storage.Storage;
 import org.waggle.common.warning.ModelWarning;
 import org.waggle.driver.spark.HadoopSettings;
 import org.waggle.driver.table.InferenceHints;
+import org.waggle.driver.table.ModelWarnings;
 import org.waggle.driver.table.RunTables;
 import org.waggle.driver.table.TableModel;
 import org.waggle.executor.model.Model;
@@ -149,6 +150,7 @@ final class PolicyModelWriter extends MLWriter {
                 unchanged.get().copyTo(storage, folder);
             } else {
                 onChosenBase(open()).save(export);
+                new ModelWarnings(storage, model.files()).copyTo(folder);
             }
             params.session(sparkSession()).saveImpl(path);
         } catch (IOException e) {
@@ -173,9 +175,7 @@ final class PolicyModelWriter extends MLWriter {
     }
 
     private TableModel open() {
-        return TableModel.open(
-                sparkSession(),
-                model.backup().map(ModelBackup::path).orElseGet(() -> model.getOrDefault(model.source())));
+        return TableModel.open(sparkSession(), model.files());
     }
 
     private ModelExport.Contents contents() {

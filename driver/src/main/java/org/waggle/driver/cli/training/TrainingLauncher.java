@@ -18,12 +18,14 @@ import org.waggle.driver.cli.option.RecipeOptions;
 import org.waggle.driver.cli.option.RecipeText;
 import org.waggle.driver.cli.option.SparkOptions;
 import org.waggle.driver.compare.ArmRunner;
+import org.waggle.driver.dataset.ChangedData;
 import org.waggle.driver.memory.RunMemory;
 import org.waggle.driver.progress.RunConsole;
 import org.waggle.driver.resolve.LazySpark;
 import org.waggle.driver.resolve.RunResolutionContext;
 import org.waggle.driver.run.ArmRuns;
 import org.waggle.driver.run.LengthChange;
+import org.waggle.driver.run.StoredPaths;
 import org.waggle.driver.run.TrainingRun;
 import org.waggle.driver.spark.HadoopSettings;
 import org.waggle.driver.stage.StopSignal;
@@ -34,6 +36,7 @@ final class TrainingLauncher implements Launcher<Recipe> {
     private final SparkOptions spark;
     private final Storage storage;
     private final RunConsole console = Launcher.console();
+    private boolean hasCreatedRun;
 
     TrainingLauncher(RecipeOptions recipes, SparkOptions spark) {
         this.recipes = recipes;
@@ -80,6 +83,11 @@ final class TrainingLauncher implements Launcher<Recipe> {
 
     @Override
     public String run(JavaSparkContext context, Recipe recipe, RunFolder folder, StopSignal stop, Lease lease) {
+        if (!hasCreatedRun) {
+            new ChangedData(context, folder)
+                    .warnings(new StoredPaths(storage, folder).resolve(recipe))
+                    .forEach(console::warn);
+        }
         return new TrainingRun(context, recipe, folder, console, stop)
                 .run(lease)
                 .summary();
@@ -157,6 +165,7 @@ final class TrainingLauncher implements Launcher<Recipe> {
         @Override
         public void create(JavaSparkContext context, Recipe recipe, RunFolder folder) {
             TrainingRun.prepare(context, recipe, folder.root(), recipes.write(recipe));
+            hasCreatedRun = true;
             new Storage(HadoopSettings.of(context))
                     .replace(folder.rawRecipe(), given.text().getBytes(StandardCharsets.UTF_8));
         }

@@ -101,9 +101,16 @@ public record SnapshotTask(
 
     /** Lazily reads the problems of both splits in their stored order, which reads each file once. */
     public Stream<Problem> problems() {
-        return Stream.of(Split.values())
-                .flatMap(split -> of(split).stream())
-                .flatMap(part -> LongStream.range(0, part.rows()).mapToObj(row -> read(part, row)))
+        return problems(Stream.of(Split.values()).flatMap(split -> of(split).stream()));
+    }
+
+    /** Lazily reads the problems of one split in their stored order. */
+    public Stream<Problem> problems(Split split) {
+        return problems(of(split).stream());
+    }
+
+    private Stream<Problem> problems(Stream<Part> files) {
+        return files.flatMap(part -> LongStream.range(0, part.rows()).mapToObj(row -> read(part, row)))
                 .map(sourceColumns::completed);
     }
 

@@ -1,0 +1,165 @@
+package org.waggle.driver.dataset;
+
+import java.math.BigInteger;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.stream.Stream;
+import org.apache.hadoop.fs.Path;
+import org.apache.spark.api.java.JavaSparkContext;
+import org.apache.spark.sql.SparkSession;
+import org.waggle.common.checkpoint.RunFolder;
+import org.waggle.common.data.Split;
+import org.waggle.common.failure.RunException;
+import org.waggle.common.recipe.PhaseRecipe;
+import org.waggle.common.recipe.Recipe;
+import org.waggle.common.spi.Task;
+import org.waggle.common.storage.Storage;
+import org.waggle.common.warning.ResumeWarning;
+import org.waggle.common.warning.Warning;
+import org.waggle.driver.dataset.format.Fingerprint;
+import org.waggle.driver.dataset.incremental.Watermark;
+import org.waggle.driver.dataset.snapshot.SnapshotManifest;
+import org.waggle.driver.dataset.snapshot.SnapshotTask;
+import org.waggle.driver.dataset.source.DataOrigin;
+import org.waggle.driver.dataset.source.DataOrigins;
+import org.waggle.driver.dataset.source.SourceFile;
+import org.waggle.driver.dataset.validation.RequiredColumns;
+import org.waggle.driver.spark.HadoopSettings;
+import org.waggle.executor.model.Models;
+import org.waggle.executor.policy.ModelSpec;
+import org.waggle.executor.task.DerivedTask;
+import org.waggle.executor.task.HeldOut;
+import org.waggle.executor.task.RowTask;
+import org.waggle.executor.task.Table;
+
+/**
+ * Finds the datasets whose rows are no longer those that a run stored, so that resuming can say that it ignores them.
+ *
+ * <p>Files with their recorded names, sizes and times are not read. Other files, and tables, are snapshotted again into
+ * a temporary folder. So a new run pays nothing, and copying, reordering or repartitioning rows is no change.
+ */
+public record ChangedData(JavaSparkContext spark, RunFolder run) {
+    /** Compares the data of a recipe, its nodes and its phases with the run's. Data that are gone get no warning. */
+    public List<Warning> warnings(Recipe recipe) {
+        List<Warning> found = new ArrayList<>(compare(recipe, recipe.task(), RequiredColumns.of(recipe), run.data()));
+        for (String node : recipe.nodes().keySet()) {
+            found.addAll(compare(recipe, recipe.node(node).task(), RequiredColumns.of(recipe), run.data(node)));
+        }
+        for (Recipe part : recipe.parts()) {
+            for (PhaseRecipe phase :
+                    part.phases().stream().filter(PhaseRecipe::hasOwnTask).toList()) {
+                found.addAll(
+                        compare(part, phase.task(), RequiredColumns.of(part, phase), run.dataOfPhase(phase.name())));
+            }
+        }
+        return found.stream().distinct().toList();
+    }
+
+    private List<Warning> compare(Recipe recipe, Task task, RequiredColumns required, Path stored) {
+        if (!(DerivedTask.source(task) instanceof RowTask rows) || !mayDiffer(rows, stored)) {
+            return List.of();
+        }
+        try (TemporaryData fresh = new TemporaryData(spark)) {
+            ModelSpec model =
+                    Models.ofRun(recipe.parts().get(0), storage(), run).get(0).spec();
+            Map<String, Digest> before = contents(Datasets.opened(spark, task, model, required, stored, line -> {}));
+            return contents(Datasets.opened(spark, task, model, required, fresh.folder(), line -> {}))
+                    .entrySet()
+                    .stream()
+                    .filter(now -> !now.getValue().equals(before.get(now.getKey())))
+                    .map(now -> warning(now.getKey(), before.getOrDefault(now.getKey(), Digest.NONE), now.getValue()))
+                    .toList();
+        } catch (RunException e) {
+            return List.of(ResumeWarning.RESUMED_WITHOUT_COMPARISON.of(
+                    "data %s may have changed, and cannot be read now. Resuming continues with the rows that %s stored. %s"
+                            .formatted(rows.path(), Storage.shown(run.root()), e.getMessage())));
+        }
+    }
+
+    private boolean mayDiffer(RowTask task, Path stored) {
+        Optional<SnapshotManifest> manifest = SnapshotManifest.read(storage(), stored);
+        // A run of a series has only the rows that were new, and later ones belong to the next run.
+        if (manifest.isEmpty() || Watermark.of(storage(), stored).isPresent()) {
+            return false;
+        }
+        List<DataOrigin> origins = origins(task);
+        return !origins.isEmpty()
+                && (origins.stream().anyMatch(DataOrigin.Rows.class::isInstance)
+                        || !listing(origins.stream().flatMap(origin -> origin.files().stream()))
+                                .equals(listing(manifest.get().sources().stream())));
+    }
+
+    /** Returns none if the data are gone, as a DataFrame is after its session. The run does not need them. */
+    private List<DataOrigin> origins(RowTask task) {
+        DataOrigins origins = new DataOrigins(SparkSession.builder().getOrCreate(), storage());
+        try {
+            return Stream.concat(Stream.of(origins.all(task)), origins.heldOut(task).stream())
+                    .toList();
+        } catch (RunException e) {
+            return List.of();
+        }
+    }
+
+    /** Leaves out the folders, because a project may have been moved. */
+    private static List<String> listing(Stream<SourceFile> files) {
+        return files.map(file -> "%s %d %d".formatted(new Path(file.path()).getName(), file.bytes(), file.modified()))
+                .sorted()
+                .toList();
+    }
+
+    /** Returns the digest of the task's own data and of each separate held-out set, by their names in messages. */
+    private static Map<String, Digest> contents(Task opened) {
+        SnapshotTask snapshot = (SnapshotTask) DerivedTask.source(opened);
+        RowTask task = snapshot.settings();
+        Map<String, Digest> contents = new LinkedHashMap<>();
+        contents.put("data " + task.path(), Digest.of(snapshot, Split.TRAIN));
+        if (task.heldOut() instanceof HeldOut.Named) {
+            snapshot.heldOutSets()
+                    .forEach((name, set) ->
+                            contents.put("the held-out set " + name, Digest.of((SnapshotTask) set, Split.HELD_OUT)));
+        } else {
+            contents.merge("data " + heldOutPath(task), Digest.of(snapshot, Split.HELD_OUT), Digest::plus);
+        }
+        return contents;
+    }
+
+    private static String heldOutPath(RowTask task) {
+        if (task.heldOut() instanceof HeldOut.Files files) {
+            return files.path();
+        }
+        return task.heldOut() instanceof HeldOut.Rows table ? Table.shown(table.name()) : task.path();
+    }
+
+    private Warning warning(String data, Digest before, Digest now) {
+        String change = before.rows() == now.rows()
+                ? "as many rows, but other ones"
+                : "%,d usable rows instead of %,d".formatted(now.rows(), before.rows());
+        return ResumeWarning.CHANGED_DATA_IGNORED.of(
+                ("%s has changed since %s started: it gives %s. Resuming continues with the stored rows"
+                                + " (to use the new ones, start a run in another folder)")
+                        .formatted(data, Storage.shown(run.root()), change));
+    }
+
+    private Storage storage() {
+        return new Storage(HadoopSettings.of(spark));
+    }
+
+    /** A count of problems and the sum of their hashes, which does not depend on their order. */
+    private record Digest(long rows, BigInteger sum) {
+        static final Digest NONE = new Digest(0, BigInteger.ZERO);
+
+        static Digest of(SnapshotTask snapshot, Split split) {
+            return snapshot.problems(split)
+                    .map(problem -> new Digest(
+                            1, new BigInteger(Fingerprint.of(problem.toString()).bits())))
+                    .reduce(NONE, Digest::plus);
+        }
+
+        Digest plus(Digest other) {
+            return new Digest(rows + other.rows, sum.add(other.sum));
+        }
+    }
+}

@@ -1,0 +1,69 @@
+package org.waggle.integration;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** What {@code train --resume auto} says when the files of a run have changed. */
+class ChangedInputsIT {
+    private static final String RECIPE = """
+            models: {policy: {type: random-llama, alphabet: "0123456789+=", max-positions: 16}}
+            task: {type: dataset, path: '%1$s/data', held-out: {type: files, path: '%1$s/test.jsonl'}}
+            rewards: {own: {type: python, file: '%1$s/own.py'}}
+            evaluators: {}
+            engine: {lanes: 1, rollout-lanes: 1, precision: float32}
+            phases: [{type: sft, steps: 1, batch-size: 2}]
+            """;
+    private static final String REWARD = "def reward(completion):\n    return %d\n";
+
+    @TempDir
+    private Path folder;
+
+    @Test
+    void resumingNamesWhatHasChangedAndIsSilentAboutRowsThatOnlyMoved() throws IOException {
+        Files.createDirectories(folder.resolve("data"));
+        Files.writeString(folder.resolve("recipe.yaml"), RECIPE.formatted(folder));
+        Files.writeString(folder.resolve("own.py"), REWARD.formatted(0));
+        Files.write(folder.resolve("data/a.jsonl"), sums(0, 6));
+        Files.write(folder.resolve("test.jsonl"), sums(6, 8));
+        assertThat(changes()).isEmpty();
+
+        Files.write(folder.resolve("data/a.jsonl"), sums(3, 6));
+        Files.write(folder.resolve("data/b.jsonl"), sums(0, 3));
+        assertThat(changes()).isEmpty();
+
+        Files.write(folder.resolve("test.jsonl"), sums(7, 9));
+        Files.writeString(folder.resolve("own.py"), REWARD.formatted(1));
+        assertThat(changes())
+                .satisfiesExactly(
+                        data -> assertThat(data)
+                                .startsWith("hint: data %s has changed since".formatted(folder.resolve("test.jsonl")))
+                                .contains("as many rows, but other ones. Resuming continues with the stored rows"),
+                        code -> assertThat(code).contains("own.py or a module that it imports has changed"));
+        assertThat(folder.resolve("run/warnings.jsonl")).content().contains("changed-data-ignored");
+
+        Files.writeString(folder.resolve("data/b.jsonl"), "{broken");
+        assertThat(changes().findFirst().orElseThrow()).contains("may have changed, and cannot be read now", "b.jsonl");
+    }
+
+    private static List<String> sums(int from, int to) {
+        return IntStream.range(from, to)
+                .mapToObj(n -> "{\"prompt\": \"%d+0=\", \"completion\": \"%d\"}".formatted(n, n))
+                .toList();
+    }
+
+    private Stream<String> changes() {
+        String recipe = folder.resolve("recipe.yaml").toString();
+        String run = folder.resolve("run").toString();
+        Waggle.Outcome outcome = Waggle.spark("local[1]", "train", recipe, "--resume", "auto", "--run", run);
+        assertThat(outcome.code()).as(outcome.err()).isZero();
+        return outcome.out().lines().filter(line -> line.startsWith("hint: ") && line.contains("changed"));
+    }
+}

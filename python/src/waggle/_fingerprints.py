@@ -1,0 +1,170 @@
+"""Fingerprints of the user's functions, which tell whether a run has stored the same code.
+
+A pickle cannot tell that: it holds file names and line numbers, and orders sets differently in each process.
+"""
+
+from __future__ import annotations
+
+import argparse
+import dataclasses
+import dis
+import enum
+import functools
+import hashlib
+import re
+import sys
+import sysconfig
+from collections.abc import Iterator
+from pathlib import Path, PurePath
+from types import CodeType, FunctionType, MethodType, ModuleType, SimpleNamespace
+from typing import Any, TypedDict
+
+_STANDARD_LIBRARY = Path(sysconfig.get_path("stdlib"))
+_PLAIN = (type(None), int, float, complex, str, bytes, range, enum.Enum, PurePath)
+_MAX_DEPTH = 100
+# The key of a function's own part. The others are the variables that it uses.
+OWN = ""
+
+
+class Fingerprint(TypedDict):
+    """A function, class or callable object, as the manifest of its pickle records it.
+
+    Attributes:
+        place: The module and qualified name that it can be looked up by; empty if there are none.
+        parts: A hash of its own code, and one for each global function, variable and attribute that it uses, at any depth.
+    """
+
+    name: str
+    place: list[str]
+    parts: dict[str, str]
+
+
+def fingerprint(name: str, value: Any) -> Fingerprint:
+    """Returns a fingerprint that comments, formatting and the position in a file do not change."""
+    walk = _Walk()
+    own = walk.digest(value)
+    place = [str(getattr(value, attribute, "")) for attribute in ("__module__", "__qualname__")]
+    return {"name": name, "place": place if look_up(place) is value else [], "parts": {OWN: own, **walk.variables()}}
+
+
+def look_up(place: list[str]) -> Any:
+    """Returns what is at a fingerprint's place now; None if nothing is. No module is imported."""
+    if not place:
+        return None
+    found: Any = sys.modules.get(place[0])
+    for name in place[1].split("."):
+        found = getattr(found, name, None)
+    return found
+
+
+def is_installed(path: Path) -> bool:
+    """Returns whether a file belongs to Python or to an installed package, rather than to the user."""
+    return not {"site-packages", "dist-packages"}.isdisjoint(path.parts) or path.is_relative_to(_STANDARD_LIBRARY)
+
+
+def _is_own(module: str) -> bool:
+    file = getattr(sys.modules.get(module), "__dict__", {}).get("__file__")
+    return module == "__main__" or (isinstance(file, str) and not is_installed(Path(file)) and not module.startswith("waggle."))
+
+
+class _Walk:
+    """Hashes the user's code and plain data. Libraries count by name, and their objects by type.
+
+    Of modules and objects, only the attributes that the code reads count: a reward that reads args.weight has not changed
+    when args.max_steps has.
+    """
+
+    def __init__(self) -> None:
+        # The values are kept so that their ids are not reused.
+        self._digests: dict[int, tuple[Any, str]] = {}
+        self._used: list[tuple[str, Any]] = []
+        self._unread: list[tuple[str, Any]] = []
+        self._read: set[str] = set()
+        self._depth = 0
+
+    def variables(self) -> dict[str, str]:
+        """Hashes the global variables and attributes that the walk has met, and those that they use in turn."""
+        digests: dict[str, set[str]] = {}
+        while used := self._used + [(name, value) for name, value in self._unread if name in self._read]:
+            self._used, self._unread = [], [(name, value) for name, value in self._unread if name not in self._read]
+            for name, value in used:
+                digests.setdefault(name, set()).add(self.digest(value))
+        return {name: _hashed(sorted(found)) for name, found in digests.items()}
+
+    def digest(self, value: Any) -> str:
+        if isinstance(value, _PLAIN):
+            # Python limits the decimal digits of an integer.
+            return _hashed([hex(value) if type(value) is int else repr(value)])
+        if id(value) not in self._digests and self._depth < _MAX_DEPTH:
+            self._digests[id(value)] = value, "cycle"
+            self._depth += 1
+            self._digests[id(value)] = value, _hashed(self._members(value))
+            self._depth -= 1
+        return self._digests.get(id(value), (None, "deep"))[1]
+
+    def _members(self, value: Any) -> list[str]:
+        if isinstance(value, set | frozenset):
+            return sorted(map(self.digest, value))
+        if isinstance(value, dict):
+            return sorted(self.digest(key) + self.digest(item) for key, item in value.items())
+        return [self.digest(member) for member in (value if isinstance(value, list | tuple) else self._definition(value))]
+
+    def _definition(self, value: Any) -> list[Any]:
+        if isinstance(value, CodeType):
+            return [value.co_code, value.co_consts, value.co_names, value.co_varnames, getattr(value, "co_exceptiontable", b"")]
+        if isinstance(value, FunctionType):
+            return self._function(value)
+        if isinstance(value, functools.partial):
+            return [value.func, value.args, value.keywords]
+        if isinstance(value, MethodType):
+            return [value.__func__, value.__self__]
+        if isinstance(value, property):
+            return [value.fget]
+        if isinstance(value, staticmethod | classmethod | type(functools.cache(len))):
+            return [value.__wrapped__]
+        if isinstance(value, re.Pattern):
+            return [value.pattern, value.flags]
+        if isinstance(value, type):
+            return [value.__name__, value.__bases__, _class_members(value)] if _is_own(value.__module__) else [value.__name__]
+        is_module = isinstance(value, ModuleType)
+        holds_settings = isinstance(value, argparse.Namespace | SimpleNamespace) or dataclasses.is_dataclass(value)
+        if holds_settings or _is_own(value.__name__ if is_module else type(value).__module__):
+            self._unread += [item for item in getattr(value, "__dict__", {}).items() if not item[0].startswith("__")]
+        return [value.__name__ if is_module else type(value)]
+
+    def _function(self, function: FunctionType) -> list[Any]:
+        """A library's function can still hold the user's arguments, as those from trl.rewards do."""
+        code, scope = function.__code__, function.__globals__
+        held = [function.__defaults__, function.__kwdefaults__, list(_closure(function))]
+        if is_installed(Path(code.co_filename)) or code.co_filename.startswith("<frozen"):
+            return [function.__qualname__, held]
+        for instruction in _instructions(code):
+            if instruction.opname in ("LOAD_ATTR", "LOAD_METHOD"):
+                self._read.add(instruction.argval)
+            elif instruction.opname == "LOAD_GLOBAL" and instruction.argval in scope:
+                self._used.append((instruction.argval, scope[instruction.argval]))
+        return [code, held]
+
+
+def _instructions(code: CodeType) -> Iterator[dis.Instruction]:
+    yield from dis.get_instructions(code)
+    for constant in code.co_consts:
+        if isinstance(constant, CodeType):
+            yield from _instructions(constant)
+
+
+def _closure(function: FunctionType) -> Iterator[Any]:
+    for cell in function.__closure__ or ():
+        try:
+            yield cell.cell_contents
+        except ValueError:  # The variable has not been assigned yet.
+            yield None
+
+
+def _class_members(owner: type) -> dict[str, Any]:
+    """Leaves out what Python generates or records, such as the line on which a class begins."""
+    return {name: member for name, member in vars(owner).items() if not name.startswith("__") or name in ("__init__", "__call__")}
+
+
+def _hashed(parts: list[str]) -> str:
+    return hashlib.sha256(" ".join(parts).encode(errors="surrogatepass")).hexdigest()[:16]

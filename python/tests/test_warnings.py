@@ -1,0 +1,172 @@
+"""Warnings as records: how a script sees them, and how they reach its run and its model."""
+
+import json
+import pickle
+import re
+import warnings
+from pathlib import Path
+
+import pytest
+import waggle
+from pyspark.ml import Pipeline, PipelineModel
+from waggle._messages import Interface, for_python
+from waggle._training import COMMON
+from waggle._warnings import Kind
+from waggle.trl import GRPOConfig, GRPOTrainer, SFTConfig, SFTTrainer, TrainerCallback
+
+ROOT = Path(__file__).parents[2]
+BASE = str(ROOT / "driver/src/test/resources/reward-models/base")
+TEXTS = [{"text": f"{n} and one is {n + 1}"} for n in range(4)]
+FAST = {"max_steps": 1, "per_device_train_batch_size": 4, "learning_rate": 1e-2, "bf16": False, "save_strategy": "no"}
+DROPOUT = {"r": 2, "lora_dropout": 0.1}
+
+
+def names(records):
+    return [record.name for record in records]
+
+
+def test_the_package_warns_only_through_records():
+    sources = [file for file in Path(waggle.__file__).parent.rglob("*.py") if file.name != "_warnings.py"]
+
+    assert [file.name for file in sources if re.search(r"warnings\.warn\(|[\"'](hint|warning): ", file.read_text())] == []
+
+
+def test_a_warning_is_a_named_user_warning_at_the_scripts_line():
+    with pytest.warns(UserWarning) as raised:
+        waggle.Sft(lora=DROPOUT, logging_steps=1)
+        GRPOTrainer("acme/model", len, GRPOConfig(per_device_train_batch_size=6, report_to="trackio"), train_dataset=[])
+
+    records = [one.message for one in raised]
+    assert names(records) == ["setting-without-effect", "dropout-not-applied", "devices-inferred", "tracker-skipped"]
+    assert {one.filename for one in raised} == {__file__}
+    assert str(records[1]) == records[1].message == "lora_dropout has no effect: Waggle trains without dropout"
+    assert pickle.loads(pickle.dumps(records)) == records
+
+
+def test_a_messages_quotations_are_not_rewritten():
+    assert (
+        for_python(
+            "the model's column 'use --run --set a=1' isn't read (pass --set b=2); columns: x, waggle_row_order (row_order)"
+        )
+        == "the model's column 'use --run --set a=1' isn't read (pass settings={'b': 2}); columns: x"
+    )
+
+
+@pytest.mark.slice
+def test_python_and_the_jvm_agree_on_the_names(spark):
+    package = spark._jvm.org.waggle.common.warning
+    listed = {kind.id() for topic in (package.ScriptWarning, package.ResumeWarning) for kind in topic.values()}
+
+    assert {kind.of("").name for kind in Kind} == listed - {"saved-code-not-loaded", "model-backup-failed"}
+
+
+TRL = Interface(list(vars(GRPOConfig())), "recipe_settings")
+
+
+@pytest.mark.parametrize(
+    ("interface", "message", "worded"),
+    [
+        (TRL, "raise max-tokens, or group-size.", "raise max_completion_length, or num_generations."),
+        (TRL, "set optimizer.schedule.warm-up: 0, or add a warm-up", "set warmup_steps=0, or add a warm-up"),
+        (
+            TRL,
+            "use --set phases.grpo.steps=20 --set a.b=c --set d=true",
+            "use max_steps=20 recipe_settings={'a.b': 'c', 'd': True}",
+        ),
+        (
+            COMMON,
+            'use --set phases.grpo.steps=20, or --set a={"b": "c d"})',
+            """use steps=20, or settings={'a': {"b": "c d"}})""",
+        ),
+        (COMMON, "12 tokens (must be at most max-tokens 9)", "12 tokens (must be at most max_length 9)"),
+        (COMMON, "use --set 'a.b=my top-k' --set 'c=\"{x}\"'", """use settings={'a.b': "my top-k", 'c': "{x}"}"""),
+        (COMMON, "raise task.max-tokens, not task.columns", "raise max_length, not task.columns"),
+        (Interface(waggle.Grpo._keywords()), "lower mini-batches", "lower mini_batches"),
+        (COMMON, "data global_temp.waggle_1f has x, waggle_row_order", "the DataFrame has x"),
+        (TRL, "the row's text 'it's max-tokens --run' in /a/group-size/top-k.jsonl", None),
+        (COMMON, "raise evaluators.greedy.max-tokens or validation.batch-size", None),
+    ],
+)
+def test_a_runs_warnings_use_the_scripts_names(interface, message, worded, spark):
+    jvm = spark._jvm
+    console = jvm.org.waggle.driver.table.PythonWording.console(jvm.java.lang.System.out, interface.to_json())
+
+    assert console.record(jvm.org.waggle.common.warning.Warning("any", message), 0).message() == (worded or message)
+
+
+@pytest.mark.slice
+@pytest.mark.filterwarnings("ignore:lora_dropout")
+def test_an_estimators_warnings_reach_its_run_and_survive_saving(spark, tmp_path, capsys):
+    model = waggle.Sft(model=BASE, steps=1, batch_size=2, warmup_steps=0, bf16=False, lora=DROPOUT).fit(TEXTS, tmp_path / "run")
+
+    stored = [json.loads(line) for line in (tmp_path / "run/warnings.jsonl").read_text().splitlines()]
+    assert [vars(warning) for warning in model.warnings] == stored
+    assert "dropout-not-applied" in names(model.warnings)
+    assert "lora_dropout has no effect" in (tmp_path / "run/report.html").read_text()
+    assert capsys.readouterr().out.count("lora_dropout has no effect") == 1  # In the closing summary.
+    model.save(tmp_path / "saved")
+    Pipeline(stages=[waggle.Model.load(tmp_path / "saved")]).fit(spark.range(1)).save(str(tmp_path / "pipeline"))
+    PipelineModel.load(str(tmp_path / "pipeline")).write().overwrite().save(str(tmp_path / "pipeline"))
+    assert PipelineModel.load(str(tmp_path / "pipeline")).stages[0].warnings == model.warnings
+    assert waggle.Model.load(BASE).warnings == []
+
+
+@pytest.mark.filterwarnings("ignore:lora_dropout")
+def test_a_strict_estimator_stops_before_step_one_unless_the_warning_is_allowed(spark, tmp_path):
+    trainer = waggle.Sft(model=BASE, steps=1, batch_size=2, warmup_steps=0, bf16=False, lora=DROPOUT, strict=True)
+
+    with pytest.raises(waggle.Error, match=r'(?s)allow_warnings="dropout-not-applied".*lora_dropout has no effect'):
+        trainer.fit(TEXTS, tmp_path / "run")
+
+    assert not list(tmp_path.glob("run/checkpoints/step-*"))
+    allowed = trainer.fit(TEXTS, tmp_path / "run", params={trainer.allow_warnings: ["dropout-not-applied"]})
+    assert names(allowed.warnings) == ["dropout-not-applied"]
+    assert trainer.fit(TEXTS, tmp_path / "without", params={trainer.lora: 2}).warnings == []
+
+
+def test_a_strict_trl_script_stops_and_records_what_it_allows(spark, tmp_path):
+    class Gradients(TrainerCallback):
+        def on_pre_optimizer_step(self, args, state, control, **others):
+            raise AssertionError
+
+    args = SFTConfig(tmp_path / "out", strict=True, tf32=True, allow_warnings=["setting-without-effect"], **FAST)
+    with pytest.warns(UserWarning, match="Gradients will not get"):
+        trainer = SFTTrainer(BASE, args, train_dataset=TEXTS, callbacks=[Gradients])
+    with warnings.catch_warnings():
+        # The script has seen it once.
+        warnings.simplefilter("error", waggle.RunWarning)
+        with pytest.raises(waggle.Error, match="callback-event-not-delivered"):
+            trainer.train()
+    assert names(trainer.warnings) == ["setting-without-effect", "callback-event-not-delivered"]
+    trainer.remove_callback(Gradients)
+
+    trainer.train()
+    trainer.save_model(tmp_path / "saved")
+
+    assert names(trainer.warnings) == ["setting-without-effect"]
+    assert waggle.Model.load(tmp_path / "saved").warnings == trainer.spark_model.warnings == trainer.warnings
+
+
+def test_a_warning_during_training_is_stored_with_the_run(spark, tmp_path):
+    SFTTrainer(BASE, SFTConfig(tmp_path, **FAST), train_dataset=TEXTS).save_model(tmp_path / "checkpoint-1")
+    trainer = SFTTrainer(tmp_path / "checkpoint-1", SFTConfig(tmp_path, **FAST | {"save_strategy": "steps"}), train_dataset=TEXTS)
+
+    trainer.train()
+
+    assert "checkpoint-not-replaced" in names(trainer.warnings)
+
+
+def test_a_trl_script_reads_its_own_fields_and_no_internal_column(spark, tmp_path, capsys):
+    received = tmp_path / "received"
+
+    def constant(completions, **columns):
+        received.write_text(" ".join(columns))
+        return [1.0] * len(completions)
+
+    args = GRPOConfig(tmp_path / "out", num_generations=4, max_completion_length=1, **FAST)
+    trainer = GRPOTrainer(BASE, constant, args, train_dataset=[{"prompt": "Go", "zone": 1}])
+    trainer.train()
+
+    printed, messages = capsys.readouterr().out, " ".join(map(str, trainer.warnings))
+    assert "raise max_completion_length" in messages or "raise num_generations" in messages
+    assert not re.search("raise (max-tokens|group-size)|waggle_row_order|global_temp", printed + messages + received.read_text())
