@@ -9,7 +9,9 @@ import org.waggle.common.data.Default;
 import org.waggle.common.data.Doc;
 import org.waggle.common.data.Problem;
 import org.waggle.common.failure.RunException;
-import org.waggle.common.spi.CompletionReward;
+import org.waggle.common.recipe.Later;
+import org.waggle.common.spi.CompletionVerifier;
+import org.waggle.common.spi.Verifier.UnfinishedReasoning;
 import org.waggle.executor.reward.judge.GenerationResponse;
 import org.waggle.executor.reward.judge.VerdictForm;
 import org.waggle.executor.reward.judge.VerdictLine;
@@ -27,15 +29,23 @@ public record VerdictReward(
         @Default("yes-no")
         @Auto(Choice.VERDICT)
         @Doc("The judge's verdict format. auto takes it from the phase's task, an earlier phase or the recipe.")
-        VerdictForm form)
-        implements CompletionReward {
+        VerdictForm form,
+
+        @Later("score") @Default("zero") @Doc(UnfinishedReasoning.DOC)
+        UnfinishedReasoning unfinishedReasoning)
+        implements CompletionVerifier {
+    /** Gives no credit for unfinished reasoning. */
+    public VerdictReward(VerdictForm form) {
+        this(form, UnfinishedReasoning.ZERO);
+    }
+
     @Override
     public Set<String> neededColumns(Set<String> columns) {
         return Set.of("answer");
     }
 
     @Override
-    public double score(Problem problem, Completion completion) {
+    public double verify(Problem problem, Completion completion) {
         String answer = problem.answerFor("verdict");
         VerdictLine line = new VerdictLine(form, answer.split(",", -1).length);
         double[] right = line.scores(new GenerationResponse(answer, ""))
