@@ -184,7 +184,6 @@ final class RunJournal implements Journal {
         listener.after(ending);
         ending.complete();
         stop.release();
-        console.enforce(run.warnings());
         stop.check();
     }
 
