@@ -12,7 +12,7 @@ import org.waggle.executor.engine.LaneTimer;
 import org.waggle.executor.engine.Policy;
 import org.waggle.executor.engine.decoding.DecodingBenchmark;
 import org.waggle.executor.engine.decoding.EngineBench;
-import org.waggle.executor.model.LoraTargets;
+import org.waggle.executor.model.lora.LoraTargets;
 import org.waggle.executor.policy.OpenPolicy;
 
 /**

@@ -5,7 +5,7 @@ import org.waggle.common.data.Precision;
 import org.waggle.common.recipe.AdapterRecipe.Lora;
 import org.waggle.common.recipe.Offload;
 import org.waggle.common.recipe.RolloutsRecipe;
-import org.waggle.executor.model.LoraTargets;
+import org.waggle.executor.model.lora.LoraTargets;
 import org.waggle.executor.model.QuantizedModels;
 import org.waggle.executor.policy.ModelSpec;
 

@@ -40,7 +40,7 @@ import org.waggle.driver.spark.GpuSize;
 import org.waggle.driver.spark.SparkSessions;
 import org.waggle.driver.spark.TaskGpus;
 import org.waggle.driver.store.RolloutTable;
-import org.waggle.executor.model.LoraSelection;
+import org.waggle.executor.model.lora.LoraSelection;
 import org.waggle.executor.model.ModelSource;
 import org.waggle.executor.model.SavedSettings;
 import org.waggle.executor.policy.ModelSpec;

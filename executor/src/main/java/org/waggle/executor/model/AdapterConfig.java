@@ -21,6 +21,7 @@ import org.waggle.common.storage.Storage;
 import org.waggle.common.storage.UserEnvironment;
 import org.waggle.executor.engine.ParameterLayout.Parameter;
 import org.waggle.executor.hub.HubId;
+import org.waggle.executor.model.lora.LoraTargets;
 import org.waggle.executor.policy.Modality;
 
 /**

@@ -26,6 +26,7 @@ import org.waggle.executor.engine.ModelShape;
 import org.waggle.executor.engine.ParameterLayout.Parameter;
 import org.waggle.executor.engine.config.ClassifierConfig;
 import org.waggle.executor.hub.HubId;
+import org.waggle.executor.model.lora.LoraTargets;
 import org.waggle.executor.policy.ModelSpec;
 import org.waggle.executor.policy.TokenizerCache;
 import org.waggle.executor.prompt.ChatTemplate;

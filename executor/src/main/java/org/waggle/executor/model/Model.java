@@ -17,6 +17,7 @@ import org.waggle.executor.engine.TextShape;
 import org.waggle.executor.engine.WeightSource;
 import org.waggle.executor.engine.config.ClassifierConfig;
 import org.waggle.executor.engine.config.PlainLlama;
+import org.waggle.executor.model.lora.LoraTargets;
 import org.waggle.executor.policy.DummyModel;
 import org.waggle.executor.policy.InitialWeights;
 import org.waggle.executor.policy.ModelSpec;

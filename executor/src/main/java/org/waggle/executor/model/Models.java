@@ -23,6 +23,7 @@ import org.waggle.common.recipe.Recipe;
 import org.waggle.common.spi.Objective;
 import org.waggle.common.storage.Storage;
 import org.waggle.executor.engine.ScoredToken;
+import org.waggle.executor.model.lora.LoraTargets;
 import org.waggle.executor.model.unread.GenerationSettings;
 import org.waggle.executor.policy.Modality;
 import org.waggle.executor.policy.ModelSpec;

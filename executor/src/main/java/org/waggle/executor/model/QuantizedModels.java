@@ -13,6 +13,7 @@ import org.waggle.common.storage.Storage;
 import org.waggle.common.warning.Warning;
 import org.waggle.common.weights.WeightFiles;
 import org.waggle.executor.engine.ParameterLayout.Parameter;
+import org.waggle.executor.model.lora.LoraTargets;
 import org.waggle.executor.model.nf4.PackedTensor;
 import org.waggle.executor.policy.ModelSpec;
 

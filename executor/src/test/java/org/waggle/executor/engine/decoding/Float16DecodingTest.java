@@ -29,7 +29,7 @@ import org.waggle.executor.engine.TextShape;
 import org.waggle.executor.engine.general.Networks;
 import org.waggle.executor.engine.tuned.DecoderShape;
 import org.waggle.executor.engine.tuned.TestPolicies;
-import org.waggle.executor.model.LoraTargets;
+import org.waggle.executor.model.lora.LoraTargets;
 import org.waggle.executor.tokenizer.Tokenizer;
 
 /** Decoding with float16 copies of the large matrices. */

@@ -59,7 +59,7 @@ import org.waggle.executor.engine.tuned.DecoderShape;
 import org.waggle.executor.engine.tuned.OptionalParameter;
 import org.waggle.executor.engine.tuned.TestPolicies;
 import org.waggle.executor.model.FrozenWeights;
-import org.waggle.executor.model.LoraTargets;
+import org.waggle.executor.model.lora.LoraTargets;
 import org.waggle.executor.model.StoredWeights;
 import org.waggle.executor.tokenizer.Tokenizer;
 

@@ -1,4 +1,4 @@
-package org.waggle.executor.model;
+package org.waggle.executor.model.lora;
 
 import java.util.ArrayList;
 import java.util.Collection;
@@ -39,7 +39,7 @@ public record LoraTargets(List<String> modules) {
     }
 
     /** Returns the error message for the first target that selects no module. */
-    Optional<String> findError(String key, List<String> targets) {
+    public Optional<String> findError(String key, List<String> targets) {
         Set<String> known = selectors(modules);
         return targets.stream()
                 .filter(target -> !known.contains(target))
@@ -48,7 +48,7 @@ public record LoraTargets(List<String> modules) {
     }
 
     /** Returns a hint if PEFT cannot load an adapter with these targets. */
-    Optional<Warning> hint(List<String> targets) {
+    public Optional<Warning> hint(List<String> targets) {
         return hasExperts() && targets.contains("gate_proj") != targets.contains("up_proj")
                 ? Optional.of(ModelWarning.UNPAIRED_EXPERT_TARGETS.of(
                         "PEFT with transformers 5 cannot load an adapter on only one of the experts' gate_proj and"
@@ -64,7 +64,7 @@ public record LoraTargets(List<String> modules) {
      * @param listed the targets in the adapter's configuration; each that matches a module of this model must have
      *     tensors
      */
-    List<String> ofAdapter(Set<String> adapted, List<String> listed) {
+    public List<String> ofAdapter(Set<String> adapted, List<String> listed) {
         Set<String> tooWide = selectors(
                 modules.stream().filter(module -> !adapted.contains(module)).toList());
         Set<String> targets = new TreeSet<>(listed);
@@ -81,7 +81,7 @@ public record LoraTargets(List<String> modules) {
     }
 
     /** Whether a module, or the last part of its name, is the router of a mixture of experts. */
-    boolean isRouter(String module) {
+    public boolean isRouter(String module) {
         return ("." + module).endsWith("." + ROUTER) && hasExperts();
     }
 

@@ -1,4 +1,4 @@
-package org.waggle.executor.model;
+package org.waggle.executor.model.lora;
 
 import java.util.List;
 import java.util.Set;

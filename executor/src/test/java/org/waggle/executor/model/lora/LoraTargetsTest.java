@@ -1,4 +1,4 @@
-package org.waggle.executor.model;
+package org.waggle.executor.model.lora;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
