@@ -8,6 +8,8 @@ public enum ModelWarning implements WarningKind {
             "A weights file has tensors that the model does not use, such as another head or a vision encoder's adapter. They are neither loaded nor exported. If you need them, check that `config.json` belongs to these weights."),
     IGNORED_GENERATION_SETTINGS(
             "The model's `generation_config.json` has settings that Waggle does not apply, so its completions can differ from those of transformers. Pass `stop_strings` as `stop`; the others have no equivalent. See [generation settings](../guides/models.md#generation-settings)."),
+    INCOMPLETE_CACHED_MODEL(
+            "The Hugging Face cache lacks, or may lack, small files of the model, such as its chat template or stop tokens, and the Hub cannot be reached. Run the command in the message with network access."),
     CUSTOM_MODEL_CODE(
             "The model's `auto_map` names Python code, which Waggle never runs; it uses the standard architecture and tokenizer instead. If the code changes either, the outputs are wrong: compare `waggle logprobs` with transformers, and [add the architecture](../guides/models.md#adding-an-architecture) if they differ."),
     UNREAD_CHAT_TEMPLATE(

@@ -5,8 +5,8 @@ import org.waggle.common.data.Precision;
 import org.waggle.common.recipe.AdapterRecipe.Lora;
 import org.waggle.common.recipe.Offload;
 import org.waggle.common.recipe.RolloutsRecipe;
-import org.waggle.executor.model.lora.LoraTargets;
 import org.waggle.executor.model.QuantizedModels;
+import org.waggle.executor.model.lora.LoraTargets;
 import org.waggle.executor.policy.ModelSpec;
 
 /** A change to a recipe that may save memory. It is suggested only if it lowers the recipe's memory estimate. */

@@ -9,8 +9,10 @@ import org.apache.hadoop.fs.Path;
 import org.waggle.common.checkpoint.RunFolder;
 import org.waggle.common.failure.RunException;
 import org.waggle.common.storage.Storage;
+import org.waggle.common.warning.Warning;
 import org.waggle.common.weights.WeightFiles;
 import org.waggle.executor.engine.config.QuantizationConfig;
+import org.waggle.executor.hub.HubEnvironment;
 import org.waggle.executor.hub.HubId;
 import org.waggle.executor.model.unread.UnreadParts;
 
@@ -146,7 +148,15 @@ public record ModelSource(Storage storage, Path path, Optional<HubId> hub, Strin
 
     /** Returns the model that was opened from here, with hints about the parts of its folder that are not read. */
     public Model withUnreadParts(Model model) {
-        return model.withHints(new UnreadParts(storage, path, localBase()).warnings(model.spec()));
+        return model.withHints(cacheHints())
+                .withHints(new UnreadParts(storage, path, localBase()).warnings(model.spec()));
+    }
+
+    /** Returns hints about files that the cached copies of a Hub model and of an adapter's base may lack. */
+    public List<Warning> cacheHints() {
+        return snapshots().stream()
+                .flatMap(id -> new OptionalHubFiles(HubEnvironment.current(), id).warnings().stream())
+                .toList();
     }
 
     /** Returns the model's folder. */

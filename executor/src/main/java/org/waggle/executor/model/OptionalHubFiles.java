@@ -5,17 +5,18 @@ import com.fasterxml.jackson.databind.node.MissingNode;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 import org.waggle.common.failure.FailureKind;
 import org.waggle.common.failure.RunException;
 import org.waggle.common.storage.Json;
+import org.waggle.common.warning.ModelWarning;
+import org.waggle.common.warning.Warning;
 import org.waggle.executor.hub.HubDownloader;
 import org.waggle.executor.hub.HubEnvironment;
 import org.waggle.executor.hub.HubId;
@@ -29,7 +30,6 @@ import org.waggle.executor.prompt.ChatTemplate;
  * @param pinned a model whose configuration, tokenizer and weights are cached
  */
 record OptionalHubFiles(HubEnvironment environment, HubId pinned) {
-    private static final Logger LOG = LoggerFactory.getLogger(OptionalHubFiles.class);
     private static final Pattern GENERATING = Pattern.compile("CausalLM|LMHead|ConditionalGeneration");
     private static final String TOKENIZER_CONFIG = "tokenizer_config.json";
     private static final List<String> PROMPT_FILES =
@@ -43,49 +43,54 @@ record OptionalHubFiles(HubEnvironment environment, HubId pinned) {
             SavedSettings.PRECISION_FILE,
             SavedSettings.QUANTIZATION_FILE);
 
-    /** The snapshots already checked, so that the Hub is queried once although a run resolves a model many times. */
-    private static final Set<Path> COMPLETE = ConcurrentHashMap.newKeySet();
+    /** The warnings by checked snapshot, so that the Hub is queried once although a run resolves a model many times. */
+    private static final Map<Path, List<Warning>> CHECKED = new ConcurrentHashMap<>();
 
     /**
-     * Downloads the model's metadata files if the cache may lack any. If the download is not possible, logs a warning
+     * Downloads the model's metadata files if the cache may lack any. If the download is not possible, keeps a warning
      * that names the missing files.
      *
      * @throws RunException if a file that decides the prompt format is known to be missing
      */
     void complete(List<String> metadata) {
-        if (COMPLETE.contains(snapshot())) {
+        if (CHECKED.containsKey(snapshot())) {
             return;
         }
         List<String> doubtful = listing().isEmpty() ? doubtful() : List.of();
+        List<Warning> warnings = new ArrayList<>();
         if (!doubtful.isEmpty() || !missing().isEmpty()) {
             boolean downloaded = download(metadata);
-            report(missing());
+            report(missing()).ifPresent(warnings::add);
             if (!doubtful.isEmpty() && !downloaded) {
-                LOG.warn(
-                        "The cached copy of {} has no {}, and the Hub cannot be asked whether the model has a chat template or further stop tokens (run: {})",
-                        pinned,
-                        String.join(" or ", doubtful),
-                        command(doubtful));
+                warnings.add(ModelWarning.INCOMPLETE_CACHED_MODEL.of(
+                        "the cached copy of %s has no %s, and the Hub cannot be asked whether the model has a chat template or further stop tokens (run: %s)"
+                                .formatted(pinned, String.join(" or ", doubtful), command(doubtful))));
             }
         }
-        markComplete();
+        CHECKED.put(snapshot(), List.copyOf(warnings));
+    }
+
+    /** Returns the warnings that {@link #complete} has kept. */
+    List<Warning> warnings() {
+        return CHECKED.getOrDefault(snapshot(), List.of());
     }
 
     /** Records that this process has asked the Hub for all files. */
     void markComplete() {
-        COMPLETE.add(snapshot());
+        CHECKED.put(snapshot(), List.of());
     }
 
-    private void report(List<String> missing) {
+    private Optional<Warning> report(List<String> missing) {
         if (missing.stream().anyMatch(PROMPT_FILES::contains)) {
             throw RunException.input(
                     "Cannot read model %s: its cached copy lacks %s, which cannot be downloaded now (with network access"
                             + " and without HF_HUB_OFFLINE, run: %s)",
                     pinned, String.join(", ", missing), command(missing));
         }
-        if (!missing.isEmpty()) {
-            LOG.warn("The cached copy of {} lacks {} (run: {})", pinned, String.join(", ", missing), command(missing));
-        }
+        return missing.isEmpty()
+                ? Optional.empty()
+                : Optional.of(ModelWarning.INCOMPLETE_CACHED_MODEL.of("the cached copy of %s lacks %s (run: %s)"
+                        .formatted(pinned, String.join(", ", missing), command(missing))));
     }
 
     private boolean download(List<String> metadata) {

@@ -134,6 +134,19 @@ class ModelSourceTest {
     }
 
     @Test
+    void aTemplateThatMayBeMissingOfflineIsAWarningOfTheModel() throws IOException {
+        cacheWithoutTheTemplate();
+        set("HF_HUB_OFFLINE", "1");
+
+        Model model = open("acme/qwen3");
+
+        assertThat(model.hints()).singleElement().satisfies(hint -> {
+            assertThat(hint.name()).isEqualTo("incomplete-cached-model");
+            assertThat(hint.message()).contains("has no chat_template.jinja", "hf download acme/qwen3");
+        });
+    }
+
+    @Test
     void aSnapshotThatLacksOnlyUnneededFilesIsComplete() throws IOException {
         cacheWithoutTheTemplate();
         list("merges.txt");

@@ -6,10 +6,12 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import java.util.concurrent.Callable;
 import org.waggle.common.failure.RunException;
 import org.waggle.common.recipe.PromptRecipe;
+import org.waggle.driver.cli.option.ModelOptions;
 import org.waggle.driver.cli.option.Storages;
 import org.waggle.driver.evaluation.JsonLine;
 import org.waggle.executor.model.ModelChoice;
 import org.waggle.executor.model.ModelFolder;
+import org.waggle.executor.model.ModelSource;
 import org.waggle.executor.model.RunFolders;
 import org.waggle.executor.policy.TokenizerCache;
 import org.waggle.executor.prompt.Prompts;
@@ -48,6 +50,7 @@ public final class TokenizeCommand implements Callable<Integer> {
     public Integer call() {
         RunFolders folders = Storages.folders();
         ModelFolder folder = folders.modelFolder(source, ModelChoice.NEWEST);
+        ModelSource.resolve(folder.storage(), source).cacheHints().forEach(ModelOptions::printHint);
         Prompts prompts = TokenizerCache.prompts(folder.tokenizer(), new PromptRecipe.Plain());
         JsonLine.each(System.in, line -> System.out.println(tokenized(line, prompts)));
         return 0;

@@ -59,8 +59,8 @@ import org.waggle.executor.engine.tuned.DecoderShape;
 import org.waggle.executor.engine.tuned.OptionalParameter;
 import org.waggle.executor.engine.tuned.TestPolicies;
 import org.waggle.executor.model.FrozenWeights;
-import org.waggle.executor.model.lora.LoraTargets;
 import org.waggle.executor.model.StoredWeights;
+import org.waggle.executor.model.lora.LoraTargets;
 import org.waggle.executor.tokenizer.Tokenizer;
 
 /** A frozen base, mapped, quantized or offloaded, against the same values in a flat vector. */
