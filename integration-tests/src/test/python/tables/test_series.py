@@ -3,6 +3,8 @@
 import json
 from pathlib import Path
 
+import pyarrow as pa
+import pyarrow.parquet as pq
 import pytest
 
 from tables.lake import FORMATS, RECIPE, Lake, Table
@@ -16,8 +18,8 @@ RULES = {
 
 def night(lake: Lake, table: Table, rule: str, series: Path) -> dict:
     """Runs the series once, and returns its outcome with the number of rows that a new run trained on."""
-    held_out = series.with_name("held-out.jsonl")
-    held_out.write_text('{"question": "0+0=", "answer": "0"}\n')
+    held_out = series.with_name("held-out.parquet")
+    pq.write_table(pa.table({"question": ["0+0="], "answer": ["0"]}), held_out)
     settings = [
         f"task={{type: dataset, path: {table.root}, held-out: {held_out}, columns: {{prompt: question, answer: answer}}}}",
         "rewards=exact-match",

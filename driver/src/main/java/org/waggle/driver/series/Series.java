@@ -109,10 +109,18 @@ public final class Series {
         NextRun next = new NextRun(spark, recipe, texts, history);
         DataIncrement added = next.arrivals(now);
         skipped = added.skipped();
-        added.warnings().forEach(console::warn);
         // Before there is a run, which the next invocation would resume without looking at the data again.
+        report(added.warnings());
+        Optional<SeriesResult> nothing = next.begin(added);
+        if (nothing.isPresent()) {
+            report(added.sourceWarnings());
+        }
+        return nothing;
+    }
+
+    private void report(List<Warning> warnings) {
+        warnings.forEach(console::warn);
         console.enforce(recipe.warnings());
-        return next.begin(added);
     }
 
     private List<Warning> warnings() {

@@ -26,6 +26,7 @@ public final class DataIncrement {
     /** How far ahead a date may be before it counts as wrong. Local times are up to 14 hours ahead of UTC. */
     static final Duration CLOCK_TOLERANCE = Duration.ofDays(1);
 
+    private final DataOrigin all;
     private final Optional<DataOrigin> rows;
     private final Watermark watermark;
     private final Optional<Path> heldOutBefore;
@@ -35,17 +36,19 @@ public final class DataIncrement {
     /**
      * Describes one run's data.
      *
+     * @param all the old and the new rows
      * @param rows the new rows, if any
      * @param watermark the watermark after these rows
      * @param heldOutBefore the previous run's snapshot folder; empty for the first run
-     * @param warnings describe the skipped data, and the way in which the data are read
+     * @param warnings describe the skipped data
      */
-    private DataIncrement(
+    private DataIncrement(DataOrigin all, 
             Optional<DataOrigin> rows,
             Watermark watermark,
             Optional<Path> heldOutBefore,
             Skipped skipped,
             List<Warning> warnings) {
+        this.all = all;
         this.rows = rows;
         this.watermark = watermark;
         this.heldOutBefore = heldOutBefore;
@@ -78,7 +81,7 @@ public final class DataIncrement {
             NewRows.Taken taken = new NewRows(column, now).since(watermark, table.rows());
             Optional<DataOrigin> rows = taken.rows().map(added -> new DataOrigin.Rows(added, table.folder()));
             return new DataIncrement(
-                    rows, taken.watermark(), heldOutBefore, taken.skipped(), warnings(all, rows, taken.warnings()));
+                    all, rows, taken.watermark(), heldOutBefore, taken.skipped(), taken.warnings());
         }
         if (task instanceof Table) {
             throw RunException.input(
@@ -111,14 +114,7 @@ public final class DataIncrement {
             rows = Optional.of(new DataOrigin.Files(taken.files(), all.warnings()));
         }
         return new DataIncrement(
-                rows, taken.watermark(), heldOutBefore, taken.skipped(), warnings(all, rows, warnings));
-    }
-
-    /** If there are new rows, their snapshot has the warnings about the origin. */
-    private static List<Warning> warnings(DataOrigin all, Optional<DataOrigin> rows, List<Warning> skipped) {
-        return rows.isPresent()
-                ? skipped
-                : Stream.concat(all.warnings().stream(), skipped.stream()).toList();
+                all, rows, taken.watermark(), heldOutBefore, taken.skipped(), warnings);
     }
 
     /** Returns whether there is no new data. */
@@ -142,7 +138,12 @@ public final class DataIncrement {
         return skipped;
     }
 
-    /** Returns the warnings that a snapshot of the new rows would not have. */
+    /** Returns the warnings about the way in which the data are read, which a snapshot of the new rows also has. */
+    public List<Warning> sourceWarnings() {
+        return all.warnings();
+    }
+
+    /** Returns the warnings about skipped and repeated data. */
     public List<Warning> warnings() {
         return warnings;
     }
