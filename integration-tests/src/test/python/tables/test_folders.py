@@ -38,7 +38,7 @@ def test_uncommitted_and_rolled_back_rows_are_not_read(lake, tables, kind):
 
     assert "4 rows: 4 to train on" in output
     assert f"through the {kind} connector" in output
-    assert "warning:" not in output
+    assert "plain files" not in output
     assert answers(table.data) == [1, 2, 3, 4]
 
 

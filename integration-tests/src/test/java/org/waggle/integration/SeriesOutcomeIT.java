@@ -92,4 +92,25 @@ class SeriesOutcomeIT {
                 .startsWith("failed: ")
                 .contains("dropped_table");
     }
+
+    @Test
+    void aRunThatWarningsStopBeforeItTrainsIsDiscarded() throws IOException {
+        Path table = folder.resolve("sums");
+        SharedSpark.session()
+                .sql("SELECT concat(id, '+100=') question, string(id + 100) answer FROM range(12)")
+                .write()
+                .parquet(table.toString());
+        Files.createFile(Files.createDirectory(table.resolve("_delta_log")).resolve("00000000000000000000.json"));
+
+        JsonNode outcome = night(
+                2,
+                "range(0)",
+                "--strict",
+                "--set=task={type: dataset, path: %s, held-out: 0.3}".formatted(table),
+                "--set=scheduled.new-data={type: modified, settle-minutes: 0}");
+
+        assertThat(outcome.path("verdict").asText()).isEqualTo("failed");
+        assertThat(outcome.path("warnings").findValuesAsText("name")).contains("table-read-as-files");
+        assertThat(folder.resolve("series/runs/000001")).doesNotExist();
+    }
 }

@@ -6,7 +6,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Collectors;
-import java.util.stream.Stream;
 import org.apache.hadoop.fs.FileStatus;
 import org.apache.hadoop.fs.Path;
 import org.apache.spark.sql.SparkSession;
@@ -42,7 +41,8 @@ public final class DataIncrement {
      * @param heldOutBefore the previous run's snapshot folder; empty for the first run
      * @param warnings describe the skipped data
      */
-    private DataIncrement(DataOrigin all, 
+    private DataIncrement(
+            DataOrigin all,
             Optional<DataOrigin> rows,
             Watermark watermark,
             Optional<Path> heldOutBefore,
@@ -80,8 +80,7 @@ public final class DataIncrement {
         if (all instanceof DataOrigin.Rows table && rule instanceof NewDataRecipe.Column column) {
             NewRows.Taken taken = new NewRows(column, now).since(watermark, table.rows());
             Optional<DataOrigin> rows = taken.rows().map(added -> new DataOrigin.Rows(added, table.folder()));
-            return new DataIncrement(
-                    all, rows, taken.watermark(), heldOutBefore, taken.skipped(), taken.warnings());
+            return new DataIncrement(all, rows, taken.watermark(), heldOutBefore, taken.skipped(), taken.warnings());
         }
         if (task instanceof Table) {
             throw RunException.input(
@@ -113,8 +112,7 @@ public final class DataIncrement {
         } else if (!taken.files().isEmpty()) {
             rows = Optional.of(new DataOrigin.Files(taken.files(), all.warnings()));
         }
-        return new DataIncrement(
-                all, rows, taken.watermark(), heldOutBefore, taken.skipped(), warnings);
+        return new DataIncrement(all, rows, taken.watermark(), heldOutBefore, taken.skipped(), warnings);
     }
 
     /** Returns whether there is no new data. */
