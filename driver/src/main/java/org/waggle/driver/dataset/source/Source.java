@@ -8,6 +8,7 @@ import java.util.Collection;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.stream.Collectors;
@@ -144,7 +145,11 @@ public record Source(org.apache.spark.sql.Dataset<Row> rows, RowDecoder decoder,
             Selection selection,
             List<StructField> previewed,
             List<Column> location) {
-        Encoded encoded = encoded(wanted(settings, schema), schema, selection);
+        // The column that orders the rows is decoded for its role, but is not passed on to rewards and environments.
+        StructType passedOn = new StructType(Stream.of(schema.fields())
+                .filter(field -> !settings.orderColumn().equals(Optional.of(field.name())))
+                .toArray(StructField[]::new));
+        Encoded encoded = encoded(wanted(settings, schema), passedOn, selection);
         List<Column> columns = new ArrayList<>(encoded.columns());
         ColumnPreview.column(previewed).ifPresent(columns::add);
         columns.addAll(
