@@ -21,8 +21,9 @@ _INTERNAL = [
     (KEYWORD + r"(\w+) ", r"\1="),
     (rf", {ROW_ORDER}(?: \(\w+\))?|{ROW_ORDER}(?: \(\w+\))?, ", ""),
 ]
-# Messages quote the user's own text, which stays as it is. An apostrophe within a word is no quotation mark.
-_QUOTED = r"""(?<!\w)(?:'[^\n]*?'|"[^\n]*?")(?!\w)"""
+# Messages quote the user's own text, which stays as it is. An apostrophe within a word is no quotation mark, and a sample
+# of the data is JSON that may be cut short.
+_QUOTED = r"""(?<!\w)(?:'[^\n]*?'(?!\w)|"[^\n]*?(?:(?<!\\)"(?!\w)|…(?=[),;])))"""
 _FOLDER = r"(?:'([^']+)'|([^\s,;)]+))"
 _REWRITES = [
     (r"\bfile:(?=/)", ""),
