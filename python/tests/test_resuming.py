@@ -139,6 +139,13 @@ def test_a_trl_script_hears_exactly_what_changed(spark, tmp_path, monkeypatch, c
     assert model.startswith(f"changed-model-ignored: model is {tmp_path / 'other'}, but")
     assert "hint: cannot tell whether train_dataset changed" in capsys.readouterr().out
 
+    # As an earlier release wrote it.
+    file = tmp_path / "out/run/.trl-settings.json"
+    earlier = {key: value for key, value in json.loads(file.read_text()).items() if key != "code"}
+    file.write_text(json.dumps(earlier | {"data": {"train_dataset": None, "eval_dataset": None}}))
+    assert resumed(table, length)[0] == []
+    assert "hint: cannot tell whether reward_funcs, train_dataset changed" in capsys.readouterr().out
+
 
 def test_an_estimator_says_what_resuming_would_ignore(spark, tmp_path, monkeypatch, capsys):
     def fit(table, reward=length):

@@ -57,7 +57,7 @@ def test_python_and_the_jvm_agree_on_the_names(spark):
     package = spark._jvm.org.waggle.common.warning
     listed = {kind.id() for topic in (package.ScriptWarning, package.ResumeWarning) for kind in topic.values()}
 
-    assert {kind.of("").name for kind in Kind} == listed - {"saved-code-not-loaded", "model-backup-failed"}
+    assert {kind.of("").name for kind in Kind} == listed - {"saved-code-not-loaded", "model-backup-failed", "changed-code-used"}
 
 
 TRL = Interface(list(vars(GRPOConfig())), "recipe_settings")
@@ -84,6 +84,7 @@ TRL = Interface(list(vars(GRPOConfig())), "recipe_settings")
         (Interface(waggle.Grpo._keywords()), "lower mini-batches", "lower mini_batches"),
         (COMMON, "data global_temp.waggle_1f has x, waggle_row_order", "the DataFrame has x"),
         (TRL, "the row's text 'it's max-tokens --run' in /a/group-size/top-k.jsonl", None),
+        (COMMON, r'(such as "a \" top-k --run…), so raise top-k', r'(such as "a \" top-k --run…), so raise top_k'),
         (COMMON, "raise evaluators.greedy.max-tokens or validation.batch-size", None),
     ],
 )

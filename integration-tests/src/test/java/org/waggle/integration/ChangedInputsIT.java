@@ -16,12 +16,14 @@ class ChangedInputsIT {
     private static final String RECIPE = """
             models: {policy: {type: random-llama, alphabet: "0123456789+=", max-positions: 16}}
             task: {type: dataset, path: '%1$s/data', held-out: {type: files, path: '%1$s/test.jsonl'}}
-            rewards: {own: {type: python, file: '%1$s/own.py'}}
+            rewards:
+              plain: {type: python, file: '%1$s/own.py'}
+              stored: {type: trl, file: '%1$s/own.py', function: reward}
             evaluators: {}
             engine: {lanes: 1, rollout-lanes: 1, precision: float32}
             phases: [{type: sft, steps: 1, batch-size: 2}]
             """;
-    private static final String REWARD = "def reward(completion):\n    return %d\n";
+    private static final String REWARD = "def reward(completions, **columns):\n    return [%d] * len(completions)\n";
 
     @TempDir
     private Path folder;
@@ -46,7 +48,9 @@ class ChangedInputsIT {
                         data -> assertThat(data)
                                 .startsWith("hint: data %s has changed since".formatted(folder.resolve("test.jsonl")))
                                 .contains("as many rows, but other ones. Resuming continues with the stored rows"),
-                        code -> assertThat(code).contains("own.py or a module that it imports has changed"));
+                        plain -> assertThat(plain)
+                                .contains("own.py or a module", "The remaining steps use the new code"),
+                        stored -> assertThat(stored).contains("own.py or a module", "the run uses its stored copy"));
         assertThat(folder.resolve("run/warnings.jsonl")).content().contains("changed-data-ignored");
 
         Files.writeString(folder.resolve("data/b.jsonl"), "{broken");

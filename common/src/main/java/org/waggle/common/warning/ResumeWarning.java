@@ -1,6 +1,6 @@
 package org.waggle.common.warning;
 
-/** Warnings about inputs that differ from those that a resumed run has stored. */
+/** Warnings about inputs that differ from those that a resumed run started with. */
 public enum ResumeWarning implements WarningKind {
     CHANGED_DATA_IGNORED(
             "A dataset now has other rows than when the run started. A resumed run always continues with its"
@@ -8,6 +8,10 @@ public enum ResumeWarning implements WarningKind {
     CHANGED_CODE_IGNORED("A reward, a tool or an environment was edited or replaced after the run stored its code. A "
             + "resumed run continues with the stored code. To use the new code, start another run; for a `.py`"
             + " file, you can also delete its archive in `reward-code/`."),
+    CHANGED_CODE_USED(
+            "The file of a reward of `type: python` was edited after the run started. Such a file is imported at "
+                    + "each start, so the run continues with the new code. To train on one reward throughout, restore the "
+                    + "file or start another run."),
     CHANGED_MODEL_IGNORED(
             "A script resumes a run that started from another model than the one that it now passes. The run"
                     + " continues from its own checkpoint. To train the other model, do not resume."),

@@ -24,6 +24,7 @@ import org.waggle.driver.dataset.incremental.DataIncrement;
 import org.waggle.driver.dataset.tables.ReferenceCheck;
 import org.waggle.driver.dataset.validation.RequiredColumns;
 import org.waggle.driver.files.ClusterResources;
+import org.waggle.driver.files.PlainRewardFiles;
 import org.waggle.driver.memory.MemoryCheck;
 import org.waggle.driver.memory.PlacedRun;
 import org.waggle.driver.memory.RunMemory;
@@ -83,6 +84,7 @@ record RunSetup(JavaSparkContext spark, Recipe recipe, String yaml) {
         storage.delete(folder.code());
         new StoredPaths(storage, folder).store(recipe);
         new StoredCode(storage, folder).store(recipe);
+        new PlainRewardFiles(storage, folder).store(recipe);
         RewardModels.markNewRun(recipe, storage, folder);
         storage.replace(folder.recipe(), yaml.getBytes(StandardCharsets.UTF_8));
         return Optional.of(folder);

@@ -21,7 +21,6 @@ import org.waggle.common.recipe.resolve.RecipeReader;
 import org.waggle.common.recipe.yaml.RecipeWriter;
 import org.waggle.common.spi.ComponentRegistry;
 import org.waggle.common.storage.Storage;
-import org.waggle.driver.dataset.ChangedData;
 import org.waggle.driver.memory.Hardware;
 import org.waggle.driver.memory.MemoryCheck;
 import org.waggle.driver.memory.PlacedRun;
@@ -31,11 +30,11 @@ import org.waggle.driver.phase.PhasePlugin;
 import org.waggle.driver.progress.ProgressDisplay.Surface;
 import org.waggle.driver.progress.RunConsole;
 import org.waggle.driver.resolve.RunResolutionContext;
+import org.waggle.driver.run.ChangedInputs;
 import org.waggle.driver.run.LengthChange;
 import org.waggle.driver.run.RecipeValidation;
 import org.waggle.driver.run.Reports;
 import org.waggle.driver.run.StepListener;
-import org.waggle.driver.run.StoredPaths;
 import org.waggle.driver.run.TrainingRun;
 import org.waggle.driver.spark.HadoopSettings;
 import org.waggle.driver.spark.Versions;
@@ -203,9 +202,7 @@ public record TableTraining(String recipe, List<String> overrides, String run) {
         Recipe stored = new ExistingRun(context, folder).recipe(overrides);
         try (Lease lease = Lease.acquire(storage, folder.lease())) {
             new LengthChange(storage, folder, components()).store(stored);
-            new ChangedData(context, folder)
-                    .warnings(new StoredPaths(storage, folder).resolve(stored))
-                    .forEach(console::warn);
+            new ChangedInputs(context, folder).report(stored, console);
             TrainingRun training = new TrainingRun(context, stored, folder, console, stop).steeredBy(listener);
             return Termination.delayedFor(stop, () -> training.run(lease)).summary();
         }

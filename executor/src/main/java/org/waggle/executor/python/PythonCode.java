@@ -13,9 +13,12 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
+import java.security.MessageDigest;
+import java.security.NoSuchAlgorithmException;
 import java.time.LocalDateTime;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.HexFormat;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -165,6 +168,17 @@ public record PythonCode(byte[] archive) implements Serializable {
                     ? inSource.matcher(content).find()
                     : entry.getKey().endsWith(".pkl") && content.contains(inPickle);
         });
+    }
+
+    /** Returns the SHA-256 of the sources and the pickle, in hexadecimal, wherever they were read from. */
+    public String digest() {
+        try {
+            MessageDigest digest = MessageDigest.getInstance("SHA-256");
+            entries().forEach((name, content) -> digest.update(name.equals(MANIFEST) ? new byte[0] : content));
+            return HexFormat.of().formatHex(digest.digest());
+        } catch (NoSuchAlgorithmException e) {
+            throw new IllegalStateException("Every JVM has SHA-256", e);
+        }
     }
 
     /**

@@ -18,14 +18,13 @@ import org.waggle.driver.cli.option.RecipeOptions;
 import org.waggle.driver.cli.option.RecipeText;
 import org.waggle.driver.cli.option.SparkOptions;
 import org.waggle.driver.compare.ArmRunner;
-import org.waggle.driver.dataset.ChangedData;
 import org.waggle.driver.memory.RunMemory;
 import org.waggle.driver.progress.RunConsole;
 import org.waggle.driver.resolve.LazySpark;
 import org.waggle.driver.resolve.RunResolutionContext;
 import org.waggle.driver.run.ArmRuns;
+import org.waggle.driver.run.ChangedInputs;
 import org.waggle.driver.run.LengthChange;
-import org.waggle.driver.run.StoredPaths;
 import org.waggle.driver.run.TrainingRun;
 import org.waggle.driver.spark.HadoopSettings;
 import org.waggle.driver.stage.StopSignal;
@@ -84,9 +83,7 @@ final class TrainingLauncher implements Launcher<Recipe> {
     @Override
     public String run(JavaSparkContext context, Recipe recipe, RunFolder folder, StopSignal stop, Lease lease) {
         if (!hasCreatedRun) {
-            new ChangedData(context, folder)
-                    .warnings(new StoredPaths(storage, folder).resolve(recipe))
-                    .forEach(console::warn);
+            new ChangedInputs(context, folder).report(recipe, console);
         }
         return new TrainingRun(context, recipe, folder, console, stop)
                 .run(lease)
