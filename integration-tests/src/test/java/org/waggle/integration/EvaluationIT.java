@@ -8,6 +8,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Locale;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeEach;
@@ -70,6 +71,23 @@ class EvaluationIT {
                 .contains("at step 0 (before training)")
                 .doesNotContain("before training: held-out ");
         assertThat(initial(run)).isEqualTo(initial);
+    }
+
+    @Test
+    void aComparisonStartsBeforeTraining() throws IOException {
+        Path arms = Files.writeString(folder.resolve("arms.yaml"), """
+                name: arms
+                seeds: [1]
+                metric: held-out/mean-score
+                columns: []
+                arms: [{name: only, recipe: a.yaml, set: [phases.dpo.evaluate-every=0]}]
+                """);
+
+        String shown = succeed(
+                "compare", arms.toString(), "--run", folder.resolve("arms").toString());
+
+        double before = number(initial(run("arms/only-seed-1")), SCORE);
+        assertThat(shown).contains(String.format(Locale.ROOT, "| only | 1 | %.3f", before));
     }
 
     @Test

@@ -357,6 +357,8 @@ class JudgesIT {
                     .hasSize(3);
         }
         assertThat(new RunFiles(root.resolve("all-seed-3")).model(8)).isEqualTo(alone.model(8));
+        // The shared phases end with the judge, but it is the policy that was evaluated before them.
+        assertThat(root.resolve("all-seed-3/report.html")).content().contains("step 0 (before training)");
         assertThat(new RunFiles(root.resolve("few-seed-3")).model(8)).isNotEqualTo(alone.model(8));
     }
 

@@ -35,14 +35,9 @@ import org.waggle.driver.state.Policies;
 record Previews(Recipe recipe, RunContext context, Storage storage, RunFolder folder) {
     /** Stores sample completions for the report, if this step is the first to train the model. */
     void before(Step step, Policies policies) {
-        if (isFirst(step)) {
+        if (step.inPhase() == 1 && step.phase().name().equals(phases().get(0))) {
             write(step.number() - 1, "", policies);
         }
-    }
-
-    /** Returns whether a step is the first to train the model. */
-    boolean isFirst(Step step) {
-        return step.inPhase() == 1 && step.phase().name().equals(phases().get(0));
     }
 
     /** Stores sample completions for the report, if this step ends the model's first or last phase. */

@@ -6,6 +6,7 @@ import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.waggle.common.checkpoint.RunFolder;
 import org.waggle.common.recipe.Interval;
 import org.waggle.common.recipe.NodeRecipe;
@@ -47,7 +48,7 @@ record RunEvaluation(RunContext context, RunFolder folder, EvaluationStage evalu
      * @param node the node's name in the metrics
      */
     Optional<MetricsLine> before(Step first, Policies policies, String node) {
-        if (!previews.isFirst(first) || !isWantedBeforeTraining(previews.recipe())) {
+        if (!startsMainModel(previews.recipe(), first) || !isWantedBeforeTraining(previews.recipe())) {
             return Optional.empty();
         }
         long start = System.nanoTime();
@@ -68,6 +69,24 @@ record RunEvaluation(RunContext context, RunFolder folder, EvaluationStage evalu
                 new MetricsLine(finished, first.phase().name(), node, policies.version(), numbers, List.of());
         previews.storage().replace(folder.initialMetrics(), (line.toJson() + "\n").getBytes(StandardCharsets.UTF_8));
         return Optional.of(line);
+    }
+
+    /**
+     * The main model is the last one that generates, if any does. It is thus the same for a comparison's arms and for
+     * the phases that they share, which may end with a reward model.
+     */
+    private static boolean startsMainModel(Recipe run, Step step) {
+        String model = Stream.concat(
+                        run.phases().stream(),
+                        run.phases().stream().filter(phase -> phase.objective().trainsWriter()))
+                .reduce((earlier, later) -> later)
+                .orElseThrow()
+                .model();
+        return step.inPhase() == 1
+                && run.phases().stream()
+                        .filter(phase -> phase.model().equals(model))
+                        .limit(1)
+                        .anyMatch(phase -> phase.name().equals(step.phase().name()));
     }
 
     private static boolean isWantedBeforeTraining(Recipe run) {
