@@ -72,7 +72,7 @@ record NewRows(NewDataRecipe.Column rule, Instant now) {
 
     private Warning reset(Optional<Watermark> watermark) {
         return TableWarning.FUTURE_WATERMARK.of(
-                "An earlier run read past a future %s, which hid all rows since; reading again from %s, so some rows may repeat"
+                "An earlier run read rows whose %s is in the future, which hid all rows since; reading again from %s, so some rows may repeat"
                         .formatted(rule.name(), watermark.isPresent() ? "where that run began" : "the first row"));
     }
 
