@@ -8,18 +8,21 @@ import java.util.function.Consumer;
  */
 @FunctionalInterface
 public interface Log extends Consumer<String> {
+    /** The prefix of a printed {@link #note}. */
+    String NOTE = "note: ";
+
     /** Reports a warning, by default as its printed line. */
     default void warn(Warning warning) {
         accept(warning.line());
     }
 
     /**
-     * Prints advice about a run that is correct as it is, such as that it will take long. Advice has no name, is not
-     * stored, and never stops a strict run. The empty string is no advice.
+     * Prints a remark about a run that is correct as it is, such as that it will take long. A note has no name, is not
+     * stored, and never stops a strict run. The empty string is no note.
      */
-    default void advise(String advice) {
-        if (!advice.isEmpty()) {
-            accept(Warning.HINT + advice);
+    default void note(String text) {
+        if (!text.isEmpty()) {
+            accept(NOTE + text);
         }
     }
 }

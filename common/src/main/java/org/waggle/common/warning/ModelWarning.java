@@ -13,7 +13,7 @@ public enum ModelWarning implements WarningKind {
     CUSTOM_MODEL_CODE(
             "The model's `auto_map` names Python code, which Waggle never runs; it uses the standard architecture and tokenizer instead. If the code changes either, the outputs are wrong: compare `waggle logprobs` with transformers, and [add the architecture](../guides/models.md#adding-an-architecture) if they differ."),
     UNREAD_CHAT_TEMPLATE(
-            "The model's `chat_template.json`, which only transformers' processors read, differs from the tokenizer's template. To use it, save its text as `chat_template.jinja`; otherwise remove the file."),
+            "The model's `chat_template.json`, which only `AutoProcessor` reads, differs from the tokenizer's template. To use it, save its text as `chat_template.jinja`; otherwise remove the file."),
     SPECIAL_TOKENS_NOT_SPLIT(
             "The tokenizer sets `split_special_tokens`, so transformers tokenizes special tokens as ordinary text, and Waggle does not. Remove the key from `tokenizer_config.json` to get the same tokens in both."),
     ADAPTER_TOKENIZER(

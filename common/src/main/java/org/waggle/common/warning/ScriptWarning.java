@@ -12,7 +12,7 @@ public enum ScriptWarning implements WarningKind {
                     + "does not. Set `router_aux_loss_coef=0` to accept that."),
     SCORE_HEAD_TRAINED("A reward model's head is trained with its adapter, although this `LoraConfig` would leave it "
             + "frozen in PEFT. Set `task_type=\"SEQ_CLS\"` or `modules_to_save=[\"score\"]`."),
-    DEVICES_INFERRED("One device's batch holds no whole number of groups, so the script was written for several GPUs,"
+    DEVICES_INFERRED("One device's batch does not divide into groups, so the script was written for several GPUs,"
             + " and Waggle assumes the fewest that fit. Set `num_devices` to the number that it was written "
             + "for."),
     OPTIMIZER_RESET("A second `train()` starts from the trained weights with a new optimizer, whereas TRL keeps its "

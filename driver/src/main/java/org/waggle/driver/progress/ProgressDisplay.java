@@ -1,5 +1,6 @@
 package org.waggle.driver.progress;
 
+import org.waggle.common.warning.Log;
 import java.io.PrintStream;
 import java.time.Duration;
 import java.time.InstantSource;
@@ -94,13 +95,13 @@ public abstract sealed class ProgressDisplay implements AutoCloseable permits Ba
         });
     }
 
-    /** Returns early advice that the run will take long, with settings for a shorter one. */
+    /** Returns an early note that the run will take long, with settings for a shorter one. */
     private static String isLong(MetricsLine line, Duration left) {
         String phase = "phases." + line.phase();
         String shorter = line.number("completions/count").orElse(0) > 0
                 ? "--set %1$s.steps=20 --set %1$s.problems=8 --set %1$s.sampler.settings.max-tokens=128"
                 : "--set %1$s.steps=20 --set %1$s.batch-size=8";
-        return Warning.HINT
+        return Log.NOTE
                 + "estimated time remaining is %s; for a short run add %s"
                         .formatted(NumberText.duration(left), shorter.formatted(phase));
     }

@@ -85,8 +85,8 @@ public final class RunConsole implements Log {
     }
 
     @Override
-    public void advise(String advice) {
-        Log.super.advise(wording.apply(advice));
+    public void note(String text) {
+        Log.super.note(wording.apply(text));
     }
 
     /**

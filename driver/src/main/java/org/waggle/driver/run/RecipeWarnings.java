@@ -23,6 +23,6 @@ public final class RecipeWarnings {
                 .map(SetupWarning.REWARD_SKIPPED::of)
                 .forEach(log::warn);
         Stream.of(TemplateDateHint.message(opened, models), EvaluationStage.fewer(opened), Validation.hint(opened))
-                .forEach(log::advise);
+                .forEach(log::note);
     }
 }

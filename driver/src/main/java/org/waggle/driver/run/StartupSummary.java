@@ -51,7 +51,7 @@ record StartupSummary(JavaSparkContext spark, Recipe recipe, RunFolder folder, S
         if (finished == 0) {
             new JudgePlan(recipe, storage).hints().forEach(console::warn);
         }
-        adviseOnSampling(session, finished);
+        noteBatchInvariance(session, finished);
         warn(SetupWarning.NONDETERMINISTIC_GPU, DeterminismStage.onExecutor(session.context()));
     }
 
@@ -101,13 +101,13 @@ record StartupSummary(JavaSparkContext spark, Recipe recipe, RunFolder folder, S
         warn(SetupWarning.PRECISION_FALLBACK, PrecisionStage.onExecutor(session.context()));
     }
 
-    private void adviseOnSampling(Session session, int finished) {
+    private void noteBatchInvariance(Session session, int finished) {
         boolean samples = !recipe.evaluators().isEmpty()
                 || recipe.phases().stream().anyMatch(phase -> phase.sampling().isPresent());
         if (samples
                 && finished < recipe.totalSteps()
                 && new AuxiliaryGeneration(session.context().recipe()).evaluatesOnExecutors()) {
-            console.advise(BatchInvarianceStage.onExecutor(session.context()));
+            console.note(BatchInvarianceStage.onExecutor(session.context()));
         }
     }
 

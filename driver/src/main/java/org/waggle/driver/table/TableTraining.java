@@ -1,5 +1,7 @@
 package org.waggle.driver.table;
 
+import java.util.function.Consumer;
+import org.waggle.common.warning.Warning;
 import java.io.PrintStream;
 import java.util.ArrayList;
 import java.util.List;
@@ -151,7 +153,7 @@ public record TableTraining(String recipe, List<String> overrides, String run) {
         Storage storage = new Storage(HadoopSettings.of(context));
         Path root = storage.qualified(run);
         ComponentRegistry components = components();
-        Recipe read = read(context, components, root.getName());
+        Recipe read = read(context, components, root.getName(), warning -> console.record(warning, 0));
         if (storage.exists(new RunFolder(root).recipe())) {
             // The refusal advises resuming, so first say what that would ignore.
             new ExistingRun(context, new RunFolder(root)).ignoredOf(read).forEach(console::warn);
@@ -164,13 +166,15 @@ public record TableTraining(String recipe, List<String> overrides, String run) {
         return new TrainingRun(context, read, folder, console, stop);
     }
 
-    /** Resolves and validates the recipe. */
-    Recipe read(JavaSparkContext context, ComponentRegistry components, String name) {
+    /** Resolves and validates the recipe. {@code logged} receives the warnings that this has printed. */
+    Recipe read(JavaSparkContext context, ComponentRegistry components, String name, Consumer<Warning> logged) {
         Storage storage = new Storage(HadoopSettings.of(context));
         RunResolutionContext resolution = new RunResolutionContext(
                 storage, context.getConf(), () -> Hardware.ofExecutor(context).gpu());
-        return new RecipeReader(components, resolution)
+        Recipe read = new RecipeReader(components, resolution)
                 .read(name, recipe, overrides, tried -> RecipeValidation.findError(tried, storage));
+        resolution.warnings().forEach(logged);
+        return read;
     }
 
     /** Resumes a run with its stored recipe and data, and returns the closing summary. */

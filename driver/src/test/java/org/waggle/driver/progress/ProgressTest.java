@@ -175,9 +175,9 @@ class ProgressTest {
             display.show(line(2, Map.of("reward/mean", 0.5, "completions/count", 8.0)));
         }
 
-        assertThat(output().lines().filter(line -> line.startsWith("hint: ")))
+        assertThat(output().lines().filter(line -> line.startsWith("note: ")))
                 .containsExactly(
-                        "hint: estimated time remaining is 2h00m; for a short run add --set phases.grpo.steps=20"
+                        "note: estimated time remaining is 2h00m; for a short run add --set phases.grpo.steps=20"
                                 + " --set phases.grpo.problems=8 --set phases.grpo.sampler.settings.max-tokens=128");
     }
 

@@ -97,7 +97,7 @@ public final class FormerDefaults {
     private Object mergeKey(RecipeSchema.Key key, Object given, Object stored, YamlNode written, String path) {
         Optional<YamlNode> former = defaultWhenStored(key, written);
         if (has(stored, key, former) && has(given, key, key.defaultValue())) {
-            log.advise("the run keeps %s: %s, which was the default of an earlier release"
+            log.note("the run keeps %s: %s, which was the default of an earlier release"
                     .formatted(RecordReader.below(path, key.name()), shown(former.orElseThrow())));
             return key.of(stored);
         }

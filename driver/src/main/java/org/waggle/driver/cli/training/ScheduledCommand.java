@@ -1,5 +1,7 @@
 package org.waggle.driver.cli.training;
 
+import org.waggle.driver.resolve.RunResolutionContext;
+import org.waggle.driver.progress.RunConsole;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
@@ -102,8 +104,11 @@ public final class ScheduledCommand implements Callable<Integer> {
         String name = reading(() -> RecipeOptions.readRaw(text, overrides(), spark.resolutionContext()))
                 .name();
         try (LazySpark cluster = spark.lazily(name)) {
-            return run(
-                    cluster, reading(() -> RecipeOptions.tried(text, overrides(), spark.resolutionContext(cluster))));
+            RunResolutionContext resolution = spark.resolutionContext(cluster);
+            Recipe read = reading(() -> RecipeOptions.tried(text, overrides(), resolution));
+            RunConsole console = Launcher.console();
+            resolution.warnings().forEach(warning -> console.record(warning, 0));
+            return run(cluster, read, console);
         }
     }
 
@@ -120,7 +125,7 @@ public final class ScheduledCommand implements Callable<Integer> {
         }
     }
 
-    private int run(LazySpark cluster, Recipe read) {
+    private int run(LazySpark cluster, Recipe read, RunConsole console) {
         Storage storage = spark.storage();
         // Validate the series settings before anything is created.
         RecipeTexts.settings(read);
@@ -133,7 +138,7 @@ public final class ScheduledCommand implements Callable<Integer> {
                     read,
                     new RecipeTexts(
                             file -> recipes.stored(new Storage(HadoopSettings.of(context)), file), recipes::write),
-                    Launcher.console());
+                    console);
             SeriesResult outcome =
                     Termination.during(new StopSignal(runs::stop), grace, () -> next(context, runs, folder));
             notice.finished();

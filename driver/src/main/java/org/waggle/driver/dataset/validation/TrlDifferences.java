@@ -1,5 +1,6 @@
 package org.waggle.driver.dataset.validation;
 
+import org.waggle.common.warning.Log;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -27,7 +28,7 @@ record TrlDifferences(RowTask settings, RequiredColumns required, Schema schema,
                 settings.hasDetectedColumns() ? Stream.of(ignoredText(), addedParts()) : Stream.empty();
         return Stream.concat(ofDetection, Stream.of(templatedText()))
                 .flatMap(Optional::stream)
-                .map("note: "::concat)
+                .map(Log.NOTE::concat)
                 .toList();
     }
 
