@@ -33,9 +33,9 @@ def browser(tmp_path):
 @pytest.mark.slice
 def test_the_report_of_a_scheduled_run_begins_with_the_text_column_that_was_left_out(tmp_path, browser):
     data = tmp_path / "sums.jsonl"
-    story = "<b>Ann</b> had {} apples in her basket, and then she found {} more under the old tree."
+    anecdote = "<b>Ann</b> had {} apples in her basket, and then she found {} more under the old tree."
     pairs = [(a, b) for a in range(20) for b in range(20)]
-    data.write_text(to_jsonl({"question": f"{a}+{b}=", "answer": str(a + b), "story": story.format(a, b)} for a, b in pairs))
+    data.write_text(to_jsonl({"question": f"{a}+{b}=", "answer": str(a + b), "anecdote": anecdote.format(a, b)} for a, b in pairs))
     series = "scheduled={type: series, new-data: {settle-minutes: 0}, min-problems: 1}"
 
     run(LAUNCHER, "scheduled", RECIPE, "--set", f"task={{type: dataset, path: {data}}}", "--set", series, *SPARK, cwd=tmp_path)
@@ -43,7 +43,7 @@ def test_the_report_of_a_scheduled_run_begins_with_the_text_column_that_was_left
 
     warning = browser.find_element(By.CSS_SELECTOR, "h1 + h2 + .warnings li")
     assert warning.text.startswith("unread-columns")
-    assert "story" in warning.text
+    assert "anecdote" in warning.text
     assert "<b>Ann</b> had" in warning.text
     assert warning.rect["y"] + warning.rect["height"] < browser.execute_script("return innerHeight")
     assert browser.execute_script("return document.documentElement.scrollWidth <= innerWidth")

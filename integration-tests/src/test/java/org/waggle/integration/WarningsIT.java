@@ -53,9 +53,9 @@ class WarningsIT {
                         .toList());
     }
 
-    private void writeRowsWithAnUnreadStory() throws IOException {
+    private void writeRowsWithAnUnreadAnecdote() throws IOException {
         writeRows(
-                ", \"story\": \"Ann had %d apples in her basket,\\u2028and then she found one more under the old tree.\"");
+                ", \"anecdote\": \"Ann had %d apples in her basket,\\u2028and then she found one more under the old tree.\"");
     }
 
     private Waggle.Outcome train(String... options) {
@@ -72,30 +72,30 @@ class WarningsIT {
 
     @Test
     void aWarningIsStoredOnceAndRepeatedInTheSummaryAndTheReport() throws IOException {
-        writeRowsWithAnUnreadStory();
+        writeRowsWithAnUnreadAnecdote();
 
         Waggle.Outcome first = train();
         Waggle.Outcome again = train("--resume", "auto");
 
         assertThat(first.out())
-                .containsSubsequence("hint: ", "story", "Done: sums", "warning     [unread-columns] ", "story");
+                .containsSubsequence("hint: ", "anecdote", "Done: sums", "warning     [unread-columns] ", "anecdote");
         assertThat(again.out()).containsSubsequence("Already finished", "[unread-columns]");
         assertThat(Files.readAllLines(run.resolve("warnings.jsonl")))
                 .singleElement()
                 .asString()
-                .contains("\"name\":\"unread-columns\"", "story", "\"step\":0");
+                .contains("\"name\":\"unread-columns\"", "anecdote", "\"step\":0");
         assertThat(Files.readString(run.resolve("report.html"))).containsSubsequence("<h1>", "unread-columns", "<svg");
     }
 
     @Test
     void aStrictRunThatStopsBeforeTrainingStartsAfreshOnceItsDataAreFixed() throws IOException {
-        writeRowsWithAnUnreadStory();
+        writeRowsWithAnUnreadAnecdote();
 
         Waggle.Outcome stopped = train("--strict");
 
         assertThat(stopped.code()).isEqualTo(2);
         assertThat(stopped.err())
-                .contains("--allow-warnings unread-columns", "story")
+                .contains("--allow-warnings unread-columns", "anecdote")
                 .doesNotContain("\tat ");
         assertThat(run.resolve("metrics.jsonl")).doesNotExist();
 
@@ -108,7 +108,7 @@ class WarningsIT {
 
     @Test
     void anAllowedWarningIsStillStored() throws IOException {
-        writeRowsWithAnUnreadStory();
+        writeRowsWithAnUnreadAnecdote();
 
         Waggle.Outcome outcome = train("--set", "warnings={strict: true, allow: [unread-columns]}");
 
@@ -123,7 +123,7 @@ class WarningsIT {
         Waggle.Outcome restarted = train(plus(UNREWARDED_RL, "--strict", "--resume", "auto"));
 
         assertThat(stopped.code()).isEqualTo(2);
-        assertThat(finished).isBetween(1, 7);
+        assertThat(finished).as(stopped.err()).isBetween(1, 7);
         assertThat(restarted.code()).isEqualTo(2);
         assertThat(restarted.out()).contains("resuming after step " + finished);
         assertThat(new RunFiles(run).metrics()).hasSize(finished);
@@ -146,7 +146,7 @@ class WarningsIT {
 
     @Test
     void checkLeadsWithItsFindingsAndItsOutputIsARecipe() throws IOException {
-        writeRowsWithAnUnreadStory();
+        writeRowsWithAnUnreadAnecdote();
 
         Waggle.Outcome checked = Waggle.spark("local[2]", "check", recipe);
         String copy =

@@ -31,8 +31,6 @@ public enum SetupWarning implements WarningKind {
             "A model of the recipe could not be read, so memory was not estimated. This is harmless if only finished phases use that model."),
     GPU_UNUSED(
             "A GPU is present, but the run computes on CPUs. The message gives the reason; see [GPUs](../deploy/gpu.md)."),
-    PRECISION_FALLBACK(
-            "The CPU has no bfloat16 arithmetic, so the run computes in float32 with rounded weights. Set `engine.precision: float32`."),
     NONDETERMINISTIC_GPU(
             "This model's gradients on a GPU are not bitwise reproducible, so a retried or resumed step can give slightly different weights."),
     TOO_FEW_TASK_SLOTS(

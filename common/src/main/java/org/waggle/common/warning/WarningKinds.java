@@ -15,7 +15,6 @@ public final class WarningKinds {
             new Topic("Tables and series", List.of(TableWarning.values())),
             new Topic("Models and inference", List.of(ModelWarning.values())),
             new Topic("Rewards and training", List.of(TrainingWarning.values())),
-            new Topic("Evaluation", List.of(EvaluationWarning.values())),
             new Topic("Recipes, hardware and storage", List.of(SetupWarning.values())),
             new Topic("Resuming", List.of(ResumeWarning.values())),
             new Topic("Python and Spark ML programs", List.of(ScriptWarning.values())));

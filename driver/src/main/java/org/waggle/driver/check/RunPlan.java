@@ -76,7 +76,7 @@ public final class RunPlan {
     }
 
     /** Returns a line each for the compute precision and batch invariance, which it tests if the run is for CPUs. */
-    public static String hardwareChecks(Recipe recipe, Storage storage, SparkConf conf, Log log) {
+    public static String hardwareChecks(Recipe recipe, Storage storage, SparkConf conf) {
         ModelSpec model = Models.ofNodes(recipe, storage).get(0).spec();
         EngineRecipe engine = recipe.engine();
         String type = engine.precision().name().toLowerCase(Locale.ROOT);
@@ -84,20 +84,10 @@ public final class RunPlan {
             return HARDWARE.formatted(type, model.isEncoder() ? model.modality().reproducibility() : ON_A_GPU);
         }
         return HARDWARE.formatted(
-                runCheck(() -> precision(engine, log), type),
+                runCheck(() -> PrecisionStage.here(engine), type),
                 runCheck(
                         () -> BatchInvarianceStage.here(model.modality(), model.adapter(), engine),
                         model.modality().reproducibility()));
-    }
-
-    private static String precision(EngineRecipe engine, Log log) {
-        return SetupWarning.PRECISION_FALLBACK
-                .ifAny(PrecisionStage.here(engine))
-                .map(fallback -> {
-                    log.warn(fallback);
-                    return "float32, with weights rounded to bfloat16";
-                })
-                .orElse("");
     }
 
     /** Returns a line for each inference server. One that is down is no error, since it may be started later. */

@@ -98,7 +98,7 @@ record StartupSummary(JavaSparkContext spark, Recipe recipe, RunFolder folder, S
                         .map(weakness -> weakness + "; " + ExclusiveCreate.REMEDY)
                         .orElse(""));
         GpuStage.report(session.context(), console);
-        warn(SetupWarning.PRECISION_FALLBACK, PrecisionStage.onExecutor(session.context()));
+        console.note(PrecisionStage.onExecutor(session.context()));
     }
 
     private void noteBatchInvariance(Session session, int finished) {

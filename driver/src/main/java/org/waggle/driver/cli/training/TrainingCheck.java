@@ -38,7 +38,7 @@ record TrainingCheck(RecipeOptions recipes, SparkOptions spark, Launcher.CheckOp
         CheckLog log = new CheckLog(System.out);
         resolution.warnings().forEach(log::warn);
         RunPlan.warnOfModels(read, storage, log);
-        String machines = RunPlan.hardwareChecks(read, storage, spark.conf(), log) + RunPlan.servers(read, log);
+        String machines = RunPlan.hardwareChecks(read, storage, spark.conf()) + RunPlan.servers(read, log);
         tryData(read, storage, log);
         List<String> memory = new MemoryReport(placed).verdict(log);
         log.printWarnings();
