@@ -35,7 +35,9 @@ def test_the_report_of_a_scheduled_run_begins_with_the_text_column_that_was_left
     data = tmp_path / "sums.jsonl"
     anecdote = "<b>Ann</b> had {} apples in her basket, and then she found {} more under the old tree."
     pairs = [(a, b) for a in range(20) for b in range(20)]
-    data.write_text(to_jsonl({"question": f"{a}+{b}=", "answer": str(a + b), "anecdote": anecdote.format(a, b)} for a, b in pairs))
+    data.write_text(
+        to_jsonl({"question": f"{a}+{b}=", "answer": str(a + b), "anecdote": anecdote.format(a, b)} for a, b in pairs)
+    )
     series = "scheduled={type: series, new-data: {settle-minutes: 0}, min-problems: 1}"
 
     run(LAUNCHER, "scheduled", RECIPE, "--set", f"task={{type: dataset, path: {data}}}", "--set", series, *SPARK, cwd=tmp_path)

@@ -26,7 +26,8 @@ class WarningsIT {
             """;
     private static final String[] UNREWARDED_RL = {
         "--set", "rewards={correct: exact-match}",
-        "--set", "task={type: addition, min-operand: 400, max-operand: 499, max-sum: 999, held-out: 0}",
+        "--set",
+                "task={type: addition, min-operand: 400, max-operand: 499, max-sum: 999, prompt: '{a}+{b}=', held-out: 0}",
         "--set", "phases=[{type: grpo, steps: 8, problems: 2, allocator: 2, sampler: {settings: {max-tokens: 1}}}]"
     };
 

@@ -16,7 +16,6 @@ import org.waggle.common.recipe.Recipe;
 import org.waggle.common.recipe.RolloutsRecipe;
 import org.waggle.common.storage.Storage;
 import org.waggle.common.warning.Log;
-import org.waggle.common.warning.SetupWarning;
 import org.waggle.driver.memory.JudgePlan;
 import org.waggle.driver.memory.MemoryReport;
 import org.waggle.driver.memory.PlacedRun;

@@ -1,13 +1,12 @@
 package org.waggle.driver.progress;
 
-import org.waggle.common.warning.Log;
 import java.io.PrintStream;
 import java.time.Duration;
 import java.time.InstantSource;
 import java.util.List;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
-import org.waggle.common.warning.Warning;
+import org.waggle.common.warning.Log;
 import org.waggle.driver.metrics.Accuracy;
 import org.waggle.driver.metrics.MetricsLine;
 import org.waggle.driver.metrics.NumberText;

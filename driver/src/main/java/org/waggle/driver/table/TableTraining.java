@@ -1,13 +1,12 @@
 package org.waggle.driver.table;
 
-import java.util.function.Consumer;
-import org.waggle.common.warning.Warning;
 import java.io.PrintStream;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.UUID;
+import java.util.function.Consumer;
 import java.util.function.Function;
 import org.apache.hadoop.fs.Path;
 import org.apache.spark.api.java.JavaSparkContext;
@@ -23,6 +22,7 @@ import org.waggle.common.recipe.resolve.RecipeReader;
 import org.waggle.common.recipe.yaml.RecipeWriter;
 import org.waggle.common.spi.ComponentRegistry;
 import org.waggle.common.storage.Storage;
+import org.waggle.common.warning.Warning;
 import org.waggle.driver.memory.Hardware;
 import org.waggle.driver.memory.MemoryCheck;
 import org.waggle.driver.memory.PlacedRun;

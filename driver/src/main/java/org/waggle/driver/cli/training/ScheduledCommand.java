@@ -1,7 +1,5 @@
 package org.waggle.driver.cli.training;
 
-import org.waggle.driver.resolve.RunResolutionContext;
-import org.waggle.driver.progress.RunConsole;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
@@ -18,7 +16,9 @@ import org.waggle.common.storage.Storage;
 import org.waggle.driver.cli.option.RecipeOptions;
 import org.waggle.driver.cli.option.RecipeText;
 import org.waggle.driver.cli.option.SparkOptions;
+import org.waggle.driver.progress.RunConsole;
 import org.waggle.driver.resolve.LazySpark;
+import org.waggle.driver.resolve.RunResolutionContext;
 import org.waggle.driver.series.RecipeTexts;
 import org.waggle.driver.series.Series;
 import org.waggle.driver.series.SeriesFailure;

@@ -1,6 +1,5 @@
 package org.waggle.driver.dataset.validation;
 
-import org.waggle.common.warning.Log;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -10,6 +9,7 @@ import java.util.TreeSet;
 import java.util.stream.Stream;
 import org.waggle.common.data.Problem;
 import org.waggle.common.recipe.PromptRecipe;
+import org.waggle.common.warning.Log;
 import org.waggle.driver.dataset.format.RenderedChat;
 import org.waggle.driver.dataset.schema.Schema;
 import org.waggle.executor.policy.ModelSpec;
