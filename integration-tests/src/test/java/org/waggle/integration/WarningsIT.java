@@ -125,6 +125,7 @@ class WarningsIT {
 
         assertThat(stopped.code()).isEqualTo(2);
         assertThat(finished).as(stopped.err()).isBetween(1, 7);
+        assertThat(run.resolve("report.html")).content().contains("<h2>Warnings</h2>");
         assertThat(restarted.code()).isEqualTo(2);
         assertThat(restarted.out()).contains("resuming after step " + finished);
         assertThat(new RunFiles(run).metrics()).hasSize(finished);

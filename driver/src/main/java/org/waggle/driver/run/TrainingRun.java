@@ -388,6 +388,9 @@ public final class TrainingRun {
                     || StrictWarnings.caused(e)) {
                 journal.save();
             }
+            if (StrictWarnings.caused(e)) {
+                Reports.write(storage, folder, journal.lines());
+            }
             throw e;
         }
     }
