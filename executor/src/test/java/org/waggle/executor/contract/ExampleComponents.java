@@ -145,6 +145,7 @@ final class ExampleComponents {
             new GymEnvironment("game.py", "Game", true, false, 2, "", 5),
             new HeldOut.Rows("sales.tests", ""),
             new HeldOut.Files("data"),
+            new HeldOut.Named(Map.of("easy", new HeldOut.Files("data"))),
             new Preprocessing.Standard(),
             new Preprocessing.Trl(true, false, true, Packing.BFD, Packing.NONE, 0),
             new Decontamination.None(),
