@@ -62,6 +62,17 @@ def test_removed_special_tokens_and_the_channels_that_they_silence_are_named(wag
     assert "hint: the reward format gave every completion 0 for 3 steps" in printed
 
 
+@pytest.mark.parametrize(("reward", "is_named"), [("format-tags", True), ("finished", False)])
+def test_a_stop_string_that_takes_a_closing_tag_from_a_reward_is_named(waggle, tmp_path, reward, is_named):
+    model = save_reply_model(tmp_path / "model", TAGGED)
+    sampler = {"settings": {"max-tokens": 10, "stop": ["</answer>"]}}
+
+    _, _, warnings = train(waggle, tmp_path, model, {"mine": reward}, sampler=sampler)
+
+    assert ("closing-tag-cut" in warnings) == is_named
+    assert not is_named or "no completion scored above 0 on mine" in warnings["closing-tag-cut"]["message"]
+
+
 def test_a_verifier_that_pays_for_truncated_completions_is_named(waggle, tmp_path):
     model = save_reply_model(tmp_path / "model", [["It is 7.0", "It is 8.0"], [", as"], [" you see"]])
 

@@ -74,6 +74,18 @@ class UnreadDataIT {
     }
 
     @Test
+    void codeWithoutSpacesAndAVaryingStatusAreReported() throws IOException {
+        data.shown(
+                rows(
+                        "a.jsonl",
+                        "{'question':'Sum #?','answer':'3','schema':'orders#(id,total);users(id,name)','review_status':'<ok|bad>'}"),
+                GRPO,
+                MATH);
+
+        assertThat(warning(DataWarning.UNREAD_COLUMNS)).contains("schema (", "review_status (");
+    }
+
+    @Test
     void columnsAreJudgedByTheirContentInFilesAndTables() throws IOException {
         String lines = rows(
                 "a.jsonl",

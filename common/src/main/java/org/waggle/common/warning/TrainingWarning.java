@@ -8,6 +8,8 @@ public enum TrainingWarning implements WarningKind {
             "A verifier gives its full score to many completions that were cut off at the length limit, so the model is rewarded for not stopping. Raise `max-tokens`, set a stop string, gate the reward on `finished`, or use the advantage `mask-truncated`."),
     REMOVED_SPECIAL_TOKENS(
             "The model writes special tokens inside its completions, and decoding removes them before the rewards see the text. If a reward looks for them, or needs them to tell the answer from the reasoning, set `special` to `false` for them in the model's `tokenizer.json` and `tokenizer_config.json`, or read `completion_ids` in the reward."),
+    CLOSING_TAG_CUT(
+            "A stop string such as `</answer>` is cut from the text that rewards receive, and a reward paid no completion of the first step. If it looks for the closing tag, remove the stop string, or let it accept the open tag."),
     ALL_TRUNCATED(
             "No completion or episode of a step ended by itself. Raise `max-tokens` or the episode's limits, or teach the model to stop with SFT."),
     EQUAL_REWARDS(

@@ -9,10 +9,12 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.apache.spark.broadcast.Broadcast;
 import org.waggle.common.arrow.ScoredGroupCodec;
 import org.waggle.common.data.Attachment;
 import org.waggle.common.data.GroupId;
+import org.waggle.common.data.SamplingSettings;
 import org.waggle.common.data.ScoredGroup;
 import org.waggle.common.warning.Warning;
 import org.waggle.driver.plan.Experience;
@@ -30,12 +32,12 @@ public final class Review {
 
     private record Sample(GroupId group, int sample, double reward) implements Serializable {}
 
-    /** What a group contributes: its examples, if it has any, and the tokens removed from each completion. */
-    private record Found(GroupId group, Map<Sample, ScoredExample> examples, List<List<String>> removed)
+    /** What a group contributes: its examples, if it has any, and what was removed from its completions. */
+    private record Found(GroupId group, Map<Sample, ScoredExample> examples, List<List<String>> removed, CutTags cut)
             implements Serializable {}
 
     /**
-     * Returns lines with the best and the worst completion, and a warning if special tokens were removed. Returns
+     * Returns lines with the best and the worst completion, and warnings about removed tokens and tags. Returns
      * nothing, and starts no job, in later steps, for recorded completions and for models that write no text.
      */
     public static Experience.Findings of(RunContext context, Step step, Scored scored) {
@@ -45,14 +47,21 @@ public final class Review {
         }
         List<Sample> shown = extremes(scored);
         context.describe(step.stage("score"));
-        List<Found> found = collect(context.nodes(), scored, shown);
+        List<Found> found = collect(
+                context.nodes(),
+                scored,
+                shown,
+                step.phase().sampling().map(SamplingSettings::stop).orElse(List.of()));
         Map<Sample, ScoredExample> examples = new HashMap<>();
         found.forEach(group -> examples.putAll(group.examples()));
         // A dataset's own completions reach the rewards as they are, without being decoded.
         List<List<String>> removed = step.phase().sampling().isEmpty()
                 ? List.of()
                 : found.stream().flatMap(group -> group.removed().stream()).toList();
-        List<Warning> warnings = RemovedTokens.warning(removed).stream().toList();
+        List<Warning> warnings = Stream.concat(
+                        RemovedTokens.warning(removed).stream(),
+                        CutTags.warning(found.stream().map(Found::cut).toList()).stream())
+                .toList();
         return new Experience.Findings(
                 lines(
                         step,
@@ -72,10 +81,11 @@ public final class Review {
         return ranked.size() < 2 ? ranked : List.of(ranked.get(0), ranked.get(ranked.size() - 1));
     }
 
-    private static List<Found> collect(Broadcast<NodeModels> nodes, Scored scored, List<Sample> shown) {
+    private static List<Found> collect(
+            Broadcast<NodeModels> nodes, Scored scored, List<Sample> shown, List<String> stops) {
         return Transfers.collect(scored.batches()
                         .map(batch -> ScoredGroupCodec.decode(batch).stream()
-                                .map(group -> examine(nodes.value(), group, shown))
+                                .map(group -> examine(nodes.value(), group, shown, stops))
                                 .toList()))
                 .stream()
                 .flatMap(List::stream)
@@ -83,7 +93,7 @@ public final class Review {
                 .toList();
     }
 
-    private static Found examine(NodeModels nodes, ScoredGroup scored, List<Sample> shown) {
+    private static Found examine(NodeModels nodes, ScoredGroup scored, List<Sample> shown, List<String> stops) {
         GroupId id = scored.group().id();
         Map<Sample, ScoredExample> examples = new HashMap<>();
         shown.stream()
@@ -92,7 +102,7 @@ public final class Review {
                         sample, ScoredExample.of(scored, scored.group().place(sample.sample()))));
         Tokenizer tokenizer =
                 TokenizerCache.prompts(nodes.specs().get(id.node())).tokenizer();
-        return new Found(id, examples, RemovedTokens.in(scored.group(), tokenizer));
+        return new Found(id, examples, RemovedTokens.in(scored.group(), tokenizer), CutTags.in(scored, stops));
     }
 
     private static List<String> lines(Step step, List<ScoredExample> examples) {

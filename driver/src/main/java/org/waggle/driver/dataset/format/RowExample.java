@@ -89,7 +89,7 @@ final class RowExample {
         if (endsInCompletion) {
             if (!standsAlone && !completions.contain(messages.get(last)) && !RowMessages.endsWith(repeated, own)) {
                 throw new BadRow(
-                        "the conversation ends with the assistant (must end before the completion in another column)");
+                        "the conversation ends with the assistant (must end before the completion in another column; to train on the conversation alone, give task.columns only the role messages)");
             }
             completions.skipIfEmptyPair();
             completions.addFinalTurn(messages.get(last));

@@ -34,9 +34,9 @@ record ColumnContent(
     private static final int PHRASE_WORDS = 3;
     private static final int SENTENCE_WORDS = 7;
 
-    /** A word; in a script without spaces, two characters. A very long run, as in code, counts several times. */
+    /** A word; in a script without spaces, two characters. Code's punctuation separates words too. */
     private static final Pattern WORD = Pattern.compile(
-            "[\\p{IsHan}\\p{IsHiragana}\\p{IsKatakana}\\p{IsThai}]{1,2}|[^\\s\\p{IsHan}\\p{IsHiragana}\\p{IsKatakana}\\p{IsThai}]{1,64}");
+            "[\\p{IsHan}\\p{IsHiragana}\\p{IsKatakana}\\p{IsThai}]{1,2}|[^\\s,;()\\p{IsHan}\\p{IsHiragana}\\p{IsKatakana}\\p{IsThai}]{1,64}");
 
     private static final Pattern SPLIT =
             Pattern.compile("(?i)train(ing)?|val(id(ation)?)?|dev|test(ing)?|eval(uation)?|h[eo]ld[-_ ]?out");

@@ -32,7 +32,7 @@ public record ColumnName(List<String> words) {
                     + " image images audio video reasoning rationale explanation unit units");
 
     private static final Set<String> SELECTORS = set("split fold weight weights mask loss margin correct verified valid"
-            + " keep skip ignore exclude excluded deleted train trainable test holdout is");
+            + " keep skip ignore exclude excluded deleted train trainable test holdout status is");
 
     private static final Set<String> RATINGS = set("score rating reward quality rank helpfulness correctness");
 
