@@ -107,8 +107,11 @@ class TrackersIT {
 
         assertThat(outcome.code()).as(outcome.err()).isZero();
         assertThat(run.steps()).containsExactly(1, 2, 3, 4, 5, 6, 7);
+        assertThat(outcome.out().lines().filter(line -> line.startsWith("hint: ")))
+                .filteredOn(line -> line.contains("is temporarily unavailable: connection failed ("))
+                .hasSize(1);
         assertThat(outcome.out())
-                .containsOnlyOnce("is temporarily unavailable: connection failed (")
+                .contains("[tracker-failure]")
                 .contains("did not receive steps 1 to 7, samples, the model, the final status (send it with:"
                         + " ./waggle train --resume " + run.root() + ")\n");
     }
