@@ -3,7 +3,7 @@
 Each is a Hugging Face model with what transformers computes from it, in float32 with eager attention:
 
     golden.json                    a decoder's log-probabilities, entropies and greedy continuation; a classifier's rewards
-    golden-gradients.safetensors   the gradient of the last case's mean negative log-probability, or of its reward
+    golden-gradients.tensors       the gradient of the last case's mean negative log-probability, or of its reward
 """
 
 import copy
@@ -92,7 +92,7 @@ def generate(name: str, folder: Path) -> None:
         assert _distance(load(name, folder, config=config(mistake)), cases) > 10 * TOLERANCE, f"{name}: {mistake} would not show"
     greedy = {"greedy": _greedy(model, cases[-1]["ids"][:5])} if name in DECODERS else {}
     backward(model, cases[-1])
-    _save_gradients(model, variant, folder / "golden-gradients.safetensors")
+    _save_gradients(model, variant, folder / "golden-gradients.tensors")
     (folder / "golden.json").write_text(json.dumps({"tolerance": TOLERANCE, "cases": cases, **greedy}))
 
 

@@ -21,7 +21,7 @@ def test_outputs_agree(waggle, folder, golden):
 
 @pytest.mark.parametrize("name", sliced(MODELS, "qwen3-yarn", "gemma3", "bert"))
 def test_gradients_agree(waggle, folder, golden):
-    assert_same_gradients(waggle, folder, golden["cases"][-1], folder / "golden-gradients.safetensors")
+    assert_same_gradients(waggle, folder, golden["cases"][-1], folder / "golden-gradients.tensors")
 
 
 @pytest.mark.parametrize("name", sliced(DECODERS, "qwen3-yarn", "gemma3"))
