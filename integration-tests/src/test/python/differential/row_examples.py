@@ -16,7 +16,7 @@ from trl.trainer.dpo_trainer import DataCollatorForPreference
 from waggle.trl import _data
 from waggle.trl._plan import Plan
 
-from differential.row_tokens import Tokens, by_trl
+from differential.row_tokens import Tokens, by_trl, console
 from support.cli import Row
 
 # The sequences of each example: one row, a pair or a pack.
@@ -94,10 +94,11 @@ def _read(spark: SparkSession, settings: Row, folder: Path) -> tuple[Examples, s
     )
     recipe = reader.read("rows", "{}", [f"{path}={json.dumps(value)}" for path, value in settings.items()])
     model, snapshot = root.executor.model.Models.ofNodes(recipe, storage).get(0).spec(), storage.qualified(str(folder))
-    task = driver.dataset.Datasets.opened(spark._jsc, recipe, model, snapshot, util.stream.Stream.builder()).task()
+    log, printed = console(spark._jvm)
+    task = driver.dataset.Datasets.opened(spark._jsc, recipe, model, snapshot, log).task()
     phase = driver.phase.PhaseExamples.of(recipe, recipe.phases().get(0), model, task, util.Optional.empty()).get()
     examples: dict[int, list[Tokens]] = {}
     for line in json.loads(util.ArrayList(phase.json(10_000).toList()).toString()):
         examples.setdefault(line["index"], []).append(_tokens(line["input_ids"], line["loss_mask"]))
-    manifest = driver.dataset.snapshot.SnapshotManifest.read(storage, snapshot).get()
-    return list(examples.values()), f"{driver.dataset.snapshot.DataCounts.of(manifest)} {manifest.summary()} {phase.lines()}"
+    phase.show(log)
+    return list(examples.values()), printed.toString("UTF-8")

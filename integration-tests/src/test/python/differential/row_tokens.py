@@ -81,6 +81,12 @@ def by_trl(row: Row, tokenizer: PreTrainedTokenizerFast, masking_template: str |
     return [[(token, label != -100) for token, label in zip(example["input_ids"], labels, strict=True)]]
 
 
+def console(jvm: Any) -> tuple[Any, Any]:
+    """Returns a run's log, and the Java stream that collects what it prints."""
+    printed, progress = jvm.java.io.ByteArrayOutputStream(), jvm.org.waggle.driver.progress
+    return progress.RunConsole(jvm.java.io.PrintStream(printed, True, "UTF-8"), progress.ProgressDisplay.Surface.LOG), printed
+
+
 class Waggle:
     """Reads rows as a run does, for one tokenizer."""
 
@@ -145,7 +151,8 @@ class Waggle:
             source.createOrReplaceGlobalTempView("generated_rows")
             settings = self._settings(look.TableSchemaInference.columns(source._jdf, "rows"), "global_temp.generated_rows")
         needs, folder = self._needs(first), spark._jvm.org.apache.hadoop.fs.Path(snapshot)
-        task = self._dataset.Datasets.opened(spark._jsc, settings, None, needs, folder, self._java.util.stream.Stream.builder())
+        log, _ = console(spark._jvm)
+        task = self._dataset.Datasets.opened(spark._jsc, settings, None, needs, folder, log)
         split = self._root.common.data.Split.TRAIN
         return [self._sequences(settings, needs, task.problem(self._seed, split, index)) for index in range(task.size(split))]
 
