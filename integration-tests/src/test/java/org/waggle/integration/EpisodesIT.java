@@ -89,6 +89,8 @@ class EpisodesIT {
         RecordingObjective.drain();
         runs.trained(
                 "sft",
+                // Otherwise the first recorded sequence would be a held-out one.
+                "--set=validation.before-training=never",
                 "--set=phases=[{type: sft, steps: 1, batch-size: 1, objective: {type: recording, objective:"
                         + " cross-entropy}}]");
         TrainingSequence sequence = RecordingObjective.drain().get(0);

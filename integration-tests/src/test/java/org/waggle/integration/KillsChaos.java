@@ -211,7 +211,7 @@ class KillsChaos {
         long fallBacks = ended.outcome()
                 .out()
                 .lines()
-                .filter(line -> line.contains("restoring the checkpoint"))
+                .filter(line -> line.startsWith("warning: ") && line.contains("restoring the checkpoint"))
                 .count();
         long seconds = TimeUnit.NANOSECONDS.toSeconds(System.nanoTime() - ended.start());
         log.add(seed, new ChaosLog.Result(ended.kills(), ended.outcome().code(), identical, text, fallBacks, seconds));

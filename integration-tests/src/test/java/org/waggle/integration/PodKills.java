@@ -124,7 +124,7 @@ class PodKills {
 
     private static int fallBacks(String log) {
         return (int) log.lines()
-                .filter(line -> line.contains("restoring the checkpoint"))
+                .filter(line -> line.startsWith("warning: ") && line.contains("restoring the checkpoint"))
                 .count();
     }
 }

@@ -16,7 +16,9 @@ import org.waggle.integration.component.Faults;
 @Tag("faults")
 @ExtendWith(SharedSpark.class)
 class RollbackIT {
-    private static final Pattern RESTORED = Pattern.compile("restoring the checkpoint after step (\\d+)");
+    private static final String RESTORING = ".*restoring the checkpoint after step (\\d+)";
+    private static final Pattern RESTORED = Pattern.compile("(?m)^warning: " + RESTORING);
+    private static final Pattern SUMMARIZED = Pattern.compile("\\[lost-state] " + RESTORING);
 
     @TempDir
     private Path folder;
@@ -31,7 +33,8 @@ class RollbackIT {
 
         Waggle.Outcome outcome = runs.unharmed("run", train(runs.recipe()));
 
-        assertThat(restored(outcome)).containsExactly(3, 4, 5, 6);
+        assertThat(steps(RESTORED, outcome)).containsExactly(3, 4, 5, 6);
+        assertThat(steps(SUMMARIZED, outcome)).containsExactly(3, 4, 5, 6);
         assertThat(runs.run("run").checkpoints()).containsExactly(3, 7);
     }
 
@@ -43,7 +46,7 @@ class RollbackIT {
 
         assertThat(outcome.code()).isEqualTo(6);
         assertThat(outcome.err()).contains("Lost state: Spark aborted the job");
-        assertThat(restored(outcome)).containsExactly(0, 1, 1, 1);
+        assertThat(steps(RESTORED, outcome)).containsExactly(0, 1, 1, 1);
     }
 
     private Waggle.Outcome train(String recipe) {
@@ -51,8 +54,8 @@ class RollbackIT {
         return Waggle.faulty(folder, SharedSpark.MASTER, "train", recipe, "--run", run, "--set=checkpoints.every=50");
     }
 
-    private static List<Integer> restored(Waggle.Outcome outcome) {
-        return RESTORED.matcher(outcome.out())
+    private static List<Integer> steps(Pattern warning, Waggle.Outcome outcome) {
+        return warning.matcher(outcome.out())
                 .results()
                 .map(found -> Integer.parseInt(found.group(1)))
                 .toList();

@@ -71,7 +71,11 @@ class SqlIT {
     @Test
     void aRunKeepsItsSnapshotWhenTheTablesAreGone() throws IOException {
         RecordingObjective.drain();
-        RunFiles files = Waggle.trained(validRecipe(), folder.resolve("run"));
+        RunFiles files = new RunFiles(folder.resolve("run"));
+        // Otherwise the first recorded sequence would be a held-out one.
+        String unevaluated = "--set=validation.before-training=never";
+        Waggle.Outcome trained = run("train", validRecipe(), "--run=" + files.root(), unevaluated);
+        assertThat(trained.code()).as(trained.err()).isZero();
         TrainingSequence example = RecordingObjective.drain().get(0);
         try (Tokenizer tokenizer = Tokenizer.open(VllmRuns.MODEL)) {
             assertThat(tokenizer.decode(example.promptTokens()))
