@@ -139,7 +139,15 @@ public final class ChatTemplate {
         ObjectNode variables = defaults.deepCopy();
         variables.setAll(chat);
         variables.set(Chats.MESSAGES, Messages.rendered(chat.path(Chats.MESSAGES)));
-        return template(chat).render(variables, clock);
+        Template template = template(chat);
+        try {
+            return template.render(variables, clock);
+        } catch (RunException e) {
+            throw Messages.firstWithoutText(variables.path(Chats.MESSAGES))
+                    .map(message -> RunException.input(
+                            "%s, perhaps because %s instead of text", String.valueOf(e.getMessage()), message))
+                    .orElse(e);
+        }
     }
 
     private Template template(ObjectNode chat) {

@@ -7,6 +7,7 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import java.util.List;
 import java.util.Optional;
 import org.waggle.common.failure.RunException;
+import org.waggle.common.storage.Json;
 
 /**
  * Normalizes chat messages for templates, as transformers 5 does. Datasets fill absent keys with null, and store
@@ -41,6 +42,23 @@ final class Messages {
 
     private static double weight(JsonNode message) {
         return message.hasNonNull(WEIGHT) ? message.get(WEIGHT).asDouble(Double.NaN) : 1;
+    }
+
+    /** Describes the first message whose content is a list or an object, which many templates cannot render. */
+    static Optional<String> firstWithoutText(JsonNode messages) {
+        for (int i = 0; i < messages.size(); i++) {
+            JsonNode content = messages.get(i).path("content");
+            if (content.isContainerNode()) {
+                String what = Json.elements(content)
+                        .map(part -> part.path("type").asText("text"))
+                        .filter(type -> !type.equals("text"))
+                        .findFirst()
+                        .map("a part of type %s"::formatted)
+                        .orElse(content.isArray() ? "a list" : "an object");
+                return Optional.of("message %d has %s".formatted(i + 1, what));
+            }
+        }
+        return Optional.empty();
     }
 
     /**
