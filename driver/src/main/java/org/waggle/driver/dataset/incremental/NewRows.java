@@ -34,7 +34,7 @@ record NewRows(NewDataRecipe.Column rule, Instant now) {
      */
     Taken since(Optional<Watermark> stored, Dataset<Row> all) {
         stored.ifPresent(before -> before.requireBy(by()));
-        WatermarkColumn column = WatermarkColumn.of(all, rule.name());
+        WatermarkColumn column = WatermarkColumn.of(all, rule.name(), now);
         Optional<Watermark> watermark = stored.flatMap(before -> beforeFuture(before, column, all.sparkSession()));
         Column isNew = watermark
                 .map(before -> not(column.isUntil(before.value())))

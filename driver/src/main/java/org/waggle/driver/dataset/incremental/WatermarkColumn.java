@@ -1,20 +1,26 @@
 package org.waggle.driver.dataset.incremental;
 
 import static org.apache.spark.sql.functions.coalesce;
+import static org.apache.spark.sql.functions.count_if;
 import static org.apache.spark.sql.functions.lit;
 import static org.apache.spark.sql.functions.try_to_timestamp;
 import static org.apache.spark.sql.functions.unix_micros;
 import static org.apache.spark.sql.functions.when;
 
+import java.time.Duration;
 import java.time.Instant;
 import java.util.Arrays;
+import java.util.List;
+import java.util.stream.IntStream;
 import org.apache.spark.sql.Column;
 import org.apache.spark.sql.Dataset;
 import org.apache.spark.sql.Row;
 import org.apache.spark.sql.types.DataType;
 import org.apache.spark.sql.types.DataTypes;
+import org.apache.spark.sql.types.NumericType;
 import org.apache.spark.sql.types.StructField;
 import org.waggle.common.failure.RunException;
+import org.waggle.driver.dataset.unread.ColumnName;
 
 /**
  * The column by which a series tells a table's new rows.
@@ -22,8 +28,14 @@ import org.waggle.common.failure.RunException;
  * @param value the column as a watermark stores it. Timestamps are in microseconds, because their text depends on
  *     Spark's time zone
  * @param type the column's type in the table
+ * @param microsPerUnit the unit of a number that counts time since 1970; 0 for any other column
  */
-record WatermarkColumn(Column value, DataType type) {
+record WatermarkColumn(Column value, DataType type, double microsPerUnit) {
+    /** Seconds, milliseconds, microseconds and nanoseconds, in microseconds. */
+    private static final List<Double> UNITS = List.of(1e6, 1e3, 1.0, 1e-3);
+
+    private static final Duration RECENT = Duration.ofDays(365);
+
     /** Spark would also take a bare number for a year. */
     private static final String ISO_DATE = "^[0-9]{4}-[0-9]{2}-[0-9]{2}";
 
@@ -32,7 +44,7 @@ record WatermarkColumn(Column value, DataType type) {
      *
      * @throws RunException if the table lacks it
      */
-    static WatermarkColumn of(Dataset<Row> table, String name) {
+    static WatermarkColumn of(Dataset<Row> table, String name, Instant now) {
         StructField field = Arrays.stream(table.schema().fields())
                 .filter(each -> each.name().equalsIgnoreCase(name))
                 .findFirst()
@@ -41,13 +53,33 @@ record WatermarkColumn(Column value, DataType type) {
                         name, String.join(", ", table.schema().fieldNames())));
         Column column = table.col("`" + field.name().replace("`", "``") + "`");
         return new WatermarkColumn(
-                field.dataType().equals(DataTypes.TimestampType) ? unix_micros(column) : column, field.dataType());
+                field.dataType().equals(DataTypes.TimestampType) ? unix_micros(column) : column,
+                field.dataType(),
+                field.dataType() instanceof NumericType && ColumnName.of(name).isTime() ? unit(table, column, now) : 0);
+    }
+
+    /**
+     * Returns the unit in which some of the numbers lie in the past year, or 0. A name alone would mistake 2026013123,
+     * an hour, for a second in 2034; a value alone would mistake a large id for a time.
+     */
+    private static double unit(Dataset<Row> table, Column numbers, Instant now) {
+        Row recent = table.select(UNITS.stream()
+                        .map(unit -> count_if(numbers.multiply(unit).between(micros(now.minus(RECENT)), micros(now))))
+                        .toArray(Column[]::new))
+                .head();
+        return IntStream.range(0, UNITS.size())
+                .filter(i -> recent.getLong(i) > 0)
+                .mapToDouble(UNITS::get)
+                .findFirst()
+                .orElse(0);
     }
 
     /** Returns a column that has a watermark's value in every row. */
     WatermarkColumn at(String stored) {
         return new WatermarkColumn(
-                lit(stored).cast(type.equals(DataTypes.TimestampType) ? DataTypes.LongType : type), type);
+                lit(stored).cast(type.equals(DataTypes.TimestampType) ? DataTypes.LongType : type),
+                type,
+                microsPerUnit);
     }
 
     /** Returns the condition that the column is at most a watermark's value. */
@@ -55,13 +87,19 @@ record WatermarkColumn(Column value, DataType type) {
         return value.leq(at(stored).value());
     }
 
-    /** Returns the condition that the column has a later time. A number is no time, since its unit is unknown. */
+    /** Returns the condition that the column has a later time. */
     Column isAfter(Instant time) {
-        long micros = time.getEpochSecond() * 1_000_000 + time.getNano() / 1000;
-        return coalesce(micros().gt(micros), lit(false));
+        return coalesce(micros().gt(micros(time)), lit(false));
+    }
+
+    private static long micros(Instant time) {
+        return time.getEpochSecond() * 1_000_000 + time.getNano() / 1000;
     }
 
     private Column micros() {
+        if (microsPerUnit > 0) {
+            return value.multiply(microsPerUnit);
+        }
         if (type.equals(DataTypes.TimestampType)) {
             return value;
         }

@@ -7,7 +7,7 @@ import java.util.regex.Pattern;
 
 /**
  * What a column's name says about its values. Content decides whether a column is reported; its name only excuses
- * metadata, or shows that a short value matters.
+ * metadata, or shows that a short value matters even if it never varies.
  *
  * @param words the lower-case words of the name, at least one
  */
@@ -17,7 +17,11 @@ public record ColumnName(List<String> words) {
     private static final Set<String> METADATA = set("id uid uuid guid idx index hash source dataset origin file type"
             + " kind category categories topic topics domain tag tags task ability style level difficulty language"
             + " lang model models name title author url uri link license date time timestamp at version count"
-            + " length start end reasons formatting synthetic");
+            + " length start end reasons formatting synthetic ids key no number row unnamed subject subset len tokens"
+            + " views ts created updated added modified year month day");
+
+    private static final Set<String> COUNTS = set("n num");
+    private static final Set<String> TIMES = set("time timestamp ts date datetime epoch at created updated modified");
 
     private static final Set<String> CLASSES = set("category class intent sentiment topic emotion tag label labels");
     private static final Set<String> PROMPTS = set("prompt question query problem instruction");
@@ -30,9 +34,6 @@ public record ColumnName(List<String> words) {
                     + " result solution output response reply completion chosen rejected prompt question query instruction"
                     + " instructions input context passage body text system hint prefix suffix choices options tools functions"
                     + " image images audio video reasoning rationale explanation unit units");
-
-    private static final Set<String> SELECTORS = set("split fold weight weights mask loss margin correct verified valid"
-            + " keep skip ignore exclude excluded deleted train trainable test holdout status is");
 
     private static final Set<String> RATINGS = set("score rating reward quality rank helpfulness correctness");
 
@@ -51,7 +52,12 @@ public record ColumnName(List<String> words) {
 
     /** Whether it says where a row is from or what kind it is, as {@code data_source} does. */
     boolean isMetadata() {
-        return METADATA.contains(last());
+        return METADATA.contains(last()) || (words.size() > 1 && COUNTS.contains(words.get(0)));
+    }
+
+    /** Whether it is named like a point in time. */
+    public boolean isTime() {
+        return hasAny(TIMES);
     }
 
     /** Whether it marks rows that were made in a special way, as {@code custom_instruction} does. */
@@ -80,11 +86,6 @@ public record ColumnName(List<String> words) {
     /** Whether it is part of an example, however short its values are. */
     boolean isContent() {
         return hasAny(CONTENTS);
-    }
-
-    /** Whether its values choose or weight rows, if they vary. */
-    boolean isSelector() {
-        return hasAny(SELECTORS);
     }
 
     boolean isRating() {

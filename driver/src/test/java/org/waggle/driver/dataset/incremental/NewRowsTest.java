@@ -8,6 +8,8 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.TreeSet;
+import java.util.stream.Collectors;
+import java.util.stream.LongStream;
 import org.apache.spark.api.java.JavaSparkContext;
 import org.apache.spark.sql.Encoders;
 import org.apache.spark.sql.SparkSession;
@@ -103,6 +105,32 @@ class NewRowsTest {
         assertThat(second.skipped()).isEqualTo(new Skipped(0, 0, 1, List.of()));
         assertThat(second.warnings()).extracting(Warning::name).containsExactly("future-dated-data");
         assertThat(dates(last)).containsExactly("2062-01-01");
+    }
+
+    private static NewRows.Taken takeNumbers(String column, long... values) {
+        String query = "SELECT explode(array(%s)) %s"
+                .formatted(LongStream.of(values).mapToObj(Long::toString).collect(Collectors.joining(", ")), column);
+        return new NewRows(new NewDataRecipe.Column(column, false), NOW)
+                .since(Optional.empty(), SparkSession.builder().getOrCreate().sql(query));
+    }
+
+    @ParameterizedTest
+    @ValueSource(longs = {1, 1000, 1_000_000, 1_000_000_000})
+    void aFutureEpochTimeWaitsInEveryUnit(long perSecond) {
+        long yesterday = (NOW.getEpochSecond() - 86_400) * perSecond;
+
+        NewRows.Taken taken = takeNumbers("created_at", yesterday, 2 * yesterday);
+
+        assertThat(taken.watermark().value()).isEqualTo(String.valueOf(yesterday));
+        assertThat(taken.warnings()).extracting(Warning::name).containsExactly("future-dated-data");
+    }
+
+    @Test
+    void largeIdsAndHoursWrittenAsNumbersAreNoEpochTimes() {
+        long second = NOW.getEpochSecond() - 1;
+
+        assertThat(takeNumbers("id", second, 2 * second).skipped()).isEqualTo(Skipped.NONE);
+        assertThat(takeNumbers("ts", 2026010923, 2026011000).skipped()).isEqualTo(Skipped.NONE);
     }
 
     @Test
