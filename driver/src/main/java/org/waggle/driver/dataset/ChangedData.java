@@ -12,6 +12,7 @@ import org.apache.spark.api.java.JavaSparkContext;
 import org.apache.spark.sql.SparkSession;
 import org.waggle.common.checkpoint.RunFolder;
 import org.waggle.common.data.Split;
+import org.waggle.common.failure.FailureKind;
 import org.waggle.common.failure.RunException;
 import org.waggle.common.recipe.PhaseRecipe;
 import org.waggle.common.recipe.Recipe;
@@ -59,9 +60,22 @@ public record ChangedData(JavaSparkContext spark, RunFolder run) {
     }
 
     private List<Warning> compare(Recipe recipe, Task task, RequiredColumns required, Path stored) {
-        if (!(DerivedTask.source(task) instanceof RowTask rows) || !mayDiffer(rows, stored)) {
+        if (!(DerivedTask.source(task) instanceof RowTask rows)) {
             return List.of();
         }
+        try {
+            return mayDiffer(rows, stored) ? differences(recipe, task, required, stored) : List.of();
+        } catch (RunException e) {
+            if (e.kind() == FailureKind.STOPPED) {
+                throw e;
+            }
+            return List.of(ResumeWarning.RESUMED_WITHOUT_COMPARISON.of(
+                    "data %s may have changed, and cannot be read now. Resuming continues with the rows that %s stored. %s"
+                            .formatted(rows.path(), Storage.shown(run.root()), e.getMessage())));
+        }
+    }
+
+    private List<Warning> differences(Recipe recipe, Task task, RequiredColumns required, Path stored) {
         try (TemporaryData fresh = new TemporaryData(spark)) {
             ModelSpec model =
                     Models.ofRun(recipe.parts().get(0), storage(), run).get(0).spec();
@@ -72,10 +86,6 @@ public record ChangedData(JavaSparkContext spark, RunFolder run) {
                     .filter(now -> !now.getValue().equals(before.get(now.getKey())))
                     .map(now -> warning(now.getKey(), before.getOrDefault(now.getKey(), Digest.NONE), now.getValue()))
                     .toList();
-        } catch (RunException e) {
-            return List.of(ResumeWarning.RESUMED_WITHOUT_COMPARISON.of(
-                    "data %s may have changed, and cannot be read now. Resuming continues with the rows that %s stored. %s"
-                            .formatted(rows.path(), Storage.shown(run.root()), e.getMessage())));
         }
     }
 
@@ -99,6 +109,9 @@ public record ChangedData(JavaSparkContext spark, RunFolder run) {
             return Stream.concat(Stream.of(origins.all(task)), origins.heldOut(task).stream())
                     .toList();
         } catch (RunException e) {
+            if (e.kind() != FailureKind.INPUT) {
+                throw e;
+            }
             return List.of();
         }
     }
