@@ -36,7 +36,8 @@ public final class MissingUpdates {
             return Optional.of("no completion was selected; check its rewards and selector");
         }
         if (steps.stream().allMatch(line -> line.number("grad_norm").orElseThrow() == 0)) {
-            return Optional.of("every gradient was 0; check that its rewards differ");
+            return Optional.of(
+                    "every gradient was 0; check that its rewards differ, and that not every completion is masked as truncated");
         }
         return steps.stream().allMatch(line -> line.number("lr").orElse(1) == 0)
                 ? Optional.of("its learning rate was 0; train for more steps, or set optimizer.schedule.warm-up: 0")
