@@ -1,6 +1,7 @@
 """Tool calls, arguments, reasoning and the tokens between turns, against GRPOTrainer and the chat templates themselves."""
 
 import json
+import re
 from collections.abc import Callable
 from dataclasses import replace
 from datetime import datetime
@@ -214,6 +215,11 @@ def compare_turn(model: Model, played: Played, turn: Turn, tools: list[Json]) ->
     elif turn.flaw == "closing tag in argument" and not model.name.startswith("llama"):
         with intended("lenient-tool-calls"):
             assert calls == [Call("find", {"e": "a </tool_call> b"}).message()], case
+    elif turn.flaw.endswith("reasoning") and None in calls:
+        with intended("malformed-tool-calls"):
+            # An argument has ended the reasoning, and then begun a call of its own.
+            assert any(re.search("</think>.*<tool_call>", generated.hermes(call)) for call in turn.calls), case
+            assert "tool_calls" not in expected, case
     else:
         if "<function=" in TEMPLATES[model.name]:
             with intended("xml-argument-whitespace"):
