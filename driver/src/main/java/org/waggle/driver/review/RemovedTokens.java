@@ -9,6 +9,7 @@ import java.util.function.IntFunction;
 import org.waggle.common.data.Completion;
 import org.waggle.common.data.Group;
 import org.waggle.common.episode.Trajectory;
+import org.waggle.common.failure.ShortList;
 import org.waggle.common.warning.TrainingWarning;
 import org.waggle.common.warning.Warning;
 import org.waggle.executor.tokenizer.Tokenizer;
@@ -58,15 +59,13 @@ final class RemovedTokens {
     /** Returns a warning if any token was removed, given the result of {@link #in} for each completion. */
     static Optional<Warning> warning(List<List<String>> removed) {
         List<String> tokens = removed.stream().flatMap(List::stream).distinct().toList();
-        String named = String.join(", ", tokens.subList(0, Math.min(MAX_NAMED, tokens.size())));
-        String message =
-                ("special tokens were removed inside %d of %d completions before the rewards saw them: %s%s; if"
-                                + " a reward needs them, set special to false for them in the model's tokenizer files")
-                        .formatted(
-                                removed.stream().filter(own -> !own.isEmpty()).count(),
-                                removed.size(),
-                                Excerpt.of(named, 200),
-                                tokens.size() > MAX_NAMED ? " and %d more".formatted(tokens.size() - MAX_NAMED) : "");
+        List<String> named = tokens.stream().map(token -> Excerpt.of(token, 40)).toList();
+        String message = ("special tokens were removed inside %d of %d completions before the rewards saw them: %s; if"
+                        + " a reward needs them, set special to false for them in the model's tokenizer files")
+                .formatted(
+                        removed.stream().filter(own -> !own.isEmpty()).count(),
+                        removed.size(),
+                        ShortList.of(named, MAX_NAMED));
         return TrainingWarning.REMOVED_SPECIAL_TOKENS.ifAny(tokens.isEmpty() ? "" : message);
     }
 }

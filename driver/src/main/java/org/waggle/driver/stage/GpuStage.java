@@ -11,6 +11,7 @@ import java.util.Map;
 import java.util.OptionalInt;
 import java.util.stream.Stream;
 import org.apache.spark.SparkConf;
+import org.waggle.common.failure.ShortList;
 import org.waggle.common.warning.Log;
 import org.waggle.common.warning.SetupWarning;
 import org.waggle.driver.spark.EveryExecutor;
@@ -104,11 +105,8 @@ public final class GpuStage {
                 .filter(answer -> answer.value().isWarning())
                 .collect(groupingBy(Answer::value, LinkedHashMap::new, mapping(Answer::displayName, toList())));
         Stream<Use> unused = executors.entrySet().stream()
-                .map(reason -> new Use("%s, on %s".formatted(reason.getKey().text(), some(reason.getValue())), true));
+                .map(reason -> new Use(
+                        "%s, on %s".formatted(reason.getKey().text(), ShortList.of(reason.getValue(), 1)), true));
         return Stream.concat(used, unused).toList();
-    }
-
-    private static String some(List<String> executors) {
-        return executors.get(0) + (executors.size() == 1 ? "" : " and %d more".formatted(executors.size() - 1));
     }
 }

@@ -14,6 +14,7 @@ import org.waggle.common.checkpoint.RecordedModels;
 import org.waggle.common.checkpoint.RunFolder;
 import org.waggle.common.checkpoint.SavedInputs;
 import org.waggle.common.failure.RunException;
+import org.waggle.common.failure.ShortList;
 import org.waggle.common.recipe.AdapterRecipe.Lora;
 import org.waggle.common.recipe.PromptRecipe;
 import org.waggle.common.storage.Storage;
@@ -281,13 +282,9 @@ record AdapterFolder(Storage storage, Path folder, String baseRevision) {
     private void refuse(String what, Set<String> tensors) {
         if (!tensors.isEmpty()) {
             throw RunException.input(
-                    "Cannot read %s: %s %s%s (must contain exactly the LoRA A and B matrices of its target"
+                    "Cannot read %s: %s %s (must contain exactly the LoRA A and B matrices of its target"
                             + " modules; %s)",
-                    weights(),
-                    what,
-                    tensors.iterator().next(),
-                    tensors.size() == 1 ? "" : " and %,d more".formatted(tensors.size() - 1),
-                    AdapterConfig.MERGE);
+                    weights(), what, ShortList.of(tensors, 1), AdapterConfig.MERGE);
         }
     }
 

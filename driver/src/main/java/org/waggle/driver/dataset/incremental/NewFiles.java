@@ -17,6 +17,7 @@ import java.util.stream.Stream;
 import org.apache.hadoop.fs.FileStatus;
 import org.apache.hadoop.fs.Path;
 import org.waggle.common.failure.RunException;
+import org.waggle.common.failure.ShortList;
 import org.waggle.common.recipe.NewDataRecipe;
 import org.waggle.common.recipe.NewDataRecipe.Modified;
 import org.waggle.common.recipe.NewDataRecipe.Partition;
@@ -76,7 +77,7 @@ record NewFiles(NewDataRecipe rule, Instant now) {
                 ? List.of()
                 : List.of(TableWarning.FUTURE_DATED_DATA.of(
                         "Skipped files whose modification time is more than a day in the future: %s (correct it, as with touch)"
-                                .formatted(some(names))));
+                                .formatted(ShortList.of(names, 1))));
     }
 
     /** Returns a warning if a table's new files may repeat the rows of consumed files that it no longer has. */
@@ -157,11 +158,7 @@ record NewFiles(NewDataRecipe rule, Instant now) {
         return TableWarning.REWRITTEN_PARTITIONS.of(
                 ("Skipped partitions that were rewritten after a run read them: %s (to train on their new rows, add"
                                 + " them as further files or as a new partition)")
-                        .formatted(some(rewritten)));
-    }
-
-    private static String some(List<String> names) {
-        return names.get(0) + (names.size() > 1 ? " and %,d more".formatted(names.size() - 1) : "");
+                        .formatted(ShortList.of(rewritten, 1)));
     }
 
     private Watermark kept(Optional<Watermark> watermark, String prefix) {

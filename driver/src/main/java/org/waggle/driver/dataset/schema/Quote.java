@@ -3,6 +3,7 @@ package org.waggle.driver.dataset.schema;
 import com.fasterxml.jackson.databind.JsonNode;
 import java.util.List;
 import java.util.regex.Pattern;
+import org.waggle.common.failure.ShortList;
 
 /** Shortens the values and lists that a one-line message quotes. */
 public final class Quote {
@@ -31,8 +32,7 @@ public final class Quote {
 
     /** Joins the first items, and counts the rest. */
     public static String listed(List<String> items) {
-        return String.join(", ", items.subList(0, Math.min(ITEMS, items.size())))
-                + (items.size() > ITEMS ? " and %,d more".formatted(items.size() - ITEMS) : "");
+        return ShortList.of(items, ITEMS);
     }
 
     /** Returns a count of rows, such as {@code 1 row}. */

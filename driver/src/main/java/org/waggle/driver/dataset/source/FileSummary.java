@@ -9,6 +9,7 @@ import java.util.TreeMap;
 import java.util.function.Predicate;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
+import org.waggle.common.failure.ShortList;
 import org.waggle.common.storage.Storage;
 import org.waggle.driver.dataset.lake.ConnectedTable;
 import org.waggle.executor.task.DataFormat;
@@ -120,12 +121,8 @@ public final class FileSummary {
         files.forEach(file ->
                 groups.computeIfAbsent(file.note(), note -> new ArrayList<>()).add(file.name()));
         List<String> lines = new ArrayList<>();
-        groups.forEach((note, names) -> lines.add("%s: %s%s%s"
-                .formatted(
-                        title,
-                        String.join(", ", names.subList(0, Math.min(NAMES_SHOWN, names.size()))),
-                        names.size() > NAMES_SHOWN ? " and %,d more".formatted(names.size() - NAMES_SHOWN) : "",
-                        note.isEmpty() ? "" : " (" + note + ")")));
+        groups.forEach((note, names) -> lines.add("%s: %s%s"
+                .formatted(title, ShortList.of(names, NAMES_SHOWN), note.isEmpty() ? "" : " (" + note + ")")));
         return lines;
     }
 }

@@ -6,6 +6,7 @@ import java.util.function.Predicate;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.apache.hadoop.fs.Path;
+import org.waggle.common.failure.ShortList;
 import org.waggle.common.storage.Storage;
 import org.waggle.common.warning.ModelWarning;
 import org.waggle.common.warning.Warning;
@@ -58,7 +59,7 @@ public record UnreadWeights(Storage storage, Path folder) {
                 .filter(names -> !names.isEmpty())
                 .map(names -> ModelWarning.UNUSED_TENSORS.of(
                         "the model %s has tensors that its config.json does not use; they are not loaded or exported: %s"
-                                .formatted(Storage.shown(folder), listed(names, SHOWN_TENSORS))))
+                                .formatted(Storage.shown(folder), ShortList.of(names, SHOWN_TENSORS))))
                 .toList();
     }
 
@@ -69,7 +70,7 @@ public record UnreadWeights(Storage storage, Path folder) {
                 ? Optional.empty()
                 : Optional.of(ModelWarning.UNREAD_WEIGHTS.of(
                         "the model %s has weights files that are not read: %s (%s; otherwise move them out of the folder)"
-                                .formatted(Storage.shown(folder), listed(unread, SHOWN_FILES), remedy(unread))));
+                                .formatted(Storage.shown(folder), ShortList.of(unread, SHOWN_FILES), remedy(unread))));
     }
 
     private String remedy(List<String> unread) {
@@ -82,11 +83,5 @@ public record UnreadWeights(Storage storage, Path folder) {
                                 .formatted(Storage.shown(folder), file.substring(0, file.length() - suffix.length())))
                 .orElse(
                         "to use them, load them with the library that wrote them and save one model with save_pretrained");
-    }
-
-    private static String listed(List<String> names, int max) {
-        int shown = Math.min(names.size(), max);
-        return String.join(", ", names.subList(0, shown))
-                + (shown == names.size() ? "" : " and %,d more".formatted(names.size() - shown));
     }
 }

@@ -13,6 +13,7 @@ import org.apache.hadoop.fs.Path;
 import org.waggle.common.architecture.ConfigNode;
 import org.waggle.common.data.Seed;
 import org.waggle.common.failure.RunException;
+import org.waggle.common.failure.ShortList;
 import org.waggle.common.storage.Storage;
 import org.waggle.common.warning.ModelWarning;
 import org.waggle.common.warning.Warning;
@@ -113,13 +114,10 @@ public record PartReader(ModelFolder folder, Optional<Seed> random) {
             // A constant that transformers 4 saved.
             unused.removeIf(name -> name.endsWith("embeddings.position_ids"));
             return unused.stream()
-                    .findFirst()
-                    .map(first -> ModelWarning.UNUSED_TENSORS.of(
-                            "the model's %s has tensors that its config.json does not use; they are not loaded or exported: %s%s"
-                                    .formatted(
-                                            file,
-                                            first,
-                                            unused.size() == 1 ? "" : " and %,d more".formatted(unused.size() - 1))));
+                    .findAny()
+                    .map(any -> ModelWarning.UNUSED_TENSORS.of(
+                            "the model's %s has tensors that its config.json does not use; they are not loaded or exported: %s"
+                                    .formatted(file, ShortList.of(unused, 1))));
         }
     }
 
