@@ -157,6 +157,29 @@ def test_a_warning_during_training_is_stored_with_the_run(spark, tmp_path):
     assert "checkpoint-not-replaced" in names(trainer.warnings)
 
 
+def test_a_trl_script_is_told_of_the_columns_that_have_no_effect(spark, tmp_path):
+    def scored(completions, limit, **others):
+        return [float(len(reply) < most) for reply, most in zip(completions, limit, strict=True)]
+
+    def unread(trainer):
+        trainer.train()
+        return [str(one) for one in trainer.warnings if one.name == "unread-columns"]
+
+    # This file counts as the reward's code, and so must not spell out the column's name.
+    extra, text = "body".upper(), "Ann has some pens, and Bob has twice as many."
+    rows = [row | {"id": n, "sum": n + 1, "limit": 10 + n, extra: text} for n, row in enumerate(TEXTS)]
+    prompts = [{"prompt": row.pop("text"), **row} for row in map(dict, rows)]
+    args = GRPOConfig(tmp_path / "grpo", num_generations=4, max_completion_length=1, **FAST)
+
+    (of_sft,) = unread(SFTTrainer(BASE, SFTConfig(tmp_path / "sft", **FAST), train_dataset=rows))
+    (of_grpo,) = unread(GRPOTrainer(BASE, scored, args, train_dataset=prompts))
+
+    assert re.findall(r"(\w+) \(4 rows", of_sft) == ["limit", extra] and "the model gets only text. " in of_sft
+    assert re.findall(r"(\w+) \(4 rows", of_grpo) == [extra] and "dataset.map" in of_grpo
+    formatted = SFTTrainer(BASE, SFTConfig(tmp_path / "formatted", **FAST), train_dataset=rows, formatting_func=str)
+    assert unread(formatted) == []
+
+
 def test_a_trl_script_reads_its_own_fields_and_no_internal_column(spark, tmp_path, capsys):
     received = tmp_path / "received"
 

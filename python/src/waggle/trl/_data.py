@@ -120,11 +120,14 @@ def prepare(
 
     train = read("train_dataset", train_dataset)
     roles = _columns.roles(kind, args, train, is_formatted=formatting_func is not None)
-    keeps_all = kind in ("grpo", "rloo") and not args.remove_unused_columns
-    used = {*roles.values(), "environment"} if kind == "grpo" else set(roles.values())
+    read_columns = _read_columns(kind, args, train, roles)
+    # The run reports other columns, unless the script has used or removed them.
+    is_tokenized = "input_ids" in roles or roles.get("chosen", "").endswith("_ids")
+    is_removed = kind in ("grpo", "rloo") and args.remove_unused_columns
+    hides_others = formatting_func is not None or is_tokenized or is_removed
 
     def ordered(table: DataFrame, order: Column) -> DataFrame:
-        kept = table.drop(*(name for name in table.columns if not keeps_all and name not in used))
+        kept = table.drop(*(name for name in table.columns if hides_others and name not in read_columns))
         return kept.withColumn(ROW_ORDER, order)
 
     settings = {"task.columns": roles | {"row_order": ROW_ORDER}, **_limits(kind, args), **_prompt_format(args, roles)}
@@ -133,11 +136,18 @@ def prepare(
         "shuffle": not _is_sequential(kind, args),
         **_rules(kind, args, train.columns),
     }
-    train = ordered(train, _order(kind, args, is_local=not is_distributed(train_dataset)))
+    train = ordered(train, _order(kind, args, read_columns, is_local=not is_distributed(train_dataset)))
     if eval_dataset is None:
         return Data(train, None, settings | {"task.held-out": 0})
     held_out = each(eval_dataset, lambda one: ordered(read("eval_dataset", one), functions.monotonically_increasing_id()))
     return Data(train, held_out, settings)
+
+
+def _read_columns(kind: str, args: Any, table: DataFrame, roles: dict[str, str]) -> list[str]:
+    """Returns the columns that the model, the rewards or an environment receive, in the table's order."""
+    if kind in ("grpo", "rloo") and not args.remove_unused_columns:
+        return table.columns
+    return [name for name in table.columns if name in roles.values() or (kind == "grpo" and name == "environment")]
 
 
 def _table(name: str, dataset: Any, formatting_func: FormattingFunc | None) -> DataFrame:
@@ -169,13 +179,14 @@ def _is_sequential(kind: str, args: Any) -> bool:
     return not args.shuffle_dataset if kind in ("grpo", "rloo") else bool(args.train_sampling_strategy == "sequential")
 
 
-def _order(kind: str, args: Any, *, is_local: bool) -> Column:
+def _order(kind: str, args: Any, columns: list[str], *, is_local: bool) -> Column:
     """Returns the sort key of the training rows. Null leaves them in an order that no partitioning changes."""
     is_shuffled_once = kind == "sft" and args.shuffle_dataset
     if not is_shuffled_once and _is_sequential(kind, args):
         return functions.monotonically_increasing_id()
     if is_shuffled_once or args.data_seed is not None:
-        return functions.xxhash64(functions.to_json(functions.struct("*")), functions.lit(f"{args.seed} {args.data_seed}"))
+        row = functions.struct(*(f"`{name.replace('`', '``')}`" for name in columns))
+        return functions.xxhash64(functions.to_json(row), functions.lit(f"{args.seed} {args.data_seed}"))
     is_packed_in_order = kind == "sft" and args.packing and is_local
     return functions.monotonically_increasing_id() if is_packed_in_order else functions.lit(None).cast("long")
 

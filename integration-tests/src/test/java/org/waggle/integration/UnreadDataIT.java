@@ -86,6 +86,40 @@ class UnreadDataIT {
     }
 
     @Test
+    void shortValuesThatVaryAreReportedUnlessTheyAreStampsOrPartOfTheText() throws IOException {
+        String task = rows(
+                "a.jsonl",
+                "{'question':'Convert # <kg|lb> to grams.','answer':'7#','tolerance':<0.01|0.5>,'zq':'<de|fr>','mass':#,"
+                        + "'from':'<kg|lb>','dt':'2026-01-0#','origin_sha':'9a9b6eb4a1cb49d1#','page':'https://example.com/#',"
+                        + "'num_words':1#,'batch':10#,'retries':3}");
+
+        data.shown(task, GRPO, MATH);
+
+        assertThat(warning(DataWarning.UNREAD_COLUMNS))
+                .startsWith("columns that are not read: tolerance (4 rows, such as 0.01 and 0.5), zq (4 rows, such as"
+                        + " \"de\" and \"fr\"), batch (4 rows, such as 100 and 101). ");
+        data.shown(
+                task,
+                GRPO,
+                MATH,
+                "evaluators.held-out=pass-at-k",
+                "scheduled={type: series, new-data: {type: partition, name: batch}}");
+        assertThat(warning(DataWarning.UNREAD_COLUMNS)).doesNotContain("batch");
+    }
+
+    @Test
+    void aContentPartThatTheTemplateCannotRenderIsNamed() throws IOException {
+        String task = rows(
+                "a.jsonl",
+                "{'messages':[{'role':'user','content':[{'type':'text','text':'Rate #?'},{'type':'document','data':'Four.'}]},"
+                        + "{'role':'assistant','content':'Four.'}]}");
+        String joining = DataPreview.CHATML.replace("{{ m.content }}", "{{ m.role + m.content }}");
+
+        assertThatThrownBy(() -> data.shown(task, "sft", "models.policy.chat-template='%s'".formatted(joining)))
+                .hasMessageContaining("because message 1 has a part of type document instead of text");
+    }
+
+    @Test
     void columnsAreJudgedByTheirContentInFilesAndTables() throws IOException {
         String lines = rows(
                 "a.jsonl",
@@ -260,12 +294,15 @@ class UnreadDataIT {
         }
         data.file("a/extra.csv", "question,answer", "Hi,1");
         data.file("a/sheet.xlsx", "PK");
+        for (String name : List.of("system_prompt.txt", "prepare.py", "requirements.txt", "database/shop.sqlite")) {
+            data.file("a/" + name, "Text");
+        }
         data.file("a/lengths.json", "{'longest':3}");
 
         data.shown(task("a"), GRPO);
         assertThat(warning(DataWarning.UNREAD_FILES))
-                .contains("part2.jsonl (", "more/b.jsonl (", "extra.csv (", "sheet.xlsx (")
-                .doesNotContain("test.jsonl", "lengths.json");
+                .contains("part2.jsonl (", "more/b.jsonl (", "extra.csv (", "sheet.xlsx (", "system_prompt.txt (")
+                .doesNotContain("test.jsonl", "lengths.json", "prepare", "requirements", "shop");
         data.shown(task("b"), GRPO);
         assertThat(warning(DataWarning.HELD_OUT_FILES_TRAINED))
                 .contains("holdout.jsonl")

@@ -3,7 +3,7 @@ package org.waggle.common.warning;
 /** Warnings about a dataset's files, columns and rows. */
 public enum DataWarning implements WarningKind {
     UNREAD_COLUMNS(
-            "Column detection left out columns or nested fields that hold text, lists, or values that tell rows apart, such as a split or a weight. Give one a role in `task.columns`, join several with a template such as `prompt: \"{body} {question}\"`, or select rows with SQL. Setting `task.columns` confirms that the others are not needed."),
+            "Columns or nested fields that are not read hold text, lists, or values that tell rows apart, such as a split or a weight. Give one a role in `task.columns`, join several with a template such as `prompt: \"{body} {question}\"`, or select rows with SQL. Setting `task.columns` confirms that the others are not needed. In a `waggle.trl` script, move the value into the prompt with `dataset.map`, or remove the column."),
     UNREAD_MESSAGE_KEYS(
             "A key of a message, a content part or a template variable changes neither the tokens nor the loss mask. Move text into `content` and calls into `tool_calls`, mask a turn with `weight: 0`, or use a chat template that reads the key."),
     UNKNOWN_ROLES(
@@ -11,7 +11,7 @@ public enum DataWarning implements WarningKind {
     UNREAD_CONFIGURATIONS(
             "A dataset has several configurations and no default, so only the first is read. Give a pattern such as `math/*/train*` to read all, or one configuration's folder."),
     UNREAD_FILES(
-            "A dataset's folder has data files that are in no split that is read, or have another format. Give a pattern of the files to read, or join them with SQL."),
+            "A dataset's folder has data files that are in no split that is read, or files of another format. Give a pattern of the files to read, or join them with SQL."),
     HELD_OUT_FILES_TRAINED(
             "Some of the training files are named like a validation or test split. Name only the training files in `task.path`, and the others in `task.held-out`."),
     PROMPTS_ALSO_HELD_OUT(

@@ -96,6 +96,9 @@ public sealed interface RowTask extends Task permits Dataset, Query, Table {
     /** Column with an integer by which {@link Preprocessing.Trl} sorts the rows. */
     String ORDER = "row_order";
 
+    /** The column for {@link #ORDER} that the trainers of {@code waggle.trl} add to a dataset. */
+    String TRAINERS_ORDER = "waggle_row_order";
+
     /** Documentation of {@link #columns}. */
     String COLUMNS = "Maps roles to columns. Roles: prompt (text) or messages (a conversation), system, tools, answer"
             + " (ground truth), completion, label (correctness, or a list per step), chosen, rejected,"
@@ -141,6 +144,16 @@ public sealed interface RowTask extends Task permits Dataset, Query, Table {
     /** Returns whether the columns were detected. A stored recipe lists them, as if the user had. */
     default boolean hasDetectedColumns() {
         return columns() instanceof AutoMap;
+    }
+
+    /** Returns whether a trainer of {@code waggle.trl} chose the columns, by TRL's rules. */
+    default boolean hasTrainersColumns() {
+        return orderColumn().equals(Optional.of(TRAINERS_ORDER));
+    }
+
+    /** Returns whether the user chose the columns, and so knows that the others are not read. */
+    default boolean hasConfirmedColumns() {
+        return !hasDetectedColumns() && !hasTrainersColumns();
     }
 
     /** Returns the regular expressions that extract part of a column's value, by role. */

@@ -48,6 +48,7 @@ class UnreadPartsTest {
                 "model-00001-of-00002.safetensors",
                 "model.fp16.safetensors",
                 "value_head.pt",
+                "model-finetuned.gguf",
                 "best/model.safetensors",
                 "actor/huggingface/pytorch_model.bin"
             })
@@ -64,7 +65,7 @@ class UnreadPartsTest {
                 "onnx/model.onnx onnx/model_q4.onnx runs/Oct31/events.out.tfevents.1 training_args.bin",
                 "original/consolidated.00.pth original/params.json original/tokenizer.model",
                 "consolidated.safetensors params.json",
-                "pytorch_model.bin pytorch_model-00001-of-00002.bin tf_model.h5 flax_model.msgpack model-q4.gguf",
+                "pytorch_model.bin pytorch_model-00001-of-00002.bin tf_model.h5 flax_model.msgpack",
                 "openvino/openvino_model.bin coreml/float32.mlpackage/weights/weight.bin .cache/old.safetensors",
                 // The output folder and a checkpoint of transformers' Trainer.
                 "checkpoint-500/model.safetensors checkpoint-500/optimizer.pt last-checkpoint/model.safetensors",

@@ -195,7 +195,7 @@ public record Source(org.apache.spark.sql.Dataset<Row> rows, RowDecoder decoder,
         Set<StructField> wanted = wanted(settings, schema);
         return Stream.of(schema.fields())
                 .filter(field -> selection == Selection.WITH_PREVIEW && !wanted.contains(field))
-                .filter(field -> settings.hasDetectedColumns()
+                .filter(field -> !settings.hasConfirmedColumns()
                         || (isTokenized && field.name().equals(RowTask.ATTENTION_MASK)))
                 .toList();
     }

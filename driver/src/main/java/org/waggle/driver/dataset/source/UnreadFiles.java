@@ -21,6 +21,11 @@ public record UnreadFiles(Storage storage, Dataset settings) {
     private static final Pattern OTHER_DATA = Pattern.compile(
             "(?is).*(\\.(xls[xmb]?|ods|zip|tar|tgz|7z|xz|avro|orc|feather|pkl)|\\.tar\\.\\w+|train[^/]*\\.txt)");
 
+    /** What describes or builds a dataset. */
+    private static final Pattern ANCILLARY = Pattern.compile(
+            "(?is).*\\.(md|rst|html|bib|cff|png|jpe?g|gif|svg|py|pyc|ipynb|sh|ya?ml|toml|cfg|ini|log|lock|crc|md5|sha\\d*|dvc)"
+                    + "|(.*/)?(requirements[^/]*\\.txt|(makefile|dockerfile|notice|copying|citation|(md5|sha\\d*)sums?)(\\.txt)?)");
+
     /** Splits for another stage of training, as UltraChat and UltraFeedback have them. */
     private static final Pattern STAGE = Pattern.compile("train_(sft|prefs|gen) split");
 
@@ -74,7 +79,7 @@ public record UnreadFiles(Storage storage, Dataset settings) {
     private Optional<Warning> skipped(List<DataFile> files, List<DataFile> trained) {
         Set<String> folders = trained.stream().map(UnreadFiles::folder).collect(Collectors.toSet());
         List<String> names = files.stream()
-                .filter(file -> file.status().getLen() > 0 && looksLikeTrainingData(file))
+                .filter(file -> file.status().getLen() > 0 && looksLikeTrainingData(file, folders))
                 .filter(file -> (folders.contains(folder(file)) && !file.name().endsWith(".json")) || hasColumns(file))
                 .map(file -> "%s (%,d bytes, %s)"
                         .formatted(
@@ -90,7 +95,8 @@ public record UnreadFiles(Storage storage, Dataset settings) {
                                 .formatted(Quote.listed(names))));
     }
 
-    private boolean looksLikeTrainingData(DataFile file) {
+    /** Beside the training files, any unknown file may matter. Other folders also hold databases, images and code. */
+    private boolean looksLikeTrainingData(DataFile file, Set<String> trainedFolders) {
         return switch (file.use()) {
             case UNLISTED -> true;
             case OTHER_SPLIT ->
@@ -104,7 +110,9 @@ public record UnreadFiles(Storage storage, Dataset settings) {
                         && !FolderLayout.isMetadata(file)
                         && !("/" + file.name()).contains("/metadata/")
                         && (format(file).isPresent()
-                                || OTHER_DATA.matcher(file.name()).matches());
+                                || OTHER_DATA.matcher(file.name()).matches()
+                                || (trainedFolders.contains(folder(file))
+                                        && !ANCILLARY.matcher(file.name()).matches()));
             default -> false;
         };
     }

@@ -12,6 +12,7 @@ import org.waggle.executor.task.DataFormat;
  * What the non-empty values of one column hold. Each count is a number of rows.
  *
  * @param added values that add to what the row's other columns give the model
+ * @param marks those of them that are not a word of that text either, and no date, hash or address
  * @param phrases those of them with a few words, or the name of an image
  * @param sentences those of them with more words than a category or a title has
  * @param lists those of them that list several numbers or texts
@@ -23,6 +24,7 @@ import org.waggle.executor.task.DataFormat;
 record ColumnContent(
         long rows,
         long added,
+        long marks,
         long phrases,
         long sentences,
         long lists,
@@ -41,6 +43,10 @@ record ColumnContent(
     private static final Pattern SPLIT =
             Pattern.compile("(?i)train(ing)?|val(id(ation)?)?|dev|test(ing)?|eval(uation)?|h[eo]ld[-_ ]?out");
 
+    /** Values that say when and where a row was made, or which one it is. */
+    private static final Pattern STAMP =
+            Pattern.compile("\\d{4}-\\d\\d-\\d\\d([T ]\\S+)?|\\p{XDigit}{8}[\\p{XDigit}-]{8,}|[a-z][a-z0-9]*://\\S+");
+
     /** Describes one value, given the texts of its row that are read. */
     static ColumnContent of(JsonNode value, ReadTexts read) {
         List<String> texts = ReadTexts.leaves(value);
@@ -56,6 +62,9 @@ record ColumnContent(
         return new ColumnContent(
                 1,
                 count(!added.isEmpty()),
+                count(added.stream()
+                        .anyMatch(text ->
+                                !read.hasWord(text) && !STAMP.matcher(text).matches())),
                 count(words >= PHRASE_WORDS || added.stream().anyMatch(DataFormat.IMAGES::fits)),
                 count(words >= SENTENCE_WORDS),
                 count(texts.size() > 1 && !added.isEmpty()),
@@ -74,6 +83,7 @@ record ColumnContent(
         return new ColumnContent(
                 rows + later.rows,
                 added + later.added,
+                marks + later.marks,
                 phrases + later.phrases,
                 sentences + later.sentences,
                 lists + later.lists,

@@ -59,6 +59,24 @@ record ReadTexts(List<String> texts) {
                         && texts.stream().allMatch(read -> quotes(text, read)));
     }
 
+    /** Whether a short text stands by itself in one of these, as a value does that a script has formatted into it. */
+    boolean hasWord(String word) {
+        return word.length() < QUOTED_CHARACTERS && texts.stream().anyMatch(read -> hasWord(read, word));
+    }
+
+    private static boolean hasWord(String text, String word) {
+        for (int start = text.indexOf(word); start >= 0; start = text.indexOf(word, start + 1)) {
+            if (!isAlphanumeric(text, start - 1) && !isAlphanumeric(text, start + word.length())) {
+                return true;
+            }
+        }
+        return false;
+    }
+
+    private static boolean isAlphanumeric(String text, int index) {
+        return index >= 0 && index < text.length() && Character.isLetterOrDigit(text.charAt(index));
+    }
+
     private static boolean quotes(String whole, String part) {
         if (part.length() <= COMPARED) {
             return whole.contains(part);

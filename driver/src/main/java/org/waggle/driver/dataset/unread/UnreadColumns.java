@@ -7,23 +7,24 @@ import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import org.waggle.common.warning.DataWarning;
 import org.waggle.common.warning.Warning;
+import org.waggle.driver.dataset.schema.ColumnPath;
 import org.waggle.driver.dataset.schema.Quote;
 import org.waggle.executor.task.RowTask;
 
 /**
  * Reports the columns without a role whose values could have changed what the model learns: text that the other columns
- * lack, lists, and values that tell rows apart, such as a split or a weight.
+ * lack, lists, and values that tell rows apart, such as a split, a weight or a tolerance.
  *
  * @param imitates whether a phase trains on the rows' own completions
- * @param isReadByCode tests a column's name for whether a reward or an environment reads it
+ * @param isReadElsewhere tests a column's name for whether a reward, an environment or a series reads it
  */
-public record UnreadColumns(RowTask settings, boolean imitates, Predicate<String> isReadByCode) {
+public record UnreadColumns(RowTask settings, boolean imitates, Predicate<String> isReadElsewhere) {
     /** Returns the warning, if any column deserves it. */
     public Optional<Warning> of(ColumnSurvey survey) {
         List<Map.Entry<String, ColumnContent>> unread = survey.contents().entrySet().stream()
                 .filter(column -> matters(ColumnName.of(leaf(column.getKey())), column.getValue()))
-                .filter(column -> !isReadByCode.test(column.getKey())
-                        && !isReadByCode.test(column.getKey().replaceFirst("(?s)\\..*", "")))
+                .filter(column -> !isReadElsewhere.test(column.getKey())
+                        && !isReadElsewhere.test(column.getKey().replaceFirst("(?s)\\..*", "")))
                 .toList();
         List<String> items = unread.stream()
                 .map(column -> "%s (%s, such as %s)"
@@ -34,9 +35,19 @@ public record UnreadColumns(RowTask settings, boolean imitates, Predicate<String
                 .toList();
         return items.isEmpty()
                 ? Optional.empty()
-                : Optional.of(DataWarning.UNREAD_COLUMNS.of(("columns that are not read: %s. To use one, or to confirm"
-                                + " that none is needed, set task.columns, now %s%s; to select rows, use SQL")
-                        .formatted(Quote.listed(items), roles(), template(unread))));
+                : Optional.of(DataWarning.UNREAD_COLUMNS.of(
+                        "columns that are not read: %s. %s".formatted(Quote.listed(items), remedy(unread))));
+    }
+
+    private String remedy(List<Map.Entry<String, ColumnContent>> unread) {
+        if (settings.hasTrainersColumns()) {
+            List<String> read = settings.columns().values().stream().sorted().toList();
+            return ("As in TRL, the model gets only %s. To use another column, move its value there with dataset.map; to"
+                            + " confirm that it is not needed, remove it")
+                    .formatted(ColumnPath.listed(read));
+        }
+        return "To use one, or to confirm that none is needed, set task.columns, now %s%s; to select rows, use SQL"
+                .formatted(roles(), template(unread));
     }
 
     private static String leaf(String path) {
@@ -51,7 +62,7 @@ public record UnreadColumns(RowTask settings, boolean imitates, Predicate<String
             return true;
         }
         // Beside a plain document, a category is more likely the answer to it than metadata.
-        if (name.isClass() && imitates && RowTask.isPlainText(settings.columns())) {
+        if (name.isClass() && imitates && RowTask.isPlainText(settings.columns()) && content.marks() > 0) {
             return true;
         }
         if (name.isMetadata()) {
@@ -62,8 +73,19 @@ public record UnreadColumns(RowTask settings, boolean imitates, Predicate<String
         }
         return content.isUsual(content.phrases())
                 || content.isUsual(content.lists())
-                || (name.isContent() && !name.isRating() && content.isUsual(content.added()))
-                || (content.varies() && (name.isSelector() || (name.isRating() && imitatesEveryCompletion())));
+                || shortValuesMatter(name, content);
+    }
+
+    private boolean shortValuesMatter(ColumnName name, ColumnContent content) {
+        if (name.isRating()) {
+            return content.varies() && imitatesEveryCompletion();
+        }
+        if (name.isContent()) {
+            // A second answer may be the right one, even if the first mentions it.
+            return content.isUsual(has(RowTask.ANSWER) ? content.added() : content.marks())
+                    || (content.varies() && content.marks() > 0);
+        }
+        return content.varies() && content.marks() > 0;
     }
 
     /** Whether a column is one more solution beside a ground truth or a pair, which is what the rows are judged by. */

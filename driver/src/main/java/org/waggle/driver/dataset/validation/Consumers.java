@@ -9,9 +9,11 @@ import java.util.TreeMap;
 import java.util.stream.Stream;
 import org.waggle.common.data.SamplingSettings;
 import org.waggle.common.data.Split;
+import org.waggle.common.recipe.NewDataRecipe;
 import org.waggle.common.recipe.NodeRecipe;
 import org.waggle.common.recipe.PhaseRecipe;
 import org.waggle.common.recipe.Recipe;
+import org.waggle.common.recipe.ScheduledRecipe;
 import org.waggle.common.recipe.TrainingSignal;
 import org.waggle.common.spi.Environment;
 import org.waggle.common.spi.Evaluator;
@@ -32,6 +34,7 @@ import org.waggle.executor.task.RowTask;
  * @param openEpisodes whether the rows only open episodes, whose environment may supply the first message, the tools
  *     and the completion
  * @param identifyByRow whether an environment builds the problem from the row, so rows with equal prompts may differ
+ * @param newDataColumn the column by which a series finds new rows; empty if there is none
  */
 public record Consumers(
         List<PhaseRecipe> phases,
@@ -40,11 +43,12 @@ public record Consumers(
         boolean takeSourceColumns,
         boolean takeTypedRows,
         boolean openEpisodes,
-        boolean identifyByRow)
+        boolean identifyByRow,
+        String newDataColumn)
         implements Serializable {
     /** No phases or rewards to validate rows against. */
     public static final Consumers NONE =
-            new Consumers(List.of(), OfSplit.NONE, OfSplit.NONE, false, false, false, false);
+            new Consumers(List.of(), OfSplit.NONE, OfSplit.NONE, false, false, false, false, "");
 
     /**
      * The consumers of one split.
@@ -86,7 +90,8 @@ public record Consumers(
                 takesRows || everywhere.stream().anyMatch(Consumers::anyTakesSourceColumns),
                 takesRows || everywhere.stream().anyMatch(TrlReward::isIn),
                 recipe.hasEnvironment() && phases.stream().allMatch(Consumers::usesEnvironment),
-                recipe.environment().buildsProblems());
+                recipe.environment().buildsProblems(),
+                newDataColumn(recipe.scheduled()));
         // Each node may pair its own task with its own rewards.
         return recipe.nodes().isEmpty() ? all : all.withoutRewards();
     }
@@ -94,7 +99,17 @@ public record Consumers(
     static Consumers of(Map<String, Reward> rewards) {
         OfSplit scored = new OfSplit(GroundTruthOnly.wrap(rewards), 0);
         return new Consumers(
-                List.of(), scored, scored, anyTakesSourceColumns(rewards), TrlReward.isIn(rewards), false, false);
+                List.of(), scored, scored, anyTakesSourceColumns(rewards), TrlReward.isIn(rewards), false, false, "");
+    }
+
+    private static String newDataColumn(ScheduledRecipe scheduled) {
+        if (!(scheduled instanceof ScheduledRecipe.Series series)) {
+            return "";
+        }
+        if (series.newData() instanceof NewDataRecipe.Partition partition) {
+            return partition.name();
+        }
+        return series.newData() instanceof NewDataRecipe.Column column ? column.name() : "";
     }
 
     private static boolean usesEnvironment(PhaseRecipe phase) {
@@ -111,7 +126,8 @@ public record Consumers(
                 takeSourceColumns || takesRows,
                 takeTypedRows || takesRows,
                 !(environment instanceof Environment.None),
-                environment.buildsProblems());
+                environment.buildsProblems(),
+                newDataColumn);
     }
 
     /**
@@ -126,7 +142,8 @@ public record Consumers(
                 takeSourceColumns,
                 takeTypedRows,
                 openEpisodes,
-                identifyByRow);
+                identifyByRow,
+                newDataColumn);
     }
 
     private static boolean anyTakesSourceColumns(Map<String, Reward> rewards) {

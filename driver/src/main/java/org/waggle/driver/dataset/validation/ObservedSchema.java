@@ -107,7 +107,9 @@ public record ObservedSchema(
         }
         CodeReaders code = new CodeReaders(consumers);
         List<Warning> warnings = new ArrayList<>();
-        new UnreadColumns(settings, consumers.imitate(), code).of(columns).ifPresent(warnings::add);
+        new UnreadColumns(settings, consumers.imitate(), code.or(consumers.newDataColumn()::equalsIgnoreCase))
+                .of(columns)
+                .ifPresent(warnings::add);
         warnings.addAll(findings.warnings(locations, code));
         return warnings;
     }

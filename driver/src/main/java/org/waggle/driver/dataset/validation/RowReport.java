@@ -52,7 +52,7 @@ record RowReport(
 
     private void survey(JsonNode row, JsonNode preview, Problem problem, PartitionSurvey survey, Supplier<Row> place)
             throws BadRow {
-        if (settings.hasDetectedColumns()) {
+        if (!settings.hasConfirmedColumns()) {
             survey.columns().add(row, preview);
         }
         // An environment builds the conversation of an episode.

@@ -14,8 +14,8 @@ import org.waggle.common.failure.RunException;
 import org.waggle.common.storage.Storage;
 
 /**
- * Finds the files with PyTorch weights in a model's folder and its subfolders. It leaves out what is known to add
- * nothing to the model: conversions for other runtimes, and the state and history of the training that produced it.
+ * Finds the files with weights in a model's folder and its subfolders. It leaves out what is known to add nothing to
+ * the model: conversions for other runtimes, and the state and history of the training that produced it.
  *
  * @param skipped a subfolder that is not searched
  */
@@ -25,7 +25,8 @@ record WeightsSearch(Storage storage, Path folder, Optional<Path> skipped) {
     private static final int MAX_FOLDERS = 50;
     private static final int MAX_ENTRIES = 2000;
 
-    private static final Pattern WEIGHTS = Pattern.compile("[^.].*\\.(safetensors|bin|pt|pth|ckpt)");
+    private static final Pattern WEIGHTS =
+            Pattern.compile("[^.].*\\.(safetensors|bin|pt|pth|ckpt|gguf|npz|nemo|distcp)");
 
     /** What transformers' Trainer, Accelerate and verl save for resuming. */
     private static final Pattern TRAINING_STATE = Pattern.compile(
