@@ -16,6 +16,8 @@ public enum DataWarning implements WarningKind {
             "Some of the training files are named like a validation or test split. Name only the training files in `task.path`, and the others in `task.held-out`."),
     PROMPTS_ALSO_HELD_OUT(
             "Most training rows are dropped because the held-out set has their prompt. If the rows differ in what the reward reads, keep them with `task.preprocessing: trl`."),
+    MANY_UNUSABLE_ROWS(
+            "Rows that are invalid, too long, or without a token to train on are dropped, and there is more than one for 20 training rows. The data's summary gives the reasons. Correct the rows, or raise `task.max-tokens`."),
     MANY_EMPTY_COMPLETIONS(
             "Rows with an empty completion are dropped, and there is more than one for 20 training rows. Check which column `task.columns` takes as the completion."),
     UNAPPLIED_ATTENTION_MASK(
