@@ -180,6 +180,20 @@ def test_a_trl_script_is_told_of_the_columns_that_have_no_effect(spark, tmp_path
     assert unread(formatted) == []
 
 
+def test_the_column_that_a_librarys_reward_takes_is_not_reported(spark, tmp_path):
+    # TRL's reward is pickled by its name, and this file is no part of its code.
+    from trl.rewards import accuracy_reward
+
+    rows = [{"prompt": [{"role": "user", "content": "Go"}], "solution": f"${n}$", "zone": 7 + n} for n in range(4)]
+    args = GRPOConfig(tmp_path, num_generations=4, max_completion_length=1, **FAST)
+    trainer = GRPOTrainer(BASE, accuracy_reward, args, train_dataset=rows)
+
+    trainer.train()
+
+    (unread,) = (str(one) for one in trainer.warnings if one.name == "unread-columns")
+    assert re.findall(r"(\w+) \(4 rows", unread) == ["zone"]
+
+
 def test_a_trl_script_reads_its_own_fields_and_no_internal_column(spark, tmp_path, capsys):
     received = tmp_path / "received"
 

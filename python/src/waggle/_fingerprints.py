@@ -32,19 +32,23 @@ class Fingerprint(TypedDict):
     Attributes:
         place: The module and qualified name that it can be looked up by; empty if there are none.
         parts: A hash of its own code, and one for each global function, variable and attribute that it uses, at any depth.
+        keywords: The columns that libraries' reward functions among those may read. A pickle has only the functions' names.
     """
 
     name: str
     place: list[str]
     parts: dict[str, str]
+    keywords: list[str]
 
 
 def fingerprint(name: str, value: Any) -> Fingerprint:
     """Returns a fingerprint that comments, formatting and the position in a file do not change."""
     walk = _Walk()
-    own = walk.digest(value)
+    parts = {OWN: walk.digest(value), **walk.variables()}
+    # A library's callable object is hashed by its type alone.
+    walk.digest(type(value).__call__)
     place = [str(getattr(value, attribute, "")) for attribute in ("__module__", "__qualname__")]
-    return {"name": name, "place": place if look_up(place) is value else [], "parts": {OWN: own, **walk.variables()}}
+    return {"name": name, "place": place if look_up(place) is value else [], "parts": parts, "keywords": sorted(walk.keywords)}
 
 
 def look_up(place: list[str]) -> Any:
@@ -81,6 +85,7 @@ class _Walk:
         self._unread: list[tuple[str, Any]] = []
         self._read: set[str] = set()
         self._depth = 0
+        self.keywords: set[str] = set()
 
     def variables(self) -> dict[str, str]:
         """Hashes the global variables and attributes that the walk has met, and those that they use in turn."""
@@ -137,6 +142,7 @@ class _Walk:
         code, scope = function.__code__, function.__globals__
         held = [function.__defaults__, function.__kwdefaults__, list(_closure(function))]
         if is_installed(Path(code.co_filename)) or code.co_filename.startswith("<frozen"):
+            self.keywords.update(_reward_keywords(code))
             return [function.__qualname__, held]
         for instruction in _instructions(code):
             if instruction.opname in ("LOAD_ATTR", "LOAD_METHOD"):
@@ -144,6 +150,13 @@ class _Walk:
             elif instruction.opname == "LOAD_GLOBAL" and instruction.argval in scope:
                 self._used.append((instruction.argval, scope[instruction.argval]))
         return [code, held]
+
+
+def _reward_keywords(code: CodeType) -> list[str]:
+    """Returns a reward function's parameters, and its strings that may be keys of its other keywords."""
+    parameters = code.co_varnames[: code.co_argcount + code.co_kwonlyargcount]
+    keys = [constant for constant in code.co_consts if isinstance(constant, str) and constant.isidentifier()]
+    return [*parameters, *keys] if "completions" in parameters else []
 
 
 def _instructions(code: CodeType) -> Iterator[dis.Instruction]:

@@ -341,6 +341,25 @@ class UnreadDataIT {
     }
 
     @Test
+    void manyInvalidRowsAreReportedEvenIfDroppingThemIsAllowed() throws IOException {
+        String task = rows("a.jsonl", "{'question':<'Hi #'|null>,'answer':'#'}");
+
+        data.shown(task, GRPO, "task.invalid=drop");
+
+        assertThat(warning(DataWarning.MANY_UNUSABLE_ROWS)).contains("2 dropped as invalid, beside 2 rows to train on");
+    }
+
+    @Test
+    void aRewardThatAFileOnlyImportsMayReadEveryColumn() throws IOException {
+        Path code = Files.writeString(folder.resolve("r.py"), "from some_library import reward\n");
+        String task = rows("a.jsonl", "{'question':'Hi #','rubric':'Be kind to all.'}");
+
+        data.shown(task, GRPO, "rewards.r={type: trl, file: '%s'}".formatted(code));
+
+        assertThat(data.warnings()).isEmpty();
+    }
+
+    @Test
     void rowsThatShareTheirPromptWithTheHeldOutSetCanBeKept() throws IOException {
         String row = "{'prompt':[{'role':'user','content':'Guess my number.'}],'secret':#}";
         rows("test.jsonl", row.replace("#", "1#"));

@@ -9,7 +9,6 @@ import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.Serializable;
 import java.io.UncheckedIOException;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
@@ -26,7 +25,6 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
-import java.util.regex.Pattern;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import java.util.zip.ZipEntry;
@@ -155,19 +153,13 @@ public record PythonCode(byte[] archive) implements Serializable {
                         entry.getKey().equals(MANIFEST) || Arrays.equals(entry.getValue(), others.get(entry.getKey())));
     }
 
-    /** Returns whether the code has a name as a parameter or a string, as it does if it reads that keyword. */
-    public boolean names(String name) {
-        String bytes = new String(name.getBytes(StandardCharsets.UTF_8), StandardCharsets.ISO_8859_1);
-        Pattern inSource = Pattern.compile(
-                "[(,]\\s*+%1$s\\s*+[,):=]|(?m:^\\s*+%1$s\\s*+[,:])|[\"']%1$s[\"']".formatted(Pattern.quote(bytes)));
-        // A pickle writes a short string after its length.
-        String inPickle = (char) bytes.length() + bytes;
-        return entries().entrySet().stream().anyMatch(entry -> {
-            String content = new String(entry.getValue(), StandardCharsets.ISO_8859_1);
-            return entry.getKey().endsWith(".py")
-                    ? inSource.matcher(content).find()
-                    : entry.getKey().endsWith(".pkl") && content.contains(inPickle);
-        });
+    /** Returns whether a function of this code may read a keyword; see {@link KeywordSearch}. */
+    public boolean mayRead(String function, String keyword) {
+        try {
+            return new KeywordSearch(manifest(), entries()).mayRead(function, keyword);
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
     }
 
     /** Returns the SHA-256 of the sources and the pickle, in hexadecimal, wherever they were read from. */

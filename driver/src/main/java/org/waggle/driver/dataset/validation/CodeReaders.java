@@ -1,6 +1,7 @@
 package org.waggle.driver.dataset.validation;
 
 import java.util.List;
+import java.util.Map;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
 import org.waggle.common.failure.RunException;
@@ -32,13 +33,17 @@ record CodeReaders(Consumers consumers) implements Predicate<String> {
     }
 
     private static boolean reads(Reward reward, String column) {
-        List<String> files = Stream.concat(
-                        Components.find(reward, PythonReward.class).stream().map(PythonReward::file),
-                        Components.find(reward, TrlReward.class).stream().map(TrlReward::file))
+        List<Map.Entry<String, String>> functions = Stream.concat(
+                        Components.find(reward, PythonReward.class).stream()
+                                .map(one -> Map.entry(one.file(), one.function())),
+                        Components.find(reward, TrlReward.class).stream()
+                                .map(one -> Map.entry(one.file(), one.function())))
                 .toList();
         try {
-            return files.isEmpty()
-                    || files.stream().anyMatch(file -> PythonCode.read(file).names(column));
+            return functions.isEmpty()
+                    || functions.stream()
+                            .anyMatch(function ->
+                                    PythonCode.read(function.getKey()).mayRead(function.getValue(), column));
         } catch (RunException e) {
             // The file may exist on the executors only.
             return true;
