@@ -169,13 +169,16 @@ class Cell:
         self.is_new = self.is_new or bool(text)
         begin = time.monotonic()
         if self.is_new and begin >= self.next:
-            self.end("")
+            self._draw(self.lines[-LINES:])
             self.next = time.monotonic() + 10 * (time.monotonic() - begin)
 
     def end(self, text: str) -> None:
-        self.lines += text.splitlines()
+        """Shows the closing summary whole, however many warnings it has."""
+        self._draw(self.lines[-LINES:] + text.splitlines())
+
+    def _draw(self, lines: list[str]) -> None:
         self.is_new = False
-        shown = f"<pre>{html.escape(chr(10).join(self.lines[-LINES:]))}</pre>"
+        shown = f"<pre>{html.escape(chr(10).join(lines))}</pre>"
         if page := self.page():
             shown += f'<iframe srcdoc="{html.escape(page)}" style="width:100%;height:40em;border:0"></iframe>'
         self.output.update(self.ipython.HTML(shown))
