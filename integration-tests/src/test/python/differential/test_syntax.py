@@ -226,7 +226,12 @@ def compare_turn(model: Model, played: Played, turn: Turn, tools: list[Json]) ->
                 calls = [call and stripped(call) for call in calls]
         assert typed(calls) == typed(expected.get("tool_calls", [])), case
         split = played.java.plain(played.java.split(prompt[-20:], text))
-        assert split["reasoning"] == expected.get("reasoning_content", "").removesuffix(model.end), case
+        reasoning = expected.get("reasoning_content", "").removesuffix(model.end)
+        if turn.flaw.endswith("reasoning") and re.search("(?s)</think>.*<think>", hermes(turn.calls)):
+            with intended("several-reasoning-blocks"):
+                assert split["reasoning"].endswith(reasoning), case
+        else:
+            assert split["reasoning"] == reasoning, case
         assert split["content"].strip() == expected["content"].strip(), case
 
 

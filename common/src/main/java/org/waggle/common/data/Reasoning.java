@@ -6,8 +6,9 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * An assistant turn, split as transformers' response parser splits it. A reasoning block runs from {@code <think>}, or
- * Mistral's {@code [THINK]}, to its closing tag or the end of the turn. A closing tag without a block is content.
+ * An assistant turn, split as transformers' response parser splits it, except that all reasoning blocks are kept. A
+ * block runs from {@code <think>}, or Mistral's {@code [THINK]}, to its closing tag or the end of the turn. A closing
+ * tag without a block is content.
  *
  * @param reasoning the blocks without their tags and surrounding whitespace, joined by line breaks; empty if none
  * @param content the rest, without the whitespace that follows a block
