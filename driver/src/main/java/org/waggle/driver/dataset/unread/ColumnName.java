@@ -17,10 +17,10 @@ public record ColumnName(List<String> words) {
     private static final Set<String> METADATA = set("id uid uuid guid idx index hash source dataset origin file type"
             + " kind category categories topic topics domain tag tags task ability style level difficulty language"
             + " lang model models name title author url uri link license date time timestamp at version count"
-            + " length start end reasons formatting synthetic ids key no number row unnamed subject subset len tokens"
-            + " views ts created updated added modified year month day");
+            + " length start end reasons formatting synthetic no row unnamed subject subset len views"
+            + " ts created updated added modified year month day");
 
-    private static final Set<String> COUNTS = set("n num");
+    private static final Set<String> COUNTS = set("n num row total");
     private static final Set<String> TIMES = set("time timestamp ts date datetime epoch at created updated modified");
 
     private static final Set<String> CLASSES = set("category class intent sentiment topic emotion tag label labels");
