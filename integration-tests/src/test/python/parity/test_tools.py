@@ -1,5 +1,6 @@
 """Tools have transformers' schemas, and an episode has GRPOTrainer's tokens, loss mask and reward arguments."""
 
+import datetime
 import enum
 import json
 import random
@@ -22,6 +23,7 @@ with pytest.MonkeyPatch.context() as patch:
     # A new file under src/main would make the launcher run Maven, perhaps while another suite does.
     patch.setattr(sys, "dont_write_bytecode", True)
     from waggle_worker.errors import UsageError
+    from waggle_worker.results import as_json, decoded
     from waggle_worker.schemas import tool_schema
 
 
@@ -162,3 +164,9 @@ def test_an_episode_equals_that_of_grpo_trainer(waggle, tmp_path):
     assert sum(sample["trained"]) == 3 * 4
     assert sample["rewards"] == {name: values[0] for name, values in trainer._logs["rewards"].items()} == {"seen": 5, "Shop": -1}
     assert eval(sample["extra"]["seen"]) == eval(trainer._logs["extra"]["seen"][0])
+
+
+def test_a_returned_time_keeps_its_pass_through_a_repeated_hour():
+    times = [datetime.datetime(2026, 10, 25, 2, 30, fold=1), datetime.time(2, 30, fold=1), datetime.time(2, 30)]
+
+    assert repr(decoded(json.loads(as_json(times)))) == repr(times)

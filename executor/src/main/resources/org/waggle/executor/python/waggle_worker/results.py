@@ -34,6 +34,7 @@ class Described(SimpleNamespace):
 
 DECODERS: dict[str, Callable[[Any], Any]] = {
     **{kind.__name__: parse for kind, parse in TEXTS.items()},
+    "fold": lambda time: decoded(time).replace(fold=1),
     "int": int,
     "float": float,
     "bytes": base64.b64decode,
@@ -76,7 +77,9 @@ class Encoder:
             return {"bytes": base64.b64encode(value).decode()}
         for kind in TEXTS:
             if isinstance(value, kind):
-                return {kind.__name__: str(value)}
+                text = {kind.__name__: str(value)}
+                # The text does not say which pass through a repeated hour is meant.
+                return {"fold": text} if getattr(value, "fold", 0) else text
         if depth == 0:
             return repr(value)
         if isinstance(value, Mapping):
