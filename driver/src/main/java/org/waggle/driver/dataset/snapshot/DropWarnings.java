@@ -27,7 +27,7 @@ public record DropWarnings(Map<RowStatus, Long> counts) {
                             .formatted(
                                     unusable(),
                                     Quote.rows(count(RowStatus.TRAIN)),
-                                    count(RowStatus.TOO_LONG) > 0 ? ", or raise task.max-tokens" : "")));
+                                    isLimited() ? ", or raise task.max-tokens" : "")));
         }
         if (count(RowStatus.EMPTY_COMPLETION) * ROWS_PER_DROP > count(RowStatus.TRAIN)) {
             warnings.add(DataWarning.MANY_EMPTY_COMPLETIONS.of(
@@ -48,6 +48,11 @@ public record DropWarnings(Map<RowStatus, Long> counts) {
                 .filter(status -> count(status) > 0)
                 .map(status -> "%,d %s".formatted(count(status), status.text()))
                 .collect(Collectors.joining(", "));
+    }
+
+    /** A row usually has nothing to train on because its completion was truncated away. */
+    private boolean isLimited() {
+        return count(RowStatus.TOO_LONG) + count(RowStatus.UNTRAINED) > 0;
     }
 
     private long count(RowStatus status) {
