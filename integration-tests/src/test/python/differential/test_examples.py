@@ -46,6 +46,15 @@ CASES: dict[str, tuple[str, list[Row], dict[str, Any]]] = {
     "scored pairs": ("reward", PAIRS, {"max_length": 16}),
     "final assistant turn": ("grpo", [{"prompt": row["prompt"] + row["completion"], "context": "no"} for row in CHATS], {}),
 }
+HINTS = {
+    "keep start": "dropped with no token left to train on",
+    "assistant turns": "columns that are not read: system (",
+    "token ids": "end each row with the EOS token",
+    "wrapped": "columns that are not read: system (",
+    "text pairs": "dropped with no token left to train on",
+    "scored pairs": "dropped as too long",
+    "final assistant turn": "columns that are not read: context (",
+}
 
 
 @pytest.fixture(scope="module")
@@ -70,7 +79,8 @@ def test_a_dataset_has_trls_examples_in_their_order(spark: SparkSession, model: 
     wanted = of_trl(kind, plan.args, rows, AutoTokenizer.from_pretrained(model))
     examples, printed = of_waggle(spark, plan, rows)
     assert examples == (_with_loss(wanted) if case == "split" else wanted)
-    assert ("hint" in printed) == ("end each row with the EOS token" in printed) == (case == "token ids")
+    hints = [line for line in printed.splitlines() if "hint" in line]
+    assert [HINTS.get(case, "") in hint for hint in hints] == [True] * (case in HINTS), hints
 
 
 def test_a_formatted_spark_table_keeps_rows_that_are_also_held_out(spark: SparkSession, model: str) -> None:
