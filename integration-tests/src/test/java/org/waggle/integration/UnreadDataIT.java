@@ -108,6 +108,16 @@ class UnreadDataIT {
     }
 
     @Test
+    void aWeightOrARewardIsNotMistakenForACount() throws IOException {
+        String row = "{'question':'Sum?','answer':'3','row_weight':<0.2|0.7>,'total_reward':<2|5>,'total_tokens':1#}";
+        data.shown(rows("a.jsonl", row), "sft");
+
+        assertThat(warning(DataWarning.UNREAD_COLUMNS))
+                .contains("row_weight (", "total_reward (")
+                .doesNotContain("total_tokens");
+    }
+
+    @Test
     void aContentPartThatTheTemplateCannotRenderIsNamed() throws IOException {
         String task = rows(
                 "a.jsonl",

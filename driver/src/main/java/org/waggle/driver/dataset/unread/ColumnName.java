@@ -52,7 +52,12 @@ public record ColumnName(List<String> words) {
 
     /** Whether it says where a row is from or what kind it is, as {@code data_source} does. */
     boolean isMetadata() {
-        return METADATA.contains(last()) || (words.size() > 1 && COUNTS.contains(words.get(0)));
+        return METADATA.contains(last()) || isCount();
+    }
+
+    /** Whether it counts something, as {@code num_words} does and {@code total_reward} does not. */
+    private boolean isCount() {
+        return words.size() > 1 && COUNTS.contains(words.get(0)) && !isRating() && !words.contains("weight");
     }
 
     /** Whether it is named like a point in time. */

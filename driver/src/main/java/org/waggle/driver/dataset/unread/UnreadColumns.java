@@ -80,12 +80,9 @@ public record UnreadColumns(RowTask settings, boolean imitates, Predicate<String
         if (name.isRating()) {
             return content.varies() && imitatesEveryCompletion();
         }
-        if (name.isContent()) {
-            // A second answer may be the right one, even if the first mentions it.
-            return content.isUsual(has(RowTask.ANSWER) ? content.added() : content.marks())
-                    || (content.varies() && content.marks() > 0);
-        }
-        return content.varies() && content.marks() > 0;
+        // A second answer may be the right one, even if the first mentions it.
+        return (name.isContent() && content.isUsual(has(RowTask.ANSWER) ? content.added() : content.marks()))
+                || (content.varies() && content.marks() > 0);
     }
 
     /** Whether a column is one more solution beside a ground truth or a pair, which is what the rows are judged by. */
