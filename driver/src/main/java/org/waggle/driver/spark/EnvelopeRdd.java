@@ -1,6 +1,5 @@
 package org.waggle.driver.spark;
 
-import java.util.stream.IntStream;
 import org.apache.spark.Partition;
 import org.apache.spark.SerializableWritable;
 import org.apache.spark.TaskContext;
@@ -34,9 +33,7 @@ final class EnvelopeRdd<T> extends RDD<T> {
 
     @Override
     public Partition[] getPartitions() {
-        return IntStream.range(0, stored.getNumPartitions())
-                .mapToObj(index -> new StoredPartition(stored, index))
-                .toArray(Partition[]::new);
+        return CurrentPartition.allOf(stored);
     }
 
     @Override
@@ -54,16 +51,5 @@ final class EnvelopeRdd<T> extends RDD<T> {
     public RDD<T> localCheckpoint() {
         stored.localCheckpoint();
         return this;
-    }
-
-    /**
-     * Refers to a partition of the stored RDD, which is looked up when a task is serialized. Holding a partition from
-     * before the checkpoint would keep the whole lineage alive.
-     */
-    private record StoredPartition(RDD<?> stored, int index) implements Partition {
-        private Object writeReplace() {
-            Partition current = stored.partitions()[index];
-            return current instanceof StoredPartition nested ? nested.writeReplace() : current;
-        }
     }
 }

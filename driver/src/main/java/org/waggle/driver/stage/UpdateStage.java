@@ -9,6 +9,7 @@ import org.apache.spark.api.java.function.FlatMapFunction2;
 import org.apache.spark.storage.StorageLevel;
 import org.waggle.common.data.Precision;
 import org.waggle.driver.spark.Actions;
+import org.waggle.driver.spark.DetachedRdd;
 import org.waggle.driver.spark.Transfers;
 import org.waggle.driver.state.Policies;
 import org.waggle.driver.state.ReducedShard;
@@ -122,7 +123,8 @@ public final class UpdateStage {
         List<Precision> precisions = context.precisions();
         ShardLayout layout = context.shardLayout();
         JavaRDD<WeightShard> weights = Transfers.persist(
-                state.map(shard -> stateStorage.weights(shard, precisions.get(layout.node(shard.index())))),
+                DetachedRdd.of(state)
+                        .map(shard -> stateStorage.weights(shard, precisions.get(layout.node(shard.index())))),
                 StorageLevel.MEMORY_AND_DISK());
         state.rdd().localCheckpoint();
         context.spark().setLocalProperty(CHECKPOINT_ALL, "true");
