@@ -95,7 +95,7 @@
     <jacoco.skip>true</jacoco.skip>
     <!-- Most tests keep one core busy. Each JVM has one Spark context and one System.out, so threads would not do. -->
     <forkCount>2</forkCount>
-    <integration.tags>!(faults | slow)</integration.tags>
+    <integration.tags>!(faults | slow | scale)</integration.tags>
     <!-- Set by JaCoCo when it runs; empty when it is skipped. -->
     <argLine/>
     <!-- What Spark's JavaModuleOptions gives its own processes; the launcher `waggle` has the same list. -->
@@ -483,11 +483,11 @@
       <!-- Keeps the classes of the two builds apart. -->
       <build><directory>${project.basedir}/target/spark-3.5</directory></build>
     </profile>
-    <!-- Only the tests that mvn verify leaves out: those tagged faults (clusters, kills, HDFS, full disks) or slow. -->
+    <!-- Only the tests tagged faults (clusters, kills, HDFS, full disks) or slow, which mvn verify leaves out. -->
     <profile>
       <id>faults</id>
       <properties>
-        <integration.tags>faults</integration.tags>
+        <integration.tags>faults &amp; !scale</integration.tags>
         <!-- These tests start several JVMs each, and wait for them with time limits. -->
         <forkCount>1</forkCount>
         <maven.compiler.failOnWarning>false</maven.compiler.failOnWarning>
@@ -507,6 +507,20 @@
               <proc>none</proc>
             </configuration>
           </plugin>
+        </plugins>
+      </build>
+    </profile>
+    <!-- Only the tests tagged scale: wide clusters, long runs and large datasets. -Dwaggle.scale=full enlarges them. -->
+    <profile>
+      <id>scale</id>
+      <properties>
+        <integration.tags>scale</integration.tags>
+        <forkCount>1</forkCount>
+      </properties>
+      <build>
+        <plugins>
+          <plugin><groupId>org.apache.maven.plugins</groupId><artifactId>maven-surefire-plugin</artifactId>
+            <configuration><skipTests>true</skipTests></configuration></plugin>
         </plugins>
       </build>
     </profile>

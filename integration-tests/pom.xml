@@ -65,12 +65,28 @@
                 <id>slow</id>
                 <goals><goal>integration-test</goal><goal>verify</goal></goals>
                 <configuration>
-                  <groups>slow &amp; !faults</groups>
+                  <groups>slow &amp; !(faults | scale)</groups>
                   <forkCount>2</forkCount>
                   <reportNameSuffix>slow</reportNameSuffix>
                 </configuration>
               </execution>
             </executions></plugin>
+        </plugins>
+      </build>
+    </profile>
+    <!-- Gives the parent's profile folders of its own, because the fault tests may run at the same time. -->
+    <profile>
+      <id>scale</id>
+      <build>
+        <plugins>
+          <plugin><groupId>org.apache.maven.plugins</groupId><artifactId>maven-failsafe-plugin</artifactId>
+            <configuration>
+              <reportsDirectory>${project.build.directory}/scale-reports</reportsDirectory>
+              <summaryFile>${project.build.directory}/scale-reports/failsafe-summary.xml</summaryFile>
+              <tempDir>scale-surefire</tempDir>
+              <!-- A local cluster names its executors' folders in here after the second in which it starts. -->
+              <environmentVariables><SPARK_HOME>${project.build.directory}/scale-spark-home</SPARK_HOME></environmentVariables>
+            </configuration></plugin>
         </plugins>
       </build>
     </profile>
