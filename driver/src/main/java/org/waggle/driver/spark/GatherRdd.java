@@ -5,6 +5,8 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Iterator;
 import java.util.List;
+import java.util.concurrent.Callable;
+import java.util.function.IntFunction;
 import java.util.stream.IntStream;
 import org.apache.spark.Dependency;
 import org.apache.spark.NarrowDependency;
@@ -13,14 +15,14 @@ import org.apache.spark.TaskContext;
 import org.apache.spark.api.java.JavaRDD;
 import org.apache.spark.rdd.RDD;
 import org.waggle.driver.state.WeightShard;
-import scala.reflect.ClassTag;
 
 /**
  * The all-gather, which gives each lane its work and the weights it needs. Lane {@code l} of node {@code n} has narrow
  * dependencies on one work partition and on all weight shards of its node. Spark's block manager fetches the shards, so
  * any executor can run any lane and weights never pass through the driver.
  *
- * <p>Shards are read lazily, so a worker that already holds this version never fetches them.
+ * <p>Shards are read lazily, so a worker that already holds this version never fetches them. A node's first task reads
+ * them in order. The others start elsewhere and wrap around, or all would wait for the executor with the first shard.
  */
 public final class GatherRdd<T, R> extends RDD<R> {
     /** The function that each lane runs. */
@@ -32,9 +34,20 @@ public final class GatherRdd<T, R> extends RDD<R> {
          * @param node index of the lane's node
          * @param lane index of the lane within the node
          * @param work the lane's partition of the work
-         * @param weights for each gathered model in the order given, the node's shards in order, read lazily
+         * @param weights for each gathered model in the order given, the node's shards, read lazily
          */
         Iterator<R> apply(int node, int lane, Iterator<T> work, List<Iterable<WeightShard>> weights);
+    }
+
+    /** The function that a task of several lanes runs. */
+    @FunctionalInterface
+    public interface TaskFunction<T, R> extends Serializable {
+        /**
+         * Processes consecutive lanes of one node, as {@link LaneFunction} processes one.
+         *
+         * @param work the partition of the work of each lane from {@code firstLane} on
+         */
+        Iterator<R> apply(int node, int firstLane, List<Iterator<T>> work, List<Iterable<WeightShard>> weights);
     }
 
     private static final String NOWHERE = "0.0.0.0";
@@ -43,7 +56,7 @@ public final class GatherRdd<T, R> extends RDD<R> {
     private final int firstWork;
     private final List<RDD<WeightShard>> models;
     private final Lanes lanes;
-    private final LaneFunction<T, R> function;
+    private final TaskFunction<T, R> function;
 
     /**
      * How partitions are numbered.
@@ -51,11 +64,46 @@ public final class GatherRdd<T, R> extends RDD<R> {
      * @param nodes number of nodes
      * @param perNode lanes of each node
      * @param shards shards of each node's model
+     * @param perTask lanes of each task; a node's last task may have fewer
      */
-    public record Lanes(int nodes, int perNode, int shards) implements Serializable {
+    public record Lanes(int nodes, int perNode, int shards, int perTask) implements Serializable {
+        /** Numbers lanes that are one task each. */
+        public Lanes(int nodes, int perNode, int shards) {
+            this(nodes, perNode, shards, 1);
+        }
+
         /** Returns the total number of lanes over all nodes. */
         public int count() {
             return nodes * perNode;
+        }
+
+        /** Returns these lanes in tasks of the given size. */
+        public Lanes inTasksOf(int lanes) {
+            return new Lanes(nodes, perNode, shards, Math.min(lanes, perNode));
+        }
+
+        private int tasksPerNode() {
+            return (perNode + perTask - 1) / perTask;
+        }
+
+        private int node(int task) {
+            return task / tasksPerNode();
+        }
+
+        private int firstLane(int task) {
+            return task % tasksPerNode() * perTask;
+        }
+
+        /** Returns a task's lanes, counted over all nodes. */
+        private IntStream of(int task) {
+            return IntStream.range(firstLane(task), Math.min(firstLane(task) + perTask, perNode))
+                    .map(lane -> node(task) * perNode + lane);
+        }
+
+        /** Returns the shards of a task's node, counted over all nodes, in the order in which the task reads them. */
+        private IntStream shardsOf(int task) {
+            int start = (int) ((long) firstLane(task) * shards / perNode);
+            return IntStream.range(0, shards).map(i -> node(task) * shards + (start + i) % shards);
         }
     }
 
@@ -71,19 +119,28 @@ public final class GatherRdd<T, R> extends RDD<R> {
             List<JavaRDD<WeightShard>> models,
             Lanes lanes,
             LaneFunction<T, R> function) {
-        ClassTag<R> tag = SparkTypes.anyTag();
+        return ofTasks(
+                work,
+                firstWork,
+                models,
+                lanes.inTasksOf(1),
+                (node, lane, own, weights) -> function.apply(node, lane, own.get(0), weights));
+    }
+
+    /** As {@link #of}, with one partition per task of {@link Lanes#perTask} lanes. */
+    public static <T, R> JavaRDD<R> ofTasks(
+            JavaRDD<T> work,
+            int firstWork,
+            List<JavaRDD<WeightShard>> models,
+            Lanes lanes,
+            TaskFunction<T, R> function) {
         List<RDD<WeightShard>> gathered = models.stream().map(JavaRDD::rdd).toList();
-        return new GatherRdd<>(work.rdd(), firstWork, gathered, lanes, function, tag).toJavaRDD();
+        return new GatherRdd<>(work.rdd(), firstWork, gathered, lanes, function).toJavaRDD();
     }
 
     private GatherRdd(
-            RDD<T> work,
-            int firstWork,
-            List<RDD<WeightShard>> models,
-            Lanes lanes,
-            LaneFunction<T, R> function,
-            ClassTag<R> tag) {
-        super(work.sparkContext(), dependencies(work, firstWork, models, lanes), tag);
+            RDD<T> work, int firstWork, List<RDD<WeightShard>> models, Lanes lanes, TaskFunction<T, R> function) {
+        super(work.sparkContext(), dependencies(work, firstWork, models, lanes), SparkTypes.<R>anyTag());
         this.work = work;
         this.firstWork = firstWork;
         this.models = new ArrayList<>(models);
@@ -93,7 +150,9 @@ public final class GatherRdd<T, R> extends RDD<R> {
 
     @Override
     public Partition[] getPartitions() {
-        return IntStream.range(0, lanes.count()).mapToObj(this::lane).toArray(Partition[]::new);
+        return IntStream.range(0, lanes.nodes() * lanes.tasksPerNode())
+                .mapToObj(this::task)
+                .toArray(Partition[]::new);
     }
 
     /**
@@ -106,44 +165,53 @@ public final class GatherRdd<T, R> extends RDD<R> {
         return SparkTypes.seq(sparkContext().isLocal() ? List.<String>of() : List.of(NOWHERE));
     }
 
-    private Partition lane(int index) {
-        int from = index / lanes.perNode() * lanes.shards();
-        List<Partition[]> shards = models.stream()
-                .map(model -> Arrays.copyOfRange(model.partitions(), from, from + lanes.shards()))
-                .toList();
-        return new LanePartition(index, work.partitions()[firstWork + index], shards.toArray(Partition[][]::new));
+    private Partition task(int index) {
+        return new TaskPartition(
+                index,
+                partitions(work, lanes.of(index).map(lane -> firstWork + lane)),
+                models.stream()
+                        .map(model -> partitions(model, lanes.shardsOf(index)))
+                        .toArray(Partition[][]::new));
+    }
+
+    private static Partition[] partitions(RDD<?> parent, IntStream indices) {
+        Partition[] all = parent.partitions();
+        return indices.mapToObj(index -> all[index]).toArray(Partition[]::new);
     }
 
     @Override
     public scala.collection.Iterator<R> compute(Partition split, TaskContext context) {
-        LanePartition lane = (LanePartition) split;
-        Iterator<T> items = SparkTypes.asJava(work.iterator(lane.work(), context));
+        TaskPartition task = (TaskPartition) split;
+        List<Iterator<T>> items = Arrays.stream(task.work())
+                .map(lane -> SparkTypes.asJava(work.iterator(lane, context)))
+                .toList();
         List<Iterable<WeightShard>> weights = IntStream.range(0, models.size())
-                .mapToObj(model -> shards(models.get(model), lane.models()[model], context))
+                .mapToObj(model -> shards(models.get(model), task.models()[model], context))
                 .toList();
         return SparkTypes.asScala(
-                function.apply(lane.index() / lanes.perNode(), lane.index() % lanes.perNode(), items, weights));
+                function.apply(lanes.node(task.index()), lanes.firstLane(task.index()), items, weights));
     }
 
     private static Iterable<WeightShard> shards(RDD<WeightShard> model, Partition[] shards, TaskContext context) {
-        return () -> Arrays.stream(shards)
-                .map(shard -> model.iterator(shard, context).next())
-                .iterator();
+        return new GatheredShards(Arrays.stream(shards)
+                .<Callable<WeightShard>>map(
+                        shard -> () -> model.iterator(shard, context).next())
+                .toList());
     }
 
     private static scala.collection.immutable.Seq<Dependency<?>> dependencies(
             RDD<?> work, int firstWork, List<RDD<WeightShard>> models, Lanes lanes) {
         List<Dependency<?>> all = new ArrayList<>();
-        all.add(new OneToOffset<>(work, firstWork));
-        models.forEach(model -> all.add(new AllOfNode<>(model, lanes)));
+        all.add(new Parents<>(work, task -> lanes.of(task).map(lane -> firstWork + lane)));
+        models.forEach(model -> all.add(new Parents<>(model, lanes::shardsOf)));
         return SparkTypes.seq(all);
     }
 
-    /** A lane with its parent partitions, which it must carry because executors cannot list an RDD's partitions. */
-    private record LanePartition(int index, Partition work, Partition[][] models) implements Partition {
+    /** A task with its parent partitions, which it must carry because executors cannot list an RDD's partitions. */
+    private record TaskPartition(int index, Partition[] work, Partition[][] models) implements Partition {
         @Override
         public boolean equals(Object other) {
-            return other instanceof LanePartition lane && lane.index == index;
+            return other instanceof TaskPartition task && task.index == index;
         }
 
         @Override
@@ -152,33 +220,20 @@ public final class GatherRdd<T, R> extends RDD<R> {
         }
     }
 
-    private static final class OneToOffset<T> extends NarrowDependency<T> {
-        private final int offset;
+    /** The partitions of a parent that a task reads. */
+    private interface ParentIndices extends IntFunction<IntStream>, Serializable {}
 
-        OneToOffset(RDD<T> parent, int offset) {
+    private static final class Parents<T> extends NarrowDependency<T> {
+        private final ParentIndices indices;
+
+        Parents(RDD<T> parent, ParentIndices indices) {
             super(parent);
-            this.offset = offset;
+            this.indices = indices;
         }
 
         @Override
         public scala.collection.immutable.Seq<Object> getParents(int partition) {
-            return SparkTypes.seq(List.of(offset + partition));
-        }
-    }
-
-    private static final class AllOfNode<T> extends NarrowDependency<T> {
-        private final Lanes lanes;
-
-        AllOfNode(RDD<T> parent, Lanes lanes) {
-            super(parent);
-            this.lanes = lanes;
-        }
-
-        @Override
-        public scala.collection.immutable.Seq<Object> getParents(int partition) {
-            int first = partition / lanes.perNode() * lanes.shards();
-            return SparkTypes.seq(
-                    IntStream.range(first, first + lanes.shards()).boxed().toList());
+            return SparkTypes.seq(indices.apply(partition).boxed().toList());
         }
     }
 }
