@@ -47,8 +47,10 @@ public final class AnnotationStage {
     }
 
     private Scored run(Scored scored, List<JavaRDD<WeightShard>> weights, LaneWork lane) {
+        JavaRDD<ArrowBatch> groups =
+                Placement.on(context.spark().getConf(), context.recipe()).apartFromScoring(scored.batches());
         JavaRDD<ArrowBatch> annotated =
-                Transfers.persist(GatherRdd.of(scored.batches(), 0, weights, context.lanes(), lane), context.storage());
+                Transfers.persist(GatherRdd.of(groups, 0, weights, context.lanes(), lane), context.storage());
         return new Scored(annotated, ScoreStage.summaries(annotated), List.of(scored), () -> {});
     }
 

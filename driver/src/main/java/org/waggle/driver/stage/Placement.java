@@ -3,17 +3,22 @@ package org.waggle.driver.stage;
 import java.util.Locale;
 import java.util.Optional;
 import org.apache.spark.SparkConf;
+import org.apache.spark.TaskContext;
 import org.apache.spark.api.java.JavaRDD;
 import org.apache.spark.resource.ExecutorResourceRequests;
 import org.apache.spark.resource.ResourceProfile;
 import org.apache.spark.resource.ResourceProfileBuilder;
 import org.apache.spark.resource.TaskResourceRequests;
+import org.waggle.common.arrow.ArrowBatch;
 import org.waggle.common.failure.RunException;
 import org.waggle.common.recipe.PlacementRecipe;
 import org.waggle.common.recipe.Recipe;
 import org.waggle.driver.spark.SparkSessions;
+import org.waggle.driver.spark.StageProfiles;
 import org.waggle.driver.spark.TaskGpus;
+import org.waggle.driver.spark.Transfers;
 import org.waggle.executor.inference.ComponentModels;
+import scala.Tuple2;
 
 /**
  * Assigns stages to executors. Stages that use the policy run on Spark's default resource profile, with GPUs if there
@@ -21,8 +26,7 @@ import org.waggle.executor.inference.ComponentModels;
  *
  * @param chosen never {@code AUTO}
  * @param reason the reason for the choice, shown to the user
- * @param scoring the scoring profile, if separate; one instance must serve the whole run, because Spark starts
- *     executors per instance
+ * @param scoring the scoring profile, if separate
  */
 public record Placement(PlacementRecipe chosen, String reason, Optional<ResourceProfile> scoring) {
     private static final String DYNAMIC = "spark.dynamicAllocation.enabled";
@@ -121,7 +125,19 @@ public record Placement(PlacementRecipe chosen, String reason, Optional<Resource
 
     /** Applies the scoring profile, if there is one, to an RDD. */
     public <T> JavaRDD<T> scoring(JavaRDD<T> work) {
-        return scoring.map(work::withResources).orElse(work);
+        return scoring.map(profile -> StageProfiles.require(work, profile)).orElse(work);
+    }
+
+    /**
+     * Returns the same partitions in a stage of their own. A stage takes the profile of every RDD that it reads without
+     * a shuffle, even a cached one, so work that needs a GPU must be separated from scored groups.
+     */
+    public JavaRDD<ArrowBatch> apartFromScoring(JavaRDD<ArrowBatch> batches) {
+        return scoring.isEmpty()
+                ? batches
+                : Transfers.byPartition(
+                        batches.map(batch -> new Tuple2<>(TaskContext.getPartitionId(), batch)),
+                        batches.getNumPartitions());
     }
 
     /** Returns a one-line description. */

@@ -138,8 +138,9 @@ final class ExchangeStage {
                                 ScoredGroupCodec::encode)),
                 lanes.count());
         Seen seen = new Seen(arrival, PolicyGather.of(context, policies));
-        JavaRDD<ArrowBatch> batches =
-                Transfers.persist(GatherRdd.of(dealt, 0, List.of(policies.weights()), lanes, seen), context.storage());
+        JavaRDD<ArrowBatch> batches = Transfers.persist(
+                placement.apartFromScoring(GatherRdd.of(dealt, 0, List.of(policies.weights()), lanes, seen)),
+                context.storage());
         return new Taken(batches, taken.reports(), taken.judged());
     }
 
