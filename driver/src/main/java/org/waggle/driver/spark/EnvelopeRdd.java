@@ -27,7 +27,8 @@ final class EnvelopeRdd<T> extends RDD<T> {
                 scala.reflect.ClassTag$.MODULE$.apply(SerializableWritable.class);
         RDD<SerializableWritable<Envelope<T>>> stored =
                 values.map(Envelope::wrap).rdd().retag(tag);
-        stored.persist(StorageLevel.apply(level.useDisk(), level.useMemory(), !isPushed, level.replication()));
+        stored.persist(StorageLevel.apply(
+                level.useDisk(), level.useMemory(), level.deserialized() && !isPushed, level.replication()));
         return new EnvelopeRdd<>(stored, SparkTypes.<T>anyTag()).toJavaRDD();
     }
 

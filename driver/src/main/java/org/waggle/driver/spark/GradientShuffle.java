@@ -13,27 +13,41 @@ import scala.Tuple2;
  */
 public final class GradientShuffle {
 
+    private static final long FETCH_BYTES = 64L << 20;
+
     private GradientShuffle() {}
 
     /**
-     * Returns an RDD whose partition {@code i} holds all lanes' parts of shard {@code i}, in any order.
+     * Returns how many parts of a shard a reduce task fetches, and so holds, at once.
      *
-     * @param parts keyed by shard, at most one per lane and shard
+     * @param partBytes size of one part in float32
      */
-    public static JavaRDD<GradientShard> byShard(JavaRDD<Tuple2<Integer, GradientShard>> parts, int shards) {
+    public static int partsAtOnce(long partBytes) {
+        return (int) Math.max(2, FETCH_BYTES / Math.max(1, partBytes));
+    }
+
+    /**
+     * Returns an RDD whose partition {@code i} holds all lanes' parts of shard {@code i}, in lane order. They are
+     * fetched as they are read.
+     *
+     * @param parts keyed by shard, at most one per lane and shard; a node's lanes increase with the partition
+     * @param partBytes size of the largest part in float32
+     */
+    public static JavaRDD<GradientShard> byShard(
+            JavaRDD<Tuple2<Integer, GradientShard>> parts, int shards, long partBytes) {
         // Keys are unique and hash to their shard. Spark must not add parts, because it would do so in arrival order.
         JavaPairRDD<Integer, GradientShard> keyed =
                 parts.mapToPair(part -> new Tuple2<>(part._2().lane() * shards + part._1(), part._2()));
-        return Transfers.shuffle(keyed, new Combining(shards));
+        return Transfers.shuffle(keyed, new Combining(shards, partsAtOnce(partBytes)));
     }
 
-    private record Combining(int shards) implements Transfers.Shuffle {
+    private record Combining(int shards, int atOnce) implements Transfers.Shuffle {
         @Override
         public <V> JavaRDD<V> apply(JavaPairRDD<Integer, V> parts) {
-            return parts.reduceByKey(new HashPartitioner(shards), (first, second) -> {
-                        throw new IllegalStateException("A lane sent a shard twice");
-                    })
-                    .values();
+            JavaPairRDD<Integer, V> shuffled = parts.reduceByKey(new HashPartitioner(shards), (first, second) -> {
+                throw new IllegalStateException("A lane sent a shard twice");
+            });
+            return OrderedShuffleRdd.of(shuffled, atOnce);
         }
     }
 }

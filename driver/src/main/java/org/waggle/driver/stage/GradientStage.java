@@ -105,7 +105,8 @@ public final class GradientStage {
     public Gradient reduce(
             Policies policies, Function<LocalGradientTransfer, JavaRDD<Tuple2<Integer, GradientShard>>> parts) {
         LocalGradientTransfer transfer = context.storageStrategy().handover();
-        JavaRDD<GradientShard> arriving = GradientShuffle.byShard(parts.apply(transfer), context.shards());
+        JavaRDD<GradientShard> arriving = GradientShuffle.byShard(
+                parts.apply(transfer), context.shards(), context.shardLayout().maxBytes());
         return sum(ColocatedRdd.of(policies.optimizer(), arriving), transfer);
     }
 
@@ -116,17 +117,17 @@ public final class GradientStage {
         JavaRDD<ReducedShard> reduced = Transfers.persist(
                 arriving.mapPartitionsWithIndex((shard, arrived) -> reduce(stateStorage, layout, shard, arrived), true),
                 StorageLevel.MEMORY_AND_DISK());
-        List<ReducedShard.Partial> partials = Transfers.collect(reduced.map(ReducedShard::partial)).stream()
-                .sorted(Comparator.comparingInt(ReducedShard.Partial::index))
-                .toList();
+        List<ReducedShard.Partial> partials =
+                Transfers.collect(context.taskResources().withoutGpu(reduced.map(ReducedShard::partial))).stream()
+                        .sorted(Comparator.comparingInt(ReducedShard.Partial::index))
+                        .toList();
         return new Gradient(reduced, partials, transfer);
     }
 
     private static Iterator<ReducedShard> reduce(
             StateStorage stateStorage, ShardLayout layout, int shard, Iterator<GradientShard> arrived) {
-        List<GradientShard> parts = new ArrayList<>();
-        arrived.forEachRemaining(parts::add);
-        return List.of(stateStorage.sum(shard, layout.length(shard), parts)).iterator();
+        return List.of(stateStorage.sum(shard, layout.length(shard), GradientShard.collect(arrived)))
+                .iterator();
     }
 
     /**

@@ -107,6 +107,11 @@ public record RunContext(
         return new GatherRdd.Lanes(specs().size(), engine().rolloutLanes(), engine().shards());
     }
 
+    /** Returns what the tasks of training reserve on executors. */
+    TaskResources taskResources() {
+        return TaskResources.on(spark.getConf(), engine().placement());
+    }
+
     /** Returns the total number of weight shards, summed over all swarm nodes. */
     public int shards() {
         return specs().size() * engine().shards();

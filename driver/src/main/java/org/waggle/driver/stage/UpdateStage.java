@@ -63,7 +63,7 @@ public final class UpdateStage {
         };
         JavaRDD<WeightShard> weights = Transfers.persist(
                 gradient.shards().zipPartitions(policies.optimizer(), step), StorageLevel.MEMORY_AND_DISK());
-        Actions.compute(weights);
+        compute(weights);
         gradient.spent();
         return new Trial(new Policies(
                 policies.version(), policies.momentUpdates(), weights, policies.optimizer(), policies.reference()));
@@ -125,11 +125,27 @@ public final class UpdateStage {
         JavaRDD<WeightShard> weights = Transfers.persist(
                 DetachedRdd.of(state)
                         .map(shard -> stateStorage.weights(shard, precisions.get(layout.node(shard.index())))),
-                StorageLevel.MEMORY_AND_DISK());
+                weightStorage());
         state.rdd().localCheckpoint();
         context.spark().setLocalProperty(CHECKPOINT_ALL, "true");
-        Actions.compute(weights);
+        compute(weights);
         return new Policies(version, momentUpdates, weights, state, java.util.Optional.empty());
+    }
+
+    /**
+     * Spark serializes a cached object again for each executor that fetches it, so widely gathered weights are stored
+     * serialized. That would add a copy of float32 weights, which share the master weights' array.
+     */
+    private StorageLevel weightStorage() {
+        boolean isWidelyGathered =
+                !context.spark().isLocal() && context.engine().lanes() > 2;
+        return isWidelyGathered && !context.precisions().contains(Precision.FLOAT32)
+                ? StorageLevel.MEMORY_AND_DISK_SER()
+                : StorageLevel.MEMORY_AND_DISK();
+    }
+
+    private void compute(JavaRDD<WeightShard> weights) {
+        Actions.compute(context.taskResources().withoutGpu(weights));
     }
 
     /** Unpersists a version of the training state that is no longer needed. */

@@ -2,6 +2,9 @@ package org.waggle.driver.state;
 
 import java.io.Serializable;
 import java.nio.FloatBuffer;
+import java.util.ArrayList;
+import java.util.Iterator;
+import java.util.List;
 import org.jspecify.annotations.Nullable;
 import org.waggle.common.data.WeightedSums;
 import org.waggle.common.recipe.GradientTransport;
@@ -53,6 +56,37 @@ public final class GradientShard implements Serializable {
         @Override
         public FloatBuffer floats() {
             return FloatBuffer.wrap(array);
+        }
+
+        private void add(float[] other) {
+            for (int i = 0; i < array.length; i++) {
+                array[i] += other[i];
+            }
+        }
+    }
+
+    /**
+     * Reads the parts of a shard, and adds each deserialized one to the first as it arrives, so that memory does not
+     * grow with the lanes. Parts that are passed by reference take no memory, and are left to be summed in one pass.
+     *
+     * @param arriving the parts in lane order
+     * @return parts in lane order that have the same sum, bit for bit
+     */
+    public static List<GradientShard> collect(Iterator<GradientShard> arriving) {
+        List<GradientShard> parts = new ArrayList<>();
+        while (arriving.hasNext()) {
+            keepOrAdd(arriving.next(), parts);
+        }
+        return parts;
+    }
+
+    private static void keepOrAdd(GradientShard part, List<GradientShard> parts) {
+        if (parts.size() == 1 && parts.get(0).values instanceof Received sum && part.values instanceof Received next) {
+            sum.add(next.array());
+            parts.get(0).sums.add(part.sums);
+            part.release();
+        } else {
+            parts.add(part);
         }
     }
 

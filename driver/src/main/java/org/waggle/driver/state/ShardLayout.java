@@ -49,6 +49,15 @@ public record ShardLayout(long[] parameters, int shards) implements Serializable
         return Math.toIntExact(Math.min(from(shard) + run(shard), parameters[node(shard)]) - from(shard));
     }
 
+    /** Returns the size of the largest shard in float32. */
+    public long maxBytes() {
+        return IntStream.range(0, parameters.length)
+                        .mapToLong(node -> run(node * shards))
+                        .max()
+                        .orElse(0)
+                * Float.BYTES;
+    }
+
     private long run(int shard) {
         return (parameters[node(shard)] + shards - 1) / shards;
     }
