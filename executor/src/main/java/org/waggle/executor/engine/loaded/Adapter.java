@@ -72,6 +72,7 @@ public final class Adapter {
                 like);
         Iterator<PtNDArray> joined = TorchRuntime.instance()
                 .script()
+                .besideBackwardPasses()
                 .withoutGradients(threads, "factors", arguments, manager)
                 .iterator();
         Map<String, PtNDArray> factors = new LinkedHashMap<>();

@@ -32,7 +32,7 @@ final class MappedFiles {
             Dtype.F16,
             5);
 
-    private final TorchScript script = TorchRuntime.instance().script();
+    private final TorchScript script = TorchRuntime.instance().script().besideBackwardPasses();
     private final PtNDManager owner;
 
     /**

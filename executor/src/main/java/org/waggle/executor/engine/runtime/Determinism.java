@@ -16,7 +16,8 @@ import java.util.function.Supplier;
  *
  * <p>Nothing else selects FlashAttention's reproducible backward pass. The switch cannot stay on, because it also turns
  * each write to the KV cache into a sort, and makes some operators of diffusion models fail. Since it is global, calls
- * that need the same setting run together, and the others wait their turn.
+ * that need the same setting run together, and the others wait their turn. So that lanes on different GPUs do not take
+ * turns, everything that runs beside a backward pass accepts {@link Algorithms#EITHER}.
  */
 final class Determinism {
     /** RTLD_LAZY | RTLD_NOLOAD: takes the library that DJL has loaded, without exporting its symbols to others. */
@@ -32,7 +33,9 @@ final class Determinism {
     /** Which of libtorch's algorithms a call uses. */
     enum Algorithms {
         DEFAULT,
-        DETERMINISTIC
+        DETERMINISTIC,
+        /** For calls that compute the same with both. They never wait, and nobody waits for them. */
+        EITHER
     }
 
     Determinism(Consumer<Algorithms> select) {
@@ -46,11 +49,30 @@ final class Determinism {
 
     /** Runs a call with the given algorithms, once all earlier calls that use the others have ended. */
     <T> T with(Algorithms algorithms, Supplier<T> call) {
+        if (algorithms == Algorithms.EITHER) {
+            resetIfIdle();
+            return call.get();
+        }
         enter(algorithms);
         try {
             return call.get();
         } finally {
             running.release();
+        }
+    }
+
+    /** Turns the switch off unless a call needs it, since a plugin's operator may have no deterministic algorithm. */
+    private void resetIfIdle() {
+        if (entrance.tryLock()) {
+            try {
+                // Permits are taken only under the lock, so no call can start meanwhile.
+                if (selected != Algorithms.DEFAULT && running.availablePermits() == ALL) {
+                    select.accept(Algorithms.DEFAULT);
+                    selected = Algorithms.DEFAULT;
+                }
+            } finally {
+                entrance.unlock();
+            }
         }
     }
 

@@ -49,6 +49,14 @@ public final class TorchScript {
         return new TorchScript(script, Determinism.Algorithms.DETERMINISTIC);
     }
 
+    /**
+     * Returns the same script for calls whose results do not depend on that choice, such as copies and a language
+     * model's forward pass. They run beside the backward passes of other lanes.
+     */
+    public TorchScript besideBackwardPasses() {
+        return new TorchScript(script, Determinism.Algorithms.EITHER);
+    }
+
     /** Calls a method of the script and discards the result. */
     public void run(int threads, String method, TorchArguments arguments) {
         value(threads, method, arguments).close();

@@ -40,6 +40,19 @@ class DeterminismTest {
     }
 
     @Test
+    void aForwardPassAndABackwardPassRunTogetherWhicheverStartsFirst() {
+        Supplier<Algorithms> backward = () -> determinism.with(DETERMINISTIC, selected::get);
+        Supplier<Algorithms> forward = () -> determinism.with(Algorithms.EITHER, selected::get);
+
+        assertThat(determinism.with(DETERMINISTIC, () -> onNewThread(forward).join()))
+                .isEqualTo(DETERMINISTIC);
+        assertThat(forward.get()).isEqualTo(DEFAULT);
+        assertThat(determinism.with(
+                        Algorithms.EITHER, () -> onNewThread(backward).join()))
+                .isEqualTo(DETERMINISTIC);
+    }
+
+    @Test
     void aFailedCallDoesNotBlockTheNextSwitch() {
         assertThatThrownBy(() -> determinism.with(DETERMINISTIC, () -> Integer.parseInt("x")))
                 .hasMessageContaining("\"x\"");
