@@ -20,7 +20,7 @@ from matrix import Matrix, product
 from model import Decoder, decoder
 from onednn import reordered
 from operands import add_copies, for_decoding, no_operands, with_scratch
-from optimizer import measure_gradient, update_shard
+from optimizer import add_gradient, measure_gradient, update_shard
 from recording import begin_recording, end_recording, forget, replay
 from sampling import Sampling, filter_scores, sample
 from scoring import scored, write_scores
@@ -194,7 +194,7 @@ def adapter_backward_pass(
 
 
 def add(to: Tensor, part: Tensor) -> None:
-    to.add_(part)
+    add_gradient(to, part)
 
 
 def measure(gradient: Tensor, out: Tensor) -> None:

@@ -15,11 +15,24 @@ class Step(NamedTuple):
     epsilon: float
 
 
+def pieces(values: Tensor) -> List[Tensor]:
+    """Splits a vector, so that temporary copies of it stay small."""
+    return values.split(4194304)
+
+
+def add_gradient(to: Tensor, part: Tensor) -> None:
+    """to += part, where the part may be on another GPU."""
+    if part.device == to.device:
+        to.add_(part)
+    else:
+        for own, other in zip(pieces(to), pieces(part)):
+            own.add_(other.to(device=to.device))
+
+
 def measure_gradient(gradient: Tensor, out: Tensor) -> None:
     """out [2], float64: gets the sum of squares, and the place of the first value that is NaN or infinite, -1 for none."""
     squares = torch.zeros([1], device=gradient.device).double()
-    # In pieces, as each is there a second time, in float64.
-    for piece in gradient.split(4194304):
+    for piece in pieces(gradient):
         squares += piece.double().square().sum()
     out[:1].copy_(squares)
     # A square of a float is no large double: the sum is finite if and only if all values are.

@@ -24,7 +24,7 @@ public enum Choice {
     /** Modules that LoRA adapts. */
     LORA_TARGETS("the model's linear layers except heads and routers, or those that the given rule selects"),
     /** Number of gradient or rollout lanes. */
-    LANES("one per GPU executor, or one per 8 cores of a CPU executor"),
+    LANES("one per GPU, or one per 8 cores of a CPU executor"),
     /** Threads per lane. */
     THREADS("an executor's cores divided by its lanes"),
     /** Number of weight shards. */

@@ -14,7 +14,7 @@ import org.waggle.driver.spark.Transfers;
  *
  * @param heap largest heap of its JVM
  * @param machine memory of its machine or container
- * @param gpu total memory of its GPU; 0 if it computes on the CPU
+ * @param gpu total memory of its smallest GPU; 0 if it computes on the CPU
  */
 public record Hardware(long heap, long machine, long gpu) implements Serializable {
     /** Returns this process's hardware, with {@code gpu} bytes of GPU memory. */
@@ -34,6 +34,6 @@ public record Hardware(long heap, long machine, long gpu) implements Serializabl
     }
 
     private static Hardware ofTask() {
-        return here(GpuSize.of(TaskGpus.ofTask()));
+        return here(GpuSize.smallest(TaskGpus.usable()));
     }
 }

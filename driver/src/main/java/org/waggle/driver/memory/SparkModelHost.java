@@ -52,7 +52,7 @@ public final class SparkModelHost implements ModelHost {
 
     @Override
     public <R> Callable<R> onCallersDevice(Callable<R> work) {
-        return TaskGpus.with(TaskGpus.addresses(), ScoringRoom.inherited(work));
+        return TaskGpus.inherited(ScoringRoom.inherited(work));
     }
 
     @Override

@@ -22,20 +22,20 @@ public final class ConfiguredCluster {
     /** Returns the cluster that a configuration describes. */
     public static Cluster of(SparkConf conf) {
         String master = conf.get("spark.master");
-        boolean hasGpus = GpuSize.fromSettings(conf) > 0;
+        int gpus = GpuSize.fromSettings(conf) > 0 ? TaskGpus.perProcess(conf) : 0;
         if (SparkSessions.isOneProcess(conf)) {
             Matcher cores = LOCAL.matcher(master);
             int own = Runtime.getRuntime().availableProcessors();
             int said = !cores.matches() ? 1 : cores.group(1).equals("*") ? own : Integer.parseInt(cores.group(1));
 
-            return new Cluster(1, Math.max(1, said), hasGpus);
+            return new Cluster(1, Math.max(1, said), gpus);
         }
 
         Matcher processes = LOCAL_CLUSTER.matcher(master);
         if (processes.matches()) {
-            return new Cluster(Integer.parseInt(processes.group(1)), Integer.parseInt(processes.group(2)), hasGpus);
+            return new Cluster(Integer.parseInt(processes.group(1)), Integer.parseInt(processes.group(2)), gpus);
         }
-        return new Cluster(executors(conf), conf.getInt("spark.executor.cores", 1), hasGpus);
+        return new Cluster(executors(conf), conf.getInt("spark.executor.cores", 1), gpus);
     }
 
     private static int executors(SparkConf conf) {

@@ -1,5 +1,6 @@
 package org.waggle.driver.spark;
 
+import java.util.List;
 import java.util.OptionalInt;
 import java.util.OptionalLong;
 import java.util.regex.Pattern;
@@ -25,14 +26,17 @@ public final class GpuSize {
 
     private GpuSize() {}
 
-    /** Returns the GPU memory according to the settings or, in local mode, this machine's GPU. Queries no executor. */
+    /**
+     * Returns the GPU memory according to the settings or, in local mode, the smallest requested GPU. Queries no
+     * executor.
+     */
     public static long fromSettings(SparkConf conf) {
         String requested = conf.get(TaskGpus.GPU_SETTING, "");
         if (requested.equals(Libtorch.NO_GPU)) {
             return 0;
         }
         if (SparkSessions.isOneProcess(conf)) {
-            return stated(conf).orElseGet(() -> of(Libtorch.gpu(requested)));
+            return stated(conf).orElseGet(() -> smallest(Libtorch.select(requested)));
         }
         return TaskGpus.each(conf) == 0 ? 0 : stated(conf).orElse(ASSUMED);
     }
@@ -50,6 +54,11 @@ public final class GpuSize {
     /** Returns the memory of the local GPU with the given index, or 0 if the index is empty. */
     public static long of(OptionalInt gpu) {
         return gpu.isPresent() ? CudaDriver.gpus().get(gpu.getAsInt()).bytes() : 0;
+    }
+
+    /** Returns the memory of the smallest of these local GPUs, or 0 if there is none. */
+    public static long smallest(List<Integer> gpus) {
+        return gpus.stream().mapToLong(gpu -> of(OptionalInt.of(gpu))).min().orElse(0);
     }
 
     private static OptionalLong stated(SparkConf conf) {

@@ -1,17 +1,23 @@
 package org.waggle.driver.spark;
 
+import java.util.Collections;
 import java.util.List;
 import java.util.OptionalInt;
 import java.util.concurrent.Callable;
+import java.util.stream.LongStream;
 import org.apache.spark.SparkConf;
 import org.apache.spark.SparkEnv;
 import org.apache.spark.TaskContext;
 import org.apache.spark.resource.ResourceInformation;
+import org.jspecify.annotations.Nullable;
 import org.waggle.executor.engine.runtime.Libtorch;
 import org.waggle.executor.engine.runtime.UnusedGpu;
 import org.waggle.executor.natives.CudaDriver;
 
-/** The GPUs that Spark assigns to executors and tasks. */
+/**
+ * The GPUs of executors and tasks. On a cluster, Spark assigns them. In local mode, a stage's partitions take the GPUs
+ * of {@code --gpu} in turn, so that a lane finds its weights on the same GPU in every step.
+ */
 public final class TaskGpus {
     /** The setting for the number of GPUs per executor. */
     public static final String AMOUNT = "spark.executor.resource.gpu.amount";
@@ -22,12 +28,42 @@ public final class TaskGpus {
     /** The setting that holds the value of {@code --gpu}. */
     public static final String GPU_SETTING = "spark.waggle.gpu";
 
-    /** The GPUs of the task that a helper thread works for. */
-    private static final ThreadLocal<List<String>> INHERITED = ThreadLocal.withInitial(List::of);
+    /** The claim of the task or lane that this thread works for. It overrides that of the thread's own task. */
+    private static final ThreadLocal<@Nullable Claim> INHERITED = new ThreadLocal<>();
 
     private static volatile String requestedByCommand = "";
 
     private TaskGpus() {}
+
+    /**
+     * What decides a thread's GPUs.
+     *
+     * @param addresses the assigned GPUs; in local mode empty, unless {@link #with} gave some
+     * @param partition the task's partition, which chooses among the requested GPUs in local mode
+     */
+    private record Claim(List<String> addresses, int partition) {
+        static Claim current() {
+            Claim inherited = INHERITED.get();
+            if (inherited != null) {
+                return inherited;
+            }
+            TaskContext task = TaskContext.get();
+            ResourceInformation gpu = task == null ? null : task.resourcesJMap().get("gpu");
+            return new Claim(gpu == null ? List.of() : List.of(gpu.addresses()), task == null ? 0 : task.partitionId());
+        }
+
+        <R> Callable<R> around(Callable<R> work) {
+            return () -> {
+                Claim before = INHERITED.get();
+                INHERITED.set(this);
+                try {
+                    return work.call();
+                } finally {
+                    INHERITED.set(before);
+                }
+            };
+        }
+    }
 
     /** Records a command's {@code --gpu}, for the models that it loads without a session that has this setting. */
     public static void request(String gpu) {
@@ -41,17 +77,14 @@ public final class TaskGpus {
                 : Math.max(1, (int) (1 / conf.getDouble(TASK_AMOUNT, 1)));
     }
 
-    /** Wraps {@code work} so that {@link #addresses} returns the given GPUs even on a thread that has no Spark task. */
+    /** Wraps {@code work} so that it uses the given GPUs, whether or not its thread has a Spark task. */
     public static <R> Callable<R> with(List<String> addresses, Callable<R> work) {
-        return () -> {
-            List<String> before = INHERITED.get();
-            INHERITED.set(addresses);
-            try {
-                return work.call();
-            } finally {
-                INHERITED.set(before);
-            }
-        };
+        return new Claim(addresses, 0).around(work);
+    }
+
+    /** Wraps {@code work} so that it uses the calling thread's GPUs on any other thread. */
+    public static <R> Callable<R> inherited(Callable<R> work) {
+        return Claim.current().around(work);
     }
 
     /** Returns the number of GPUs per executor. */
@@ -59,34 +92,65 @@ public final class TaskGpus {
         return conf.getInt(AMOUNT, 0);
     }
 
+    /** Returns the number of GPUs of each process that computes on any; at least 1. */
+    public static int perProcess(SparkConf conf) {
+        if (!SparkSessions.isOneProcess(conf)) {
+            return Math.max(1, each(conf));
+        }
+        // A list is only counted, so that a run can be planned on a machine without these GPUs.
+        String requested = conf.get(GPU_SETTING, "");
+        return switch (requested) {
+            case "", Libtorch.NO_GPU -> 1;
+            case Libtorch.ALL_GPUS -> Libtorch.select(requested).size();
+            default -> Libtorch.indices(requested).size();
+        };
+    }
+
     /**
-     * Returns the current task's GPU: the one that Spark assigned or, in local mode and without a session, the one
-     * requested.
+     * Returns the current task's GPU: the first that Spark assigned or, in local mode and without a session, the
+     * requested one whose turn it is.
      *
      * @return empty to use the CPU, including when libtorch cannot use the assigned GPU
      */
     public static OptionalInt ofTask() {
+        return ofLanes(1).stream().mapToInt(Integer::parseInt).findFirst();
+    }
+
+    /**
+     * Returns a GPU's address for each lane of the current task, to pass to {@link #with}. Addresses repeat if there
+     * are fewer GPUs than lanes.
+     *
+     * @param lanes the number of lanes per task of the stage
+     * @return empty to use the CPU
+     */
+    public static List<String> ofLanes(int lanes) {
+        List<Integer> usable = usable();
+        Claim claim = Claim.current();
+        long first = claim.addresses().isEmpty() ? (long) claim.partition() * lanes : 0;
+        return LongStream.range(first, usable.isEmpty() ? first : first + lanes)
+                .mapToObj(lane -> usable.get((int) (lane % usable.size())).toString())
+                .toList();
+    }
+
+    /** Returns the GPUs that the calling thread may use: those assigned to it or, in local mode, all requested ones. */
+    public static List<Integer> usable() {
         SparkEnv env = SparkEnv.get();
-        if (env == null) {
-            return Libtorch.gpu(requestedByCommand);
-        }
-        SparkConf conf = env.conf();
-        String requested = conf.get(GPU_SETTING, requestedByCommand);
-        if (SparkSessions.isOneProcess(conf)) {
-            return Libtorch.gpu(requested);
-        }
+        String requested = env == null ? requestedByCommand : env.conf().get(GPU_SETTING, requestedByCommand);
         if (requested.equals(Libtorch.NO_GPU)) {
-            return OptionalInt.empty();
+            return List.of();
         }
-        List<String> given = addresses();
+        if (addresses().isEmpty() && (env == null || SparkSessions.isOneProcess(env.conf()))) {
+            return Libtorch.select(requested);
+        }
+        List<Integer> given = addresses().stream().map(Integer::valueOf).toList();
+        if (!given.isEmpty() && Collections.max(given) < Libtorch.loaded().gpus()) {
+            return given;
+        }
         if (!given.isEmpty()
-                && Integer.parseInt(given.get(0)) < Libtorch.loaded().gpus()) {
-            return OptionalInt.of(Integer.parseInt(given.get(0)));
-        }
-        if (!given.isEmpty() || (each(conf) == 0 && !CudaDriver.gpus().isEmpty())) {
+                || (env != null && each(env.conf()) == 0 && !CudaDriver.gpus().isEmpty())) {
             UnusedGpu.warnOnce(TaskGpus::whyUnused);
         }
-        return OptionalInt.empty();
+        return List.of();
     }
 
     /** On an executor that has a GPU but whose task cannot use it, returns the reason and the remedy. */
@@ -99,13 +163,11 @@ public final class TaskGpus {
         return visible == 0
                 ? UnusedGpu.message()
                 : "Spark assigns GPU %s, but CUDA sees only %d; falling back to the CPU (the discovery script must list CUDA's indices)"
-                        .formatted(addresses().get(0), visible);
+                        .formatted(String.join(", ", addresses()), visible);
     }
 
-    /** Returns the addresses of the current task's GPUs; empty outside a task, or if it has none. */
+    /** Returns the addresses of the GPUs that Spark or {@link #with} assigned to the calling thread; may be empty. */
     public static List<String> addresses() {
-        TaskContext task = TaskContext.get();
-        ResourceInformation gpu = task == null ? null : task.resourcesJMap().get("gpu");
-        return gpu == null ? INHERITED.get() : List.of(gpu.addresses());
+        return Claim.current().addresses();
     }
 }

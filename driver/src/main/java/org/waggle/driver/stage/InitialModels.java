@@ -63,7 +63,7 @@ record InitialModels(Broadcast<List<Model>> models, String run, EngineRecipe eng
     private <R> R use(int node, Function<? super Policy, R> work) {
         return PolicyCache.shared()
                 .use(
-                        new PolicyKey(run, "initial", node, 0, true),
+                        new PolicyKey(run, "initial", node, 0, true, TaskGpus.ofTask()),
                         () -> models.value().get(node).open(ComputeSettings.of(engine, TaskGpus.ofTask())),
                         initial -> work.apply(initial.policy()));
     }

@@ -51,11 +51,6 @@ public record Placement(PlacementRecipe chosen, String reason, Optional<Resource
 
     static Placement on(SparkConf conf, PlacementRecipe requested) {
         boolean hasGpus = TaskGpus.each(conf) > 0;
-        if (TaskGpus.each(conf) > 1) {
-            throw RunException.input(
-                    "Invalid %s: %s (must be 1: each process uses one GPU; start one executor per GPU)",
-                    TaskGpus.AMOUNT, TaskGpus.each(conf));
-        }
         return switch (requested) {
             case PLAIN -> plain("set explicitly");
             case PROFILES -> profiles(conf, "set explicitly");

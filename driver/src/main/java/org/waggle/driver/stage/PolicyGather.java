@@ -19,7 +19,7 @@ import org.waggle.executor.policy.PolicyCache;
 import org.waggle.executor.policy.PolicyKey;
 
 /**
- * Loads a policy inside a task from all-gathered shards, once per JVM and version.
+ * Loads a policy inside a task from all-gathered shards, once per JVM and version. Further GPUs copy it from the first.
  *
  * @param nodes models of the nodes
  * @param run unique for each start of a driver
@@ -51,15 +51,13 @@ public record PolicyGather(
 
     /** Applies {@code work} to a node's policy, loading it from the shards unless it is cached. */
     public <R> R use(int node, Iterable<WeightShard> shards, Function<OpenPolicy, R> work) {
-        return PolicyCache.shared()
-                .use(
-                        new PolicyKey(run, model, node, revision, isAdapted(node)),
-                        () -> open(node, source(shards)),
-                        work);
-    }
-
-    private boolean isAdapted(int node) {
-        return nodes.value().specs().get(node).adapter() instanceof Lora;
+        ModelSpec spec = nodes.value().specs().get(node);
+        PolicyKey key = new PolicyKey(run, model, node, revision, spec.adapter() instanceof Lora, TaskGpus.ofTask());
+        PolicyCache cache = PolicyCache.shared();
+        // The base comes first, so that all GPUs load theirs at once, and not after waiting for the adapter.
+        return spec.adapter() instanceof Lora lora
+                ? useBase(node, base -> cache.use(key, source(shards), from -> base.adapted(spec, lora, from), work))
+                : cache.use(key, source(shards), from -> OpenPolicy.of(spec, settings(), from), work);
     }
 
     /** Applies {@code work} to the frozen base of a node's adapter. Nodes with the same base share one instance. */
@@ -69,16 +67,9 @@ public record PolicyGather(
         int first = nodes.value().bases().indexOf(weights);
         return PolicyCache.shared()
                 .use(
-                        new PolicyKey(run, "base", first, 0, false),
+                        new PolicyKey(run, "base", first, 0, false, TaskGpus.ofTask()),
                         () -> OpenPolicy.frozen(spec, settings(), new FrozenWeights(weights)),
                         work);
-    }
-
-    private OpenPolicy open(int node, WeightSource source) {
-        ModelSpec spec = nodes.value().specs().get(node);
-        return spec.adapter() instanceof Lora lora
-                ? useBase(node, base -> base.adapted(spec, lora, source))
-                : OpenPolicy.of(spec, settings(), source);
     }
 
     private static WeightSource source(Iterable<WeightShard> shards) {

@@ -57,12 +57,10 @@ class PlacementTest {
     }
 
     @Test
-    void severalGpusOfOneProcessAreRefused() {
+    void executorsWithSeveralGpusArePlacedLikeThoseWithOne() {
         conf.set("spark.executor.resource.gpu.amount", "2");
 
-        assertThatThrownBy(this::auto)
-                .hasMessage("Invalid spark.executor.resource.gpu.amount: 2 (must be 1: each process uses one GPU;"
-                        + " start one executor per GPU)");
+        assertThat(auto().chosen()).isEqualTo(PlacementRecipe.TASK_PROFILES);
     }
 
     @Test

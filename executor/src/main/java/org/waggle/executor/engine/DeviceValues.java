@@ -83,7 +83,7 @@ public record DeviceValues(Name vector, long from, int length) implements Gradie
         return flat().tensor().getDevice().isGpu() ? FloatBuffer.wrap(copy()) : flat().slice(from, from + length);
     }
 
-    /** Adds other values to these, elementwise and in place. */
+    /** Adds other values, from any device, to these, elementwise and in place. */
     public void add(DeviceValues others) {
         try (PtNDManager scope = flat().scope();
                 TorchArguments arguments = new TorchArguments()) {

@@ -21,6 +21,7 @@ import org.waggle.executor.engine.ParameterLayout.Parameter;
 import org.waggle.executor.engine.runtime.Tensors;
 import org.waggle.executor.engine.runtime.TorchArguments;
 import org.waggle.executor.engine.runtime.TorchRuntime;
+import org.waggle.executor.engine.runtime.TorchScript;
 
 /**
  * A flat vector in libtorch's memory, on the device of its manager, that Java fills and reads in pieces. Its values are
@@ -59,8 +60,7 @@ public final class FlatVector {
     private PtNDArray vector(PtNDManager owner, Precision type, long length) {
         try (PtNDArray beside = (PtNDArray) owner.create(0f);
                 PtNDArray of = Tensors.longs(owner, new long[] {length, Tensors.dtypeCode(type)}, 2)) {
-            return runtime.script()
-                    .withGradients(threads, "vector", new NDList(beside, of), owner)
+            return script().withGradients(threads, "vector", new NDList(beside, of), owner)
                     .get(0);
         }
     }
@@ -125,6 +125,12 @@ public final class FlatVector {
                 filled.add(FlatVector.this.fill(offset, there));
                 return true;
             }
+
+            @Override
+            public void copy(FlatVector whole) {
+                copyOf(whole);
+                filled.add(whole.size);
+            }
         });
         if (filled.sum() != size) {
             throw new RunException(
@@ -133,12 +139,17 @@ public final class FlatVector {
         }
     }
 
+    /** Returns these values as the source of another vector of the same size and precision, on any device. */
+    public WeightSource asSource() {
+        return sink -> sink.copy(this);
+    }
+
     /** Returns a view of rank 1 or 2 for each fused parameter group of a layout. */
     public List<PtNDArray> views(ParameterLayout layout, PtNDManager owner) {
         try (PtNDManager scope = scope()) {
             long[] cuts = layout.cuts();
             PtNDArray table = Tensors.longs(scope, cuts, cuts.length / 3, 3);
-            return runtime.script().withoutGradients(threads, "views", new NDList(values, table), owner);
+            return script().withoutGradients(threads, "views", new NDList(values, table), owner);
         }
     }
 
@@ -183,7 +194,11 @@ public final class FlatVector {
 
     /** Calls a method of the engine's TorchScript module. */
     void run(String method, TorchArguments arguments) {
-        runtime.script().run(threads, method, arguments);
+        script().run(threads, method, arguments);
+    }
+
+    private TorchScript script() {
+        return runtime.script().besideBackwardPasses();
     }
 
     /** Frees the vector and all other tensors of its manager. */
@@ -248,7 +263,7 @@ public final class FlatVector {
     PtNDArray piece(long from, long count, PtNDManager scope) {
         try (TorchArguments arguments = new TorchArguments()) {
             arguments.tensor(values).integer(from).integer(count);
-            return runtime.script().view("piece", arguments, scope);
+            return script().view("piece", arguments, scope);
         }
     }
 

@@ -19,6 +19,26 @@ public interface GradientAccumulator extends AutoCloseable {
      */
     TokenScores add(TokenBatch batch, double temperature, TokenLoss loss);
 
+    /**
+     * Adds another accumulator's sum to this one, elementwise in float32. Between two GPUs, the values are copied
+     * directly and in small pieces.
+     *
+     * @param other of the same model, on any device; it stays unchanged
+     */
+    default void add(GradientAccumulator other) {
+        if (other.size() != size()) {
+            throw new IllegalArgumentException(
+                    "Invalid gradient: %d values (must be %d)".formatted(other.size(), size()));
+        }
+        for (long from = 0; from < size(); from += Integer.MAX_VALUE) {
+            long to = Math.min(size(), from + Integer.MAX_VALUE);
+            onDevice(from, to).add(other.onDevice(from, to));
+        }
+    }
+
+    /** Returns the number of values. */
+    long size();
+
     /** Returns the range [from, to) of the sum, without a copy on the CPU. Read-only, and valid until closed. */
     FloatBuffer slice(long from, long to);
 

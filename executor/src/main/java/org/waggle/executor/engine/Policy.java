@@ -25,6 +25,14 @@ public interface Policy extends AutoCloseable {
     Policy adapted(Lora lora, WeightSource source);
 
     /**
+     * Returns the weights that this policy was opened from or, with LoRA, its adapter's. A policy with the same
+     * precision on another device copies them directly. Valid until this policy is closed.
+     *
+     * @throws IllegalStateException if the policy is frozen
+     */
+    WeightSource trainedWeights();
+
+    /**
      * Opens a sampling session, which the caller closes.
      *
      * @throws IllegalArgumentException if this policy has no session of that type

@@ -26,6 +26,11 @@ public interface WeightSource {
         default boolean copy(long offset, DeviceValues values) {
             return false;
         }
+
+        /** Copies all values from a vector of the same size and precision, on any device. Only a vector's sink can. */
+        default void copy(FlatVector whole) {
+            throw new UnsupportedOperationException("This sink accepts only bytes");
+        }
     }
 
     /** Writes every value to the sink exactly once. */

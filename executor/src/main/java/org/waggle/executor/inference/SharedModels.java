@@ -31,9 +31,10 @@ public record SharedModels(ModelHost host, PolicyCache cache) {
      */
     public PolicyCache.Held<OpenPolicy> hold(String name, int threads, Function<Storage, InferenceModel> read) {
         OptionalInt gpu = host.gpu();
-        String key = "%s on device %d with %d threads".formatted(name, gpu.orElse(-1), threads);
         return cache.holdFrozen(
-                key, OpenPolicy.class, () -> read.apply(host.storage()).open(gpu, threads));
+                key(name, gpu, threads),
+                OpenPolicy.class,
+                () -> read.apply(host.storage()).open(gpu, threads));
     }
 
     /**
@@ -41,9 +42,11 @@ public record SharedModels(ModelHost host, PolicyCache cache) {
      * that are not in use.
      */
     public PolicyCache.Held<OpenPolicy> holdAlone(String name, int threads, InferenceModel model) {
-        synchronized (cache) {
-            cache.enter(name);
-            return hold(name, threads, storage -> model);
-        }
+        OptionalInt gpu = host.gpu();
+        return cache.holdFrozenIn(name, key(name, gpu, threads), () -> model.open(gpu, threads));
+    }
+
+    private static String key(String name, OptionalInt gpu, int threads) {
+        return "%s on device %d with %d threads".formatted(name, gpu.orElse(-1), threads);
     }
 }

@@ -3,13 +3,20 @@ package org.waggle.executor.policy;
 import java.util.HashMap;
 import java.util.Iterator;
 import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
 import java.util.function.Function;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 import org.waggle.executor.engine.NativeModel;
+import org.waggle.executor.engine.WeightSource;
 
 /**
- * The policies of this JVM, opened once for each version and shared by all its lanes. Opening a policy first closes
- * unused ones that it replaces, so two are in memory only while both are in use.
+ * The policies of this JVM, opened once for each version and device, and shared by all its lanes. Opening a policy
+ * first closes unused ones that it replaces, so two are in memory only while both are in use. Only the lanes that need
+ * a policy wait while it is opened.
  */
 public final class PolicyCache {
     private static final PolicyCache SHARED = new PolicyCache();
@@ -17,13 +24,22 @@ public final class PolicyCache {
     private final Map<PolicyKey, Entry> entries = new HashMap<>();
     private String currentRun = "";
 
-    /** A policy and its reference count. */
+    /** A policy and its reference count. Its monitor is held while the policy is opened. */
     private static final class Entry {
-        private final NativeModel policy;
+        /** Held while the weights are gathered. The entries of the same weights on all devices share it. */
+        private final Object gathering;
+
+        private volatile @Nullable NativeModel policy;
         private int users;
 
-        Entry(NativeModel policy) {
-            this.policy = policy;
+        Entry(Object gathering) {
+            this.gathering = gathering;
+        }
+
+        synchronized void fill(Runnable open) {
+            if (policy == null) {
+                open.run();
+            }
         }
     }
 
@@ -35,7 +51,7 @@ public final class PolicyCache {
     /**
      * Calls a function with a policy, which stays open during the call.
      *
-     * @param open opens the policy; called under a lock, so that lanes that need the same version gather it once
+     * @param open opens the policy; called once, however many lanes need it at the same moment
      */
     public <R> R use(PolicyKey key, Supplier<OpenPolicy> open, Function<OpenPolicy, R> work) {
         try (Held<OpenPolicy> held = hold(key, open)) {
@@ -43,14 +59,57 @@ public final class PolicyCache {
         }
     }
 
-    /** Returns a handle that keeps a policy open. After the handle is closed, the policy stays cached until evicted. */
-    public Held<OpenPolicy> hold(PolicyKey key, Supplier<OpenPolicy> open) {
-        return new Held<>(acquire(key, open), OpenPolicy.class);
+    /**
+     * Like {@link #use(PolicyKey, Supplier, Function)}, for trained weights, which a JVM gathers only once: the first
+     * device reads {@code gathered}, and the others copy from a device that has them.
+     *
+     * @param open opens the policy on the key's device from either source
+     */
+    public <R> R use(
+            PolicyKey key,
+            WeightSource gathered,
+            Function<WeightSource, OpenPolicy> open,
+            Function<OpenPolicy, R> work) {
+        Entry entry = reserve(key);
+        try (Held<OpenPolicy> held = new Held<>(entry, OpenPolicy.class)) {
+            entry.fill(() -> copyOrGather(key, entry, gathered, open));
+            return work.apply(held.model());
+        }
     }
 
-    /** Holds a model that is not trained, such as a reward model. It is closed with the current run's policies. */
-    public synchronized <T extends NativeModel> Held<T> holdFrozen(String name, Class<T> type, Supplier<T> open) {
-        return new Held<>(acquire(new PolicyKey(currentRun, name, 0, 0, false), open), type);
+    private void copyOrGather(
+            PolicyKey key, Entry entry, WeightSource gathered, Function<WeightSource, OpenPolicy> open) {
+        Optional<Entry> original;
+        synchronized (entry.gathering) {
+            original = reserveOpenCopy(key);
+            if (original.isEmpty()) {
+                entry.policy = open.apply(gathered);
+                return;
+            }
+        }
+        try (Held<OpenPolicy> held = new Held<>(original.get(), OpenPolicy.class)) {
+            entry.policy = open.apply(held.model().policy().trainedWeights());
+        }
+    }
+
+    /** Returns a handle that keeps a policy open. After the handle is closed, the policy stays cached until evicted. */
+    public Held<OpenPolicy> hold(PolicyKey key, Supplier<OpenPolicy> open) {
+        return opened(reserve(key), OpenPolicy.class, open);
+    }
+
+    /**
+     * Holds a model that is not trained, such as a reward model. It is closed with the current run's policies.
+     *
+     * @param name identifies the model and its device
+     */
+    public <T extends NativeModel> Held<T> holdFrozen(String name, Class<T> type, Supplier<T> open) {
+        return opened(reserveFrozen(name), type, open);
+    }
+
+    /** Like {@link #holdFrozen}, but first {@linkplain #enter enters} a run. */
+    public Held<OpenPolicy> holdFrozenIn(String run, String name, Supplier<OpenPolicy> open) {
+        enter(run);
+        return hold(PolicyKey.frozen(run, name), open);
     }
 
     /**
@@ -59,7 +118,7 @@ public final class PolicyCache {
      */
     public synchronized void enter(String run) {
         currentRun = run;
-        closeIf(entries.entrySet().iterator(), entry -> !entry.getKey().run().equals(run));
+        closeIf(key -> !key.run().equals(run));
     }
 
     /** A handle that keeps a model open. Close it exactly once. */
@@ -74,7 +133,7 @@ public final class PolicyCache {
 
         /** The open model. */
         public T model() {
-            return type.cast(entry.policy);
+            return type.cast(Objects.requireNonNull(entry.policy));
         }
 
         @Override
@@ -85,32 +144,61 @@ public final class PolicyCache {
 
     /** Closes a run's unused models; called when its driver finishes in this JVM. */
     public synchronized void forget(String run) {
-        closeIf(entries.entrySet().iterator(), entry -> entry.getKey().run().equals(run));
+        closeIf(key -> key.run().equals(run));
     }
 
-    private synchronized Entry acquire(PolicyKey key, Supplier<? extends NativeModel> open) {
+    private <T extends NativeModel> Held<T> opened(Entry entry, Class<T> type, Supplier<T> open) {
+        try {
+            entry.fill(() -> entry.policy = open.get());
+            return new Held<>(entry, type);
+        } catch (Throwable e) {
+            release(entry);
+            throw e;
+        }
+    }
+
+    private synchronized Entry reserveFrozen(String name) {
+        return reserve(PolicyKey.frozen(currentRun, name));
+    }
+
+    /** Returns a key's entry, which is not evicted until it is released. Its policy may not be open yet. */
+    private synchronized Entry reserve(PolicyKey key) {
         currentRun = key.run();
         Entry entry = entries.get(key);
         if (entry == null) {
-            closeIf(entries.entrySet().iterator(), held -> held.getKey().isOutdatedBy(key));
-            entry = new Entry(open.get());
+            entry = new Entry(
+                    copies(key).map(other -> other.gathering).findFirst().orElseGet(Object::new));
             entries.put(key, entry);
+        }
+        if (entry.policy == null) {
+            closeIf(held -> held.isOutdatedBy(key));
         }
         entry.users++;
         return entry;
+    }
+
+    private synchronized Optional<Entry> reserveOpenCopy(PolicyKey key) {
+        Optional<Entry> open = copies(key).filter(entry -> entry.policy != null).findFirst();
+        open.ifPresent(entry -> entry.users++);
+        return open;
+    }
+
+    private Stream<Entry> copies(PolicyKey key) {
+        return entries.keySet().stream().filter(key::hasWeightsOf).map(entries::get);
     }
 
     private synchronized void release(Entry entry) {
         entry.users--;
     }
 
-    private static void closeIf(
-            Iterator<Map.Entry<PolicyKey, Entry>> held, java.util.function.Predicate<Map.Entry<PolicyKey, Entry>> old) {
+    private void closeIf(Predicate<PolicyKey> old) {
+        Iterator<Map.Entry<PolicyKey, Entry>> held = entries.entrySet().iterator();
         while (held.hasNext()) {
-            Map.Entry<PolicyKey, Entry> entry = held.next();
-            if (entry.getValue().users == 0 && old.test(entry)) {
+            Map.Entry<PolicyKey, Entry> next = held.next();
+            Entry entry = next.getValue();
+            if (entry.users == 0 && old.test(next.getKey())) {
                 held.remove();
-                entry.getValue().policy.close();
+                Optional.ofNullable(entry.policy).ifPresent(NativeModel::close);
             }
         }
     }

@@ -169,7 +169,7 @@ record AutoValues(YamlNode recipe, RecipeSchema schema, RecordReader records, Re
     }
 
     private int lanesPerExecutor() {
-        return cluster().hasGpus() ? 1 : Math.max(1, cluster().cores() / CORES_PER_LANE);
+        return cluster().hasGpus() ? cluster().gpus() : Math.max(1, cluster().cores() / CORES_PER_LANE);
     }
 
     private long shards() {

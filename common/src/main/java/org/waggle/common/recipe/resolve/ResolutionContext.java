@@ -18,9 +18,19 @@ public interface ResolutionContext {
      *
      * @param executors number of executors, at least 1
      * @param cores cores per executor, at least 1
-     * @param hasGpus whether each has a GPU
+     * @param gpus GPUs per executor; 0 to compute on CPUs
      */
-    record Cluster(int executors, int cores, boolean hasGpus) {}
+    record Cluster(int executors, int cores, int gpus) {
+        /** Describes executors with one GPU each, or with none. */
+        public Cluster(int executors, int cores, boolean hasGpus) {
+            this(executors, cores, hasGpus ? 1 : 0);
+        }
+
+        /** Returns whether the executors compute on GPUs. */
+        public boolean hasGpus() {
+            return gpus > 0;
+        }
+    }
 
     /**
      * The metadata of a saved model.

@@ -5,7 +5,9 @@ import java.util.EnumMap;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.OptionalInt;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 import org.waggle.common.data.Precision;
@@ -28,10 +30,14 @@ final class BaseWeights {
     /** The frozen bases loaded in this process. Also the lock that guards the reference counts. */
     private static final Map<Key, BaseWeights> FROZEN = new HashMap<>();
 
+    /** The lock of each device, which loads one frozen base at a time. */
+    private static final Map<OptionalInt, Object> LOADING = new ConcurrentHashMap<>();
+
     private record Key(
             Object source, List<List<Parameter>> groups, OptionalInt gpu, Precision precision, boolean onHost) {}
 
-    private record Loaded(List<LoadedWeight> weights, List<MappedFileStamp> files) {}
+    /** The weights, the files that they map, and the vector that they are views of unless they are frozen. */
+    private record Loaded(List<LoadedWeight> weights, List<MappedFileStamp> files, Optional<FlatVector> flat) {}
 
     private final PtNDManager manager;
     private final Loaded loaded;
@@ -59,7 +65,8 @@ final class BaseWeights {
                     flat.views(layout, manager).stream()
                             .map(LoadedWeight::whole)
                             .toList(),
-                    List.of());
+                    List.of(),
+                    Optional.of(flat));
         });
     }
 
@@ -71,23 +78,32 @@ final class BaseWeights {
             List<List<Parameter>> groups, ComputeSettings settings, FrozenSource source, boolean expands) {
         Key key = new Key(
                 source.identity(), groups, settings.gpu(), settings.precision(), settings.offload() == Offload.BASE);
-        synchronized (FROZEN) {
-            BaseWeights open = FROZEN.get(key);
-            if (open != null) {
-                return open.retain();
+        synchronized (LOADING.computeIfAbsent(settings.gpu(), any -> new Object())) {
+            synchronized (FROZEN) {
+                BaseWeights open = FROZEN.get(key);
+                if (open != null) {
+                    return open.retain();
+                }
             }
             BaseWeights base = new BaseWeights(settings, key, manager -> {
                 FrozenLoader loader = new FrozenLoader(source, settings, expands, manager);
                 List<LoadedWeight> weights = groups.stream().map(loader::load).toList();
-                return new Loaded(weights, loader.mappedFiles());
+                return new Loaded(weights, loader.mappedFiles(), Optional.empty());
             });
-            FROZEN.put(key, base);
+            synchronized (FROZEN) {
+                FROZEN.put(key, base);
+            }
             return base;
         }
     }
 
     List<LoadedWeight> weights() {
         return loaded.weights();
+    }
+
+    /** Returns the vector that {@link #flat} has filled. */
+    FlatVector vector() {
+        return loaded.flat().orElseThrow(() -> new IllegalStateException("A frozen base has no trained weights"));
     }
 
     /** Fails if a mapped file was overwritten in place. */

@@ -28,6 +28,11 @@ public final class GradientSum implements AutoCloseable {
         return manager;
     }
 
+    /** Returns the number of values. */
+    public long size() {
+        return sum.size();
+    }
+
     /** See {@link GradientAccumulator#slice}. */
     public FloatBuffer slice(long from, long to) {
         return sum.values().slice(from, to);

@@ -185,6 +185,11 @@ public final class PolicyTensors implements AutoCloseable {
                 .orElseThrow());
     }
 
+    /** See {@link Policy#trainedWeights}. */
+    WeightSource trainedWeights() {
+        return (adapter == null ? base.vector() : adapter.values()).asSource();
+    }
+
     ParameterLayout layout() {
         return layout;
     }

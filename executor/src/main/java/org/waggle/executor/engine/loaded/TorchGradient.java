@@ -54,9 +54,10 @@ final class TorchGradient implements GradientAccumulator {
     }
 
     private List<PtNDArray> forward(NDList inputs, PtNDManager scope) {
+        int threads = policy.settings().threads();
         return switch (policy.settings().activations()) {
-            case KEPT -> policy.withGradients("forward_pass", inputs, scope);
-            case RECOMPUTED -> policy.withoutGradients("forward_pass", inputs, scope);
+            case KEPT -> policy.forward().withGradients(threads, "forward_pass", inputs, scope);
+            case RECOMPUTED -> policy.forward().withoutGradients(threads, "forward_pass", inputs, scope);
         };
     }
 
@@ -64,11 +65,16 @@ final class TorchGradient implements GradientAccumulator {
         NDList inputs = new NDList(kept).addAll(tokens).addAll(new NDList(derivatives));
         inputs.addAll(policy.parameters()).addAll(backward.trained()).addAll(settings);
         ComputeSettings compute = policy.settings();
-        // The forward pass is reproducible anyway, and so is all that CPUs compute.
+        // All that CPUs compute is reproducible anyway.
         TorchScript script = compute.gpu().isPresent() && compute.deterministic()
                 ? policy.script().deterministic()
                 : policy.script();
         script.withGradients(compute.threads(), backward.method(), inputs, scope);
+    }
+
+    @Override
+    public long size() {
+        return sum.size();
     }
 
     @Override

@@ -128,6 +128,15 @@ public final class TorchModule implements NativeModel {
         }
     }
 
+    /** See {@link Policy#trainedWeights}. */
+    public WeightSource trainedWeights() {
+        return trained().asSource();
+    }
+
+    private FlatVector trained() {
+        return adapter == null ? weights : adapter.values();
+    }
+
     /** Returns the output, [rows][values], on the threads for sampling and without gradients. */
     public float[][] infer(List<TensorRows> inputs) {
         try (PtNDManager scope = scope()) {
@@ -175,9 +184,8 @@ public final class TorchModule implements NativeModel {
 
         private Gradient() {
             ParameterLayout own = adapter == null ? layout : adapter.layout().withoutPrefix();
-            FlatVector values = adapter == null ? weights : adapter.values();
             this.sum = new GradientSum(settings, own.size());
-            this.trained = TorchScript.dictionary("trained", values.named(own, sum.manager()))
+            this.trained = TorchScript.dictionary("trained", trained().named(own, sum.manager()))
                     .addAll(TorchScript.dictionary("gradients", sum.values().named(own, sum.manager())));
             trained.add(Tensors.doubles(sum.manager(), adapter == null ? 0 : adapter.scale()));
         }

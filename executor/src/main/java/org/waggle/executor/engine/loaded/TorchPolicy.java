@@ -5,7 +5,6 @@ import ai.djl.ndarray.types.DataType;
 import ai.djl.pytorch.engine.PtNDArray;
 import ai.djl.pytorch.engine.PtNDManager;
 import java.nio.FloatBuffer;
-import java.util.List;
 import java.util.function.Function;
 import java.util.stream.LongStream;
 import org.jspecify.annotations.Nullable;
@@ -20,6 +19,7 @@ import org.waggle.executor.engine.SequenceCost;
 import org.waggle.executor.engine.TextShape;
 import org.waggle.executor.engine.TokenBatch;
 import org.waggle.executor.engine.TokenScores;
+import org.waggle.executor.engine.WeightSource;
 import org.waggle.executor.engine.runtime.Tensors;
 import org.waggle.executor.engine.runtime.TorchArguments;
 import org.waggle.executor.engine.runtime.TorchRuntime;
@@ -88,6 +88,11 @@ public abstract class TorchPolicy implements Policy {
     }
 
     @Override
+    public WeightSource trainedWeights() {
+        return tensors.trainedWeights();
+    }
+
+    @Override
     public TokenScores score(TokenBatch batch, double temperature) {
         tensors.requireUnchanged();
         try (PtNDManager scope = scope();
@@ -95,7 +100,7 @@ public abstract class TorchPolicy implements Policy {
             PtNDArray out = scores(scope, batch);
             tokens(batch, scope).forEach(tensor -> arguments.tensor((PtNDArray) tensor));
             model(arguments).tensor(reals(scope, temperature)).tensor(out);
-            run("score", arguments);
+            forward().run(settings.threads(), "score", arguments);
             return scores(out);
         }
     }
@@ -110,7 +115,7 @@ public abstract class TorchPolicy implements Policy {
                     .tensor(reals(scope, temperature))
                     .tensor(Tensors.longs(scope, lengths, lengths.length))
                     .tensor(out);
-            run("head_gradient_norms", arguments);
+            script().run(settings.threads(), "head_gradient_norms", arguments);
             float[] norms = new float[lengths.length];
             Tensors.floats(out).get(norms);
             return norms;
@@ -171,16 +176,9 @@ public abstract class TorchPolicy implements Policy {
         return adapter == null ? layout().size() : adapter.layout().size();
     }
 
-    void run(String method, TorchArguments arguments) {
-        script().run(settings.threads(), method, arguments);
-    }
-
-    List<PtNDArray> withGradients(String method, NDList inputs, PtNDManager scope) {
-        return script().withGradients(settings.threads(), method, inputs, scope);
-    }
-
-    List<PtNDArray> withoutGradients(String method, NDList inputs, PtNDManager scope) {
-        return script().withoutGradients(settings.threads(), method, inputs, scope);
+    /** Returns the script for forward passes, which are reproducible with any of libtorch's algorithms. */
+    TorchScript forward() {
+        return script().besideBackwardPasses();
     }
 
     /**

@@ -3,8 +3,13 @@ package org.waggle.executor.engine.runtime;
 import ai.djl.Device;
 import ai.djl.pytorch.jni.JniUtils;
 import java.nio.file.Path;
+import java.util.Collections;
+import java.util.List;
 import java.util.Optional;
 import java.util.OptionalInt;
+import java.util.Set;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.waggle.common.data.Precision;
 import org.waggle.common.failure.FailureKind;
 import org.waggle.common.failure.RunException;
@@ -21,49 +26,73 @@ import org.waggle.executor.natives.CudaDriver;
  * @param bfloat16 whether it computes in bfloat16 on this CPU; otherwise it uses float32 with the rounded weights
  */
 public record Libtorch(String version, String flavor, String place, int gpus, boolean bfloat16) {
-    /** The argument of {@link #gpu} that selects the CPU. */
+    /** The value of {@code --gpu} that selects the CPU. */
     public static final String NO_GPU = "none";
 
+    /** The value of {@code --gpu} that selects every visible GPU. */
+    public static final String ALL_GPUS = "all";
+
     /**
-     * Resolves the {@code --gpu} option to a GPU index.
+     * Resolves the {@code --gpu} option to GPU indices.
      *
-     * @param requested an index, {@value #NO_GPU}, or the empty string for the first usable GPU, if any; a visible GPU
-     *     that cannot be used is then logged once
+     * @param requested indices separated by commas, {@value #ALL_GPUS}, {@value #NO_GPU}, or the empty string for the
+     *     first usable GPU, if any; a visible GPU that cannot be used is then logged once
      * @return empty to compute on the CPU
-     * @throws RunException if the requested GPU is not available
+     * @throws RunException if a requested GPU is not available
      */
-    public static OptionalInt gpu(String requested) {
+    public static List<Integer> select(String requested) {
         if (requested.equals(NO_GPU)
                 || (requested.isEmpty() && CudaDriver.gpus().isEmpty())) {
-            return OptionalInt.empty();
+            return List.of();
         }
-        int there = loaded().gpus();
-        int number = requested.isEmpty() ? 0 : number(requested);
-        if (number < there) {
-            return OptionalInt.of(number);
-        }
+        int visible = loaded().gpus();
         if (requested.isEmpty()) {
-            UnusedGpu.warnOnce(UnusedGpu::message);
-            return OptionalInt.empty();
+            if (visible == 0) {
+                UnusedGpu.warnOnce(UnusedGpu::message);
+            }
+            return visible == 0 ? List.of() : List.of(0);
         }
-        throw new RunException(
-                FailureKind.RESOURCE,
-                there == 0
-                        ? "Invalid --gpu: %s (no GPU is visible to libtorch; %s)"
-                                .formatted(
-                                        requested,
-                                        CudaDriver.gpus().isEmpty()
-                                                ? "run waggle doctor for a fix"
-                                                : UnusedGpu.remedy())
-                        : "Invalid --gpu: %s (must be less than %d, the number of visible GPUs)"
-                                .formatted(requested, there));
+        List<Integer> indices =
+                requested.equals(ALL_GPUS) ? IntStream.range(0, visible).boxed().toList() : indices(requested);
+        if (visible == 0 || Collections.max(indices) >= visible) {
+            throw unavailable(requested, visible);
+        }
+        return indices;
     }
 
-    private static int number(String requested) {
-        if (!requested.matches("\\d{1,4}")) {
-            throw RunException.input("Invalid --gpu: %s (must be %s or a GPU index)", requested, NO_GPU);
+    /** Returns the first GPU that {@link #select} returns, for work that uses only one. */
+    public static OptionalInt gpu(String requested) {
+        return select(requested).stream().mapToInt(Integer::intValue).findFirst();
+    }
+
+    /**
+     * Parses GPU indices that are separated by commas, whether or not this machine has these GPUs.
+     *
+     * @throws RunException if the text is no such list, or repeats an index
+     */
+    public static List<Integer> indices(String requested) {
+        List<String> items =
+                Stream.of(requested.split(",", -1)).map(String::strip).toList();
+        if (!items.stream().allMatch(item -> item.matches("\\d{1,4}"))) {
+            throw RunException.input(
+                    "Invalid --gpu: %s (must be %s, %s, a GPU index, or a list such as 0,2)",
+                    requested, ALL_GPUS, NO_GPU);
         }
-        return Integer.parseInt(requested);
+        List<Integer> indices = items.stream().map(Integer::valueOf).toList();
+        if (Set.copyOf(indices).size() < indices.size()) {
+            throw RunException.input(
+                    "Invalid --gpu: %s (must name each GPU once; to share one between lanes, raise engine.lanes)",
+                    requested);
+        }
+        return indices;
+    }
+
+    private static RunException unavailable(String requested, int visible) {
+        String reason = visible > 0
+                ? "must be less than %d, the number of visible GPUs".formatted(visible)
+                : "no GPU is visible to libtorch; "
+                        + (CudaDriver.gpus().isEmpty() ? "run waggle doctor for a fix" : UnusedGpu.remedy());
+        return new RunException(FailureKind.RESOURCE, "Invalid --gpu: %s (%s)".formatted(requested, reason));
     }
 
     /** Returns the version that DJL's binding requires, such as {@code 2.7.1}, without loading anything. */

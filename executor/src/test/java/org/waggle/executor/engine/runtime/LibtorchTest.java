@@ -18,6 +18,17 @@ class LibtorchTest {
                 .hasMessageStartingWith("Invalid --gpu: 999 (");
         assertThatThrownBy(() -> Libtorch.gpu("cuda:0"))
                 .isInstanceOf(RunException.class)
-                .hasMessage("Invalid --gpu: cuda:0 (must be none or a GPU index)");
+                .hasMessage("Invalid --gpu: cuda:0 (must be all, none, a GPU index, or a list such as 0,2)");
+    }
+
+    @Test
+    void aListKeepsItsOrderAndNamesEachGpuOnce() {
+        assertThat(Libtorch.indices("2, 0,03")).containsExactly(2, 0, 3);
+        assertThatThrownBy(() -> Libtorch.indices("0,"))
+                .hasMessage("Invalid --gpu: 0, (must be all, none, a GPU index, or a list such as 0,2)");
+        assertThatThrownBy(() -> Libtorch.indices("1,01"))
+                .hasMessage(
+                        "Invalid --gpu: 1,01 (must name each GPU once; to share one between lanes, raise engine.lanes)");
+        assertThatThrownBy(() -> Libtorch.select("0,999")).hasMessageStartingWith("Invalid --gpu: 0,999 (");
     }
 }

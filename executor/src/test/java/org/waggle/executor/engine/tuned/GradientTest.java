@@ -64,6 +64,31 @@ class GradientTest {
         }
     }
 
+    @Test
+    void anotherAccumulatorIsAddedElementwiseAndStaysUnchanged() {
+        try (DecoderPolicy policy = TestPolicies.random(TestPolicies.VARIANT, 0.4);
+                GradientAccumulator sum = policy.accumulator();
+                GradientAccumulator other = policy.accumulator()) {
+            float[] expected = afterSequence(sum, 1, 5, 30);
+            float[] added = afterSequence(other, 7, 2, 36, 4);
+            for (int i = 0; i < expected.length; i++) {
+                expected[i] += added[i];
+            }
+
+            sum.add(other);
+
+            assertThat(norm(added, 0, added.length)).isPositive();
+            assertThat(sum.onDevice(0, sum.size()).copy()).isEqualTo(expected);
+            assertThat(other.onDevice(0, other.size()).copy()).isEqualTo(added);
+        }
+    }
+
+    private static float[] afterSequence(GradientAccumulator sum, int... tokens) {
+        TokenBatch batch = TokenBatch.of(List.<int[]>of(tokens), new int[] {1});
+        sum.add(batch, TEMPERATURE, scores -> new TokenDerivatives(scores.logp(), scores.entropy()));
+        return sum.onDevice(0, sum.size()).copy();
+    }
+
     /** The same norm, from the gradient itself. */
     private static double headNorm(DecoderPolicy policy, TokenBatch one) {
         ParameterLayout.Parameter head = policy.layout().parameters().stream()

@@ -85,6 +85,11 @@ final class DiffusionPolicy implements Policy, Denoiser {
     }
 
     @Override
+    public WeightSource trainedWeights() {
+        return network.trainedWeights();
+    }
+
+    @Override
     public ModelShape shape() {
         return shape;
     }
@@ -154,6 +159,11 @@ final class DiffusionPolicy implements Policy, Denoiser {
         private void pass(List<DenoiserInput> queries, UnaryOperator<float[][]> derivatives) {
             GuidedBatch batch = new GuidedBatch(shape, settings, queries);
             gradient.add(batch.inputs(), rows -> batch.rowGradients(derivatives.apply(batch.predictions(rows))));
+        }
+
+        @Override
+        public long size() {
+            return gradient.sum().size();
         }
 
         @Override
