@@ -27,6 +27,8 @@ public enum Choice {
     LANES("one per GPU, or one per 8 cores of a CPU executor"),
     /** Threads per lane. */
     THREADS("an executor's cores divided by its lanes"),
+    /** Gradient lanes per Spark task. */
+    LANES_PER_TASK("an executor's GPUs under static allocation, else 1"),
     /** Number of weight shards. */
     SHARDS("one per 16 million parameters, or per 1.6 billion with an adapter"),
     /** Generation batch size in sequences. */

@@ -15,11 +15,18 @@ import org.waggle.common.failure.Check;
 @Doc("Parallelism, precision and memory settings. Results depend on these, not on the number of executors or"
         + " cores.")
 public record EngineRecipe(
-        @Auto(Choice.LANES) @Doc("Number of data-parallel workers (lanes) that compute gradients, one Spark task each.")
+        @Auto(Choice.LANES) @Doc("Number of data-parallel workers (lanes) that compute gradients.")
         int lanes,
 
         @Auto(Choice.THREADS) @Doc("Number of libtorch threads per gradient lane.")
         int threadsPerLane,
+
+        @Later
+        @Default("1")
+        @Auto(Choice.LANES_PER_TASK)
+        @Doc("Number of gradient lanes in one Spark task, which sums their gradients on its GPUs before the shuffle."
+                + " With fewer GPUs, the lanes take turns. Defaults to auto if lanes is auto.")
+        int lanesPerTask,
 
         @Auto(Choice.LANES)
         @Doc("Number of data-parallel workers for generation. Use one per GPU; on CPUs, fewer lanes with more"
@@ -98,6 +105,7 @@ public record EngineRecipe(
     public EngineRecipe {
         Check.that(lanes >= 1, "lanes", lanes, "must be >= 1");
         Check.that(threadsPerLane >= 1, "threads-per-lane", threadsPerLane, "must be >= 1");
+        Check.that(lanesPerTask >= 1, "lanes-per-task", lanesPerTask, "must be >= 1");
         Check.that(rolloutLanes >= 1, "rollout-lanes", rolloutLanes, "must be >= 1");
         Check.that(threadsPerRolloutLane >= 1, "threads-per-rollout-lane", threadsPerRolloutLane, "must be >= 1");
         Check.that(shards >= 1, "shards", shards, "must be >= 1");

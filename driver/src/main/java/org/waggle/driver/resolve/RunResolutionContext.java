@@ -22,6 +22,7 @@ import org.waggle.common.failure.RunException;
 import org.waggle.common.recipe.AdapterRecipe;
 import org.waggle.common.recipe.EngineRecipe;
 import org.waggle.common.recipe.PhaseRecipe;
+import org.waggle.common.recipe.PlacementRecipe;
 import org.waggle.common.recipe.PromptRecipe;
 import org.waggle.common.recipe.Recipe;
 import org.waggle.common.recipe.resolve.ResolutionContext;
@@ -39,6 +40,7 @@ import org.waggle.driver.spark.ConfiguredCluster;
 import org.waggle.driver.spark.GpuSize;
 import org.waggle.driver.spark.SparkSessions;
 import org.waggle.driver.spark.TaskGpus;
+import org.waggle.driver.stage.TaskResources;
 import org.waggle.driver.store.RolloutTable;
 import org.waggle.executor.model.ModelSource;
 import org.waggle.executor.model.SavedSettings;
@@ -125,6 +127,11 @@ public final class RunResolutionContext implements ResolutionContext {
     @Override
     public Cluster cluster() {
         return ConfiguredCluster.of(settings);
+    }
+
+    @Override
+    public int gpusPerTask() {
+        return TaskResources.on(settings, PlacementRecipe.AUTO).gpusPerTask();
     }
 
     @Override

@@ -1,20 +1,11 @@
 package org.waggle.driver.stage;
 
-import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.Iterator;
 import java.util.List;
 import java.util.function.Function;
-import org.apache.spark.TaskContext;
 import org.apache.spark.api.java.JavaRDD;
 import org.apache.spark.storage.StorageLevel;
-import org.apache.spark.util.TaskCompletionListener;
-import org.jspecify.annotations.Nullable;
-import org.waggle.common.arrow.ArrowBatch;
-import org.waggle.common.arrow.TrainingItemCodec;
-import org.waggle.common.data.TrainingItem;
-import org.waggle.common.data.WeightedSums;
-import org.waggle.common.recipe.GradientTransport;
 import org.waggle.common.recipe.ReferenceRecipe;
 import org.waggle.driver.plan.Experience;
 import org.waggle.driver.spark.ColocatedRdd;
@@ -27,18 +18,13 @@ import org.waggle.driver.state.Policies;
 import org.waggle.driver.state.ReducedShard;
 import org.waggle.driver.state.ShardLayout;
 import org.waggle.driver.state.StateStorage;
-import org.waggle.driver.state.WeightShard;
-import org.waggle.executor.engine.GradientAccumulator;
-import org.waggle.executor.engine.Policy;
 import org.waggle.executor.gradient.GradientWorker;
-import org.waggle.executor.optimizer.GradientValues;
-import org.waggle.executor.policy.OpenPolicy;
 import scala.Tuple2;
 
 /**
- * Computes an update's gradient. Each lane computes the gradient of its items and splits it into shards, which are
- * shuffled to their owners and summed in lane order. This is a reduce-scatter over Spark's shuffle (BigDL, Dai et al.,
- * SoCC 2019).
+ * Computes an update's gradient. Each {@link GradientTask} computes the gradient of its lanes' items and splits it into
+ * shards, which are shuffled to their owners and summed in lane order. This is a reduce-scatter over Spark's shuffle
+ * (BigDL, Dai et al., SoCC 2019).
  */
 public final class GradientStage {
     /**
@@ -67,31 +53,19 @@ public final class GradientStage {
             Experience experience,
             Policies policies,
             ReferenceRecipe reference) {
-        GatherRdd.Lanes lanes = context.lanes();
-        int first = update * lanes.nodes() * lanes.perNode();
-        return reduce(
-                policies,
-                transfer -> GatherRdd.of(
-                        experience.items(),
-                        first,
-                        policies.withReferenceWeights(),
-                        lanes,
-                        lane(workers, policies, reference, transfer)));
-    }
-
-    private LaneWork lane(
-            List<GradientWorker> workers,
-            Policies policies,
-            ReferenceRecipe reference,
-            LocalGradientTransfer transfer) {
-        return new LaneWork(
-                List.copyOf(workers),
-                PolicyGather.of(context, policies),
-                LaneReference.of(context, policies, reference),
-                context.shardLayout(),
-                context.engine().gradientTransport(),
-                context.storageStrategy(),
-                transfer);
+        GatherRdd.Lanes lanes = context.lanes().inTasksOf(context.engine().lanesPerTask());
+        return reduce(policies, transfer -> {
+            GradientTask task = new GradientTask(
+                    List.copyOf(workers),
+                    PolicyGather.of(context, policies),
+                    LaneReference.of(context, policies, reference),
+                    context.shardLayout(),
+                    context.storageStrategy(),
+                    transfer);
+            JavaRDD<Tuple2<Integer, GradientShard>> parts = GatherRdd.ofTasks(
+                    experience.items(), update * lanes.count(), policies.withReferenceWeights(), lanes, task);
+            return context.taskResources().withGpuPerLane(parts, lanes.perTask());
+        });
     }
 
     /**
@@ -151,59 +125,6 @@ public final class GradientStage {
         public void close() {
             shards.unpersist(false);
             shards.rdd().cleanShuffleDependencies(false);
-        }
-    }
-
-    private record LaneWork(
-            List<GradientWorker> workers,
-            PolicyGather policy,
-            LaneReference reference,
-            ShardLayout layout,
-            GradientTransport transport,
-            StateStorage stateStorage,
-            LocalGradientTransfer transfer)
-            implements GatherRdd.LaneFunction<ArrowBatch, Tuple2<Integer, GradientShard>> {
-        @Override
-        public Iterator<Tuple2<Integer, GradientShard>> apply(
-                int node, int lane, Iterator<ArrowBatch> work, List<Iterable<WeightShard>> weights) {
-            List<TrainingItem> items = new ArrayList<>(Batches.rows(work, TrainingItemCodec::decode));
-            if (items.isEmpty()) {
-                return List.<Tuple2<Integer, GradientShard>>of().iterator();
-            }
-            items.sort(Comparator.comparing(TrainingItem::group).thenComparing(item -> item.samples()[0]));
-            return policy.use(
-                    node,
-                    weights.get(0),
-                    open -> reference.use(node, weights, other -> compute(node, lane, items, open, other)));
-        }
-
-        private Iterator<Tuple2<Integer, GradientShard>> compute(
-                int node, int lane, List<TrainingItem> items, OpenPolicy open, @Nullable Policy other) {
-            GradientAccumulator gradient = open.policy().accumulator();
-            // The shards are views of the accumulator. The shuffle writes them in turn, or carries handles.
-            TaskContext.get().addTaskCompletionListener((TaskCompletionListener) task -> release(gradient, task));
-            WeightedSums sums = workers.get(node).run(items, gradient, other);
-            sums.add(
-                    TOKENS,
-                    items.stream().mapToDouble(TrainingItem::totalLength).sum(),
-                    0);
-            return layout.shardsOf(node)
-                    .map(shard -> new Tuple2<>(shard, transfer.leave(shard, part(lane, shard, gradient, sums))))
-                    .iterator();
-        }
-
-        private GradientShard part(int lane, int shard, GradientAccumulator gradient, WeightedSums sums) {
-            GradientValues values =
-                    stateStorage.gradient(gradient, layout.from(shard), layout.from(shard) + layout.length(shard));
-            return new GradientShard(lane, values, transport, layout.isFirst(shard) ? sums : new WeightedSums());
-        }
-
-        private void release(GradientAccumulator gradient, TaskContext task) {
-            if (task.isFailed()) {
-                gradient.close();
-            } else {
-                transfer.freeing(gradient::close);
-            }
         }
     }
 }

@@ -13,9 +13,10 @@ import org.waggle.driver.spark.TaskGpus;
  * What the tasks of training reserve, where that differs from the session's default of one GPU.
  *
  * @param gpus the GPUs of an executor; 0 if every task must take the default
+ * @param sharesGpus whether the session gives a task only a fraction of a GPU
  * @param cpus the cores that a task reserves by default
  */
-public record TaskResources(int gpus, int cpus) {
+public record TaskResources(int gpus, boolean sharesGpus, int cpus) {
     /**
      * Returns the choices that a cluster leaves. Under dynamic allocation there are none: Spark would start other
      * executors for each kind of task, which hold neither the state nor the policy.
@@ -24,7 +25,13 @@ public record TaskResources(int gpus, int cpus) {
         boolean isFixed = placement == PlacementRecipe.PLAIN
                 || SparkSessions.isOneProcess(conf)
                 || conf.getBoolean("spark.dynamicAllocation.enabled", false);
-        return new TaskResources(isFixed ? 0 : TaskGpus.each(conf), conf.getInt("spark.task.cpus", 1));
+        return new TaskResources(
+                isFixed ? 0 : TaskGpus.each(conf), TaskGpus.tasksPerGpu(conf) > 1, conf.getInt("spark.task.cpus", 1));
+    }
+
+    /** Returns how many GPUs one task can reserve for its lanes; at least 1. */
+    public int gpusPerTask() {
+        return sharesGpus ? 1 : Math.max(1, gpus);
     }
 
     /** Returns a view of {@code work} that is computed on all cores of the executors, without reserving a GPU. */
@@ -36,7 +43,7 @@ public record TaskResources(int gpus, int cpus) {
      * Returns a view of {@code work} whose tasks reserve a GPU for each of their lanes, as far as an executor has them.
      */
     <T> JavaRDD<T> withGpuPerLane(JavaRDD<T> work, int lanes) {
-        int wanted = Math.min(lanes, gpus);
+        int wanted = Math.min(lanes, gpusPerTask());
         return wanted <= 1
                 ? work
                 : view(work, new TaskResourceRequests().cpus(cpus).resource("gpu", wanted));

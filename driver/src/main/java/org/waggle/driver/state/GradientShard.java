@@ -11,7 +11,7 @@ import org.waggle.common.recipe.GradientTransport;
 import org.waggle.driver.state.LocalGradientTransfer.Ticket;
 import org.waggle.executor.optimizer.GradientValues;
 
-/** One lane's part of one shard of the gradient. */
+/** One lane's part of one shard of the gradient, or the sum of one task's lanes under the number of the first. */
 public final class GradientShard implements Serializable {
     private final int lane;
     private final GradientValues values;

@@ -20,6 +20,7 @@ class PrecisionStageTest {
                 1,
                 1,
                 1,
+                1,
                 GradientTransport.FLOAT32,
                 4,
                 64,

@@ -44,6 +44,7 @@ record AutoValues(YamlNode recipe, RecipeSchema schema, RecordReader records, Re
             case LORA_TARGETS -> loraTargets(key, training.argument().orElse("all-linear"));
             case LANES -> Optional.of(plain(cluster().executors() * lanesPerExecutor(), key));
             case THREADS -> Optional.of(plain(Math.max(1, cluster().cores() / lanesPerExecutor()), key));
+            case LANES_PER_TASK -> Optional.of(plain(lanesPerTask(), key));
             case SHARDS -> Optional.of(plain(shards(), key));
             case SLOTS -> Optional.of(plain(cluster().hasGpus() ? 256 : 64, key));
             case MICRO_BATCH -> Optional.of(plain(cluster().hasGpus() ? 8192 : 1024, key));
@@ -170,6 +171,14 @@ record AutoValues(YamlNode recipe, RecipeSchema schema, RecordReader records, Re
 
     private int lanesPerExecutor() {
         return cluster().hasGpus() ? cluster().gpus() : Math.max(1, cluster().cores() / CORES_PER_LANE);
+    }
+
+    /** Returns how many lanes one task can run at once. The plain placement gives every task the session's default. */
+    int lanesPerTask() {
+        return at("engine.placement").filter("plain"::equals).isPresent()
+                        || !cluster().hasGpus()
+                ? 1
+                : context.gpusPerTask();
     }
 
     private long shards() {

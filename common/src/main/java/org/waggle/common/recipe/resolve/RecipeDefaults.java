@@ -28,6 +28,7 @@ import org.waggle.common.recipe.yaml.YamlPath;
  */
 record RecipeDefaults(RecipeSchema schema, RecordReader records, ResolutionContext context) {
     private static final String NODES = "nodes";
+    private static final String LANES_PER_TASK = "lanes-per-task";
 
     /** Resolves a whole recipe. Nodes come last, because they inherit from the rest. */
     void complete(String source, YamlNode root, SettingOverrides settings) {
@@ -39,6 +40,7 @@ record RecipeDefaults(RecipeSchema schema, RecordReader records, ResolutionConte
         requireEssentials(source, recipe);
         YamlNode nodes = recipe.values().remove(NODES);
         complete(Recipe.class, recipe, "", recipe);
+        groupAutomaticLanes(recipe);
         new CompletionLengths(
                         new AutoValues(recipe, schema, records, context),
                         settings.of(Setting.MAX_TOKENS).map(SetOption::value))
@@ -50,6 +52,22 @@ record RecipeDefaults(RecipeSchema schema, RecordReader records, ResolutionConte
         NodeInheritance.fill(recipe);
         Type type = RecipeSchema.key(Recipe.class, NODES).component().getGenericType();
         YamlPath.child(recipe, NODES).ifPresent(filled -> complete(type, filled, NODES, recipe));
+    }
+
+    /**
+     * Lets {@code lanes-per-task} follow the cluster if {@code lanes} does. It decides the order of the gradient's sum,
+     * so a recipe that states its lanes keeps giving the same bits on every cluster.
+     */
+    private void groupAutomaticLanes(YamlNode.Mapping recipe) {
+        AutoValues choices = new AutoValues(recipe, schema, records, context);
+        if (choices.wasDecided("engine.lanes")
+                && choices.lanesPerTask() > 1
+                && recipe.values().get("engine") instanceof YamlNode.Mapping engine
+                && engine.values().get(LANES_PER_TASK) instanceof YamlNode.Scalar value
+                && value.place().startsWith("default of ")) {
+            engine.values().put(LANES_PER_TASK, new YamlNode.Scalar("auto", false, value.place()));
+            complete(EngineRecipe.class, engine, "engine", recipe);
+        }
     }
 
     /** Resolves the settings that need a valid recipe: model revisions, and sizes that depend on the memory plan. */

@@ -54,6 +54,11 @@ public interface ResolutionContext {
     /** Returns the cluster that the run will use. */
     Cluster cluster();
 
+    /** Returns how many GPUs a task can reserve for lanes of its own; at least 1. */
+    default int gpusPerTask() {
+        return 1;
+    }
+
     /** Returns the metadata of the model in a folder. */
     Checkpoint checkpoint(String folder);
 

@@ -40,6 +40,7 @@ class RecipeReaderTest {
                 .isEqualTo(new EngineRecipe(
                         2,
                         1,
+                        1,
                         2,
                         1,
                         2,
