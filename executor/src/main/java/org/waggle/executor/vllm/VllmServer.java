@@ -56,10 +56,15 @@ record VllmServer(String url, RolloutsRecipe.Vllm settings) implements Serializa
         // Names are never reused, so an adapter that is already there is this one.
         if (response.statusCode() != HttpURLConnection.HTTP_OK
                 && !list().adapters().contains(name)) {
+            // The route exists only with the variable, with which several API servers refuse to start.
+            String oneApiServer = response.statusCode() == HttpURLConnection.HTTP_NOT_FOUND
+                    ? ", --api-server-count 1 if it is data-parallel"
+                    : "";
             requireLoaded(
                     service,
                     response,
-                    "VLLM_ALLOW_RUNTIME_LORA_UPDATING=1, --enable-lora, a sufficient --max-lora-rank",
+                    "VLLM_ALLOW_RUNTIME_LORA_UPDATING=1, --enable-lora" + oneApiServer
+                            + ", a sufficient --max-lora-rank",
                     folder);
         }
     }
