@@ -2,6 +2,7 @@
 
 import json
 import os
+import re
 import subprocess
 import sys
 import threading
@@ -9,7 +10,7 @@ from http.server import ThreadingHTTPServer
 
 import pytest
 
-from support.cli import LAUNCHER, ROOT, run
+from support.cli import LAUNCHER, ROOT, environment, run
 from support.hub import HubHandler
 
 COMMIT = "a" * 40
@@ -21,6 +22,10 @@ class Mirror(HubHandler):
     commit = COMMIT
 
     def respond(self):
+        if limit := next((part for part in self.server.limits if part in self.path), None):
+            self.send_response(429)
+            self.send_header("RateLimit", f'"api";r=0;t={self.server.limits.pop(limit)}')
+            return b""
         is_info = self.path.startswith("/api/models/acme/tiny/revision/")
         body = json.dumps(INFO).encode() if is_info else FILES.get(self.path.rpartition("/")[2], b"")
         self.send_response(200 if body else 404)
@@ -28,8 +33,15 @@ class Mirror(HubHandler):
 
 
 @pytest.fixture
-def hub(tmp_path):
+def limits():
+    """For parts of a URL, the seconds that the mirror tells the first such request to wait."""
+    return {}
+
+
+@pytest.fixture
+def hub(tmp_path, limits):
     with ThreadingHTTPServer(("127.0.0.1", 0), Mirror) as server:
+        server.limits = limits
         threading.Thread(target=server.serve_forever, daemon=True).start()
         yield {"HF_ENDPOINT": f"http://127.0.0.1:{server.server_port}", "HF_HUB_CACHE": str(tmp_path), "HF_HUB_OFFLINE": "0"}
         server.shutdown()
@@ -40,6 +52,24 @@ def test_a_mirror_needs_no_tree_listing(hub, tmp_path):
 
     snapshot = tmp_path / "models--acme--tiny/snapshots" / COMMIT
     assert (snapshot / "model.safetensors").read_bytes() == FILES["model.safetensors"]
+
+
+@pytest.mark.parametrize(
+    ("answers", "waits"),
+    [({"/tree/": 22}, [23]), ({"/api/models/": 0, "/revision/": 1}, [2])],
+    ids=["the client waits beyond the deadline for a response", "the client gives up"],
+)
+def test_a_rate_limited_download_waits_and_says_so(answers, waits, hub, limits, tmp_path):
+    limits.update(answers)
+    variables = environment(WAGGLE_PYTHON=sys.executable, HF_HUB_DOWNLOAD_TIMEOUT="1", **hub)
+
+    result = subprocess.run(
+        [LAUNCHER, "tokenize", "--model", "acme/tiny"], cwd=tmp_path, env=variables, input="", capture_output=True, text=True
+    )
+
+    assert result.returncode == 0, result.stderr
+    assert re.findall(r"Waiting (\d+) s for the rate limit", result.stderr) == list(map(str, waits))
+    assert (tmp_path / "models--acme--tiny/snapshots" / COMMIT / "model.safetensors").read_bytes() == FILES["model.safetensors"]
 
 
 def test_trainers_download_from_it_and_then_work_offline(hub, tmp_path):
