@@ -139,6 +139,22 @@ def test_executors_open_models_with_the_sessions_hadoop_settings(spark, models, 
         spark.conf.unset(key)
 
 
+def test_each_session_of_a_context_has_its_own_hadoop_settings(spark, models, shared):
+    sessions = {name: spark.newSession() for name in ("first", "second")}
+    rewards = {name: {"type": "model", "model": f"viewfs://{name}/models/one-label"} for name in sessions}
+    for name, session in sessions.items():
+        session.conf.set(f"fs.viewfs.mounttable.{name}.link./models", models.as_uri())
+        # Hadoop would otherwise reuse the file system that it has opened with the right settings.
+        session.conf.set("fs.viewfs.impl.disable.cache", "true")
+    rows = {name: session.sql("SELECT concat('Question ', id) AS prompt FROM range(4)") for name, session in sessions.items()}
+
+    answers = waggle.Model.load(models / "base").transform(rows["first"], reward=rewards["first"], **SEARCH)
+    model = waggle.Grpo(model=models / "base", reward=rewards["second"], **ONE_STEP).fit(rows["second"], run=shared / "run")
+
+    assert model.rollouts.where("reward is not null").count() == 4
+    assert [row.answer_reason for row in answers.collect()] == [None] * 4
+
+
 def test_a_data_frame_of_the_drivers_files_gets_one_message(spark, models, shared, tmp_path):
     (tmp_path / "rows.jsonl").write_text(to_jsonl(ROWS))
     table = spark.read.json(str(tmp_path / "rows.jsonl"), "prompt STRING")

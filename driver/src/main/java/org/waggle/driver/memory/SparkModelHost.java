@@ -12,7 +12,7 @@ import org.apache.spark.SparkFiles;
 import org.waggle.common.data.Precision;
 import org.waggle.common.storage.Storage;
 import org.waggle.driver.spark.HadoopSettings;
-import org.waggle.driver.spark.SparkSessions;
+import org.waggle.driver.spark.SessionTag;
 import org.waggle.driver.spark.TaskGpus;
 import org.waggle.executor.hub.ShippedSnapshots;
 import org.waggle.executor.model.ModelHost;
@@ -27,10 +27,7 @@ public final class SparkModelHost implements ModelHost {
     @Override
     public Storage storage() {
         SparkEnv env = SparkEnv.get();
-        if (env == null) {
-            return new Storage(new Configuration());
-        }
-        return new Storage(SparkSessions.running().map(HadoopSettings::of).orElseGet(() -> HadoopSettings.of(env)));
+        return new Storage(env == null ? new Configuration() : HadoopSettings.of(env));
     }
 
     @Override
@@ -52,7 +49,7 @@ public final class SparkModelHost implements ModelHost {
 
     @Override
     public <R> Callable<R> onCallersDevice(Callable<R> work) {
-        return TaskGpus.inherited(ScoringRoom.inherited(work));
+        return TaskGpus.inherited(ScoringRoom.inherited(SessionTag.inherited(work)));
     }
 
     @Override

@@ -1,6 +1,7 @@
 package org.waggle.driver.spark;
 
 import java.util.Map;
+import java.util.Optional;
 import java.util.stream.Collectors;
 import org.apache.hadoop.conf.Configuration;
 import org.apache.spark.SparkContext;
@@ -18,32 +19,46 @@ public final class HadoopSettings {
     private HadoopSettings() {}
 
     /**
-     * Returns a session's settings, and offers them to {@link #of(SparkEnv) executors}. Spark's own keys are left out,
-     * because tasks carry the result in every step.
+     * Returns a session's settings. The jobs that this thread goes on to submit get those of its active session,
+     * {@link #of(SparkEnv) on request}; {@link SparkSessions#within} makes a session active.
      */
     public static Configuration of(SparkSession session) {
         SparkContext context = session.sparkContext();
-        Map<String, String> overrides = SparkTypes.list(session.conf().getAll()).stream()
-                .filter(setting -> !setting._1().startsWith("spark."))
-                .collect(Collectors.toMap(Tuple2::_1, Tuple2::_2));
         if (!context.isStopped()) {
-            SettingsEndpoint.publish(context.env(), overrides);
             // Every job in a session that Waggle did not start passes through here first.
+            SettingsEndpoint.offer(context.env());
             SparkPythons.offer(context.env());
+            SessionTag.ofCaller().orElseGet(() -> SessionTag.of(session)).applyToJobs(context);
         }
+        return merged(session);
+    }
+
+    private static Configuration merged(SparkSession session) {
+        Configuration ofContext = session.sparkContext().hadoopConfiguration();
+        Map<String, String> overrides = overrides(session);
         if (overrides.isEmpty()) {
-            return context.hadoopConfiguration();
+            return ofContext;
         }
-        Configuration merged = new Configuration(context.hadoopConfiguration());
+        Configuration merged = new Configuration(ofContext);
         overrides.forEach(merged::set);
         return merged;
     }
 
-    /** Returns the settings for a process without a session: Spark's, overridden by those that the driver last used. */
+    /** Leaves out Spark's own keys, because tasks carry the settings in every step. */
+    static Map<String, String> overrides(SparkSession session) {
+        return SparkTypes.list(session.conf().getAll()).stream()
+                .filter(setting -> !setting._1().startsWith("spark."))
+                .collect(Collectors.toMap(Tuple2::_1, Tuple2::_2));
+    }
+
+    /** Returns the settings of the session that the calling task or thread works for, in any process. */
     public static Configuration of(SparkEnv env) {
-        Configuration merged = SparkHadoopUtil.get().newConfiguration(env.conf());
-        SettingsEndpoint.fetch(env).forEach((key, value) -> merged.set((String) key, (String) value));
-        return merged;
+        Optional<SessionTag> tag = SessionTag.ofCaller();
+        return tag.flatMap(SessionTag::session).map(HadoopSettings::merged).orElseGet(() -> {
+            Configuration merged = SparkHadoopUtil.get().newConfiguration(env.conf());
+            SettingsEndpoint.fetch(env, tag).forEach((key, value) -> merged.set((String) key, (String) value));
+            return merged;
+        });
     }
 
     /** Returns the settings of the running session, or the context's if there is none. */

@@ -128,8 +128,31 @@ public final class SparkSessions {
     /** Returns the session already running in this process, if any. */
     public static Optional<SparkSession> running() {
         scala.Option<SparkSession> active = SparkSession.getActiveSession();
-        scala.Option<SparkSession> any = active.isDefined() ? active : SparkSession.getDefaultSession();
+        return active.isDefined() ? unlessStopped(active) : byDefault();
+    }
+
+    /** Returns the session of the threads that have no active one. */
+    static Optional<SparkSession> byDefault() {
+        return unlessStopped(SparkSession.getDefaultSession());
+    }
+
+    private static Optional<SparkSession> unlessStopped(scala.Option<SparkSession> any) {
         return any.isDefined() && !any.get().sparkContext().isStopped() ? Optional.of(any.get()) : Optional.empty();
+    }
+
+    /** Runs work with a session as the thread's active one, so that it reads that session's settings and tables. */
+    public static <R> R within(SparkSession session, Supplier<R> work) {
+        scala.Option<SparkSession> before = SparkSession.getActiveSession();
+        SparkSession.setActiveSession(session);
+        try {
+            return work.get();
+        } finally {
+            if (before.isDefined()) {
+                SparkSession.setActiveSession(before.get());
+            } else {
+                SparkSession.clearActiveSession();
+            }
+        }
     }
 
     /**

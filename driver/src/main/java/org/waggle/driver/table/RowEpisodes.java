@@ -1,9 +1,16 @@
 package org.waggle.driver.table;
 
 import java.util.List;
+import org.apache.spark.SparkContext;
+import org.apache.spark.api.java.JavaSparkContext;
 import org.waggle.common.data.Completion;
 import org.waggle.common.data.SamplingSettings;
 import org.waggle.common.episode.Trajectory;
+import org.waggle.common.storage.Storage;
+import org.waggle.driver.resolve.EnvironmentSpec;
+import org.waggle.driver.resolve.LazySpark;
+import org.waggle.driver.resolve.RunResolutionContext;
+import org.waggle.driver.spark.HadoopSettings;
 import org.waggle.driver.table.RowsWithColumns.Input;
 import org.waggle.driver.table.RowsWithColumns.Result;
 import org.waggle.executor.inference.EpisodeRunner;
@@ -12,6 +19,21 @@ import org.waggle.executor.policy.SlotPlanner;
 
 /** Runs the episodes of each row. An episode's last turn is its answer. */
 record RowEpisodes(Requests requests, SamplingSettings settings, EpisodeRunner runner) implements RowsWithColumns.Work {
+    /** Prepares an environment, given as {@link EnvironmentSpec#read} takes it, for the executors. */
+    static EpisodeRunner runner(SparkContext context, String spec) {
+        RunResolutionContext resolution =
+                new RunResolutionContext(new Storage(HadoopSettings.of(context)), context.getConf());
+        // Never closed: the session is the caller's, and the rows are computed later.
+        LazySpark spark = new LazySpark(() -> JavaSparkContext.fromSparkContext(context), line -> {});
+        try {
+            return EnvironmentSpec.read(resolution, "environment", spec, List.of())
+                    .preparedOn(spark.context())
+                    .runner(spark);
+        } finally {
+            spark.deleteOnExit();
+        }
+    }
+
     @Override
     public List<List<Result>> of(OpenPolicy policy, List<Input> rows, SlotPlanner slots) {
         return requests.sampled(

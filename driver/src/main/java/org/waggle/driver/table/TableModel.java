@@ -6,7 +6,6 @@ import java.util.UUID;
 import java.util.stream.Stream;
 import org.apache.hadoop.fs.FileStatus;
 import org.apache.hadoop.fs.Path;
-import org.apache.spark.SparkContext;
 import org.apache.spark.api.java.JavaSparkContext;
 import org.apache.spark.api.java.function.MapPartitionsFunction;
 import org.apache.spark.broadcast.Broadcast;
@@ -32,11 +31,11 @@ import org.waggle.common.storage.Storage;
 import org.waggle.driver.dataset.source.Source;
 import org.waggle.driver.dataset.validation.RequiredColumns;
 import org.waggle.driver.files.ClusterResources;
-import org.waggle.driver.resolve.EnvironmentSpec;
-import org.waggle.driver.resolve.LazySpark;
 import org.waggle.driver.resolve.RunResolutionContext;
 import org.waggle.driver.resolve.SamplerSpec;
 import org.waggle.driver.spark.HadoopSettings;
+import org.waggle.driver.spark.SessionTag;
+import org.waggle.driver.spark.SparkSessions;
 import org.waggle.driver.spark.Transfers;
 import org.waggle.driver.spark.Versions;
 import org.waggle.driver.table.RowsWithColumns.Layout;
@@ -221,7 +220,8 @@ public record TableModel(String key, InferenceModel model, long writtenMillis, i
             SamplingSettings settings,
             RowSampling draws,
             String environment) {
-        EpisodeRunner runner = runner(table.sparkSession().sparkContext(), environment);
+        EpisodeRunner runner = SparkSessions.within(
+                table.sparkSession(), () -> RowEpisodes.runner(context(table).sc(), environment));
         runner.validate(model.spec(), settings);
         requireVariety(settings, draws);
         InferenceHints.printIgnored(model.spec(), settings);
@@ -259,7 +259,8 @@ public record TableModel(String key, InferenceModel model, long writtenMillis, i
         Sampler sampler = runner.samplerFor(new ForcedText(TokenizerCache.prompts(model.spec())), ANY_PROMPT);
         requireFits(sampler.settings());
         InferenceHints.printIgnored(model.spec(), sampler.settings());
-        SamplerRunner prepared = runner.with(new ClusterResources(spark).prepare(runner.parts()));
+        SamplerRunner prepared = runner.with(
+                SparkSessions.within(table.sparkSession(), () -> new ClusterResources(spark).prepare(runner.parts())));
         RequiredColumns required = RequiredColumns.NONE.with(runner.channels());
         RowSearch.needingAnswer(required).ifPresent(all::requireAnswer);
         TableInputs inputs = runner.channels().isEmpty() ? all.ofPrompts() : all;
@@ -309,20 +310,6 @@ public record TableModel(String key, InferenceModel model, long writtenMillis, i
             Dataset<Row> table, TableInputs inputs, Requests requests, StructType result, RowsWithColumns.Work work) {
         Source.Selection selection = requests.required().consumers().selection();
         return mapped(table, inputs.with(requests.draws().seedColumn()), selection, requests.draws(), result, work);
-    }
-
-    private static EpisodeRunner runner(SparkContext context, String spec) {
-        RunResolutionContext resolution =
-                new RunResolutionContext(new Storage(HadoopSettings.of(context)), context.getConf());
-        // Never closed: the session is the caller's, and the rows are computed later.
-        LazySpark spark = new LazySpark(() -> JavaSparkContext.fromSparkContext(context), line -> {});
-        try {
-            return EnvironmentSpec.read(resolution, "environment", spec, List.of())
-                    .preparedOn(spark.context())
-                    .runner(spark);
-        } finally {
-            spark.deleteOnExit();
-        }
     }
 
     private static DataType transcript() {
@@ -386,10 +373,11 @@ public record TableModel(String key, InferenceModel model, long writtenMillis, i
         String name = key;
         int setting = slots;
         Layout layout = new Layout(encoded.decoder(), draws, work instanceof RowEpisodes);
-        return encoded.rows()
-                .mapPartitions(
-                        (MapPartitionsFunction<Row, Row>)
-                                rows -> new RowsWithColumns(rows, sent.value(), name, work, layout, setting),
-                        Encoders.row(result));
+        SessionTag session = SessionTag.of(table.sparkSession());
+        MapPartitionsFunction<Row, Row> append = rows -> {
+            session.applyToTask();
+            return new RowsWithColumns(rows, sent.value(), name, work, layout, setting);
+        };
+        return encoded.rows().mapPartitions(append, Encoders.row(result));
     }
 }

@@ -39,6 +39,7 @@ import org.waggle.driver.run.Reports;
 import org.waggle.driver.run.StepListener;
 import org.waggle.driver.run.TrainingRun;
 import org.waggle.driver.spark.HadoopSettings;
+import org.waggle.driver.spark.SparkSessions;
 import org.waggle.driver.spark.Versions;
 import org.waggle.driver.stage.StopSignal;
 import org.waggle.driver.stage.Termination;
@@ -109,14 +110,13 @@ public record TableTraining(String recipe, List<String> overrides, String run) {
 
     /** Calls {@code work} with a copy of this training that uses the table as its task. */
     <R> R onTable(Dataset<Row> table, Function<TableTraining, R> work) {
-        // Global, as the data are read in whichever session is active.
         String view = "waggle_" + UUID.randomUUID().toString().replace('-', '_');
         requireDistinctNames(table);
         table.createOrReplaceGlobalTempView(view);
         try {
             List<String> all = new ArrayList<>(List.of("task.type=table", "task.name=global_temp." + view));
             all.addAll(overrides);
-            return work.apply(new TableTraining(recipe, all, run));
+            return SparkSessions.within(table.sparkSession(), () -> work.apply(new TableTraining(recipe, all, run)));
         } finally {
             table.sparkSession().catalog().dropGlobalTempView(view);
         }
@@ -142,10 +142,14 @@ public record TableTraining(String recipe, List<String> overrides, String run) {
 
     /** Trains on the task that the overrides name, with a listener that sees each step. */
     public String train(SparkSession spark, RunConsole console, StopSignal stop, StepListener listener) {
-        return Termination.delayedFor(
-                        stop,
-                        () -> prepared(spark, console, stop).steeredBy(listener).run())
-                .summary();
+        return SparkSessions.within(
+                spark,
+                () -> Termination.delayedFor(
+                                stop,
+                                () -> prepared(spark, console, stop)
+                                        .steeredBy(listener)
+                                        .run())
+                        .summary());
     }
 
     private TrainingRun prepared(SparkSession spark, RunConsole console, StopSignal stop) {
@@ -200,6 +204,16 @@ public record TableTraining(String recipe, List<String> overrides, String run) {
             StopSignal stop,
             StepListener listener) {
         Versions.requireSupported();
+        return SparkSessions.within(spark, () -> resumed(spark, run, overrides, console, stop, listener));
+    }
+
+    private static String resumed(
+            SparkSession spark,
+            String run,
+            List<String> overrides,
+            RunConsole console,
+            StopSignal stop,
+            StepListener listener) {
         JavaSparkContext context = JavaSparkContext.fromSparkContext(spark.sparkContext());
         Storage storage = new Storage(HadoopSettings.of(context));
         RunFolder folder = RunFolder.open(storage, storage.qualified(run));

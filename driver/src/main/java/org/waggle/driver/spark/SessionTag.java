@@ -1,0 +1,78 @@
+package org.waggle.driver.spark;
+
+import java.io.Serializable;
+import java.util.Map;
+import java.util.Optional;
+import java.util.UUID;
+import java.util.WeakHashMap;
+import java.util.concurrent.Callable;
+import org.apache.spark.SparkContext;
+import org.apache.spark.SparkEnv;
+import org.apache.spark.TaskContext;
+import org.apache.spark.sql.SparkSession;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Tells a task which of a context's sessions it works for. A tag is random, so it may appear in Spark's event log.
+ *
+ * @param id unique for each session
+ */
+public record SessionTag(String id) implements Serializable {
+    private static final String PROPERTY = "waggle.session";
+    private static final Map<SparkSession, SessionTag> TAGS = new WeakHashMap<>();
+
+    /** The tag of the work that a helper thread does. */
+    private static final ThreadLocal<@Nullable SessionTag> INHERITED = new ThreadLocal<>();
+
+    /** Returns a session's tag. */
+    public static synchronized SessionTag of(SparkSession session) {
+        return TAGS.computeIfAbsent(
+                session, any -> new SessionTag(UUID.randomUUID().toString()));
+    }
+
+    /** Returns the tag of the calling task or, outside one, of the running session. */
+    static Optional<SessionTag> ofCaller() {
+        return Optional.ofNullable(TaskContext.get())
+                .map(task -> task.getLocalProperty(PROPERTY))
+                .map(SessionTag::new)
+                .or(() -> Optional.ofNullable(INHERITED.get()))
+                // Commands that never start Spark should not load its SQL classes.
+                .or(() -> SparkEnv.get() == null
+                        ? Optional.empty()
+                        : SparkSessions.running().map(SessionTag::of));
+    }
+
+    /** Wraps work so that it has the caller's tag even on another thread. */
+    public static <R> Callable<R> inherited(Callable<R> work) {
+        SessionTag tag = ofCaller().orElse(null);
+        return () -> {
+            SessionTag before = INHERITED.get();
+            INHERITED.set(tag);
+            try {
+                return work.call();
+            } finally {
+                INHERITED.set(before);
+            }
+        };
+    }
+
+    /** Tags the jobs that this thread submits from now on, and those of the threads that it starts. */
+    void applyToJobs(SparkContext context) {
+        context.setLocalProperty(PROPERTY, id);
+    }
+
+    /** Tags the calling task. A DataFrame's rows need this, because any thread may submit their job at any time. */
+    public void applyToTask() {
+        TaskContext.get().getLocalProperties().setProperty(PROPERTY, id);
+    }
+
+    /** Returns the session; empty on an executor, or once nothing refers to it. */
+    Optional<SparkSession> session() {
+        synchronized (SessionTag.class) {
+            return TAGS.entrySet().stream()
+                    .filter(entry -> entry.getValue().equals(this))
+                    .map(Map.Entry::getKey)
+                    .findFirst();
+        }
+    }
+}
