@@ -103,4 +103,8 @@ class Machines:
             "spark.executor.extraClassPath": str(self.shared / "site"),
             "spark.executor.extraJavaOptions": self.java_options,
             "spark.executorEnv.JAVA_HOME": str(self.root / "jdk"),
+            # Executors may download, but only from a mirror that a test gives the driver.
+            "spark.executorEnv.HF_HUB_OFFLINE": "0",
+            "spark.executorEnv.HF_ENDPOINT": "",
+            "spark.executorEnv.HF_HUB_ETAG_TIMEOUT": "300",
         }

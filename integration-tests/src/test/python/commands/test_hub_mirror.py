@@ -3,6 +3,7 @@
 import json
 import os
 import re
+import socket
 import subprocess
 import sys
 import threading
@@ -10,7 +11,7 @@ from http.server import ThreadingHTTPServer
 
 import pytest
 
-from support.cli import LAUNCHER, ROOT, environment, run
+from support.cli import LAUNCHER, ROOT, TIMEOUT_SECONDS, environment, run
 from support.hub import HubHandler
 
 COMMIT = "a" * 40
@@ -70,6 +71,18 @@ def test_a_rate_limited_download_waits_and_says_so(answers, waits, hub, limits, 
     assert result.returncode == 0, result.stderr
     assert re.findall(r"Waiting (\d+) s for the rate limit", result.stderr) == list(map(str, waits))
     assert (tmp_path / "models--acme--tiny/snapshots" / COMMIT / "model.safetensors").read_bytes() == FILES["model.safetensors"]
+
+
+def test_an_executor_gives_up_on_a_hub_that_never_responds(tmp_path):
+    script = ROOT / "executor/src/main/resources/org/waggle/executor/hub/hub_files.py"
+    with socket.create_server(("127.0.0.1", 0)) as silent:
+        address = f"http://127.0.0.1:{silent.getsockname()[1]}"
+        variables = environment(HF_ENDPOINT=address, HF_HUB_OFFLINE="0", HF_HUB_ETAG_TIMEOUT="1")
+        command = [sys.executable, script, "acme/tiny", COMMIT, tmp_path, "model.safetensors"]
+
+        result = subprocess.run(command, env=variables, capture_output=True, text=True, timeout=TIMEOUT_SECONDS)
+
+    assert (result.returncode, result.stderr.splitlines()[-1]) == (1, "Error: no response within 1 s")
 
 
 def test_trainers_download_from_it_and_then_work_offline(hub, tmp_path):

@@ -93,7 +93,7 @@ class HubModelsIT {
 
     @Test
     @Tag("faults")
-    void executorsGetTheModelsFromTheDriver() throws IOException {
+    void executorsReadTheModelsInTheDriversCache() throws IOException {
         Files.createDirectories(Path.of(Objects.requireNonNull(System.getenv("SPARK_HOME")), "jars"));
 
         assertThat(trained("local-cluster[1,1,1024]").rollouts())

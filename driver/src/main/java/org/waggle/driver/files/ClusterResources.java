@@ -27,8 +27,8 @@ import org.waggle.executor.model.RunFolders;
 import org.waggle.executor.python.PythonCode;
 
 /**
- * Makes the files and models that components declare available to executors. It sends small files and Hub models, and
- * checks the rest on every executor.
+ * Makes the files and models that components declare available to executors. It sends small files, offers Hub models,
+ * and checks the rest on every executor.
  *
  * @param stored the Python code that a run has stored, by the file that its recipe names
  */
@@ -77,7 +77,7 @@ public record ClusterResources(JavaSparkContext spark, Map<String, PythonCode> s
     }
 
     /**
-     * Makes a model's weight files available to executors: sends them, or checks that executors can already read them.
+     * Makes a model's weight files available to executors: offers them, or checks that executors can already read them.
      *
      * @throws RunException if an executor cannot read the files
      */

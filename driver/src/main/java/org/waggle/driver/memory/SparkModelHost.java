@@ -11,10 +11,11 @@ import org.apache.spark.SparkEnv;
 import org.apache.spark.SparkFiles;
 import org.waggle.common.data.Precision;
 import org.waggle.common.storage.Storage;
+import org.waggle.driver.files.HubEndpoint;
 import org.waggle.driver.spark.HadoopSettings;
 import org.waggle.driver.spark.SessionTag;
 import org.waggle.driver.spark.TaskGpus;
-import org.waggle.executor.hub.ShippedSnapshots;
+import org.waggle.executor.hub.ExecutorSnapshots;
 import org.waggle.executor.model.ModelHost;
 import org.waggle.executor.policy.GpuShare;
 import org.waggle.executor.policy.ModelSpec;
@@ -53,11 +54,11 @@ public final class SparkModelHost implements ModelHost {
     }
 
     @Override
-    public Optional<ShippedSnapshots> shipped() {
+    public Optional<ExecutorSnapshots> snapshots() {
         SparkEnv env = SparkEnv.get();
         return env == null || env.executorId().equals("driver")
                 ? Optional.empty()
-                : sparkFiles().map(ShippedSnapshots::new);
+                : Optional.of(HubEndpoint.snapshots(env));
     }
 
     @Override

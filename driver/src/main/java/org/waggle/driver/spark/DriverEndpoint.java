@@ -54,7 +54,7 @@ public final class DriverEndpoint<S extends UnaryOperator<Object>> {
     }
 
     /** Sends one request and returns the reply; empty if the service has not started. */
-    Optional<Object> ask(SparkEnv env, Object request) {
+    public Optional<Object> ask(SparkEnv env, Object request) {
         try {
             return Optional.of(connect(env).apply(request));
         } catch (Exception e) {

@@ -6,7 +6,9 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
+import java.util.stream.Stream;
 import org.waggle.common.failure.RunException;
 import org.waggle.common.storage.Json;
 import org.waggle.common.storage.LocalFiles;
@@ -47,6 +49,15 @@ public record HubCache(Path root) {
     /** Returns whether the cache records that a file does not exist at this commit. */
     public boolean isKnownAbsent(HubId pinned, String file) {
         return Files.exists(root.resolve(Path.of(pinned.folderName(), ".no_exist", pinned.revision(), file)));
+    }
+
+    /** Returns whether this process may write to the cache, or create it. */
+    boolean isWritable() {
+        return Stream.iterate(root, Objects::nonNull, Path::getParent)
+                .filter(Files::exists)
+                .findFirst()
+                .filter(folder -> Files.isDirectory(folder) && Files.isWritable(folder))
+                .isPresent();
     }
 
     private String commit(HubId id) {

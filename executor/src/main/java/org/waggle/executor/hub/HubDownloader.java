@@ -2,6 +2,7 @@ package org.waggle.executor.hub;
 
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Function;
 import java.util.stream.Stream;
 import org.waggle.common.architecture.Script;
 import org.waggle.common.failure.RunException;
@@ -14,6 +15,8 @@ import org.waggle.common.failure.RunException;
 public record HubDownloader(HubEnvironment environment) {
     private static final String SCRIPT =
             Script.of(HubDownloader.class, "hub_download.py").source();
+    private static final String FILES_SCRIPT =
+            Script.of(HubDownloader.class, "hub_files.py").source();
 
     /**
      * Downloads the given files from a Hub repository, skipping any that the repository lacks.
@@ -33,6 +36,30 @@ public record HubDownloader(HubEnvironment environment) {
         throw RunException.input(
                 "Cannot read %s: there is no such folder, and no Hugging Face client to download it with (check the path, or run: pip install huggingface_hub, so that hf is on the PATH)",
                 id);
+    }
+
+    /**
+     * Downloads files of one commit for an executor, which has another source. So it waits neither for a Hub that does
+     * not respond within {@code HF_HUB_ETAG_TIMEOUT}, nor for a rate limit.
+     *
+     * @param files exact names, at least one
+     * @param pythons the interpreters to try first
+     * @throws RunException if the download fails; some files may have arrived
+     */
+    void downloadIfReachable(HubId pinned, List<String> files, List<String> pythons) {
+        Function<String, RunException> failure = reason -> RunException.input("Cannot download %s: %s", pinned, reason);
+        HubClient client = new HubClient(environment, () -> true, failure, seconds -> {
+            throw failure.apply("the Hub's rate limit has been reached");
+        });
+        String cache = environment.cache().root().toString();
+        List<List<String>> commands = Stream.concat(pythons.stream(), client.pythons())
+                .distinct()
+                .map(python -> Stream.of(python, "-c", FILES_SCRIPT, pinned.repository(), pinned.revision(), cache))
+                .map(command -> Stream.concat(command, files.stream()).toList())
+                .toList();
+        if (!client.runFirst(commands)) {
+            throw failure.apply("no Python on this machine has huggingface_hub");
+        }
     }
 
     private List<List<String>> commands(HubClient client, HubId id) {

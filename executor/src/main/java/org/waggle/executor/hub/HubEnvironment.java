@@ -3,6 +3,7 @@ package org.waggle.executor.hub;
 import java.io.File;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.HashMap;
 import java.util.Map;
 import java.util.Optional;
 import java.util.regex.Matcher;
@@ -11,10 +12,13 @@ import java.util.stream.Stream;
 import org.waggle.common.storage.UserEnvironment;
 
 /**
- * The environment variables for the driver's Python clients, such as {@code huggingface_hub}. Not a record, which would
- * print tokens.
+ * The environment variables for Python clients, such as {@code huggingface_hub}. Not a record, which would print
+ * tokens.
  */
 public final class HubEnvironment {
+    /** The variable that names a mirror of the Hub. */
+    static final String ENDPOINT = "HF_ENDPOINT";
+
     private static final Pattern VARIABLE = Pattern.compile("\\$\\{?(\\w+)}?");
 
     private static volatile Map<String, String> sparkSettings = Map.of();
@@ -81,6 +85,13 @@ public final class HubEnvironment {
     /** Returns all variables, for a child process. */
     public Map<String, String> variables() {
         return variables;
+    }
+
+    /** Returns a copy with one variable set. */
+    HubEnvironment with(String name, String value) {
+        Map<String, String> changed = new HashMap<>(variables);
+        changed.put(name, value);
+        return new HubEnvironment(changed);
     }
 
     /** Returns the value of the first of these variables that is set. */

@@ -126,11 +126,14 @@ public record HubModels(Storage storage, HubEnvironment environment) {
         return new Path("file", null, path.toAbsolutePath().toString());
     }
 
-    /** On an executor, maps a file in the driver's cache to the copy sent here; returns any other path unchanged. */
+    /**
+     * On an executor, maps a file in the driver's cache to its own, fetching the model if necessary; returns any other
+     * path unchanged.
+     */
     static Path localized(Path file) {
         return Stream.iterate(file.getParent(), Objects::nonNull, Path::getParent)
                 .flatMap(folder -> HubId.ofSnapshot(folder.toString())
-                        .flatMap(id -> ModelHost.find().shipped().flatMap(shipped -> shipped.find(id)))
+                        .flatMap(id -> ModelHost.find().snapshots().flatMap(offered -> offered.find(id)))
                         .map(copy -> new Path(
                                 local(copy),
                                 file.toString().substring(folder.toString().length() + 1)))

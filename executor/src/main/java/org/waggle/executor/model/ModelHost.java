@@ -8,7 +8,7 @@ import java.util.concurrent.Callable;
 import org.apache.hadoop.conf.Configuration;
 import org.waggle.common.data.Precision;
 import org.waggle.common.storage.Storage;
-import org.waggle.executor.hub.ShippedSnapshots;
+import org.waggle.executor.hub.ExecutorSnapshots;
 import org.waggle.executor.policy.GpuShare;
 import org.waggle.executor.policy.ModelSpec;
 
@@ -33,8 +33,8 @@ public interface ModelHost {
         return work;
     }
 
-    /** On an executor in a process of its own, returns the hub models that the driver has sent; else empty. */
-    default Optional<ShippedSnapshots> shipped() {
+    /** On an executor in a process of its own, returns the Hub models that the driver offers; else empty. */
+    default Optional<ExecutorSnapshots> snapshots() {
         return Optional.empty();
     }
 

@@ -17,8 +17,8 @@ import org.waggle.executor.hub.HubId;
 import org.waggle.executor.model.unread.UnreadParts;
 
 /**
- * What the name of a model resolves to: an existing path, else a hub id in the Hugging Face cache, else a download.
- * Executors never download; they use what the driver has sent.
+ * What the name of a model resolves to: an existing path, else a hub id in the Hugging Face cache, else a download. An
+ * executor gets only the Hub models that the driver offers.
  *
  * @param storage Hadoop's file systems
  * @param path the folder; it need not exist if the name is no hub id
@@ -49,8 +49,8 @@ public record ModelSource(Storage storage, Path path, Optional<HubId> hub, Strin
                 storage,
                 name,
                 id -> ModelHost.find()
-                        .shipped()
-                        .map(shipped -> shipped.find(id).map(HubModels::local))
+                        .snapshots()
+                        .map(offered -> offered.find(id).map(HubModels::local))
                         .orElseGet(() -> models.cached(id)
                                 .or(() -> LOCAL.matcher(id.toString()).matches()
                                         ? Optional.empty()
