@@ -26,11 +26,7 @@ final class SharedApplication implements AutoCloseable {
 
     /** Starts it with an executor on every worker. */
     SharedApplication(StandaloneCluster cluster, Map<String, String> settings) {
-        Map<String, String> all = new HashMap<>();
-        cluster.settings().stream()
-                .map(option -> option.split("=", 2))
-                .filter(pair -> pair.length == 2)
-                .forEach(pair -> all.put(pair[0], pair[1]));
+        Map<String, String> all = new HashMap<>(cluster.sparkSettings());
         all.putAll(settings);
         spark = SparkSessions.open("tests", cluster.master(), all).sc();
         session = SparkSession.builder().sparkContext(spark).getOrCreate();

@@ -12,6 +12,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Predicate;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /** Spark's standalone master and workers, each in a JVM of its own, from the jars on the class path. */
@@ -33,10 +34,12 @@ final class StandaloneCluster implements AutoCloseable {
     private final List<Process> processes = new ArrayList<>();
     private final Path folder;
     private final int port;
+    private final int cores;
 
-    private StandaloneCluster(Path folder, int port) {
+    private StandaloneCluster(Path folder, int port, int cores) {
         this.folder = folder;
         this.port = port;
+        this.cores = cores;
     }
 
     /**
@@ -45,8 +48,13 @@ final class StandaloneCluster implements AutoCloseable {
      * @param folder where logs go
      */
     static StandaloneCluster start(Path folder, int workers) throws IOException, InterruptedException {
+        return start(folder, workers, 1);
+    }
+
+    /** As {@link #start(Path, int)}, with so many cores per worker. */
+    static StandaloneCluster start(Path folder, int workers, int cores) throws IOException, InterruptedException {
         Files.createDirectories(Path.of(Objects.requireNonNull(System.getenv("SPARK_HOME")), "jars"));
-        StandaloneCluster cluster = new StandaloneCluster(folder, Program.freePort());
+        StandaloneCluster cluster = new StandaloneCluster(folder, Program.freePort(), cores);
         try {
             cluster.launch("master", "org.apache.spark.deploy.master.Master", cluster.masterArguments());
             cluster.awaitLine("master", "New state: ALIVE");
@@ -144,6 +152,14 @@ final class StandaloneCluster implements AutoCloseable {
         return settings;
     }
 
+    /** Returns {@link #settings()} as Spark properties. */
+    Map<String, String> sparkSettings() {
+        return settings().stream()
+                .map(option -> option.split("=", 2))
+                .filter(pair -> pair.length == 2)
+                .collect(Collectors.toMap(pair -> pair[0], pair -> pair[1]));
+    }
+
     private String[] masterArguments() {
         return new String[] {"--host", HOST, "--port", String.valueOf(port), "--webui-port", "0"};
     }
@@ -153,7 +169,7 @@ final class StandaloneCluster implements AutoCloseable {
             "--host",
             WORKER_HOST.formatted(worker + 2),
             "--cores",
-            "1",
+            String.valueOf(cores),
             "--memory",
             "700m",
             "--webui-port",

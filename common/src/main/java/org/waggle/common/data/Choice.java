@@ -30,7 +30,7 @@ public enum Choice {
     /** Gradient lanes per Spark task. */
     LANES_PER_TASK("an executor's GPUs under static allocation, else 1"),
     /** Number of weight shards. */
-    SHARDS("one per 16 million parameters, or per 1.6 billion with an adapter"),
+    SHARDS("one per 16 million parameters, or per 1.6 billion with an adapter, and at least one per executor"),
     /** Generation batch size in sequences. */
     SLOTS("64 on CPUs; on GPUs, as many of a lane's sequences as fit, up to 256"),
     /** Micro-batch size in tokens. */

@@ -27,8 +27,12 @@ public enum SetupWarning implements WarningKind {
     TRIAL_EPISODES_FAILED("Some of the episodes that `waggle check` played failed. `waggle play` shows one in full."),
     MEMORY_SHORTAGE(
             "The run's upper estimate exceeds the heap, the off-heap memory or the GPU's memory. The message lists the changes that would make it fit."),
+    DISK_SHORTAGE(
+            "The gradients that an executor shuffles may not fit in Spark's local folders. A full disk fails the run, and Kubernetes evicts a pod that exceeds its limit. See [capacity planning](../deploy/capacity-planning.md#local-disk)."),
     MEMORY_NOT_PLANNED(
             "A model of the recipe could not be read, so memory was not estimated. This is harmless if only finished phases use that model."),
+    IDLE_EXECUTORS(
+            "The run has fewer lanes than the cluster has executors or GPUs, so some of them compute nothing. Leave `engine.lanes` and `engine.rollout-lanes` out of the recipe, and they [follow the cluster](../deploy/cluster.md#cluster-size)."),
     GPU_UNUSED(
             "A GPU is present, but the run computes on CPUs. The message gives the reason; see [GPUs](../deploy/gpu.md)."),
     NONDETERMINISTIC_GPU(

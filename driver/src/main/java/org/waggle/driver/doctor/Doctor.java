@@ -6,6 +6,7 @@ import java.util.Optional;
 import java.util.stream.Stream;
 import org.apache.hadoop.fs.Path;
 import org.apache.spark.api.java.JavaSparkContext;
+import org.waggle.common.recipe.Recipe;
 import org.waggle.common.storage.ExclusiveCreate;
 import org.waggle.common.storage.Storage;
 import org.waggle.driver.doctor.Cluster.Span;
@@ -14,6 +15,8 @@ import org.waggle.driver.memory.RunMemory;
 import org.waggle.driver.spark.EveryExecutor;
 import org.waggle.driver.spark.EveryExecutor.Answer;
 import org.waggle.driver.spark.HadoopSettings;
+import org.waggle.driver.spark.LaneSpread;
+import org.waggle.driver.spark.RunningCluster;
 
 /** Checks a cluster's setup, using diagnostics from the driver and every executor. */
 public final class Doctor {
@@ -29,6 +32,8 @@ public final class Doctor {
      */
     public static List<Finding> examine(
             JavaSparkContext spark, Path beside, Optional<Record> recipe, Optional<RunMemory> need) {
+        // This also gives all of a standalone cluster's executors the time to register.
+        int executors = new RunningCluster(spark, System.err::println).size().executors();
         Storage storage = new Storage(HadoopSettings.of(spark));
         Round round = Round.begun(storage, beside);
         try {
@@ -37,6 +42,9 @@ public final class Doctor {
                     cluster.executors().stream().map(Answer::displayName).toList();
             List<Finding> findings = new ArrayList<>();
             ClusterCheck.ALL.forEach(check -> findings.addAll(check.findings(cluster)));
+            if (!spark.isLocal() && recipe.orElse(null) instanceof Recipe training) {
+                findings.add(lanes(new LaneSpread(training, spark.getConf(), executors)));
+            }
             Optional<RecipeRequirements> needs = recipe.map(given -> new RecipeRequirements(spark, given));
             needs.map(RecipeRequirements::files).ifPresent(findings::addAll);
             if (!spark.isLocal()) {
@@ -48,6 +56,12 @@ public final class Doctor {
         } finally {
             round.end(storage);
         }
+    }
+
+    private static Finding lanes(LaneSpread spread) {
+        return spread.advice()
+                .map(advice -> Finding.warning("lanes", "cluster", spread.found(), advice))
+                .orElse(Finding.ok("lanes", "cluster", spread.found()));
     }
 
     private static List<Probe> probes(Optional<RecipeRequirements> needs) {

@@ -12,6 +12,7 @@ import org.waggle.common.warning.Log;
 import org.waggle.driver.dataset.TemporaryData;
 import org.waggle.driver.dataset.tables.TableSnapshots;
 import org.waggle.driver.spark.HadoopSettings;
+import org.waggle.driver.spark.RunningCluster;
 
 /**
  * A Spark context and a temporary folder, each created on first use. Closing this stops Spark and deletes the folder.
@@ -26,17 +27,18 @@ public final class LazySpark implements AutoCloseable {
      * Creates an instance without starting Spark.
      *
      * @param starter starts Spark; called at most once
-     * @param log receives a line for each table that is copied
+     * @param log receives a line for each table that is copied, and for each minute without an executor
      */
     public LazySpark(Supplier<JavaSparkContext> starter, Log log) {
         this.starter = starter;
         this.log = log;
     }
 
-    /** Returns the context, starting Spark on first use. */
+    /** Returns the context. The first call starts Spark, and waits for an executor. */
     public JavaSparkContext context() {
         if (context == null) {
             context = starter.get();
+            new RunningCluster(context, log).awaitAny();
         }
         return context;
     }

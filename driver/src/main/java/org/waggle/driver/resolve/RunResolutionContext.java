@@ -11,11 +11,13 @@ import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Function;
 import java.util.function.LongSupplier;
+import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.apache.spark.SparkConf;
 import org.apache.spark.sql.SparkSession;
 import org.slf4j.LoggerFactory;
 import org.waggle.common.data.Choice;
+import org.waggle.common.data.Records;
 import org.waggle.common.failure.FailureKind;
 import org.waggle.common.failure.OneLine;
 import org.waggle.common.failure.RunException;
@@ -34,10 +36,12 @@ import org.waggle.driver.dataset.source.DataOrigins;
 import org.waggle.driver.dataset.source.FileSchemaInference;
 import org.waggle.driver.dataset.source.TableSchemaInference;
 import org.waggle.driver.memory.GpuFit;
+import org.waggle.driver.memory.Hardware;
 import org.waggle.driver.memory.RunMemory;
 import org.waggle.driver.replay.RecordedSamples;
 import org.waggle.driver.spark.ConfiguredCluster;
 import org.waggle.driver.spark.GpuSize;
+import org.waggle.driver.spark.RunningCluster;
 import org.waggle.driver.spark.SparkSessions;
 import org.waggle.driver.spark.TaskGpus;
 import org.waggle.driver.stage.TaskResources;
@@ -51,19 +55,19 @@ import org.waggle.executor.task.DataFormat;
 import org.waggle.executor.task.Query;
 import org.waggle.executor.task.Table;
 
-/** Supplies the facts needed to resolve a recipe: the cluster as configured, and the models and data in storage. */
+/** Supplies the facts needed to resolve a recipe: the cluster, and the models and data in storage. */
 public final class RunResolutionContext implements ResolutionContext {
     private final Storage storage;
     private final SparkConf settings;
     private final Map<String, Checkpoint> checkpoints = new ConcurrentHashMap<>();
     private final Map<String, Map<String, String>> columns;
     private final List<String> models;
-    private final LongSupplier executorGpu;
+    private final ExecutorFacts executors;
     private final Set<Warning> warnings;
     private final Map<String, String> decisions = new LinkedHashMap<>();
 
     /**
-     * Creates an instance that never queries an executor for its GPU size.
+     * Creates an instance that knows the cluster only from its settings.
      *
      * @param settings the configuration that the Spark session will have
      */
@@ -72,19 +76,39 @@ public final class RunResolutionContext implements ResolutionContext {
     }
 
     /**
-     * Creates an instance for a run that is about to start.
+     * Creates an instance that takes the cluster's size from its settings.
      *
      * @param executorGpu returns the bytes of an executor's GPU, or 0 if unknown; called only if the settings do not
      *     determine the size
      */
     public RunResolutionContext(Storage storage, SparkConf settings, LongSupplier executorGpu) {
-        this(storage, settings, executorGpu, new ConcurrentHashMap<>(), List.of(), new LinkedHashSet<>());
+        this(storage, settings, new ExecutorFacts(() -> ConfiguredCluster.of(settings), executorGpu));
+    }
+
+    private RunResolutionContext(Storage storage, SparkConf settings, ExecutorFacts executors) {
+        this(storage, settings, executors, new ConcurrentHashMap<>(), List.of(), new LinkedHashSet<>());
+    }
+
+    /**
+     * Creates an instance for a run that is about to start, which asks the cluster what its settings leave open.
+     *
+     * @param running starts Spark, if it is not yet running; called only if the recipe needs it
+     */
+    public static RunResolutionContext forRun(Storage storage, SparkConf settings, Supplier<RunningCluster> running) {
+        return new RunResolutionContext(
+                storage,
+                settings,
+                new ExecutorFacts(
+                        () -> ConfiguredCluster.isAssumed(settings)
+                                ? running.get().size()
+                                : ConfiguredCluster.of(settings),
+                        () -> Hardware.ofExecutor(running.get().spark()).gpu()));
     }
 
     private RunResolutionContext(
             Storage storage,
             SparkConf settings,
-            LongSupplier executorGpu,
+            ExecutorFacts executors,
             Map<String, Map<String, String>> columns,
             List<String> models,
             Set<Warning> warnings) {
@@ -93,12 +117,12 @@ public final class RunResolutionContext implements ResolutionContext {
         this.columns = columns;
         this.models = models;
         this.warnings = warnings;
-        this.executorGpu = executorGpu;
+        this.executors = executors;
     }
 
     @Override
     public ResolutionContext forModels(List<String> folders) {
-        return new RunResolutionContext(storage, settings, executorGpu, columns, folders, warnings);
+        return new RunResolutionContext(storage, settings, executors, columns, folders, warnings);
     }
 
     private boolean generatesImages() {
@@ -126,7 +150,7 @@ public final class RunResolutionContext implements ResolutionContext {
 
     @Override
     public Cluster cluster() {
-        return ConfiguredCluster.of(settings);
+        return executors.size();
     }
 
     @Override
@@ -169,7 +193,7 @@ public final class RunResolutionContext implements ResolutionContext {
 
     @Override
     public EngineRecipe fitted(Recipe recipe, Set<Choice> open) {
-        long reported = GpuSize.isAssumed(settings) ? executorGpu.getAsLong() : 0;
+        long reported = GpuSize.isAssumed(settings) ? executors.gpuBytes() : 0;
         return new GpuFit(reported > 0 ? reported : GpuSize.fromSettings(settings), TaskGpus.tasksPerGpu(settings))
                 .engine(RunMemory.of(recipe, storage), open);
     }
@@ -276,6 +300,21 @@ public final class RunResolutionContext implements ResolutionContext {
     @Override
     public void decided(String key, String value, String rule) {
         decisions.put(key, "# auto          %s: %s (%s)\n".formatted(key, value, rule));
+    }
+
+    /**
+     * Returns a recipe that was resolved here, with a begun run's values for the engine keys that were chosen
+     * automatically. They follow the cluster, which may have changed since that run started.
+     */
+    public Recipe withEngineOf(Recipe begun, Recipe resolved) {
+        Map<String, Object> stored = Records.values(begun.engine());
+        Map<String, Object> values = Records.values(resolved.engine());
+        values.replaceAll((key, value) -> decisions.containsKey("engine." + key) ? stored.get(key) : value);
+        // With automatic lanes, this key follows the cluster too, but a choice of 1 is not recorded as one.
+        if (decisions.containsKey("engine.lanes") && resolved.engine().lanesPerTask() == 1) {
+            values.put("lanes-per-task", begun.engine().lanesPerTask());
+        }
+        return Records.with(resolved, "engine", Records.with(resolved.engine(), values.values()));
     }
 
     /** Returns the settings chosen automatically so far, one per line. */

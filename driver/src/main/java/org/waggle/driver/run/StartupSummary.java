@@ -21,7 +21,9 @@ import org.waggle.driver.phase.PhaseExamples;
 import org.waggle.driver.phase.ServerLimits;
 import org.waggle.driver.plan.Schedule;
 import org.waggle.driver.progress.RunConsole;
+import org.waggle.driver.spark.LaneSpread;
 import org.waggle.driver.spark.OnExecutor;
+import org.waggle.driver.spark.RunningCluster;
 import org.waggle.driver.spark.SparkSessions;
 import org.waggle.driver.stage.BatchInvarianceStage;
 import org.waggle.driver.stage.DeterminismStage;
@@ -42,7 +44,7 @@ record StartupSummary(JavaSparkContext spark, Recipe recipe, RunFolder folder, S
      */
     void print(Session session, int finished, boolean isNextPart) {
         console.info(size(session, finished, isNextPart));
-        printPlacement(session);
+        printPlacement(session, finished);
         checkEnvironment(session.context(), finished);
         showExamples(session, finished);
         warn(SetupWarning.TOO_FEW_TASK_SLOTS, ServerLimits.slotsHint(session.context()));
@@ -84,11 +86,13 @@ record StartupSummary(JavaSparkContext spark, Recipe recipe, RunFolder folder, S
         }
     }
 
-    private void printPlacement(Session session) {
+    private void printPlacement(Session session, int finished) {
         String message =
                 Placement.on(spark.getConf(), session.context().recipe()).describe();
         if (!SparkSessions.isOneProcess(spark.getConf())) {
             console.info(message);
+            int executors = new RunningCluster(spark, console).size().executors();
+            new LaneSpread(recipe, spark.getConf(), executors).report(console, finished);
         }
         storage.replace(folder.placement(), message.getBytes(StandardCharsets.UTF_8));
         warn(SetupWarning.NON_ATOMIC_STORAGE, storage.weakness(folder.root()));

@@ -23,7 +23,6 @@ import org.waggle.common.recipe.yaml.RecipeWriter;
 import org.waggle.common.spi.ComponentRegistry;
 import org.waggle.common.storage.Storage;
 import org.waggle.common.warning.Warning;
-import org.waggle.driver.memory.Hardware;
 import org.waggle.driver.memory.MemoryCheck;
 import org.waggle.driver.memory.PlacedRun;
 import org.waggle.driver.memory.RunMemory;
@@ -39,6 +38,7 @@ import org.waggle.driver.run.Reports;
 import org.waggle.driver.run.StepListener;
 import org.waggle.driver.run.TrainingRun;
 import org.waggle.driver.spark.HadoopSettings;
+import org.waggle.driver.spark.RunningCluster;
 import org.waggle.driver.spark.SparkSessions;
 import org.waggle.driver.spark.Versions;
 import org.waggle.driver.stage.StopSignal;
@@ -157,6 +157,7 @@ public record TableTraining(String recipe, List<String> overrides, String run) {
         Storage storage = new Storage(HadoopSettings.of(context));
         Path root = storage.qualified(run);
         ComponentRegistry components = components();
+        new RunningCluster(context, console, stop::check).awaitAny();
         Recipe read = read(context, components, root.getName(), warning -> console.record(warning, 0));
         if (storage.exists(new RunFolder(root).recipe())) {
             // The refusal advises resuming, so first say what that would ignore.
@@ -173,8 +174,8 @@ public record TableTraining(String recipe, List<String> overrides, String run) {
     /** Resolves and validates the recipe. {@code logged} receives the warnings that this has printed. */
     Recipe read(JavaSparkContext context, ComponentRegistry components, String name, Consumer<Warning> logged) {
         Storage storage = new Storage(HadoopSettings.of(context));
-        RunResolutionContext resolution = new RunResolutionContext(
-                storage, context.getConf(), () -> Hardware.ofExecutor(context).gpu());
+        RunResolutionContext resolution = RunResolutionContext.forRun(
+                storage, context.getConf(), () -> new RunningCluster(context, System.err::println));
         Recipe read = new RecipeReader(components, resolution)
                 .read(name, recipe, overrides, tried -> RecipeValidation.findError(tried, storage));
         resolution.warnings().forEach(logged);
@@ -218,6 +219,7 @@ public record TableTraining(String recipe, List<String> overrides, String run) {
         Storage storage = new Storage(HadoopSettings.of(context));
         RunFolder folder = RunFolder.open(storage, storage.qualified(run));
         Recipe stored = new ExistingRun(context, folder).recipe(overrides);
+        new RunningCluster(context, console, stop::check).awaitAny();
         try (Lease lease = Lease.acquire(storage, folder.lease())) {
             new LengthChange(storage, folder, components()).store(stored);
             new ChangedInputs(context, folder).report(stored, console);

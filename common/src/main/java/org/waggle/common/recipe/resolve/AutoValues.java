@@ -188,7 +188,8 @@ record AutoValues(YamlNode recipe, RecipeSchema schema, RecordReader records, Re
                 .mapToLong(model -> isAdapted(model) ? parameters(model) / 100 : parameters(model))
                 .max()
                 .orElse(0);
-        return Math.max(1, (largest + PARAMETERS_PER_SHARD - 1) / PARAMETERS_PER_SHARD);
+        // With fewer shards than executors, a few executors would receive every lane's gradient.
+        return Math.max(cluster().executors(), (largest + PARAMETERS_PER_SHARD - 1) / PARAMETERS_PER_SHARD);
     }
 
     /** Returns a model's parameter count, or 0 if it has no path. */

@@ -14,7 +14,7 @@ import org.waggle.common.recipe.Recipe;
 /** Provides information about the cluster, models and data, for resolving a recipe's {@code auto} keys. */
 public interface ResolutionContext {
     /**
-     * The executors in Spark's configuration, whether or not they have registered.
+     * The executors that the run plans for: those in Spark's configuration or, where it is silent, the registered ones.
      *
      * @param executors number of executors, at least 1
      * @param cores cores per executor, at least 1

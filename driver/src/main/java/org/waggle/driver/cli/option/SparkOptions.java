@@ -8,9 +8,9 @@ import org.apache.spark.api.java.JavaSparkContext;
 import org.apache.spark.sql.SparkSession;
 import org.waggle.common.failure.RunException;
 import org.waggle.common.storage.Storage;
-import org.waggle.driver.memory.Hardware;
 import org.waggle.driver.resolve.LazySpark;
 import org.waggle.driver.resolve.RunResolutionContext;
+import org.waggle.driver.spark.RunningCluster;
 import org.waggle.driver.spark.SparkSessions;
 import org.waggle.driver.spark.TaskGpus;
 import org.waggle.executor.engine.runtime.Libtorch;
@@ -89,15 +89,15 @@ public final class SparkOptions {
     }
 
     /**
-     * As {@link #resolutionContext()}, but starts Spark early if a recipe's defaults need the size of the executors'
-     * GPUs.
+     * As {@link #resolutionContext()}, but starts Spark early if a recipe's defaults need the size of the cluster or of
+     * its GPUs.
      */
     public RunResolutionContext resolutionContext(LazySpark spark) {
-        return new RunResolutionContext(storage(), conf(), () -> {
-            long bytes = Hardware.ofExecutor(spark.context()).gpu();
+        return RunResolutionContext.forRun(storage(), conf(), () -> {
+            JavaSparkContext context = spark.context();
             // Otherwise inspecting a table would start its own session, and stop this context with it.
             SparkSession.builder().getOrCreate();
-            return bytes;
+            return new RunningCluster(context, System.err::println);
         });
     }
 

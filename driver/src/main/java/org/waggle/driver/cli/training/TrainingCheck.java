@@ -23,7 +23,9 @@ import org.waggle.driver.memory.RunMemory;
 import org.waggle.driver.phase.PhaseExamples;
 import org.waggle.driver.progress.StrictWarnings;
 import org.waggle.driver.resolve.RunResolutionContext;
+import org.waggle.driver.spark.ConfiguredCluster;
 import org.waggle.driver.spark.GpuSize;
+import org.waggle.driver.spark.LaneSpread;
 
 /** Validates a training recipe and its data for {@code waggle check}, and prints the training plan. */
 record TrainingCheck(RecipeOptions recipes, SparkOptions spark, Launcher.CheckOptions options) {
@@ -39,6 +41,11 @@ record TrainingCheck(RecipeOptions recipes, SparkOptions spark, Launcher.CheckOp
         resolution.warnings().forEach(log::warn);
         RunPlan.warnOfModels(read, storage, log);
         String machines = RunPlan.hardwareChecks(read, storage, spark.conf()) + RunPlan.servers(read, log);
+        if (!spark.isLocal() && ConfiguredCluster.statesExecutors(spark.conf())) {
+            new LaneSpread(read, spark.conf(), resolution.cluster().executors())
+                    .hint()
+                    .ifPresent(log::warn);
+        }
         tryData(read, storage, log);
         List<String> memory = new MemoryReport(placed).verdict(log);
         log.printWarnings();

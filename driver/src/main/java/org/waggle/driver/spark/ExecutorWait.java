@@ -1,0 +1,83 @@
+package org.waggle.driver.spark;
+
+import java.time.Duration;
+import java.time.Instant;
+import java.time.InstantSource;
+import java.util.List;
+import java.util.function.Predicate;
+import java.util.function.Supplier;
+import org.waggle.common.failure.FailureKind;
+import org.waggle.common.failure.RunException;
+import org.waggle.common.warning.Log;
+
+/**
+ * Waits for executors to register, for a limited time, and says so.
+ *
+ * @param census lists the executors
+ * @param pause is called between two lists
+ * @param timeout the longest wait
+ */
+record ExecutorWait(Supplier<Census> census, InstantSource clock, Runnable pause, Log log, Duration timeout) {
+    /** The Spark setting for the longest wait. */
+    static final String TIMEOUT = "spark.waggle.executorTimeout";
+
+    private static final Duration FIRST_REPORT = Duration.ofSeconds(15);
+    private static final Duration REPORT_INTERVAL = Duration.ofMinutes(1);
+
+    /**
+     * The executors at one moment.
+     *
+     * @param cores each executor's number of cores
+     * @param changed when an executor last came or went
+     */
+    record Census(List<Integer> cores, Instant changed) {
+        int count() {
+            return cores.size();
+        }
+
+        int totalCores() {
+            return cores.stream().mapToInt(Integer::intValue).sum();
+        }
+    }
+
+    /**
+     * Returns the executors once there are enough of them, or once there are any and waiting seems futile.
+     *
+     * @param patience how long after the last change another executor may still be expected
+     * @param goal completes "waiting for"
+     * @throws RunException of kind {@link FailureKind#RESOURCE} if there is no executor after the timeout
+     */
+    Census until(Predicate<Census> enough, Duration patience, String goal) {
+        Instant deadline = clock.instant().plus(timeout);
+        Instant report = clock.instant().plus(FIRST_REPORT);
+        while (true) {
+            Census present = census.get();
+            if (present.count() > 0
+                    && (enough.test(present) || hasPassed(present.changed().plus(patience)) || hasPassed(deadline))) {
+                return present;
+            }
+            if (hasPassed(deadline)) {
+                throw noExecutor();
+            }
+            if (hasPassed(report)) {
+                long left = Duration.between(clock.instant(), deadline).toSeconds();
+                log.accept("waiting for %s: %d registered so far (at most %,d s more; see %s)"
+                        .formatted(goal, present.count(), left, TIMEOUT));
+                report = clock.instant().plus(REPORT_INTERVAL);
+            }
+            pause.run();
+        }
+    }
+
+    private boolean hasPassed(Instant time) {
+        return !clock.instant().isBefore(time);
+    }
+
+    private RunException noExecutor() {
+        return new RunException(
+                FailureKind.RESOURCE,
+                ("Cannot continue: no executor registered within %,d s (check that the cluster has the cores, memory"
+                                + " and GPUs that an executor asks for, or raise %s)")
+                        .formatted(timeout.toSeconds(), TIMEOUT));
+    }
+}
