@@ -6,6 +6,7 @@ import java.util.function.BiFunction;
 import java.util.stream.Stream;
 import org.apache.spark.SparkConf;
 import org.waggle.driver.memory.RunMemory;
+import org.waggle.driver.spark.ConfiguredCluster;
 import org.waggle.driver.spark.EveryExecutor.Answer;
 
 /**
@@ -34,6 +35,14 @@ record Cluster(
         long off(long other) {
             return Math.max(0, Math.max(from - other, other - to));
         }
+    }
+
+    /** Returns the number of executors that a run would have, including those that have yet to start. */
+    int plannedExecutors() {
+        int stated = ConfiguredCluster.statesExecutors(conf)
+                ? ConfiguredCluster.of(conf).executors()
+                : 1;
+        return Math.max(stated, executors.size());
     }
 
     /** Applies a check to each executor's name and diagnostics, and returns the findings. */

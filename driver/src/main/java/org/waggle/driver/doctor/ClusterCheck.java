@@ -6,6 +6,7 @@ import static org.waggle.driver.doctor.Finding.warning;
 
 import java.util.List;
 import org.waggle.common.storage.ExclusiveCreate;
+import org.waggle.driver.spark.ConfiguredCluster;
 import org.waggle.driver.spark.TaskGpus;
 import org.waggle.executor.engine.runtime.Libtorch;
 import org.waggle.executor.natives.CudaDriver;
@@ -38,6 +39,13 @@ interface ClusterCheck {
 
     private static List<Finding> present(Cluster cluster) {
         int count = cluster.executors().size();
+        if (count > 0 && count < cluster.plannedExecutors() && !ConfiguredCluster.isDynamic(cluster.conf())) {
+            return List.of(warning(
+                    "executors",
+                    "cluster",
+                    "%d of %d answered".formatted(count, cluster.plannedExecutors()),
+                    "the others are still starting, or the cluster has no room for them"));
+        }
         return List.of(
                 count > 0
                         ? ok("executors", "cluster", cluster.isLocal() ? "one process" : count + " answered")

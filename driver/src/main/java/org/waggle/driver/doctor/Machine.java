@@ -36,8 +36,7 @@ import org.waggle.executor.natives.CudaDriver;
  * @param sparkGpus the addresses of the GPUs that Spark assigned to the probing task
  * @param clockMillis the JVM's clock, in epoch milliseconds
  * @param folderFailure the error from the shared storage test; empty on success
- * @param heapBytes the maximum heap size
- * @param memoryBytes the memory of the machine or container
+ * @param host the heap, memory, cores and local disk, without any GPU
  */
 record Machine(
         String java,
@@ -51,8 +50,7 @@ record Machine(
         List<String> sparkGpus,
         long clockMillis,
         String folderFailure,
-        long heapBytes,
-        long memoryBytes)
+        Hardware host)
         implements Serializable {
     private static final Pattern VERSION = Pattern.compile("-([0-9][0-9.]*)\\.jar");
 
@@ -85,8 +83,7 @@ record Machine(
                 TaskGpus.addresses(),
                 System.currentTimeMillis(),
                 round.trip(),
-                Runtime.getRuntime().maxMemory(),
-                Hardware.here(0).machine());
+                Hardware.here(0));
     }
 
     /** Returns whether libtorch sees every GPU that Spark assigned. */

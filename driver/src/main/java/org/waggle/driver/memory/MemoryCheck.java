@@ -109,7 +109,7 @@ public record MemoryCheck(PlacedRun run) {
      * @throws RunException of kind {@link FailureKind#RESOURCE}
      */
     public void requireMachine() {
-        ToDoubleFunction<MemoryNeed> bytes = need -> heapBytes(need) + offHeapBytes(need) + PROCESS_BYTES;
+        ToDoubleFunction<MemoryNeed> bytes = need -> stateBytes(need) + offHeapBytes(need) + PROCESS_BYTES;
         double room = run.hardware().machine();
         int nodes = run.recipe().allNodes().size();
         String advice = joined(advice(
@@ -133,7 +133,7 @@ public record MemoryCheck(PlacedRun run) {
      * @throws RunException of kind {@link FailureKind#RESOURCE}
      */
     public void requireHeap() {
-        double need = heapBytes(run.need());
+        double need = stateBytes(run.need());
         double room = run.hardware().heap();
         if (need > room) {
             throw new RunException(
@@ -166,7 +166,12 @@ public record MemoryCheck(PlacedRun run) {
     }
 
     private double heapBytes(MemoryNeed need) {
-        return need.heapBytes(run.executors());
+        return run.onExecutor(need).heapBytes();
+    }
+
+    /** Refusals rest on this part of the heap alone, since the reduce's part is only an upper bound. */
+    private double stateBytes(MemoryNeed need) {
+        return run.onExecutor(need).stateBytes();
     }
 
     private double offHeapBytes(MemoryNeed need) {

@@ -5,6 +5,7 @@ import java.util.List;
 import java.util.Set;
 import java.util.function.Predicate;
 import java.util.function.ToDoubleFunction;
+import java.util.stream.DoubleStream;
 import java.util.stream.Stream;
 import org.waggle.common.recipe.EngineRecipe;
 import org.waggle.common.recipe.StateReplicas;
@@ -18,7 +19,7 @@ import org.waggle.driver.memory.MemoryPart.When;
  */
 record MemoryNeed(List<Stage> stages, EngineRecipe engine) {
     /** The versions of the training state that are held during an update: the old and the new. */
-    private static final int VERSIONS = 2;
+    static final int VERSIONS = 2;
 
     /**
      * The memory parts that each model holds during generation or training. All models are open at once, but a lane
@@ -27,6 +28,13 @@ record MemoryNeed(List<Stage> stages, EngineRecipe engine) {
     record Stage(When work, List<List<MemoryPart>> models) {
         static Stream<Stage> of(List<List<MemoryPart>> models) {
             return Stream.of(When.GENERATION, When.GRADIENT).map(work -> new Stage(work, models));
+        }
+
+        private DoubleStream gradientBytes() {
+            return models.stream()
+                    .flatMap(List::stream)
+                    .filter(part -> part.isHeldDuring(work) && part.what().equals(MemoryPlan.REDUCED_GRADIENT))
+                    .mapToDouble(MemoryPart::bytes);
         }
 
         private double bytes(Owner owner, Predicate<MemoryPart> place) {
@@ -49,11 +57,22 @@ record MemoryNeed(List<Stage> stages, EngineRecipe engine) {
     }
 
     /**
-     * Returns the heap bytes per executor, given the number of executors. A single process updates the state in place.
+     * Returns the heap bytes of the state per executor, given the number of executors. A single process updates the
+     * state in place.
      */
     double heapBytes(int executors) {
         double heap = peak(stage -> stage.bytes(Owner.RUN, any -> true));
         return executors == 1 ? heap : VERSIONS * StateReplicas.max(engine.stateReplicas()) * heap / executors;
+    }
+
+    /** Returns the float32 size of the largest gradient that is reduced on the host. */
+    double largestGradientBytes() {
+        return peak(stage -> stage.gradientBytes().max().orElse(0));
+    }
+
+    /** Returns the most models whose gradients are reduced at once; at least 1. */
+    int nodes() {
+        return Math.max(1, (int) peak(stage -> (double) stage.gradientBytes().count()));
     }
 
     /** Returns the peak off-heap host memory of a process that runs {@code lanes} lanes at once. */

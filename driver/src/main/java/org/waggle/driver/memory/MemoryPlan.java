@@ -30,6 +30,7 @@ import org.waggle.executor.task.RowTask;
 record MemoryPlan(Recipe recipe, PlannedModel planned, Device device) {
     static final String GRADIENTS = "accumulated gradients";
 
+    static final String REDUCED_GRADIENT = "reduced gradient";
     private static final int STATE_BYTES = 3 * Float.BYTES;
     private static final int PREVIEW_SLOTS = 4;
 
@@ -98,7 +99,7 @@ record MemoryPlan(Recipe recipe, PlannedModel planned, Device device) {
         parts.add(new MemoryPart(
                 When.GRADIENT,
                 Owner.RUN,
-                "reduced gradient",
+                REDUCED_GRADIENT,
                 trained * Float.BYTES,
                 "float32; in a lane's memory in a single process"));
         return parts;

@@ -6,6 +6,7 @@ import java.util.ArrayList;
 import java.util.List;
 import org.waggle.common.warning.Log;
 import org.waggle.common.warning.Warning;
+import org.waggle.driver.spark.ConfiguredCluster;
 import org.waggle.driver.spark.GpuSize;
 import org.waggle.driver.spark.SparkSessions;
 
@@ -30,7 +31,7 @@ public record MemoryReport(PlacedRun run) {
     public String total() {
         MemoryNeed need = run.need();
         String host = "%s of heap, %s off-heap"
-                .formatted(mebibytes(need.heapBytes(run.executors())), mebibytes(need.offHeapBytes(run.lanes())));
+                .formatted(mebibytes(run.onExecutor(need).heapBytes()), mebibytes(need.offHeapBytes(run.lanes())));
         return run.device().isGpu()
                 ? "%s in host memory; %s on a GPU".formatted(host, mebibytes(need.gpuBytes(run.lanes())))
                 : host;
@@ -46,6 +47,7 @@ public record MemoryReport(PlacedRun run) {
                                         run.device() == Device.GPU_WITH_STATE ? "on the GPU" : "in host memory",
                                         run.gpuBytesForState() / GIBIBYTE)
                         : "executors     each of %d needs %s".formatted(run.executors(), total()));
+        lines.addAll(run.onExecutor(run.need()).lines());
         new MemoryCheck(run).gpu().ifPresent(gpu -> {
             lines.add("offload       " + offload());
             lines.add("GPU           " + gpu.found());
@@ -69,8 +71,16 @@ public record MemoryReport(PlacedRun run) {
         List<String> lines =
                 new ArrayList<>(List.of("Memory: " + (known.isEmpty() ? "depends on the cluster" : answer)));
         known.forEach(result -> lines.add("  " + result.found()));
-        if (!isHere) {
-            lines.add("  each executor needs %s (waggle doctor compares that with the cluster)".formatted(total()));
+        if (isHere) {
+            DiskCheck disk = new DiskCheck(run);
+            disk.result().ifPresent(result -> lines.add("  " + result.found()));
+            disk.hint().ifPresent(log::warn);
+        } else {
+            lines.add("  each executor needs %s; %s of local disk (waggle doctor compares that with the cluster)"
+                    .formatted(total(), mebibytes(run.onExecutor(run.need()).diskBytes())));
+        }
+        if (ConfiguredCluster.isAssumed(run.conf())) {
+            lines.add("  the cluster's size is assumed, whereas train and doctor count its executors and their cores");
         }
         if (run.device().isGpu() && GpuSize.isAssumed(run.conf())) {
             lines.add("  the GPU's size is assumed, whereas train asks an executor; state it as in --conf %s=24g"
@@ -84,6 +94,7 @@ public record MemoryReport(PlacedRun run) {
         MemoryCheck check = new MemoryCheck(run);
         check.gpu().ifPresent(gpu -> log.accept("%s; offload: %s".formatted(gpu.found(), offload())));
         check.results().forEach(result -> result.hint().ifPresent(log::warn));
+        new DiskCheck(run).hint().ifPresent(log::warn);
     }
 
     private String offload() {

@@ -45,12 +45,8 @@ public final class PlacedRun {
 
     /** Plans a run's memory placement on a session's executors, assuming that all have the same hardware. */
     public static PlacedRun on(JavaSparkContext spark, RunMemory run) {
-        SparkConf conf = spark.getConf();
         Hardware hardware = Hardware.ofExecutor(spark);
-        int executors = conf.getBoolean("spark.dynamicAllocation.enabled", false)
-                ? ConfiguredCluster.of(conf).executors()
-                : EveryExecutor.displayNames(spark).size();
-        return new PlacedRun(run, conf, executors, hardware);
+        return new PlacedRun(run, spark.getConf(), executors(spark), hardware);
     }
 
     /** Returns the recipe, with {@code engine.offload} resolved if there is a GPU. */
@@ -112,6 +108,27 @@ public final class PlacedRun {
 
     MemoryNeed need() {
         return resolved.need(device);
+    }
+
+    ExecutorNeed onExecutor(MemoryNeed need) {
+        return onOneOf(executors, need);
+    }
+
+    ExecutorNeed onOneOf(int count, MemoryNeed need) {
+        int cores =
+                ConfiguredCluster.statesCores(conf) ? ConfiguredCluster.of(conf).cores() : hardware.cores();
+        return new ExecutorNeed(need, conf, count, cores);
+    }
+
+    /** Returns this run on the executors that the session has now. */
+    public PlacedRun recounted(JavaSparkContext spark) {
+        return new PlacedRun(given, conf, executors(spark), hardware);
+    }
+
+    private static int executors(JavaSparkContext spark) {
+        return ConfiguredCluster.isDynamic(spark.getConf())
+                ? ConfiguredCluster.of(spark.getConf()).executors()
+                : EveryExecutor.displayNames(spark).size();
     }
 
     MemoryPlan plan(int part, int node) {

@@ -13,8 +13,11 @@ import org.waggle.driver.memory.MemoryReport;
 import org.waggle.driver.memory.PlacedRun;
 import org.waggle.driver.memory.RunMemory;
 import org.waggle.driver.memory.ScoringRoom;
+import org.waggle.driver.memory.StateRoom;
 import org.waggle.driver.progress.RunConsole;
 import org.waggle.driver.spark.HadoopSettings;
+import org.waggle.driver.spark.RunningCluster;
+import org.waggle.driver.stage.StopSignal;
 import org.waggle.driver.state.StateStorage;
 
 /**
@@ -22,14 +25,20 @@ import org.waggle.driver.state.StateStorage;
  *
  * @param recipe the recipe with {@code engine.offload} resolved
  * @param placed the placement; empty if the run's models could not be read
+ * @param awaitExecutors returns once the executors can hold the state, which rolling back loads again
  */
-record RunPlacement(Recipe recipe, Optional<PlacedRun> placed) {
+record RunPlacement(Recipe recipe, Optional<PlacedRun> placed, Runnable awaitExecutors) {
+    /** Creates the placement of a run whose memory is not planned. */
+    RunPlacement(Recipe recipe) {
+        this(recipe, Optional.empty(), () -> {});
+    }
+
     /**
-     * Checks the executors' memory, and prints any shortage.
+     * Waits for the executors that the run needs, checks their memory, and prints any shortage.
      *
      * @throws RunException if the weights do not fit the GPU
      */
-    static RunPlacement of(JavaSparkContext spark, Recipe recipe, RunConsole console) {
+    static RunPlacement of(JavaSparkContext spark, Recipe recipe, RunConsole console, StopSignal stop) {
         Storage storage = new Storage(HadoopSettings.of(spark));
         RunMemory memory;
         try {
@@ -37,12 +46,14 @@ record RunPlacement(Recipe recipe, Optional<PlacedRun> placed) {
         } catch (RunException e) {
             // A run can resume without the files of its finished phases. If it needs them, it fails when it reads them.
             console.warn(SetupWarning.MEMORY_NOT_PLANNED.of("memory was not planned: " + e.getMessage()));
-            return new RunPlacement(recipe, Optional.empty());
+            return new RunPlacement(recipe);
         }
         PlacedRun placed = PlacedRun.on(spark, memory);
         new MemoryCheck(placed).requireGpu();
-        new MemoryReport(placed).atStart(console);
-        return new RunPlacement(placed.recipe(), Optional.of(placed));
+        StateRoom room = new StateRoom(placed, new RunningCluster(spark, console, stop::check));
+        room.await();
+        new MemoryReport(placed.recounted(spark)).atStart(console);
+        return new RunPlacement(placed.recipe(), Optional.of(placed), room::await);
     }
 
     /** Runs work whose tasks know how much GPU memory the plan leaves to LLM judges. */

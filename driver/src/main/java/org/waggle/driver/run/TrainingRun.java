@@ -81,7 +81,7 @@ public final class TrainingRun {
     public TrainingRun(JavaSparkContext spark, Recipe recipe, RunFolder folder, RunConsole console, StopSignal stop) {
         this.spark = spark;
         this.recipe = recipe;
-        this.placement = new RunPlacement(recipe, Optional.empty());
+        this.placement = new RunPlacement(recipe);
         this.folder = folder;
         this.storage = new Storage(HadoopSettings.of(spark));
         this.console = console;
@@ -155,7 +155,7 @@ public final class TrainingRun {
         try {
             console.open(storage, folder);
             recipe = new RunResources(spark, folder).prepare(recipe, Lengths.of(store), newest(store));
-            placement = RunPlacement.of(spark, recipe, console);
+            placement = RunPlacement.of(spark, recipe, console, stop);
 
             Finished finished =
                     placement.during(spark, () -> recovery.run(() -> attempt(lease, store, start, trackers)));
@@ -234,6 +234,7 @@ public final class TrainingRun {
             RunPart part, Set<Integer> lasting, Lease lease, CheckpointStore store, Instant start, Trackers trackers) {
         // A failed attempt may have left the stop signal deferred for work that is now abandoned.
         stop.release();
+        placement.awaitExecutors().run();
         try (Session session = session(part.recipe())) {
             RunCheckpoints checkpoints =
                     new RunCheckpoints(session.context(), folder, storage, session.checkpoint(), lease, lasting);

@@ -1,5 +1,8 @@
 package org.waggle.driver.spark;
 
+import static java.util.stream.Collectors.counting;
+import static java.util.stream.Collectors.groupingBy;
+
 import java.io.Serializable;
 import java.time.Duration;
 import java.util.Comparator;
@@ -60,6 +63,12 @@ public final class EveryExecutor {
         return present(spark).stream()
                 .map(id -> displayNameOf(id.executorId(), id.host()))
                 .toList();
+    }
+
+    /** Returns the largest number of registered executors that share a host. */
+    public static long mostOnOneHost(JavaSparkContext spark) {
+        return present(spark).stream().collect(groupingBy(BlockManagerId::host, counting())).values().stream()
+                .reduce(0L, Math::max);
     }
 
     private static String displayNameOf(String executor, String host) {

@@ -12,6 +12,7 @@ import org.junit.jupiter.api.Test;
 import org.waggle.common.storage.Storage;
 import org.waggle.driver.doctor.DeviceTests.Tested;
 import org.waggle.driver.doctor.Finding.Verdict;
+import org.waggle.driver.memory.Hardware;
 import org.waggle.driver.memory.RunMemory;
 import org.waggle.driver.recipe.ShippedRecipe;
 import org.waggle.driver.spark.EveryExecutor.Answer;
@@ -100,8 +101,7 @@ class GpuFindingsTest {
                 List.of(assigned),
                 0,
                 "",
-                0,
-                0);
+                new Hardware(0, 0, 0, 1, 0));
         return new Cluster(
                 yarn,
                 false,

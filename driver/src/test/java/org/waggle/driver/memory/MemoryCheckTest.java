@@ -64,7 +64,8 @@ class MemoryCheckTest {
     @Test
     void aRunWarnsOfHeapOverheadAndGpuMemory() throws IOException {
         SparkConf conf = cluster(8).set("spark.executor.memoryOverhead", "256m");
-        MemoryCheck check = check(models.recipe("qwen2.5-7b", conf), conf, new Hardware(16 * GIB, 999 * GIB, 44 * GIB));
+        MemoryCheck check = check(
+                models.recipe("qwen2.5-7b", conf), conf, new Hardware(16 * GIB, 999 * GIB, 44 * GIB, 8, 999 * GIB));
         check.requireGpu();
         List<String> printed = new ArrayList<>();
 
@@ -110,7 +111,7 @@ class MemoryCheckTest {
                 settings.add("rewards=math");
             }
             Recipe recipe = models.recipe("qwen3-0.6b", cluster(8), settings.toArray(String[]::new));
-            String advice = check(recipe, cluster(8), new Hardware(1, 1, trial % 3 == 0 ? 0 : GIB))
+            String advice = check(recipe, cluster(8), new Hardware(1, 1, trial % 3 == 0 ? 0 : GIB, 8, 999 * GIB))
                     .results()
                     .toString();
 
