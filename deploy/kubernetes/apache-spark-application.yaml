@@ -26,6 +26,10 @@ spec:
     spark.executor.memoryOverhead: 4g
     # Spark ignores this setting in the executor's pod template.
     spark.kubernetes.executor.terminationGracePeriodSeconds: 60s
+    # For GPUs, uncomment these, and give an executor at least one core per GPU.
+    # spark.executor.resource.gpu.amount: "4"
+    # spark.executor.resource.gpu.vendor: nvidia.com
+    # spark.executor.resource.gpu.discoveryScript: /opt/waggle/gpus.sh
   driverSpec:
     podTemplateSpec: &pod
       spec:

@@ -29,11 +29,18 @@ spec:
       spark.network.crypto.saslFallback: "false"
       spark.io.encryption.enabled: "true"
       spark.kubernetes.executor.deleteOnTermination: "true"
+      # For GPUs, uncomment these, and give an executor at least one core per GPU.
+      # spark.executor.resource.gpu.amount: "4"
+      # spark.executor.resource.gpu.vendor: nvidia.com
+      # spark.executor.resource.gpu.discoveryScript: /opt/waggle/gpus.sh
     # A retry resumes from the previous attempt's checkpoint.
     restartPolicy:
       type: OnFailure
       onFailureRetries: 3
       onFailureRetryInterval: 60
+      # Without these, one error of the API server would skip the night.
+      onSubmissionFailureRetries: 3
+      onSubmissionFailureRetryInterval: 60
     driver:
       cores: 1
       memory: 2g

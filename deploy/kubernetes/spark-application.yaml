@@ -21,6 +21,10 @@ spec:
     spark.network.crypto.saslFallback: "false"
     spark.io.encryption.enabled: "true"
     spark.kubernetes.executor.deleteOnTermination: "true"
+    # For GPUs, uncomment these, and give an executor at least one core per GPU.
+    # spark.executor.resource.gpu.amount: "4"
+    # spark.executor.resource.gpu.vendor: nvidia.com
+    # spark.executor.resource.gpu.discoveryScript: /opt/waggle/gpus.sh
   restartPolicy:
     type: OnFailure
     onFailureRetries: 10

@@ -74,12 +74,15 @@ driver:
 
 executor:
   instances: 2
+  # At least one per GPU. All of them reduce gradients and update the weights.
   cores: 2
   coreRequest: ""
   coreLimit: ""
-  memory: 4g
-  # Outside the heap: libtorch's weights, gradients and activations. `waggle check` prints what a recipe needs.
-  memoryOverhead: 4g
+  # The heap: optimizer state, and gradients while they are reduced. Empty: 4g, or 4g per GPU.
+  memory: ""
+  # Outside the heap: libtorch's weights, gradients and activations. Empty: 4g, or 4g per GPU.
+  # `waggle check` prints what a recipe needs of both.
+  memoryOverhead: ""
   terminationGracePeriodSeconds: 60
   nodeSelector: {}
   tolerations: []
@@ -92,8 +95,8 @@ executor:
     min: 1
     max: 4
 
-# GPUs per executor: 0 or 1, since a process uses one GPU.
 gpu:
+  # GPUs per executor. With all of a node's, an executor sums their gradients before it sends any.
   amount: 0
   # The fraction of a GPU per task: 1, or 0.5 for two lanes on one GPU.
   perTask: 1
@@ -110,7 +113,8 @@ storage:
   secretEnv: []
   # Spark's shuffles, spills and cached blocks; medium "" is the node's disk, Memory is tmpfs.
   localDir:
-    sizeLimit: 20Gi
+    # Empty: 20Gi. With GPUs and on disk, 50Gi per GPU and 50Gi more.
+    sizeLimit: ""
     medium: ""
   # Unpacked libraries, temporary files.
   tmp:

@@ -68,7 +68,7 @@ coreLimit: {{ . | quote }}
 {{- end }}
 {{- range $key := list "memory" "memoryOverhead" }}
 {{- /* Spark's units are binary too, but it rejects Kubernetes' spelling, such as Gi. */}}
-{{ $key }}: {{ get $conf (printf "spark.%s.%s" $.role $key) | default (get $.pod $key) | lower | trimSuffix "i" | quote }}
+{{ $key }}: {{ get $conf (printf "spark.%s.%s" $.role $key) | default (get $.pod $key) | default (include "waggle.executorMemory" $.root) | lower | trimSuffix "i" | quote }}
 {{- end }}
 {{- $options := get $conf (printf "spark.%s.extraJavaOptions" .role) }}
 javaOptions: {{ print "-Dlog4j2.configurationFile=/etc/waggle/logging/log4j2.properties " $options | trim | quote }}

@@ -61,6 +61,10 @@
 {{- fail (printf "Invalid executor.dynamic.min: %d (must be <= max, %d)" (int .min) (int .max)) -}}
 {{- end -}}
 {{- end -}}
+{{- $cores := int (get .Values.sparkConf "spark.executor.cores" | default .Values.executor.cores) -}}
+{{- if lt $cores (int .Values.gpu.amount) -}}
+{{- fail (printf "Invalid executor.cores: %d (must be >= gpu.amount, %d: each GPU's task needs a core)" $cores (int .Values.gpu.amount)) -}}
+{{- end -}}
 {{- if gt (len .Release.Name) 40 -}}
 {{- fail (printf "Invalid release name: %s (must have at most 40 characters: Kubernetes allows a pod's host 63, and Spark adds to it)" .Release.Name) -}}
 {{- end -}}

@@ -49,6 +49,8 @@ spark.task.resource.gpu.amount: {{ .perTask | quote }}
 spark.kubernetes.executor.terminationGracePeriodSeconds: {{ printf "%ds" (int .Values.executor.terminationGracePeriodSeconds) }}
 # A pod has one executor, so this cache would only keep a second copy of each model in storage.localDir.
 spark.files.useFetchCache: "false"
+# A pod sees the free space of its node's disk, but is evicted at the volume's limit.
+spark.waggle.localDiskLimit: {{ include "waggle.bytes" (include "waggle.localDirSize" .) | quote }}
 {{- end -}}
 
 {{- define "waggle.conf" -}}

@@ -29,9 +29,8 @@
 {{/* The default respects values that raise storage.tmp.sizeLimit to make room for a model. */}}
 {{- define "waggle.modelCacheSize" -}}
 {{- $tmp := .Values.storage.tmp.sizeLimit -}}
-{{- $units := dict "" 1 "k" 1e3 "M" 1e6 "G" 1e9 "T" 1e12 "Ki" 1024 "Mi" 1048576 "Gi" 1073741824 "Ti" 1099511627776 -}}
-{{- $bytes := mulf (regexFind "^[0-9.]+" (toString $tmp)) (get $units (regexFind "[A-Za-z]*$" (toString $tmp))) -}}
-{{- (.Values.storage.modelCache).sizeLimit | default (ternary $tmp "20Gi" (gt $bytes (mulf 20 $units.Gi))) -}}
+{{- $isLarger := gt (include "waggle.bytes" $tmp | int64) (include "waggle.bytes" "20Gi" | int64) -}}
+{{- (.Values.storage.modelCache).sizeLimit | default (ternary $tmp "20Gi" $isLarger) -}}
 {{- end -}}
 
 {{- define "waggle.checkHub" -}}

@@ -124,7 +124,7 @@ spec:
     sizeLimit: {{ include "waggle.modelCacheSize" .root }}
 - name: spark-local-dir-1
   emptyDir:
-    sizeLimit: {{ $values.storage.localDir.sizeLimit }}
+    sizeLimit: {{ include "waggle.localDirSize" .root }}
     {{- with $values.storage.localDir.medium }}
     medium: {{ . }}
     {{- end }}

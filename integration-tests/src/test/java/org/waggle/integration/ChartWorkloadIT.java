@@ -106,6 +106,27 @@ class ChartWorkloadIT {
         }
     }
 
+    @ParameterizedTest
+    @CsvSource({
+        "gpu.amount=0, 4g, 20Gi, 21474836480",
+        "gpu.amount=1, 4g, 100Gi, 107374182400",
+        "gpu.amount=8 executor.cores=8, 32g, 450Gi, 483183820800",
+        "gpu.amount=2 storage.localDir.medium=Memory, 8g, 20Gi, 21474836480",
+        "gpu.amount=2 executor.memory=6g executor.memoryOverhead=6g storage.localDir.sizeLimit=1.5T, 6g, 1.5T, 1500000000000"
+    })
+    void sizesFollowTheGpusUnlessTheyAreSet(String settings, String memory, String disk, String diskBytes)
+            throws IOException {
+        HelmChart chart = chart(settings.split(" "));
+
+        assertThat(chart.application().at("/executor/memory").asText()).isEqualTo(memory);
+        assertThat(chart.application().at("/executor/memoryOverhead").asText()).isEqualTo(memory);
+        assertThat(volume(chart, "executor", "/var/spark-local")
+                        .at("/emptyDir/sizeLimit")
+                        .asText())
+                .isEqualTo(disk);
+        assertThat(chart.conf("spark.waggle.localDiskLimit")).isEqualTo(diskBytes);
+    }
+
     @Test
     void rewardCodeReachesEveryPodUnchanged() throws IOException {
         HelmChart chart = HelmChart.of(folder, withRecipe("""
@@ -194,6 +215,7 @@ class ChartWorkloadIT {
     @ParameterizedTest
     @CsvSource(delimiter = '|', textBlock = """
             recipe.files.rewards.py=x | Invalid recipe.files.rewards: must be a file's text (escape the dot
+            gpu.amount=4 | Invalid executor.cores: 2 (must be >= gpu.amount, 4
             recipe.files.lib/words=x | Invalid recipe.files.lib/words: must be a name of letters
             recipe.files.recipe\\.yaml=x | other than recipe.yaml
             recipe.files.a=x recipe.text= recipe.configMap=mine | Invalid recipe: files and configMap are both set
