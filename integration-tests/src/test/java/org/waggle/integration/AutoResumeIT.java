@@ -87,7 +87,25 @@ class AutoResumeIT {
     }
 
     @Test
-    void onlyTheStateReplicasMayChange() throws Exception {
+    void theRecipeWithThoseSettingsResumesAsTheRunsFolderDoes() throws Exception {
+        String recipe = Waggle.tiny(folder);
+        RunFiles run = Waggle.trained(recipe, folder.resolve("run"));
+        byte[] unchanged = run.model(LAST);
+        run.deleteCheckpoint(LAST);
+        RunFiles named = RunFiles.copyOf(run.root(), folder.resolve("named"));
+        String smaller = "--set=engine.micro-batch-tokens=16";
+
+        Waggle.Outcome auto =
+                Waggle.spark("local[2]", "train", recipe, "--resume=auto", "--run=" + run.root(), smaller);
+        Waggle.spark("local[2]", "train", "--resume=" + named.root(), smaller);
+
+        assertThat(auto.code()).as(auto.err()).isZero();
+        // Other micro-batches round differently, which shows that the setting was applied.
+        assertThat(run.model(LAST)).isEqualTo(named.model(LAST)).isNotEqualTo(unchanged);
+    }
+
+    @Test
+    void anotherSeedIsRefusedAndOtherStateReplicasAreNot() throws Exception {
         String recipe = Waggle.tiny(folder);
         String run = Waggle.trained(recipe, folder.resolve("run")).root().toString();
 

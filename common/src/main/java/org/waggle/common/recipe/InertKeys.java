@@ -1,5 +1,6 @@
 package org.waggle.common.recipe;
 
+import java.util.List;
 import java.util.regex.Pattern;
 
 /**
@@ -7,9 +8,6 @@ import java.util.regex.Pattern;
  * them describe the same run. Recipes must be formatted as by {@code RecipeWriter} or {@link RawRecipe}.
  */
 public final class InertKeys {
-    private static final Pattern REPLICAS =
-            Pattern.compile("(?m)^(engine:\\n(?:  .*\\n)*?)  " + StateReplicas.KEY + ": .*\\n");
-    private static final Pattern EMPTY_ENGINE = Pattern.compile("(?m)^engine:(?: \\{})?\\n(?! )");
     private static final Pattern WARNINGS = Pattern.compile("(?m)^warnings:.*\\n(?:  .*\\n)*+");
 
     private InertKeys() {}
@@ -21,8 +19,17 @@ public final class InertKeys {
 
     /** Removes these keys from a recipe. */
     public static String without(String recipe) {
-        String rest =
-                REPLICAS.matcher(WARNINGS.matcher(recipe).replaceFirst("")).replaceFirst("$1");
-        return EMPTY_ENGINE.matcher(rest).replaceFirst("");
+        return without(recipe, List.of("engine." + StateReplicas.KEY));
+    }
+
+    /** Removes {@code warnings}, the one-line keys at paths of the form {@code section.key}, and emptied sections. */
+    public static String without(String recipe, List<String> paths) {
+        String rest = WARNINGS.matcher(recipe).replaceFirst("");
+        for (String path : paths) {
+            String[] steps = path.split("\\.", 2);
+            rest = rest.replaceFirst("(?m)^(%s:\\n(?:  .*\\n)*?)  %s: .*\\n".formatted(steps[0], steps[1]), "$1")
+                    .replaceFirst("(?m)^%s:(?: \\{})?\\n(?! )".formatted(steps[0]), "");
+        }
+        return rest;
     }
 }

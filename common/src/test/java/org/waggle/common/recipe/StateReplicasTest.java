@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
-import org.waggle.common.recipe.resolve.InertOverrides;
+import org.waggle.common.recipe.resolve.AttemptKeys;
 import org.waggle.common.recipe.resolve.RecipeReader;
 import org.waggle.common.recipe.yaml.YamlText;
 
@@ -29,9 +29,32 @@ class StateReplicasTest {
 
     @Test
     void aRecipeWithoutTheKeyKeepsTheStoredValue() {
-        assertThat(InertOverrides.of(given("seed: 1"))).containsExactly("warnings={}");
-        assertThat(InertOverrides.of(given("engine: {state-replicas: 1}")))
+        assertThat(AttemptKeys.overrides(given("seed: 1"))).containsExactly("warnings={}");
+        assertThat(AttemptKeys.overrides(given("engine: {state-replicas: 1}")))
                 .containsExactly("engine.state-replicas=1", "warnings={}");
+    }
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', textBlock = """
+            {seed: 1}                        | {seed: 1, engine: {slots: 8, offload: base}}       | true
+            {engine: {lanes: 2, slots: 64}}  | {engine: {lanes: 2, micro-batch-tokens: 16}}       | true
+            {seed: 1}                        | {seed: 1, checkpoints: {every: 5, keep-last: 2}}   | true
+            {seed: 1}                        | {seed: 1, checkpoints: {every: 5, best: loss}}     | false
+            {seed: 1}                        | {seed: 1, engine: {slots: 8, shards: 3}}           | false
+            {rewards: {slots: a}}            | {rewards: {slots: b}}                              | false
+            """)
+    void anotherAttemptMayAlsoChangeMemorySettingsAndCheckpoints(String first, String second, boolean equal) {
+        assertThat(AttemptKeys.equalOtherwise(given(first).text(), given(second).text()))
+                .isEqualTo(equal);
+        assertThat(InertKeys.equalOtherwise(given(first).text(), given(second).text()))
+                .isFalse();
+    }
+
+    @Test
+    void anAttemptKeepsTheSizesThatTheRunChoseUnlessItSetsThem() {
+        assertThat(AttemptKeys.overrides(
+                        given("engine: {slots: auto, micro-batch-tokens: 16, offload: auto, lanes: 2}")))
+                .containsExactly("engine.micro-batch-tokens=16", "engine.offload=auto", "warnings={}");
     }
 
     @ParameterizedTest

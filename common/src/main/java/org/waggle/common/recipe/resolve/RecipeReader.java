@@ -160,11 +160,10 @@ public final class RecipeReader {
     }
 
     private static boolean isFree(String override) {
-        return String.join(".", SetOption.parse(override).path().steps())
-                .matches("phases\\.[^.]+\\.(steps|passes|evaluate-every)|@steps|@num-train-epochs"
-                        + "|@strict|@allow-warnings|warnings(\\.strict|\\.allow)?"
-                        + "|checkpoints\\.(every|keep-last)|engine\\.(state-replicas|gradient-checkpointing"
-                        + "|slots|micro-batch-tokens|head-chunk-tokens|offload|deterministic)");
+        String path = String.join(".", SetOption.parse(override).path().steps());
+        return AttemptKeys.contains(path)
+                || path.matches("phases\\.[^.]+\\.(steps|passes|evaluate-every)|@steps|@num-train-epochs"
+                        + "|@strict|@allow-warnings");
     }
 
     private static Optional<YamlNode> completionLength(List<String> overrides) {

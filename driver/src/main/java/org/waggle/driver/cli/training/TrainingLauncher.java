@@ -8,11 +8,10 @@ import org.apache.hadoop.fs.Path;
 import org.apache.spark.api.java.JavaSparkContext;
 import org.waggle.common.checkpoint.Lease;
 import org.waggle.common.checkpoint.RunFolder;
-import org.waggle.common.recipe.InertKeys;
 import org.waggle.common.recipe.RawRecipe;
 import org.waggle.common.recipe.Recipe;
+import org.waggle.common.recipe.resolve.AttemptKeys;
 import org.waggle.common.recipe.resolve.FormerDefaults;
-import org.waggle.common.recipe.resolve.InertOverrides;
 import org.waggle.common.storage.Storage;
 import org.waggle.driver.cli.option.RecipeOptions;
 import org.waggle.driver.cli.option.RecipeText;
@@ -60,7 +59,7 @@ final class TrainingLauncher implements Launcher<Recipe> {
 
     @Override
     public boolean matches(Recipe recipe, RunFolder folder) {
-        return InertKeys.equalOtherwise(
+        return AttemptKeys.equalOtherwise(
                 recipes.write(recipes.stored(storage, folder.recipe()).connectedLike(recipe)), recipes.write(recipe));
     }
 
@@ -135,7 +134,10 @@ final class TrainingLauncher implements Launcher<Recipe> {
 
         @Override
         public Recipe resolve(LazySpark cluster) {
-            RunResolutionContext resolution = spark.resolutionContext(cluster);
+            return resolve(spark.resolutionContext(cluster));
+        }
+
+        private Recipe resolve(RunResolutionContext resolution) {
             Recipe recipe = RecipeOptions.tried(text, parts.with(recipes.overrides(), storage), resolution);
             resolution.warnings().forEach(warning -> console.record(warning, 0));
             return recipe;
@@ -149,14 +151,18 @@ final class TrainingLauncher implements Launcher<Recipe> {
             if (folder.isOf(storage, this::isGiven)
                     || isGiven(RecipeOptions.readRaw(stored, List.of(), spark.resolutionContext())
                             .text())) {
-                return recipes.stored(storage, folder.recipe(), InertOverrides.of(given));
+                return recipes.stored(storage, folder.recipe(), AttemptKeys.overrides(given));
             }
+            // The cluster need not be asked, since the run keeps what it chose for the cluster of its first start.
+            RunResolutionContext resolution = spark.resolutionContext();
+            Recipe resolved = resolve(resolution);
+            Recipe begun = recipes.stored(storage, folder.recipe());
             return FormerDefaults.resuming(
-                    resolve(cluster), recipes.stored(storage, folder.recipe()), stored.text(), System.err::println);
+                    resolution.withEngineOf(begun, resolved), begun, stored.text(), System.err::println);
         }
 
         private boolean isGiven(String yaml) {
-            return InertKeys.equalOtherwise(yaml, given.text());
+            return AttemptKeys.equalOtherwise(yaml, given.text());
         }
 
         @Override

@@ -1,0 +1,61 @@
+package org.waggle.common.recipe.resolve;
+
+import java.util.List;
+import java.util.stream.Stream;
+import org.waggle.common.recipe.InertKeys;
+import org.waggle.common.recipe.RawRecipe;
+import org.waggle.common.recipe.yaml.YamlNode;
+import org.waggle.common.recipe.yaml.YamlPath;
+import org.waggle.common.recipe.yaml.YamlText;
+
+/**
+ * The keys that each attempt at a run may set anew, whether it names the run or repeats its recipe: the
+ * {@link InertKeys}, checkpoint retention, and the memory settings, which change at most the rounding.
+ */
+public final class AttemptKeys {
+    /** Their {@code auto} was resolved at the run's first start, and a stored recipe does not accept it. */
+    private static final List<String> FITTED = List.of("engine.slots", "engine.micro-batch-tokens");
+
+    private static final List<String> PATHS = Stream.concat(
+                    FITTED.stream(),
+                    Stream.of(
+                            "engine.state-replicas",
+                            "engine.gradient-checkpointing",
+                            "engine.head-chunk-tokens",
+                            "engine.offload",
+                            "engine.deterministic",
+                            "checkpoints.every",
+                            "checkpoints.keep-last"))
+            .toList();
+
+    private AttemptKeys() {}
+
+    static boolean contains(String path) {
+        return PATHS.contains(path) || path.matches("warnings(\\.strict|\\.allow)?");
+    }
+
+    /** Returns whether two recipes, formatted as {@link InertKeys} requires, are equal apart from these keys. */
+    public static boolean equalOtherwise(String first, String second) {
+        return InertKeys.without(first, PATHS).equals(InertKeys.without(second, PATHS));
+    }
+
+    /**
+     * Returns the {@code path=value} overrides by which a stored recipe takes these keys from the user's. An omitted
+     * key stays as stored, except that omitting {@code warnings} ends a strict mode.
+     */
+    public static List<String> overrides(RawRecipe given) {
+        YamlNode root = RecipeReader.parsed("recipe", given.text());
+        Stream<String> keys = PATHS.stream()
+                .flatMap(path -> YamlPath.parse(path)
+                        .flatMap(steps -> steps.in(root))
+                        .filter(value -> !value.missing() && !(FITTED.contains(path) && isAuto(value)))
+                        .map(value -> path + "=" + YamlText.of(value).strip())
+                        .stream());
+        String warnings = YamlPath.child(root, "warnings").map(YamlText::of).orElse("{}");
+        return Stream.concat(keys, Stream.of("warnings=" + warnings)).toList();
+    }
+
+    private static boolean isAuto(YamlNode value) {
+        return value instanceof YamlNode.Scalar scalar && scalar.text().startsWith("auto");
+    }
+}
