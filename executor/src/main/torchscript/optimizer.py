@@ -46,11 +46,13 @@ def update_shard(
     second: Tensor,
     gradient: Tensor,
     decaying: Tensor,  # [n, 2]: where stretches that decay begin and end, counted from the shard's first value
-    settings: Tensor,  # [9], float64, named below; weights from head_from on are the value head's
+    settings: Tensor,  # [10], float64, named below; weights from head_from on are the value head's
 ) -> None:
-    """Decays the weights, then takes Adam's step. A GPU leaves the scaled gradient in place of the given one."""
+    """Decays the weights, then takes Adam's step. The fused step may leave the scaled gradient in place of the given one."""
+    # It is on another GPU if no lane had work on this one.
+    gradient = gradient.to(device=weights.device)
     numbers: List[float] = settings.tolist()
-    number, rate, scale, decay, beta1, beta2, epsilon, head_from, head_rate = numbers
+    number, rate, scale, decay, beta1, beta2, epsilon, head_from, head_rate, fused = numbers
     places: List[List[int]] = decaying.tolist()
     for begin, end in places:
         begin, end = max(begin, 0), min(end, weights.size(0))
@@ -61,10 +63,11 @@ def update_shard(
         if begin < end:
             w, m, v, g = [part[begin:end] for part in [weights, first, second, gradient]]
             step = Step(number, own_rate, scale, beta1, beta2, epsilon)
-            if w.is_cuda:
+            if w.is_cuda and fused != 0:
                 fused_step([w], m, v, g, step)
             else:
-                step_as_java(w, m, v, g, step)
+                for w_piece, m_piece, v_piece, g_piece in zip(pieces(w), pieces(m), pieces(v), pieces(g)):
+                    step_as_java(w_piece, m_piece, v_piece, g_piece, step)
 
 
 def fused_step(weights: List[Tensor], m: Tensor, v: Tensor, g: Tensor, step: Step) -> None:
@@ -77,11 +80,13 @@ def fused_step(weights: List[Tensor], m: Tensor, v: Tensor, g: Tensor, step: Ste
 
 
 def step_as_java(w: Tensor, m: Tensor, v: Tensor, gradient: Tensor, step: Step) -> None:
-    """Each operation rounds as Java's does, so that the two ways of keeping the state can be compared bitwise."""
+    """Each operation rounds as Java's does, so that the result does not depend on where the state is."""
     number, rate, scale, beta1, beta2, epsilon = step
     g = gradient * scale
     m.add_((g - m).mul_(1 - beta1))
     v.mul_(beta2).add_((g * (1 - beta2)).mul_(g))
     # On CPUs libtorch's root of float32 isn't the nearest one.
     root = v.double().sqrt().float()
-    w.add_((m * (-rate / (1 - beta1**number))).div_(root.div_((1 - beta2**number) ** 0.5).add_(epsilon)))
+    # Given a number, a GPU would multiply by its reciprocal.
+    correction = root.new_full([1], (1 - beta2**number) ** 0.5)
+    w.add_((m * (-rate / (1 - beta1**number))).div_(root.div_(correction).add_(epsilon)))

@@ -72,8 +72,11 @@ public record MemoryCheck(PlacedRun run) {
         if (!run.device().isGpu()) {
             return Optional.empty();
         }
-        String found = "needs up to %.1f GiB of GPU memory (has %.1f, of which %.1f are usable)"
-                .formatted(gpuBytes(run.need()) / GIBIBYTE, run.gpuBytes() / GIBIBYTE, usable() / GIBIBYTE);
+        String each = run.gpus().count() == 1
+                ? ""
+                : " on each of %d GPUs".formatted(run.gpus().count());
+        String found = "needs up to %.1f GiB of GPU memory%s (has %.1f, of which %.1f are usable)"
+                .formatted(gpuBytes(run.need()) / GIBIBYTE, each, run.gpuBytes() / GIBIBYTE, usable() / GIBIBYTE);
         return Optional.of(new Result(found, joined(advice(this::gpuBytes, usable(), LARGER_GPU))));
     }
 

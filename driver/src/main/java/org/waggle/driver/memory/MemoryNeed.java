@@ -3,6 +3,7 @@ package org.waggle.driver.memory;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
+import java.util.function.IntUnaryOperator;
 import java.util.function.Predicate;
 import java.util.function.ToDoubleFunction;
 import java.util.stream.DoubleStream;
@@ -16,10 +17,15 @@ import org.waggle.driver.memory.MemoryPart.When;
  * The totals of a run's memory estimate, in bytes. They exclude the baseline use of Spark, the JVM and libtorch.
  *
  * @param stages the memory held at different times, such as during generation and during training
+ * @param gpus the GPUs of a process
  */
-record MemoryNeed(List<Stage> stages, EngineRecipe engine) {
+record MemoryNeed(List<Stage> stages, EngineRecipe engine, ProcessGpus gpus) {
     /** The versions of the training state that are held during an update: the old and the new. */
     static final int VERSIONS = 2;
+
+    MemoryNeed(List<Stage> stages, EngineRecipe engine) {
+        this(stages, engine, ProcessGpus.ONE);
+    }
 
     /**
      * The memory parts that each model holds during generation or training. All models are open at once, but a lane
@@ -75,14 +81,14 @@ record MemoryNeed(List<Stage> stages, EngineRecipe engine) {
         return Math.max(1, (int) peak(stage -> (double) stage.gradientBytes().count()));
     }
 
-    /** Returns the peak off-heap host memory of a process that runs {@code lanes} lanes at once. */
+    /** Returns the peak off-heap host memory of a process that runs {@code lanes} lanes at once on each device. */
     double offHeapBytes(int lanes) {
-        return peak(stage -> bytes(stage, lanes, part -> !part.onGpu()));
+        return peak(stage -> bytes(stage, (long) lanes * gpus.count(), total -> total, part -> !part.onGpu()));
     }
 
     /** Returns the peak memory of a GPU that {@code lanes} lanes share. */
     double gpuBytes(int lanes) {
-        return peak(stage -> bytes(stage, lanes, MemoryPart::onGpu));
+        return peak(stage -> onOneGpu(stage, lanes));
     }
 
     /** Returns the bytes of the weights on a GPU, which do not depend on the sequence length. */
@@ -99,7 +105,7 @@ record MemoryNeed(List<Stage> stages, EngineRecipe engine) {
 
     /** Returns the peak memory of a GPU that {@code lanes} lanes share, outside the computation of gradients. */
     double gpuGenerationBytes(int lanes) {
-        return peak(stage -> stage.work() == When.GENERATION ? bytes(stage, lanes, MemoryPart::onGpu) : 0);
+        return peak(stage -> stage.work() == When.GENERATION ? onOneGpu(stage, lanes) : 0);
     }
 
     /**
@@ -108,7 +114,8 @@ record MemoryNeed(List<Stage> stages, EngineRecipe engine) {
      */
     double excess(ToDoubleFunction<MemoryNeed> bytes, double limit) {
         return stages.stream()
-                .mapToDouble(stage -> Math.max(0, bytes.applyAsDouble(new MemoryNeed(List.of(stage), engine)) - limit))
+                .mapToDouble(stage ->
+                        Math.max(0, bytes.applyAsDouble(new MemoryNeed(List.of(stage), engine, gpus)) - limit))
                 .sum();
     }
 
@@ -116,9 +123,14 @@ record MemoryNeed(List<Stage> stages, EngineRecipe engine) {
         return stages.stream().mapToDouble(bytes).max().orElse(0);
     }
 
-    private double bytes(Stage stage, int lanes, Predicate<MemoryPart> place) {
+    private double onOneGpu(Stage stage, int lanes) {
+        return bytes(stage, lanes, gpus::mostOnOne, MemoryPart::onGpu);
+    }
+
+    /** {@code share} gives how many of the run's lanes can be in that place. */
+    private double bytes(Stage stage, long lanes, IntUnaryOperator share, Predicate<MemoryPart> place) {
         return stage.bytes(Owner.PROCESS, place)
-                + Math.min(lanes, engine.lanes()) * stage.bytes(Owner.LANE, place)
-                + Math.min(lanes, engine.rolloutLanes()) * stage.bytes(Owner.ROLLOUT_LANE, place);
+                + Math.min(lanes, share.applyAsInt(engine.lanes())) * stage.bytes(Owner.LANE, place)
+                + Math.min(lanes, share.applyAsInt(engine.rolloutLanes())) * stage.bytes(Owner.ROLLOUT_LANE, place);
     }
 }

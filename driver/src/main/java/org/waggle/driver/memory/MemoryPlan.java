@@ -27,7 +27,7 @@ import org.waggle.executor.task.DerivedTask;
 import org.waggle.executor.task.RowTask;
 
 /** Estimates one trained model's memory use from its shape and its part of the recipe. */
-record MemoryPlan(Recipe recipe, PlannedModel planned, Device device) {
+record MemoryPlan(Recipe recipe, PlannedModel planned, Device device, ProcessGpus gpus) {
     static final String GRADIENTS = "accumulated gradients";
 
     static final String REDUCED_GRADIENT = "reduced gradient";
@@ -42,7 +42,7 @@ record MemoryPlan(Recipe recipe, PlannedModel planned, Device device) {
         MemoryNeed.Stage.of(List.of(parts))
                 .filter(stage -> parts.stream().anyMatch(part -> part.when() == stage.work()))
                 .forEach(stage -> lines.add(sum(stage)));
-        List<MemoryPart> onGpu = device.isGpu() ? parts : new MemoryPlan(recipe, planned, Device.GPU).parts();
+        List<MemoryPart> onGpu = device.isGpu() ? parts : new MemoryPlan(recipe, planned, Device.GPU, gpus).parts();
         lines.add("  on a GPU    %s with one lane of each kind"
                 .formatted(mebibytes(
                         new MemoryNeed(MemoryNeed.Stage.of(List.of(onGpu)).toList(), engine()).gpuBytes(1))));
@@ -63,7 +63,7 @@ record MemoryPlan(Recipe recipe, PlannedModel planned, Device device) {
     List<MemoryPart> parts() {
         return Stream.of(
                         device == Device.GPU_WITH_STATE ? stateOnGpu() : state(),
-                        weights().trained(),
+                        weights().trained(gpus.count()),
                         otherVersions(),
                         decodes() ? generation() : List.<MemoryPart>of(),
                         gradient(),
@@ -106,9 +106,11 @@ record MemoryPlan(Recipe recipe, PlannedModel planned, Device device) {
     }
 
     private List<MemoryPart> stateOnGpu() {
-        double bytes = (double) sizes().trained() * STATE_BYTES;
+        int shards = gpus.mostOnOne(engine().shards());
+        double bytes = (double) sizes().trained() * STATE_BYTES * shards / engine().shards();
+        String remark = gpus.count() == 1 ? "float32" : "float32, %d of %d shards".formatted(shards, engine().shards());
         return List.of(
-                new MemoryPart(When.ALWAYS, Owner.PROCESS, "master weights and moments", bytes, "float32").on(device));
+                new MemoryPart(When.ALWAYS, Owner.PROCESS, "master weights and moments", bytes, remark).on(device));
     }
 
     private List<MemoryPart> otherVersions() {
@@ -139,9 +141,11 @@ record MemoryPlan(Recipe recipe, PlannedModel planned, Device device) {
 
     private List<MemoryPart> gradient() {
         double bytes = (double) sizes().trained() * Float.BYTES;
+        boolean lanesTakeTurns = !gpus.isLocal() && engine().lanesPerTask() > gpus.count();
         return List.of(
                 new MemoryPart(device.isGpu() ? When.GRADIENT : When.ALWAYS, Owner.LANE, GRADIENTS, bytes, "float32")
                         .on(device),
+                ofLane("sum of a task's earlier lanes", lanesTakeTurns ? bytes : 0, "float32"),
                 ofLane("expanded base weights", rules().expanded(weights(), activations()), "at most"));
     }
 

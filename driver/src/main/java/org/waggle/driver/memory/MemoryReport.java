@@ -43,9 +43,7 @@ public record MemoryReport(PlacedRun run) {
         lines.add(
                 SparkSessions.isOneProcess(run.conf())
                         ? "state         %s (keeping it on the GPU requires float32 gradients and %.1f GiB of GPU memory)"
-                                .formatted(
-                                        run.device() == Device.GPU_WITH_STATE ? "on the GPU" : "in host memory",
-                                        run.gpuBytesForState() / GIBIBYTE)
+                                .formatted(stateLocation(), run.gpuBytesForState() / GIBIBYTE)
                         : "executors     each of %d needs %s".formatted(run.executors(), total()));
         lines.addAll(run.onExecutor(run.need()).lines());
         new MemoryCheck(run).gpu().ifPresent(gpu -> {
@@ -95,6 +93,15 @@ public record MemoryReport(PlacedRun run) {
         check.gpu().ifPresent(gpu -> log.accept("%s; offload: %s".formatted(gpu.found(), offload())));
         check.results().forEach(result -> result.hint().ifPresent(log::warn));
         new DiskCheck(run).hint().ifPresent(log::warn);
+    }
+
+    private String stateLocation() {
+        if (run.device() != Device.GPU_WITH_STATE) {
+            return "in host memory";
+        }
+        int shards = run.recipe().engine().shards() * run.recipe().allNodes().size();
+        int gpus = Math.min(run.gpus().count(), shards);
+        return gpus == 1 ? "on the GPU" : "spread over %d GPUs".formatted(gpus);
     }
 
     private String offload() {

@@ -30,8 +30,24 @@ public final class PlacedRun {
         this.conf = conf;
         this.executors = Math.max(1, executors);
         this.hardware = hardware;
-        this.resolved = hardware.gpu() > 0 ? new GpuFit(gpuBytes(), lanes()).offloaded(run) : run;
-        this.device = hardware.gpu() == 0 ? Device.CPU : holdsState() ? Device.GPU_WITH_STATE : Device.GPU;
+        this.resolved = hardware.gpu() > 0 ? offloadedOnAllGpus() : run;
+        this.device = hardware.gpu() == 0 ? Device.CPU : holdsState(resolved) ? Device.GPU_WITH_STATE : Device.GPU;
+    }
+
+    /** With more GPUs, less is offloaded, but never so little that a state which fits one GPU would have to leave. */
+    private RunMemory offloadedOnAllGpus() {
+        RunMemory spread = offloaded(given.onGpusOf(conf));
+        return spread.gpus().count() > 1 && !holdsState(spread) && fitsOneGpu()
+                ? offloaded(given).onGpusOf(conf)
+                : spread;
+    }
+
+    private RunMemory offloaded(RunMemory run) {
+        return new GpuFit(gpuBytes(), lanes()).offloaded(run);
+    }
+
+    private boolean fitsOneGpu() {
+        return holdsState(offloaded(given));
     }
 
     /**
@@ -59,34 +75,44 @@ public final class PlacedRun {
         return device == Device.GPU_WITH_STATE
                 ? new StateStorage.OnDevice(new DeviceShard.Place(
                         DeviceValues.newOwner(),
-                        TaskGpus.ofTask().orElseThrow(),
-                        given.engine().threadsPerLane()))
+                        TaskGpus.usable(),
+                        given.engine().threadsPerLane(),
+                        arithmetic()))
                 : StateStorage.inMemory(spark, given.engine().gradientTransport());
+    }
+
+    /** Returns the arithmetic that this run would have with one GPU, so that more GPUs give the same weights. */
+    DeviceShard.Arithmetic arithmetic() {
+        return fitsOneGpu() ? DeviceShard.Arithmetic.FUSED : DeviceShard.Arithmetic.AS_ON_HOST;
     }
 
     /** Returns each lane's {@link ScoringRoom}; empty on the CPU. */
     public OptionalLong scoringBytes() {
-        int lanes = Math.min(lanes(), given.engine().rolloutLanes());
+        int lanes = Math.min(lanes(), gpus().mostOnOne(given.engine().rolloutLanes()));
         double taken = need().gpuGenerationBytes(RunMemory.searchesWithRewards(recipe()) ? lanes : 0);
         return device.isGpu()
                 ? OptionalLong.of((long) (GpuFit.USABLE * gpuBytes() - taken) / lanes)
                 : OptionalLong.empty();
     }
 
-    private boolean holdsState() {
+    private boolean holdsState(RunMemory run) {
         // With local[N,F], tasks are retried, so the state cannot be updated in place.
         return SparkSessions.isOneProcess(conf)
                 && !conf.get("spark.master").contains(",")
                 && given.engine().gradientTransport() == GradientTransport.FLOAT32
-                && gpuBytesForState() <= gpuBytes();
+                && gpuBytesForState(run) <= gpuBytes();
     }
 
     /** Returns the minimum GPU memory, in bytes, for also keeping the training state on the GPU. */
     double gpuBytesForState() {
-        return resolved.need(Device.GPU_WITH_STATE).gpuBytes(Integer.MAX_VALUE) / GpuFit.USABLE;
+        return gpuBytesForState(resolved);
     }
 
-    /** Returns the most lanes that an executor runs at once. */
+    private static double gpuBytesForState(RunMemory run) {
+        return run.need(Device.GPU_WITH_STATE).gpuBytes(Integer.MAX_VALUE) / GpuFit.USABLE;
+    }
+
+    /** Returns the most lanes that an executor runs at once on its CPUs, or on one GPU. */
     int lanes() {
         if (hardware.gpu() > 0) {
             return TaskGpus.tasksPerGpu(conf);
@@ -133,6 +159,10 @@ public final class PlacedRun {
 
     MemoryPlan plan(int part, int node) {
         return resolved.plan(part, node, device);
+    }
+
+    ProcessGpus gpus() {
+        return resolved.gpus();
     }
 
     Device device() {

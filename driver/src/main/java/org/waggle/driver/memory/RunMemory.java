@@ -5,6 +5,7 @@ import java.util.List;
 import java.util.function.UnaryOperator;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
+import org.apache.spark.SparkConf;
 import org.waggle.common.data.Records;
 import org.waggle.common.recipe.EngineRecipe;
 import org.waggle.common.recipe.Recipe;
@@ -20,6 +21,7 @@ import org.waggle.executor.policy.ModelSpec;
 public final class RunMemory {
     private final Recipe recipe;
     private final List<Loaded> parts;
+    private final ProcessGpus gpus;
 
     /**
      * The models of one of the recipe's parts.
@@ -27,13 +29,13 @@ public final class RunMemory {
      * @param otherBytes the weights of further models, such as image encoders
      */
     record Loaded(List<PlannedModel> nodes, List<JudgeFootprint> judges, double otherBytes) {
-        private Stream<MemoryNeed.Stage> stages(Recipe part, Device device) {
+        private Stream<MemoryNeed.Stage> stages(Recipe part, Device device, ProcessGpus gpus) {
             List<List<MemoryPart>> models = new ArrayList<>();
             // A search calls its rewards while the policy's KV cache exists.
             double nested = device.isGpu() && searchesWithRewards(part) ? JudgeFootprint.laneBytes(judges) : 0;
             MemoryPart scoring = new MemoryPart(When.GENERATION, Owner.ROLLOUT_LANE, "scoring", nested, "").on(device);
-            nodes.forEach(node ->
-                    models.add(Stream.concat(new MemoryPlan(part, node, device).parts().stream(), Stream.of(scoring))
+            nodes.forEach(node -> models.add(
+                    Stream.concat(new MemoryPlan(part, node, device, gpus).parts().stream(), Stream.of(scoring))
                             .toList()));
             judges.forEach(judge -> models.add(judge.parts(device)));
             models.add(List.of(new MemoryPart(When.ALWAYS, Owner.PROCESS, "other models", otherBytes, "").on(device)));
@@ -41,15 +43,25 @@ public final class RunMemory {
         }
     }
 
-    private RunMemory(Recipe recipe, List<Loaded> parts) {
+    private RunMemory(Recipe recipe, List<Loaded> parts, ProcessGpus gpus) {
         this.recipe = recipe;
         this.parts = parts;
+        this.gpus = gpus;
     }
 
     /** Reads the models that a recipe names. */
     public static RunMemory of(Recipe recipe, Storage storage) {
         JudgePlan judges = new JudgePlan(recipe, storage);
-        return new RunMemory(recipe, recipe.parts().stream().map(judges::loaded).toList());
+        return new RunMemory(recipe, recipe.parts().stream().map(judges::loaded).toList(), ProcessGpus.ONE);
+    }
+
+    /** Returns the estimate for all GPUs that a session's processes have, instead of one. */
+    public RunMemory onGpusOf(SparkConf conf) {
+        return new RunMemory(recipe, parts, ProcessGpus.of(conf));
+    }
+
+    ProcessGpus gpus() {
+        return gpus;
     }
 
     /** Returns whether a recipe's rewards run during decoding. */
@@ -74,14 +86,15 @@ public final class RunMemory {
         return new MemoryNeed(
                 IntStream.range(0, parts.size())
                         .boxed()
-                        .flatMap(i -> parts.get(i).stages(recipes.get(i), device))
+                        .flatMap(i -> parts.get(i).stages(recipes.get(i), device, gpus))
                         .toList(),
-                engine());
+                engine(),
+                gpus);
     }
 
     /** Returns the memory plan of one swarm node's model in one of the {@link Recipe#parts()}. */
     MemoryPlan plan(int part, int node, Device device) {
-        return new MemoryPlan(recipe.parts().get(part), parts.get(part).nodes().get(node), device);
+        return new MemoryPlan(recipe.parts().get(part), parts.get(part).nodes().get(node), device, gpus);
     }
 
     /** Returns whether a run would accept these settings. */
@@ -93,7 +106,7 @@ public final class RunMemory {
     }
 
     RunMemory with(String key, Object value) {
-        return new RunMemory(Records.with(recipe, key, value), parts);
+        return new RunMemory(Records.with(recipe, key, value), parts, gpus);
     }
 
     RunMemory withEngine(String key, Object value) {
@@ -113,6 +126,6 @@ public final class RunMemory {
     }
 
     private RunMemory withParts(UnaryOperator<Loaded> change) {
-        return new RunMemory(recipe, parts.stream().map(change).toList());
+        return new RunMemory(recipe, parts.stream().map(change).toList(), gpus);
     }
 }

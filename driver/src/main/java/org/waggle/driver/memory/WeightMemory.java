@@ -36,6 +36,16 @@ record WeightMemory(BaseModel base, Precision precision, Offload offload, Device
         return parts;
     }
 
+    /**
+     * Like {@link #trained()}, in a process with several GPUs. Each has its own offloaded base, unless it is mapped.
+     */
+    List<MemoryPart> trained(int gpus) {
+        int copies = isMapped() && sizes().quantized().values() == 0 ? 1 : gpus;
+        return trained().stream()
+                .map(part -> part.onGpu() ? part : part.times(copies))
+                .toList();
+    }
+
     /** Returns the memory of an additional version of the trained weights, such as the reference policy. */
     MemoryPart otherVersion(String what, String remark) {
         return part(version(), what, remark);

@@ -195,7 +195,7 @@ public final class RunResolutionContext implements ResolutionContext {
     public EngineRecipe fitted(Recipe recipe, Set<Choice> open) {
         long reported = GpuSize.isAssumed(settings) ? executors.gpuBytes() : 0;
         return new GpuFit(reported > 0 ? reported : GpuSize.fromSettings(settings), TaskGpus.tasksPerGpu(settings))
-                .engine(RunMemory.of(recipe, storage), open);
+                .engine(RunMemory.of(recipe, storage).onGpusOf(settings), open);
     }
 
     @Override

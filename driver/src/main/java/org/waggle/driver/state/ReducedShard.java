@@ -53,22 +53,42 @@ public final class ReducedShard implements Serializable {
         FloatBuffer values = inPlace ? ordered.get(0).values() : FloatBuffer.allocate(length);
         double squares = add(values, ordered.stream().map(GradientShard::values).toList());
         ordered.stream().skip(1).forEach(GradientShard::release);
+        return inHostMemory(index, values, squares, sums(ordered));
+    }
+
+    private static ReducedShard inHostMemory(int index, FloatBuffer values, double squares, WeightedSums sums) {
         // Squared floats cannot overflow a double, so the sum is finite exactly if all values are.
         int firstBad = Double.isFinite(squares) ? -1 : firstBad(values);
-        return new ReducedShard(() -> values, new Partial(index, squares, firstBad, sums(ordered)));
+        return new ReducedShard(() -> values, new Partial(index, squares, firstBad, sums));
     }
 
     /**
-     * Sums the parts on their device, in place into the first one.
+     * Sums the parts on their devices, in place into one of them.
      *
      * @param parts one part from each lane that had work, at least one
+     * @param gpu the GPU that holds the shard's state
      */
-    static ReducedShard sumOnDevice(int index, List<GradientShard> parts) {
+    static ReducedShard sumOnDevice(int index, List<GradientShard> parts, int gpu) {
         List<GradientShard> ordered = ordered(parts);
-        DeviceValues sum = (DeviceValues) ordered.get(0).held();
-        ordered.stream().skip(1).forEach(part -> sum.add((DeviceValues) part.held()));
+        DeviceValues sum = DeviceValues.sum(onDevices(ordered), gpu);
         DeviceValues.Measured measured = sum.measured();
         return new ReducedShard(sum, new Partial(index, measured.squares(), measured.firstBad(), sums(ordered)));
+    }
+
+    /**
+     * Sums the parts on their GPUs, and downloads only the sum. The GPUs take the shards in turn, so that all their
+     * links to the host are used. The result is bitwise that of {@link #sum}.
+     */
+    static ReducedShard sumAndDownload(int index, List<GradientShard> parts) {
+        List<GradientShard> ordered = ordered(parts);
+        List<DeviceValues> there = onDevices(ordered);
+        FloatBuffer values =
+                DeviceValues.sum(there, there.get(index % there.size()).gpu()).offHeap();
+        return inHostMemory(index, values, add(values, List.of(values)), sums(ordered));
+    }
+
+    private static List<DeviceValues> onDevices(List<GradientShard> parts) {
+        return parts.stream().map(part -> (DeviceValues) part.held()).toList();
     }
 
     private static List<GradientShard> ordered(List<GradientShard> parts) {

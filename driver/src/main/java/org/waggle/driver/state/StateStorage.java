@@ -7,6 +7,7 @@ import org.apache.spark.api.java.JavaSparkContext;
 import org.waggle.common.data.Precision;
 import org.waggle.common.recipe.GradientTransport;
 import org.waggle.executor.engine.DeviceShard;
+import org.waggle.executor.engine.DeviceValues;
 import org.waggle.executor.engine.GradientAccumulator;
 import org.waggle.executor.optimizer.AdamW;
 import org.waggle.executor.optimizer.GradientValues;
@@ -92,23 +93,31 @@ public sealed interface StateStorage extends Serializable {
 
         /**
          * Returns a range of a lane's gradient. Float32 parts are passed by reference and summed in place, outside the
-         * heap.
+         * heap or on the GPUs.
          */
         @Override
         public GradientValues gradient(GradientAccumulator lane, long from, long to) {
-            if (transport != GradientTransport.FLOAT32) {
-                return StateStorage.super.gradient(lane, from, to);
+            DeviceValues there = lane.onDevice(from, to);
+            if (transport != GradientTransport.FLOAT32 || there.gpu() >= 0) {
+                return there;
             }
             FloatBuffer values = lane.slice(from, to);
             return () -> values;
         }
+
+        @Override
+        public ReducedShard sum(int index, int length, List<GradientShard> parts) {
+            return !parts.isEmpty() && parts.get(0).held() instanceof DeviceValues
+                    ? ReducedShard.sumAndDownload(index, parts)
+                    : ReducedShard.sum(index, length, parts);
+        }
     }
 
     /**
-     * Keeps the state on the GPU, in a single process without task retries. It is copied to the host only for
+     * Keeps the state on the GPUs, in a single process without task retries. It is copied to the host only for
      * checkpoints (decision 0047).
      *
-     * @param place the GPU
+     * @param place the GPUs, which take the shards in turn
      */
     record OnDevice(DeviceShard.Place place) implements StateStorage {
         @Override
@@ -142,12 +151,14 @@ public sealed interface StateStorage extends Serializable {
         }
 
         /**
-         * Sums the parts on the GPU. A node with an empty batch has no parts, and gets a sum on the host that is never
+         * Sums the parts on the GPUs. A node with an empty batch has no parts, and gets a sum on the host that is never
          * read.
          */
         @Override
         public ReducedShard sum(int index, int length, List<GradientShard> parts) {
-            return parts.isEmpty() ? ReducedShard.sum(index, length, parts) : ReducedShard.sumOnDevice(index, parts);
+            return parts.isEmpty()
+                    ? ReducedShard.sum(index, length, parts)
+                    : ReducedShard.sumOnDevice(index, parts, place.gpu(index));
         }
 
         @Override

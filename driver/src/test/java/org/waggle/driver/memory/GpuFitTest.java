@@ -18,6 +18,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.stream.Stream;
+import org.apache.spark.SparkConf;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -28,6 +29,8 @@ import org.waggle.common.recipe.Offload;
 import org.waggle.common.recipe.Recipe;
 import org.waggle.driver.resolve.RunResolutionContext;
 import org.waggle.driver.spark.GpuSize;
+import org.waggle.driver.spark.TaskGpus;
+import org.waggle.executor.engine.DeviceShard;
 
 class GpuFitTest {
     private static final long GIB = 1L << 30;
@@ -112,6 +115,48 @@ class GpuFitTest {
                 .isEqualTo(Device.GPU_WITH_STATE);
         assertThat(new PlacedRun(run, local(999), 1, Hardware.here(size - 2)).device())
                 .isEqualTo(Device.GPU);
+    }
+
+    @Test
+    void fourGpusEachTakeOneLaneAndAQuarterOfTheState() throws IOException {
+        SparkConf four = local(22).set(TaskGpus.GPU_SETTING, "0,1,2,3");
+        PlacedRun run = models.placed("qwen3-0.6b", four, "engine.shards=8", "engine.slots=32");
+        PlacedRun oneLane =
+                models.placed("qwen3-0.6b", local(22), "engine.slots=32", "engine.gradient-transport=bfloat16");
+
+        assertThat(List.of(run.recipe().engine().lanes(), run.recipe().engine().rolloutLanes()))
+                .containsOnly(4);
+        assertThat(run.device()).isEqualTo(Device.GPU_WITH_STATE);
+        assertThat(run.need().gpuBytes(run.lanes())).isEqualTo(oneLane.need().gpuBytes(1) + 3.0 * 596_049_920);
+        // One such GPU would have to keep the state of these four lanes on the host.
+        assertThat(run.arithmetic()).isEqualTo(DeviceShard.Arithmetic.AS_ON_HOST);
+        assertThat(models.placed("qwen3-0.6b", four.set(GpuSize.SETTING, "79g"), "engine.slots=32")
+                        .arithmetic())
+                .isEqualTo(DeviceShard.Arithmetic.FUSED);
+    }
+
+    @Test
+    void everyGpuHasItsOwnOffloadedBaseUnlessThatIsMapped() throws IOException {
+        SparkConf two = local(22).set(TaskGpus.GPU_SETTING, "0,1");
+        String[] mapped = {LORA, VLLM, "engine={offload: base, lanes: 1, micro-batch-tokens: 1024}"};
+        String[] quantized = {LORA, NF4, mapped[1], mapped[2]};
+        long linearWeights = 28 * (2 * 2048 * 1024 + 2 * 1024 * 1024 + 3 * 3072 * 1024L);
+
+        assertThat(offHeap(two, mapped)).isEqualTo(offHeap(local(22), mapped));
+        assertThat(offHeap(two, quantized) - offHeap(local(22), quantized)).isEqualTo(0.5625 * linearWeights);
+    }
+
+    @Test
+    void aTaskWithMoreLanesThanGpusAlsoHoldsTheSumOfTheEarlierOnes() throws IOException {
+        String[] settings = {"engine={lanes: 4, lanes-per-task: 4, slots: 4}"};
+        PlacedRun together = models.placed("qwen3-0.6b", cluster(1).set(TaskGpus.AMOUNT, "4"), settings);
+        PlacedRun inTurn = models.placed("qwen3-0.6b", cluster(1).set(TaskGpus.AMOUNT, "2"), settings);
+
+        assertThat(inTurn.need().gpuBytes(1) - together.need().gpuBytes(1)).isEqualTo(4.0 * 596_049_920);
+    }
+
+    private double offHeap(SparkConf conf, String... settings) throws IOException {
+        return models.placed("qwen3-0.6b", conf, settings).need().offHeapBytes(1);
     }
 
     @Test

@@ -26,35 +26,61 @@ import org.waggle.executor.optimizer.TrainedShard;
  * @param weights [elements]
  * @param firstMoment moving average of the gradient, [elements]
  * @param secondMoment moving average of the squared gradient, [elements]
+ * @param arithmetic how a GPU updates it
  */
-public record DeviceShard(long start, DeviceValues weights, DeviceValues firstMoment, DeviceValues secondMoment)
+public record DeviceShard(
+        long start, DeviceValues weights, DeviceValues firstMoment, DeviceValues secondMoment, Arithmetic arithmetic)
         implements TrainedShard {
     private static final int PARTS = 3;
 
+    /** The operations of an update on a GPU. The two kinds round differently. */
+    public enum Arithmetic {
+        /** One kernel, which moves the fewest bytes. */
+        FUSED,
+        /** The operations of {@link AdamW}, with bitwise the same result. A CPU always uses these. */
+        AS_ON_HOST
+    }
+
     /**
-     * The device and owner of a set of shards.
+     * The devices and owner of a set of shards.
      *
      * @param owner id from {@link DeviceValues#newOwner}, under which they are freed
-     * @param gpu GPU index; negative for the CPU, which tests use
+     * @param gpus GPU indices, which take the shards in turn; negative for the CPU, which tests use
      * @param threads libtorch threads per call
      */
-    public record Place(long owner, int gpu, int threads) implements Serializable {
-        /** Copies a shard to the device, reusing the memory of any earlier shard with the same number. */
+    public record Place(long owner, List<Integer> gpus, int threads, Arithmetic arithmetic) implements Serializable {
+        /** Copies the list. */
+        public Place {
+            gpus = List.copyOf(gpus);
+        }
+
+        /** Creates a place on one device, with fused updates if that is a GPU. */
+        public Place(long owner, int gpu, int threads) {
+            this(owner, List.of(gpu), threads, Arithmetic.FUSED);
+        }
+
+        /** Returns the device of the shard with this number. */
+        public int gpu(int number) {
+            return gpus.get(number % gpus.size());
+        }
+
+        /** Copies a shard to its device, reusing the memory of any earlier shard with the same number. */
         public DeviceShard hold(int number, OptimizerShard values) {
             return new DeviceShard(
                     values.start(),
-                    hold(number * PARTS, values.weights()),
-                    hold(number * PARTS + 1, values.firstMoment()),
-                    hold(number * PARTS + 2, values.secondMoment()));
+                    hold(number, 0, values.weights()),
+                    hold(number, 1, values.firstMoment()),
+                    hold(number, 2, values.secondMoment()),
+                    arithmetic);
         }
 
-        private DeviceValues hold(int number, float[] values) {
-            DeviceValues.Name name = new DeviceValues.Name(owner, number);
-            DeviceValues.known(name, () -> vector(values.length)).write(values);
+        private DeviceValues hold(int number, int part, float[] values) {
+            DeviceValues.Name name = new DeviceValues.Name(owner, number * PARTS + part);
+            DeviceValues.known(name, () -> vector(gpu(number), values.length)).write(values);
             return new DeviceValues(name, 0, values.length);
         }
 
-        private FlatVector vector(int length) {
+        private FlatVector vector(int gpu, int length) {
             PtNDManager manager = TorchRuntime.instance().manager(gpu < 0 ? Device.cpu() : Device.gpu(gpu));
             return new FlatVector(manager, threads, Precision.FLOAT32, length);
         }
@@ -115,6 +141,7 @@ public record DeviceShard(long start, DeviceValues weights, DeviceValues firstMo
                 settings.beta2(),
                 settings.epsilon(),
                 update.beforeHead(start, weights.length()),
-                update.headRate());
+                update.headRate(),
+                arithmetic == Arithmetic.FUSED ? 1 : 0);
     }
 }

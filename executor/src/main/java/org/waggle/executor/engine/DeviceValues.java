@@ -1,10 +1,12 @@
 package org.waggle.executor.engine;
 
+import ai.djl.Device;
 import ai.djl.pytorch.engine.PtNDArray;
 import ai.djl.pytorch.engine.PtNDManager;
 import java.io.Serializable;
 import java.nio.DoubleBuffer;
 import java.nio.FloatBuffer;
+import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.ConcurrentHashMap;
@@ -80,7 +82,12 @@ public record DeviceValues(Name vector, long from, int length) implements Gradie
     /** Returns the vector's own memory on the CPU. From a GPU, each call makes a copy that only its caller holds. */
     @Override
     public FloatBuffer floats() {
-        return flat().tensor().getDevice().isGpu() ? FloatBuffer.wrap(copy()) : flat().slice(from, from + length);
+        return gpu() >= 0 ? FloatBuffer.wrap(copy()) : offHeap();
+    }
+
+    /** Returns the values in host memory outside the heap, valid until the vector is freed. */
+    public FloatBuffer offHeap() {
+        return flat().slice(from, from + length);
     }
 
     /** Adds other values, from any device, to these, elementwise and in place. */
@@ -89,6 +96,32 @@ public record DeviceValues(Name vector, long from, int length) implements Gradie
                 TorchArguments arguments = new TorchArguments()) {
             flat().run("add", arguments.tensor(tensor(scope)).tensor(others.tensor(scope)));
         }
+    }
+
+    /**
+     * Adds equally long parts in their order, and returns the one that holds the sum; the others are overwritten or
+     * stale. No device needs memory beyond its own parts, and each part but one crosses between devices at most once.
+     *
+     * @param gpu the GPU on which the sum should end up, which it does if a part is there
+     */
+    public static DeviceValues sum(List<DeviceValues> parts, int gpu) {
+        DeviceValues sum = parts.get(0);
+        for (DeviceValues part : parts.subList(1, parts.size())) {
+            if (sum.gpu() == gpu) {
+                sum.add(part);
+            } else {
+                // Addition is commutative to the bit, so the sum can move on to the next part's device.
+                part.add(sum);
+                sum = part;
+            }
+        }
+        return sum;
+    }
+
+    /** Returns the index of the GPU that holds the values; -1 for the CPU. */
+    public int gpu() {
+        Device device = flat().tensor().getDevice();
+        return device.isGpu() ? device.getDeviceId() : -1;
     }
 
     /** Computes the sum of squares and finds the first non-finite value. */

@@ -97,6 +97,23 @@ class DeviceShardTest {
         assertThat(sum.measured().squares() / squares).isCloseTo(1, within(1e-12));
     }
 
+    /** In float32, (1e8 + 3) + 3 is 1e8, whereas 1e8 + (3 + 3) is not. */
+    @Test
+    void partsAreAddedInTheirOrderWhereverTheSumEndsUp() {
+        for (int gpu : new int[] {-1, 5}) {
+            List<DeviceValues> parts = List.of(hold(0, 1e8f, 1), hold(1, 3, 2), hold(2, 3, 4));
+
+            DeviceValues sum = DeviceValues.sum(parts, gpu);
+
+            assertThat(sum).isEqualTo(parts.get(gpu == -1 ? 0 : 2));
+            assertThat(sum.copy()).containsExactly(1e8f, 7);
+        }
+    }
+
+    private DeviceValues hold(int number, float... values) {
+        return place.hold(number, OptimizerShard.fresh(0, values)).weights();
+    }
+
     @Test
     void theFirstValueThatIsNotFiniteIsFound() {
         float[] values = new float[9_003];
