@@ -142,12 +142,15 @@ public record InferencePlan(SharedGpu gpu, Precision precision, long weightBytes
 
     /** Returns the share of a judge for which nobody has planned. Half stays free for other rewards' models. */
     GpuShare besideUnknownModels() {
-        return new GpuShare(taskBytes() / 2 - expandedBytes, expandedBytes, Math.max(1, sharedBytes() / 2));
+        return new GpuShare(
+                taskBytes() / 2 - expandedBytes, expandedBytes, Math.max(1, sharedBytes() / 2), gpu.index());
     }
 
     private GpuShare share() {
         long beside = expandedBytes + (scoring.overlaps() ? overlappingBytes() : 0);
-        return gpu.bytes() == 0 ? GpuShare.NONE : new GpuShare(taskBytes() - beside, beside, sharedBytes());
+        return gpu.bytes() == 0
+                ? GpuShare.NONE
+                : new GpuShare(taskBytes() - beside, beside, sharedBytes(), gpu.index());
     }
 
     private long overlappingBytes() {

@@ -23,7 +23,7 @@ import org.waggle.executor.policy.SlotPlanner.Workload;
 class InferencePlanTest {
     private static final long GIB = 1L << 30;
     private static final Demand LONG = new Demand(1000, 1024, 1536);
-    private static final SharedGpu CPU = new SharedGpu(0, 0, 1);
+    private static final SharedGpu CPU = new SharedGpu(0, 0, 1, 0);
 
     private final LargeModels models;
     private final InferenceModel small;
@@ -38,7 +38,7 @@ class InferencePlanTest {
     }
 
     private static SharedGpu gpu(int gibibytes, int tasks) {
-        return new SharedGpu(gibibytes * GIB, gibibytes * GIB, tasks);
+        return new SharedGpu(gibibytes * GIB, gibibytes * GIB, tasks, 0);
     }
 
     private int slots(InferencePlan plan, Demand demand) {

@@ -5,19 +5,25 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.Executor;
 import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.FutureTask;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Supplier;
 import org.waggle.common.failure.RunException;
 import org.waggle.common.spi.Generator;
 import org.waggle.executor.guard.Background;
+import org.waggle.executor.model.ModelHost;
 import org.waggle.executor.prompt.Prompts;
 
 /**
  * Episodes that share a generator. Each runs on a thread of its own, so one can wait for a tool while others decode.
  */
 final class EpisodeBatch {
+    private static final ModelHost HOST = ModelHost.find();
+
     /**
      * Maximum wait for the initial episodes to request their first turn before decoding starts. Waiting for all could
      * hang, since an environment may serve fewer episodes at once than there are slots.
@@ -66,9 +72,11 @@ final class EpisodeBatch {
         // The generator stops when all sequences are closed, which may happen before the last episode opens its own.
         Generator.Sequence keepAlive = generator.open(new int[] {0});
         ExecutorService pool = Background.pool("waggle-episode", concurrency);
+        // An environment may load a model.
+        Executor onLanesGpu = task -> pool.execute(new FutureTask<>(HOST.onCallersDevice(Executors.callable(task))));
         try {
             List<CompletableFuture<R>> running = episodes.stream()
-                    .map(episode -> CompletableFuture.supplyAsync(episode, pool))
+                    .map(episode -> CompletableFuture.supplyAsync(episode, onLanesGpu))
                     .toList();
             CompletableFuture<Void> all = CompletableFuture.allOf(running.toArray(CompletableFuture<?>[]::new))
                     .whenComplete((done, failure) -> keepAlive.close());

@@ -1,7 +1,9 @@
 package org.waggle.executor.policy;
 
 import java.io.Serializable;
+import java.util.Map;
 import java.util.concurrent.CancellationException;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Semaphore;
 import java.util.function.Supplier;
 
@@ -11,19 +13,20 @@ import java.util.function.Supplier;
  * @param taskBytes what the task's decoding session may take
  * @param besideBytes what the task needs while that session is open, such as a reward model's activations
  * @param sharedBytes what all tasks may take together; 0 if a plan has set {@code taskBytes} aside for this task
+ * @param gpu the index of the GPU
  */
-public record GpuShare(long taskBytes, long besideBytes, long sharedBytes) implements Serializable {
+public record GpuShare(long taskBytes, long besideBytes, long sharedBytes, int gpu) implements Serializable {
     /** The share of a task that computes on the CPU. */
     public static final GpuShare NONE = reserved(Long.MAX_VALUE);
 
     private static final int PARTS = 1 << 20;
 
-    /** The parts of the GPU that no task is using. A process computes on one GPU. */
-    private static final Semaphore FREE = new Semaphore(PARTS, true);
+    /** The parts of each GPU that no task is using. */
+    private static final Map<Integer, Semaphore> FREE = new ConcurrentHashMap<>();
 
     /** Returns a share that is always available, so that its task never waits. */
     public static GpuShare reserved(long bytes) {
-        return new GpuShare(bytes, 0, 0);
+        return new GpuShare(bytes, 0, 0, 0);
     }
 
     /**
@@ -35,8 +38,9 @@ public record GpuShare(long taskBytes, long besideBytes, long sharedBytes) imple
             return work.get();
         }
         int parts = (int) (PARTS * Math.min(1, (double) (bytes + besideBytes) / sharedBytes));
+        Semaphore free = FREE.computeIfAbsent(gpu, any -> new Semaphore(PARTS, true));
         try {
-            FREE.acquire(parts);
+            free.acquire(parts);
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
             throw new CancellationException("The task was interrupted while it waited for GPU memory");
@@ -44,7 +48,7 @@ public record GpuShare(long taskBytes, long besideBytes, long sharedBytes) imple
         try {
             return work.get();
         } finally {
-            FREE.release(parts);
+            free.release(parts);
         }
     }
 }

@@ -4,9 +4,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
 
 class GpuShareTest {
-    private static final GpuShare QUARTER = new GpuShare(20, 5, 100);
+    private static final GpuShare QUARTER = new GpuShare(20, 5, 100, 0);
 
     @Test
     void tasksThatKeepToTheirSharesRunTogether() {
@@ -32,6 +33,14 @@ class GpuShareTest {
 
         assertThat(ranBeside).isFalse();
         assertThat(hasRun).isTrue();
+    }
+
+    @Test
+    @Timeout(600)
+    void aTaskOnAnotherGpuDoesNotWait() {
+        GpuShare other = new GpuShare(20, 5, 100, 1);
+
+        assertThat(QUARTER.inTurn(95, () -> other.inTurn(95, () -> "done"))).isEqualTo("done");
     }
 
     @Test
