@@ -3,6 +3,7 @@
 import random
 
 import pytest
+import waggle
 from pyspark import SparkContext
 from waggle import command, versions
 from waggle._session import _with_launch_settings
@@ -80,3 +81,12 @@ def test_a_session_gets_the_defaults_that_leave_other_jobs_alone(spark):
     added = spark._jvm.org.waggle.driver.spark.SparkDefaults.forSharedSession(cluster)
     assert added["spark.task.resource.gpu.amount"] == "1"
     assert not {"spark.task.maxFailures", "spark.storage.blockManagerHeartbeatTimeoutMs"} & set(added)
+
+
+def test_a_session_refuses_gpus_that_it_does_not_have_and_keeps_its_setting(spark):
+    with pytest.raises(waggle.Error, match=r"^Invalid gpu: 0,999 \("):
+        waggle.session(gpu=[0, 999])
+    with pytest.raises(waggle.Error, match=r"^Invalid gpu: cuda \(must be all, none, a GPU index, or a list such as 0,2\)$"):
+        waggle.session(gpu="cuda")
+
+    assert not spark.sparkContext.getConf().contains("spark.waggle.gpu")

@@ -5,6 +5,7 @@ from __future__ import annotations
 import os
 import re
 import sys
+from collections.abc import Sequence
 
 from pyspark import SparkConf, SparkContext
 from pyspark.sql import SparkSession
@@ -12,20 +13,26 @@ from pyspark.sql import SparkSession
 from waggle._jvm import JavaObject, add_to_driver, has_waggle, java, load_waggle, translated
 from waggle._spark_conf import distinct_jars, spark_defaults
 from waggle.command import memory, use_huge_pages
+from waggle.errors import Error
 from waggle.jars import HERE, jars
 from waggle.versions import is_submitted
 
 
-def session(**conf: object) -> SparkSession:
+def session(*, gpu: int | str | Sequence[int] | None = None, **conf: object) -> SparkSession:
     """Returns a Spark session that has Waggle's jars: the running one, or else a new one.
 
     Args:
+        gpu: The GPUs of a local session from now on: "all", an index, a list of indices, or "none" for the CPU. By
+            default, a new session uses the first.
         conf: Spark settings. A key with dots is used as it is; in any other, underscores stand for dots, as in
             spark_master="local[4]". Jars in spark.jars are added to Waggle's.
     """
     settings = {spark_key(key): str(value).lower() if isinstance(value, bool) else str(value) for key, value in conf.items()}
     extra = [jar for jar in settings.pop("spark.jars", "").split(",") if jar]
     is_new = SparkContext._active_spark_context is None
+    if is_new and gpu == "none":
+        # A cluster's executors read it only when they start.
+        settings["spark.waggle.gpu"] = "none"
     os.environ.setdefault("PYSPARK_DRIVER_PYTHON", sys.executable)
     if is_new:
         use_huge_pages()
@@ -40,7 +47,18 @@ def session(**conf: object) -> SparkSession:
     if is_new and str(spark.sparkContext.master).startswith("local") and "PYSPARK_PYTHON" not in os.environ:
         # PySpark's default, python3 on the PATH, is another interpreter in a virtual environment that isn't activated.
         spark.sparkContext.pythonExec = sys.executable
+    if gpu is not None:
+        _select_gpus(spark, gpu)
     return spark
+
+
+def _select_gpus(spark: SparkSession, gpu: int | str | Sequence[int]) -> None:
+    text = ",".join(map(str, gpu)) if isinstance(gpu, Sequence) and not isinstance(gpu, str) else str(gpu)
+    try:
+        with translated():
+            java(spark).org.waggle.driver.spark.TaskGpus.select(spark._jsc.sc(), text or "[]")
+    except Error as error:
+        raise Error(str(error).replace("Invalid --gpu", "Invalid gpu")) from None
 
 
 def spark_key(keyword: str) -> str:

@@ -32,6 +32,7 @@ _POINTERS = {
     "warmup_ratio": "set warmup_steps to that fraction",
     "resume_from_checkpoint": "call waggle.resume(run)",
     "run": "set output_dir",
+    "(num_)?gpus?": 'choose them for the session, as in waggle.session(gpu="all")',
     "run_name": "set output_dir, whose last part also names the run in W&B and MLflow",
     "(reward_)?processing_class(es)?|tokenizer": "the model's own tokenizer is used",
     "use_vllm|vllm_.*": "generation is built in and runs on the executors",

@@ -53,7 +53,7 @@ final class DeviceTests {
     }
 
     private static List<Answer<List<Tested>>> onExecutors(JavaSparkContext spark) throws SparkException {
-        return EveryExecutor.runOnEach(spark, DeviceTests::here);
+        return EveryExecutor.runWithAllGpus(spark, DeviceTests::here);
     }
 
     static List<Finding> findings(List<String> places, List<Answer<List<Tested>>> answers) {
@@ -90,7 +90,7 @@ final class DeviceTests {
 
     /**
      * Returns the devices that a run could use in a process, with an empty index for the CPU. An executor uses only its
-     * assigned GPUs. A GPU that libtorch cannot see is omitted, because the {@code gpus} check reports it.
+     * assigned GPUs. There are none if libtorch cannot see one of them, which the {@code gpus} check reports.
      *
      * @param assigned addresses of the task's GPUs
      * @param visible number of GPUs that libtorch sees
@@ -101,11 +101,25 @@ final class DeviceTests {
         if (option.equals(Libtorch.NO_GPU) || (isLocal ? visible == 0 && option.isEmpty() : assigned.isEmpty())) {
             return List.of(OptionalInt.empty());
         }
-        return IntStream.range(0, visible)
-                .filter(gpu -> isLocal
-                        ? option.isEmpty() || option.matches("0*" + gpu)
-                        : assigned.contains(String.valueOf(gpu)))
+        List<String> wanted = isLocal
+                ? requested(option, visible).stream().map(String::valueOf).toList()
+                : assigned;
+        List<OptionalInt> seen = IntStream.range(0, visible)
+                .filter(gpu -> wanted.contains(String.valueOf(gpu)))
                 .mapToObj(OptionalInt::of)
                 .toList();
+        return seen.size() == wanted.size() ? seen : List.of();
+    }
+
+    private static List<Integer> requested(String option, int visible) {
+        if (option.isEmpty() || option.equals(Libtorch.ALL_GPUS)) {
+            return IntStream.range(0, visible).boxed().toList();
+        }
+        try {
+            return Libtorch.indices(option);
+        } catch (RunException e) {
+            // The gpus check reports it, beside the other findings.
+            return List.of();
+        }
     }
 }

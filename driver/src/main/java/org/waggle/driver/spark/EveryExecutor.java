@@ -8,11 +8,16 @@ import java.time.Duration;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.TreeMap;
 import java.util.concurrent.locks.LockSupport;
+import org.apache.spark.SparkConf;
 import org.apache.spark.SparkEnv;
 import org.apache.spark.api.java.JavaRDD;
 import org.apache.spark.api.java.JavaSparkContext;
+import org.apache.spark.resource.ResourceProfile;
+import org.apache.spark.resource.ResourceProfileBuilder;
+import org.apache.spark.resource.TaskResourceRequests;
 import org.apache.spark.storage.BlockManagerId;
 import scala.Tuple2;
 import scala.reflect.ClassTag;
@@ -81,6 +86,29 @@ public final class EveryExecutor {
      * @return the results, sorted by executor ID; executors that stayed busy throughout are missing
      */
     public static <R> List<Answer<R>> runOnEach(JavaSparkContext spark, Question<R> question) {
+        return runOnEach(spark, question, Optional.empty());
+    }
+
+    /**
+     * Like {@link #runOnEach}, in tasks that reserve all GPUs of their executor. Under dynamic allocation they take the
+     * usual number, since Spark would start other executors for them.
+     */
+    public static <R> List<Answer<R>> runWithAllGpus(JavaSparkContext spark, Question<R> question) {
+        SparkConf conf = spark.getConf();
+        if (TaskGpus.each(conf) <= 1 || spark.isLocal() || conf.getBoolean("spark.dynamicAllocation.enabled", false)) {
+            return runOnEach(spark, question);
+        }
+        TaskResourceRequests task = new TaskResourceRequests()
+                .cpus(conf.getInt("spark.task.cpus", 1))
+                .resource("gpu", TaskGpus.each(conf));
+        return runOnEach(
+                spark,
+                question,
+                Optional.of(new ResourceProfileBuilder().require(task).build()));
+    }
+
+    private static <R> List<Answer<R>> runOnEach(
+            JavaSparkContext spark, Question<R> question, Optional<ResourceProfile> profile) {
         // A session's first job waits for its executors to register.
         spark.parallelize(List.of(0), 1).count();
         Map<String, Answer<R>> answers = new TreeMap<>();
@@ -95,7 +123,7 @@ public final class EveryExecutor {
             if (round > 0) {
                 LockSupport.parkNanos(PAUSE.toNanos());
             }
-            runOnEach(spark, question, missing).forEach(answer -> answers.put(answer.executor(), answer));
+            runOn(missing, spark, question, profile).forEach(answer -> answers.put(answer.executor(), answer));
         }
         return List.copyOf(answers.values());
     }
@@ -104,10 +132,14 @@ public final class EveryExecutor {
      * Runs the function on the given executors, in one job each. Within a single job, Spark would move the slowest task
      * to another executor.
      */
-    private static <R> List<Answer<R>> runOnEach(
-            JavaSparkContext spark, Question<R> question, List<BlockManagerId> executors) {
+    private static <R> List<Answer<R>> runOn(
+            List<BlockManagerId> executors,
+            JavaSparkContext spark,
+            Question<R> question,
+            Optional<ResourceProfile> profile) {
         return Transfers.collectEach(executors.stream()
                 .map(id -> answerOf(spark, question, id.executorId(), id.host()))
+                .map(work -> profile.map(it -> StageProfiles.require(work, it)).orElse(work))
                 .toList());
     }
 

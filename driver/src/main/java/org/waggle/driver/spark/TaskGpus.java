@@ -6,10 +6,12 @@ import java.util.OptionalInt;
 import java.util.concurrent.Callable;
 import java.util.stream.LongStream;
 import org.apache.spark.SparkConf;
+import org.apache.spark.SparkContext;
 import org.apache.spark.SparkEnv;
 import org.apache.spark.TaskContext;
 import org.apache.spark.resource.ResourceInformation;
 import org.jspecify.annotations.Nullable;
+import org.waggle.common.failure.RunException;
 import org.waggle.executor.engine.runtime.Libtorch;
 import org.waggle.executor.engine.runtime.UnusedGpu;
 import org.waggle.executor.natives.CudaDriver;
@@ -68,6 +70,24 @@ public final class TaskGpus {
     /** Records a command's {@code --gpu}, for the models that it loads without a session that has this setting. */
     public static void request(String gpu) {
         requestedByCommand = gpu;
+    }
+
+    /**
+     * Selects the GPUs of a running session for its later jobs, as {@code --gpu} does for a command.
+     *
+     * @throws RunException if they are not available, or if the session's executors are other processes, which keep the
+     *     value that the session started with
+     */
+    public static void select(SparkContext spark, String gpu) {
+        if (spark.isLocal()) {
+            Libtorch.select(gpu);
+            // In local mode, tasks read this very object.
+            spark.conf().set(GPU_SETTING, gpu);
+        } else if (!gpu.equals(Libtorch.NO_GPU) || !gpu.equals(spark.conf().get(GPU_SETTING, ""))) {
+            throw RunException.input(
+                    "Invalid --gpu: %s (on a cluster, Spark assigns GPUs to executors: %s; only %s is valid, and only for a new session)",
+                    gpu, AMOUNT, Libtorch.NO_GPU);
+        }
     }
 
     /** Returns the maximum number of tasks that use one GPU at once. */

@@ -1,6 +1,7 @@
 package org.waggle.driver.stage;
 
 import static java.util.stream.Collectors.groupingBy;
+import static java.util.stream.Collectors.joining;
 import static java.util.stream.Collectors.mapping;
 import static java.util.stream.Collectors.toList;
 
@@ -11,9 +12,11 @@ import java.util.Map;
 import java.util.OptionalInt;
 import java.util.stream.Stream;
 import org.apache.spark.SparkConf;
+import org.apache.spark.SparkEnv;
 import org.waggle.common.failure.ShortList;
 import org.waggle.common.warning.Log;
 import org.waggle.common.warning.SetupWarning;
+import org.waggle.driver.spark.ConfiguredCluster;
 import org.waggle.driver.spark.EveryExecutor;
 import org.waggle.driver.spark.EveryExecutor.Answer;
 import org.waggle.driver.spark.SparkSessions;
@@ -23,9 +26,10 @@ import org.waggle.executor.engine.runtime.Libtorch;
 import org.waggle.executor.engine.runtime.UnusedGpu;
 import org.waggle.executor.natives.CudaDriver;
 
-/** Detects the GPU, if any, that Spark tasks use. */
+/** Detects the GPUs, if any, that Spark tasks use. */
 public final class GpuStage {
     private static final String ON_CPUS = "computes on CPUs, without the GPU";
+    private static final String CORES = "spark.executor.cores";
 
     private GpuStage() {}
 
@@ -42,9 +46,37 @@ public final class GpuStage {
         }
     }
 
-    /** Names the GPU in use, and warns of each reason why a GPU goes unused. Says nothing if there is no GPU. */
+    /** Names the GPUs in use, and warns of each reason why a GPU goes unused. Says nothing if there is no GPU. */
     public static void report(RunContext context, Log log) {
-        uses(context).forEach(use -> use.report(log));
+        List<Use> uses = uses(context);
+        uses.forEach(use -> use.report(log));
+        if (uses.stream().anyMatch(use -> !use.isWarning() && !use.text().equals(ON_CPUS) && !use.equals(Use.NONE))) {
+            log.note(idleGpus(context.spark().getConf(), CudaDriver.gpus().size()));
+        }
+    }
+
+    /**
+     * Returns why a run that computes on GPUs leaves some of a process's idle, with the remedy; empty if it does not.
+     *
+     * @param visible the number of GPUs that the driver sees
+     */
+    static String idleGpus(SparkConf conf, int visible) {
+        boolean oneProcess = SparkSessions.isOneProcess(conf);
+        if (oneProcess && visible > 1 && conf.get(TaskGpus.GPU_SETTING, "").isEmpty()) {
+            return "%d GPUs are visible; to use them all, pass --gpu all, or call waggle.session(gpu=\"all\") in Python"
+                    .formatted(visible);
+        }
+        int gpus = TaskGpus.perProcess(conf);
+        int cpus = conf.getInt("spark.task.cpus", 1);
+        int tasks = ConfiguredCluster.of(conf).cores() / cpus;
+        if (oneProcess && tasks < gpus) {
+            return "only %d of the %d GPUs can compute at a time, one for each task slot (use the master local[%d])"
+                    .formatted(tasks, gpus, gpus * cpus);
+        }
+        return !oneProcess && conf.contains(CORES) && tasks < gpus
+                ? "only %d of an executor's %d GPUs can run tasks at a time (set %s to at least %d)"
+                        .formatted(tasks, gpus, CORES, gpus * cpus)
+                : "";
     }
 
     private static List<Use> uses(RunContext context) {
@@ -73,18 +105,32 @@ public final class GpuStage {
     }
 
     private static Use inOneProcess() {
-        OptionalInt gpu = TaskGpus.ofTask();
-        // This process has already logged the reason.
-        return gpu.isPresent()
-                ? new Use("computes on GPU %d: %s".formatted(gpu.getAsInt(), name(gpu.getAsInt())), false)
-                : new Use("%s (%s)".formatted(ON_CPUS, UnusedGpu.remedy()), true);
+        List<Integer> gpus = TaskGpus.usable();
+        if (gpus.isEmpty()) {
+            // This process has already logged the reason.
+            return new Use("%s (%s)".formatted(ON_CPUS, UnusedGpu.remedy()), true);
+        }
+        return new Use(
+                "computes on %s %s: %s"
+                        .formatted(
+                                gpus.size() == 1 ? "GPU" : "GPUs",
+                                gpus.stream().map(String::valueOf).collect(joining(", ")),
+                                gpus.stream().map(GpuStage::name).distinct().collect(joining("; "))),
+                false);
     }
 
     private static Use onCluster() {
         OptionalInt gpu = TaskGpus.ofTask();
-        if (gpu.isPresent()) {
+        int each = TaskGpus.each(SparkEnv.get().conf());
+        if (gpu.isPresent() && each > CudaDriver.gpus().size()) {
             return new Use(
-                    "computes on GPU %d of an executor: %s".formatted(gpu.getAsInt(), name(gpu.getAsInt())), false);
+                    "Spark assigns %d GPUs, but CUDA sees only %d; some lanes fall back to the CPU (the discovery script must list CUDA's indices)"
+                            .formatted(each, CudaDriver.gpus().size()),
+                    true);
+        }
+        if (gpu.isPresent()) {
+            String which = each > 1 ? each + " GPUs" : "GPU " + gpu.getAsInt();
+            return new Use("computes on %s of an executor: %s".formatted(which, name(gpu.getAsInt())), false);
         }
         return TaskGpus.addresses().isEmpty() && CudaDriver.gpus().isEmpty()
                 ? Use.NONE

@@ -32,6 +32,12 @@ class GpuFindingsTest {
         assertThat(DeviceTests.devices(local.set(TaskGpus.GPU_SETTING, "1"), List.of(), 2))
                 .containsExactly(OptionalInt.of(1));
         assertThat(DeviceTests.devices(local, List.of(), 0)).isEmpty();
+        assertThat(DeviceTests.devices(local.set(TaskGpus.GPU_SETTING, "2,0"), List.of(), 3))
+                .containsExactly(OptionalInt.of(0), OptionalInt.of(2));
+        assertThat(DeviceTests.devices(local, List.of(), 2)).isEmpty();
+        assertThat(DeviceTests.devices(local.set(TaskGpus.GPU_SETTING, "all"), List.of(), 3))
+                .hasSize(3);
+        assertThat(DeviceTests.devices(local, List.of(), 0)).isEmpty();
         assertThat(DeviceTests.devices(local.set(TaskGpus.GPU_SETTING, "none"), List.of(), 2))
                 .containsExactly(OptionalInt.empty());
     }
