@@ -51,7 +51,7 @@ public final class GpuStage {
         List<Use> uses = uses(context);
         uses.forEach(use -> use.report(log));
         if (uses.stream().anyMatch(use -> !use.isWarning() && !use.text().equals(ON_CPUS) && !use.equals(Use.NONE))) {
-            log.note(idleGpus(context.spark().getConf(), CudaDriver.gpus().size()));
+            log.note(idleGpus(context.spark().getConf(), CudaDriver.gpus().size(), context.lanes().count()));
         }
     }
 
@@ -59,14 +59,19 @@ public final class GpuStage {
      * Returns why a run that computes on GPUs leaves some of a process's idle, with the remedy; empty if it does not.
      *
      * @param visible the number of GPUs that the driver sees
+     * @param lanes the gradient lanes of all nodes
      */
-    static String idleGpus(SparkConf conf, int visible) {
+    static String idleGpus(SparkConf conf, int visible, int lanes) {
         boolean oneProcess = SparkSessions.isOneProcess(conf);
         if (oneProcess && visible > 1 && conf.get(TaskGpus.GPU_SETTING, "").isEmpty()) {
             return "%d GPUs are visible; to use them all, pass --gpu all, or call waggle.session(gpu=\"all\") in Python"
                     .formatted(visible);
         }
         int gpus = TaskGpus.perProcess(conf);
+        if (oneProcess && lanes < gpus) {
+            return "only %d of the %d GPUs can compute gradients, one for each lane (a new run without engine.lanes uses all)"
+                    .formatted(lanes, gpus);
+        }
         int cpus = conf.getInt("spark.task.cpus", 1);
         int tasks = ConfiguredCluster.of(conf).cores() / cpus;
         if (oneProcess && tasks < gpus) {
