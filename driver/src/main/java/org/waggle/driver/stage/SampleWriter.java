@@ -14,7 +14,7 @@ import org.waggle.driver.store.RolloutWriter;
 import org.waggle.driver.store.ScoredRollout;
 
 /**
- * Writes a step's samples, one file per task. A retried task rewrites the same file.
+ * Writes a step's samples, one file per task that has any. A retried task rewrites the same file.
  *
  * @param header the column values shared by all rows
  * @param plan which updates consume which sample

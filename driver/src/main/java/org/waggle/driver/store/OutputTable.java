@@ -50,8 +50,6 @@ public record OutputTable(RolloutTable rollouts) {
                                         .integer("sample", completion.sample())
                                         .text("media_type", output.mediaType())
                                         .bytes("content", output.bytes()))))));
-        if (!rows.isEmpty()) {
-            ParquetRows.write(rollouts.storage(), files().part(step, part), SCHEMA, rows.iterator());
-        }
+        ParquetRows.write(rollouts.storage(), files().part(step, part), SCHEMA, rows.iterator());
     }
 }

@@ -21,11 +21,14 @@ final class ParquetRows {
     private ParquetRows() {}
 
     /**
-     * Writes the rows, replacing any existing file.
+     * Writes the rows, replacing any existing file. Without rows it writes no file.
      *
      * @param rows each writes the schema's columns in order; iterated once
      */
     static void write(Storage storage, Path file, MessageType schema, Iterator<Consumer<RowConsumer>> rows) {
+        if (!rows.hasNext()) {
+            return;
+        }
         storage.replaceBy(file, path -> {
             Configuration configuration = storage.configuration(path);
             try (ParquetWriter<Consumer<RowConsumer>> writer = new Builder(

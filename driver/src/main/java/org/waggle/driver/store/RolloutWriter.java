@@ -16,7 +16,7 @@ public final class RolloutWriter {
      * Writes groups to a file, which becomes visible only when complete. A retried task overwrites its own file.
      *
      * @param file a path from {@link RolloutTable#part}
-     * @param groups in any order; iterated once
+     * @param groups in any order; iterated once. Without completions, no file is written
      */
     public static void write(Storage storage, Path file, Iterator<ScoredRollout> groups) {
         Iterable<ScoredRollout> once = () -> groups;

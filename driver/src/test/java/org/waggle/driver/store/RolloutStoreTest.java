@@ -164,6 +164,20 @@ class RolloutStoreTest {
     }
 
     @Test
+    void aTaskWithoutSamplesWritesNoFile() {
+        write(1, 0);
+        write(2, 0);
+        write(2, 1, rollout(2, 0, 2));
+
+        assertThat(table.steps()).containsExactly(2);
+        assertThat(table.parts(2)).hasSize(1);
+        assertThat(new RolloutReader(table).samples(1, 9)).isEmpty();
+        assertThat(new RolloutReader(table).consumed(2)).hasSize(2);
+        table.deleteAfter(0);
+        assertThat(table.query()).isEqualTo(RolloutTable.noRows());
+    }
+
+    @Test
     void resumingDropsLaterSteps() {
         write(9, 0, rollout(9, 0, 1));
         write(10, 0, rollout(10, 0, 1));
