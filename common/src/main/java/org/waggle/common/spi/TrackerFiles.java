@@ -20,7 +20,7 @@ public interface TrackerFiles {
 
     /**
      * Creates or replaces a file that others can read while it grows. {@link OutputStream#flush} makes written bytes
-     * visible.
+     * visible. In an object store it rewrites the file, so continue a long one in a new file.
      */
     OutputStream create(String path);
 

@@ -14,31 +14,46 @@ import org.waggle.common.failure.RunException;
 
 /**
  * A file that others read while it grows; {@link #flush} makes written bytes visible. Where appending is unsupported
- * (object stores, erasure-coded HDFS folders), each flush rewrites the file.
+ * (object stores, erasure-coded HDFS folders), files are replaced instead; see {@link FileParts}.
  *
  * <p>Every failure is a {@link RunException} that names the path.
  */
 public final class GrowingFile extends OutputStream {
     private static final Logger LOG = LoggerFactory.getLogger(GrowingFile.class);
 
-    private final Storage storage;
+    /** Other programs see 15/16 of a file that grows in parts. */
+    private static final double PART_RATIO = 16;
+
     private final Path path;
     private final ByteArrayOutputStream waiting = new ByteArrayOutputStream();
     private @Nullable FSDataOutputStream out;
+    private @Nullable FileParts parts;
 
     /**
-     * Creates or replaces a file.
+     * Creates or replaces a file for other programs to read. Where appending is unsupported, each flush rewrites it, so
+     * it should stay small.
      *
      * @param prefix initial content, visible immediately
      */
     public GrowingFile(Storage storage, Path path, byte[] prefix) {
-        this.storage = storage;
+        this(storage, path, prefix, Double.POSITIVE_INFINITY);
+    }
+
+    private GrowingFile(Storage storage, Path path, byte[] prefix, double partRatio) {
         this.path = path;
-        storage.replace(path, prefix);
+        FileParts.replace(storage, path, prefix);
         out = appended(storage.fileSystem(path), path);
-        if (out == null) {
-            waiting.writeBytes(prefix);
-        }
+        parts = out == null ? new FileParts(storage, path, prefix, partRatio) : null;
+    }
+
+    /** Creates or replaces a file of any length. Until it is closed, only {@link #read} is sure to see its end. */
+    static GrowingFile inParts(Storage storage, Path path, byte[] prefix) {
+        return new GrowingFile(storage, path, prefix, PART_RATIO);
+    }
+
+    /** Returns the flushed bytes of a file that exists. Its writer may be active, or have been killed. */
+    public static byte[] read(Storage storage, Path path) {
+        return FileParts.read(storage, path);
     }
 
     /** Opens a file for appending, or returns null. Even a file system that supports it may refuse some files. */
@@ -47,7 +62,7 @@ public final class GrowingFile extends OutputStream {
             try {
                 return files.append(path);
             } catch (IOException | UnsupportedOperationException e) {
-                LOG.info("{} is rewritten on every append: {}", path, e.getMessage());
+                LOG.info("{} is replaced instead of appended to: {}", path, e.getMessage());
             }
         }
         return null;
@@ -66,24 +81,30 @@ public final class GrowingFile extends OutputStream {
     @Override
     public void flush() {
         FSDataOutputStream stream = out;
-        if (stream == null) {
-            storage.replace(path, waiting.toByteArray());
-            return;
-        }
-        Storage.writing(path, () -> {
-            waiting.writeTo(stream);
+        if (parts != null) {
+            byte[] bytes = waiting.toByteArray();
             waiting.reset();
-            stream.hflush();
-            return path;
-        });
+            parts.append(bytes);
+        } else if (stream != null) {
+            Storage.writing(path, () -> {
+                waiting.writeTo(stream);
+                waiting.reset();
+                stream.hflush();
+                return path;
+            });
+        }
     }
 
     /** Closes the file, discarding unflushed bytes. */
     @Override
     public void close() {
         FSDataOutputStream stream = out;
-        if (stream != null) {
-            out = null;
+        FileParts open = parts;
+        out = null;
+        parts = null;
+        if (open != null) {
+            open.merge();
+        } else if (stream != null) {
             Storage.writing(path, () -> {
                 stream.close();
                 return path;

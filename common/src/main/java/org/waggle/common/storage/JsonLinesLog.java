@@ -9,7 +9,7 @@ import org.waggle.common.failure.FailureKind;
 import org.waggle.common.failure.RunException;
 
 /**
- * An append-only JSON Lines file. Each line is visible to readers once {@link #append} returns; see
+ * An append-only JSON Lines file. Each line is visible to {@link #lines} once {@link #append} returns; see
  * {@link GrowingFile}.
  */
 public final class JsonLinesLog implements Closeable {
@@ -44,7 +44,7 @@ public final class JsonLinesLog implements Closeable {
             lines(storage, path).stream()
                     .filter(line -> step(line) <= step)
                     .forEach(line -> kept.append(line).append('\n'));
-            storage.replace(path, kept.toString().getBytes(StandardCharsets.UTF_8));
+            FileParts.replace(storage, path, kept.toString().getBytes(StandardCharsets.UTF_8));
         }
     }
 
@@ -58,7 +58,7 @@ public final class JsonLinesLog implements Closeable {
         if (!storage.exists(path)) {
             return List.of();
         }
-        String text = new String(storage.read(path), StandardCharsets.UTF_8);
+        String text = new String(GrowingFile.read(storage, path), StandardCharsets.UTF_8);
         List<String> lines =
                 text.substring(0, text.lastIndexOf('\n') + 1).lines().toList();
         for (int number = 1; number <= lines.size(); number++) {
@@ -86,7 +86,8 @@ public final class JsonLinesLog implements Closeable {
     private static JsonLinesLog open(Storage storage, Path path, List<String> lines) {
         StringBuilder text = new StringBuilder();
         lines.forEach(line -> text.append(line).append('\n'));
-        return new JsonLinesLog(new GrowingFile(storage, path, text.toString().getBytes(StandardCharsets.UTF_8)));
+        return new JsonLinesLog(
+                GrowingFile.inParts(storage, path, text.toString().getBytes(StandardCharsets.UTF_8)));
     }
 
     private static int step(String line) {

@@ -5,11 +5,14 @@ import java.io.ByteArrayOutputStream;
 import java.io.FileNotFoundException;
 import java.io.IOException;
 import java.net.URI;
+import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.UUID;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentSkipListMap;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Consumer;
 import org.apache.hadoop.conf.Configuration;
 import org.apache.hadoop.fs.BufferedFSInputStream;
 import org.apache.hadoop.fs.CommonPathCapabilities;
@@ -38,7 +41,10 @@ public final class ObjectStore extends FilterFileSystem {
 
     private final Map<Path, byte[]> objects = new ConcurrentSkipListMap<>();
     private final Set<Path> contended = ConcurrentHashMap.newKeySet();
+    private final AtomicLong writtenBytes = new AtomicLong();
     private URI uri = URI.create("store:/");
+    private Runnable afterChange = () -> {};
+    private Consumer<Path> beforeOpening = path -> {};
 
     /** Returns a path in a new, empty store. */
     static Path file(String name) {
@@ -55,6 +61,23 @@ public final class ObjectStore extends FilterFileSystem {
     /** Called by Hadoop. The wrapped file system only supplies defaults. */
     public ObjectStore() {
         super(new RawLocalFileSystem());
+    }
+
+    int size() {
+        return objects.size();
+    }
+
+    long writtenBytes() {
+        return writtenBytes.get();
+    }
+
+    /** Sets what runs after each object is replaced or deleted. */
+    void afterChange(Runnable action) {
+        afterChange = action;
+    }
+
+    void beforeOpening(Consumer<Path> action) {
+        beforeOpening = action;
     }
 
     @Override
@@ -88,6 +111,8 @@ public final class ObjectStore extends FilterFileSystem {
                         boolean conflict = path.getName().equals(CONTENDED) && contended.add(path);
                         if (overwrite) {
                             objects.put(path, toByteArray());
+                            writtenBytes.addAndGet(count);
+                            afterChange.run();
                         } else if (conflict || objects.putIfAbsent(path, toByteArray()) != null) {
                             throw new IOException("409 ConditionalRequestConflict: retry the upload");
                         }
@@ -119,6 +144,7 @@ public final class ObjectStore extends FilterFileSystem {
 
     @Override
     public FSDataInputStream open(Path path, int buffer) throws IOException {
+        beforeOpening.accept(path);
         byte[] object = objects.get(path);
         if (object == null) {
             throw new FileNotFoundException(path.toString());
@@ -138,7 +164,14 @@ public final class ObjectStore extends FilterFileSystem {
 
     @Override
     public boolean delete(Path path, boolean recursive) {
-        return objects.remove(path) != null;
+        List<Path> found = objects.keySet().stream()
+                .filter(object -> object.equals(path) || (recursive && path.equals(object.getParent())))
+                .toList();
+        for (Path object : found) {
+            objects.remove(object);
+            afterChange.run();
+        }
+        return !found.isEmpty();
     }
 
     @Override

@@ -8,6 +8,7 @@ import org.waggle.common.checkpoint.CheckpointStore;
 import org.waggle.common.checkpoint.RunFolder;
 import org.waggle.common.recipe.resolve.RecipeReader;
 import org.waggle.common.recipe.yaml.RecipeSecrets;
+import org.waggle.common.storage.GrowingFile;
 import org.waggle.common.storage.Storage;
 import org.waggle.driver.metrics.MetricsFile;
 import org.waggle.driver.metrics.MetricsLine;
@@ -42,7 +43,8 @@ public final class Reports {
 
     private static List<MetricsLine> read(Storage storage, Path file) {
         return storage.exists(file)
-                ? MetricsFile.parse(file.toString(), new String(storage.read(file), StandardCharsets.UTF_8))
+                ? MetricsFile.parse(
+                        file.toString(), new String(GrowingFile.read(storage, file), StandardCharsets.UTF_8))
                 : List.of();
     }
 

@@ -10,23 +10,29 @@ import java.util.stream.Collectors;
 import org.waggle.common.spi.TrackedRun;
 import org.waggle.common.spi.TrackedSample;
 import org.waggle.common.spi.TrackedStep;
+import org.waggle.common.spi.TrackerFiles;
 import org.waggle.common.spi.TrackingSession;
 
 /**
- * Writes one TensorBoard event file, {@code tensorboard/events.out.tfevents.TIME.waggle}. When a run resumes, the new
+ * Writes TensorBoard's event files, {@code tensorboard/events.out.tfevents.TIME.waggle}. When a run resumes, the new
  * file continues the older files, and invalidates their events at or after its own first step.
  */
 final class EventFile implements TrackingSession {
+    /** A longer file is continued in a new one, because an object store rewrites it at every step. */
+    private static final int FULL_BYTES = 256 << 10;
+
     private final int given;
-    private final OutputStream out;
+    private final TrackerFiles files;
+    private Instant begun;
+    private OutputStream out;
+    private long bytes;
 
     EventFile(TrackedRun run) {
         given = run.given();
+        files = run.files();
         Instant now = Instant.now();
-        // TensorBoard recognizes event files by "tfevents" in the name, and reads them in name order.
-        out = run.files()
-                .create("tensorboard/events.out.tfevents.%d.%09d.waggle"
-                        .formatted(now.getEpochSecond(), now.getNano()));
+        begun = now;
+        out = files.create(name(now));
         List<Message> first = new ArrayList<>(List.of(Events.version(now), Events.restart(now, given + 1)));
         if (given == 0) {
             first.add(Events.table(
@@ -38,6 +44,11 @@ final class EventFile implements TrackingSession {
                             .toList()));
         }
         write(first);
+    }
+
+    /** TensorBoard recognizes event files by "tfevents" in the name, and reads them in name order. */
+    private static String name(Instant time) {
+        return "tensorboard/events.out.tfevents.%d.%09d.waggle".formatted(time.getEpochSecond(), time.getNano());
     }
 
     @Override
@@ -75,15 +86,33 @@ final class EventFile implements TrackingSession {
     }
 
     private void write(List<Message> events) {
-        TfRecords records = new TfRecords(out);
         try {
             for (Message event : events) {
-                records.write(event.toBytes());
+                if (bytes >= FULL_BYTES) {
+                    beginNextFile();
+                }
+                write(event);
             }
             out.flush();
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }
+    }
+
+    private void write(Message event) throws IOException {
+        byte[] record = event.toBytes();
+        new TfRecords(out).write(record);
+        bytes += record.length;
+    }
+
+    /** The new file has no restart event, so it invalidates nothing. */
+    private void beginNextFile() throws IOException {
+        out.flush();
+        out.close();
+        begun = begun.plusNanos(1);
+        out = files.create(name(begun));
+        bytes = 0;
+        write(Events.version(begun));
     }
 
     @Override

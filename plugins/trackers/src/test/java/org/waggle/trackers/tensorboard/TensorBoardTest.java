@@ -15,6 +15,8 @@ import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.stream.IntStream;
+import java.util.stream.LongStream;
 import org.junit.jupiter.api.Test;
 import org.waggle.common.spi.RunEnd;
 import org.waggle.common.spi.TrackedSample;
@@ -102,6 +104,27 @@ class TensorBoardTest {
         assertThat(events(1)).extracting(TensorBoardTest::step).containsExactly(0L, 21L, 21L);
         int started = 1;
         assertThat(inner(events(1).get(1), 7).getField(1).getVarintList()).containsExactly((long) started);
+    }
+
+    @Test
+    void aLongRunContinuesInFurtherFilesThatMakeNoStepVoid() throws IOException {
+        Map<String, Double> kilobyte = Map.of("m".repeat(1_000), 1.0);
+        try (TrackingSession session = new TensorBoard().open(files.run(0))) {
+            IntStream.rangeClosed(1, 600)
+                    .forEach(step -> session.steps(List.of(new TrackedStep(step, NINE, kilobyte))));
+        }
+
+        assertThat(files.names()).hasSize(3).isSorted();
+        List<UnknownFieldSet> numbers = new ArrayList<>();
+        for (int file = 0; file < 3; file++) {
+            List<UnknownFieldSet> events = events(file);
+            assertThat(text(events.get(0), 3)).isEqualTo("brain.Event:2");
+            // The first file goes on with the restart and the recipe.
+            numbers.addAll(events.subList(file == 0 ? 3 : 1, events.size()));
+        }
+        assertThat(numbers)
+                .extracting(TensorBoardTest::step)
+                .isEqualTo(LongStream.rangeClosed(1, 600).boxed().toList());
     }
 
     @Test
