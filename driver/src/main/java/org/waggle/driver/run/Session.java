@@ -16,6 +16,7 @@ import org.waggle.driver.phase.Exchange;
 import org.waggle.driver.phase.PhaseTasks;
 import org.waggle.driver.plan.ComponentStates;
 import org.waggle.driver.spark.HadoopSettings;
+import org.waggle.driver.spark.RunRdds;
 import org.waggle.driver.spark.StageClock;
 import org.waggle.driver.spark.Transfers;
 import org.waggle.driver.stage.CheckpointStage;
@@ -84,6 +85,7 @@ record Session(
                 Optional.empty());
         Storage storage = new Storage(HadoopSettings.of(spark));
         UpdateStage update = new UpdateStage(context);
+        RunRdds.begin(spark, context.run());
         InitialStage initial = new InitialStage(context, update);
         return new Session(
                 context,
@@ -131,6 +133,7 @@ record Session(
     @Override
     public void close() {
         clock.close();
+        RunRdds.release(context.spark(), context.run());
         PolicyCache.shared().forget(context.run());
         GradientMemory.free();
         context.storageStrategy().free();

@@ -9,7 +9,7 @@ import org.apache.spark.storage.StorageLevel;
 import scala.collection.Iterator;
 import scala.reflect.ClassTag;
 
-/** The values of a persisted RDD of {@link Envelope}s. Unpersisting and local checkpointing apply to that RDD. */
+/** The values of a persisted RDD of {@link Envelope}s. Naming, unpersisting and checkpointing apply to that RDD. */
 final class EnvelopeRdd<T> extends RDD<T> {
     private final RDD<SerializableWritable<Envelope<T>>> stored;
 
@@ -40,6 +40,12 @@ final class EnvelopeRdd<T> extends RDD<T> {
     @Override
     public Iterator<T> compute(Partition split, TaskContext context) {
         return stored.iterator(split, context).map(Envelope::unwrap);
+    }
+
+    @Override
+    public RDD<T> setName(String name) {
+        stored.setName(name);
+        return this;
     }
 
     @Override

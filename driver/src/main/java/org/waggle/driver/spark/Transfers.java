@@ -72,12 +72,14 @@ public final class Transfers {
 
     /** Persists shards or Arrow batches. Read, checkpoint and unpersist the result, not the argument. */
     public static <T> JavaRDD<T> persist(JavaRDD<T> values, StorageLevel level) {
-        return KryoTypes.areMissingFrom(values.context().getConf()) ? persistAny(values, level) : values.persist(level);
+        return KryoTypes.areMissingFrom(values.context().getConf())
+                ? persistAny(values, level)
+                : RunRdds.named(values.persist(level));
     }
 
     /** As {@link #persist}, for types that {@link KryoTypes} does not register. */
     public static <T> JavaRDD<T> persistAny(JavaRDD<T> values, StorageLevel level) {
-        return EnvelopeRdd.persist(values, level);
+        return RunRdds.named(EnvelopeRdd.persist(values, level));
     }
 
     /** Shuffles each batch to the partition that its key names, from 0 to {@code partitions - 1}. */
