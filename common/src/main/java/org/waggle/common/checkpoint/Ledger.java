@@ -1,13 +1,12 @@
 package org.waggle.common.checkpoint;
 
 import com.fasterxml.jackson.core.JsonProcessingException;
-import java.nio.charset.StandardCharsets;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import org.apache.hadoop.fs.FSDataOutputStream;
 import org.apache.hadoop.fs.FileStatus;
 import org.apache.hadoop.fs.Path;
 import org.waggle.common.failure.RunException;
@@ -25,7 +24,9 @@ public final class Ledger {
 
     private final Storage storage;
     private final Path folder;
-    private final List<LedgerEntry> pending = new ArrayList<>();
+
+    // A run may take thousands of steps, of hundreds of groups each, to its next checkpoint.
+    private CompressedText pending = new CompressedText();
 
     /**
      * The ledger in a folder, which need not exist.
@@ -39,7 +40,7 @@ public final class Ledger {
 
     /** Buffers an entry until the next {@link #write}. */
     public void add(LedgerEntry entry) {
-        pending.add(entry);
+        pending.append(Json.line(entry) + "\n");
     }
 
     /**
@@ -48,18 +49,19 @@ public final class Ledger {
      * @param step step of the checkpoint that is about to be committed
      */
     public void write(int step) {
-        StringBuilder lines = new StringBuilder();
-        pending.forEach(entry -> lines.append(Json.line(entry)).append('\n'));
         storage.makeFolder(folder);
-        storage.replace(
-                new Path(folder, "step-%06d.jsonl".formatted(step)),
-                lines.toString().getBytes(StandardCharsets.UTF_8));
-        pending.clear();
+        storage.replaceBy(new Path(folder, "step-%06d.jsonl".formatted(step)), target -> {
+            try (FSDataOutputStream out = storage.fileSystem(target).create(target, true)) {
+                pending.writeTo(out);
+                out.hsync();
+            }
+        });
+        pending = new CompressedText();
     }
 
     /** Deletes the ledger files after a step, and discards buffered entries. */
     public void deleteAfter(int step) {
-        pending.clear();
+        pending = new CompressedText();
         storage.list(folder).stream()
                 .map(FileStatus::getPath)
                 .filter(path -> step(path) > step)

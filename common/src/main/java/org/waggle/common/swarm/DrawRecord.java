@@ -89,9 +89,10 @@ final class DrawRecord implements AutoCloseable {
         return drawn.containsKey(round);
     }
 
-    /** Records a draw whose groups are already stored. */
+    /** Records a draw whose groups are already stored, and forgets earlier ones, which only a new start repeats. */
     void addDrawn(int round, DrawResult.Receipt receipt) {
         add(new Line(round, "", receipt));
+        drawn.headMap(round).clear();
     }
 
     /** Returns the summary of each round's draw from peers, up to and including round {@code last}. */

@@ -5,6 +5,8 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import java.io.IOException;
 import java.nio.file.Files;
+import java.util.List;
+import java.util.stream.IntStream;
 import org.apache.hadoop.conf.Configuration;
 import org.apache.hadoop.fs.Path;
 import org.junit.jupiter.api.BeforeEach;
@@ -101,6 +103,19 @@ class JsonLinesLogTest {
         assertThat(ledger.entries()).containsExactly(first, second);
         assertThat(local.resolve("ledger").toFile().list())
                 .containsExactlyInAnyOrder("step-000002.jsonl", "step-000004.jsonl");
+    }
+
+    @Test
+    void theLedgerKeepsTheOrderOfManyEntriesBetweenCheckpoints() {
+        List<LedgerEntry> entries = IntStream.range(0, 3_000)
+                .mapToObj(i -> new LedgerEntry(0, "s%06d-n0-g%05d".formatted(i / 512, i % 512), 0, 0, i / 512, i / 512))
+                .toList();
+        Ledger ledger = new Ledger(storage, new Path(local.toUri()));
+        entries.forEach(ledger::add);
+
+        ledger.write(6);
+
+        assertThat(ledger.entries()).isEqualTo(entries);
     }
 
     @Test

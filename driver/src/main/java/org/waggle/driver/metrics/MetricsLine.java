@@ -5,7 +5,6 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import java.util.ArrayList;
-import java.util.Collections;
 import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -48,7 +47,7 @@ public record MetricsLine(
 
     /** Copies the metrics, preserving their order, and the hints. */
     public MetricsLine {
-        numbers = Collections.unmodifiableMap(new LinkedHashMap<>(numbers));
+        numbers = new MetricValues(numbers);
         hints = List.copyOf(hints);
     }
 
