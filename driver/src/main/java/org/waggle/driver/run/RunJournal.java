@@ -10,7 +10,6 @@ import java.util.OptionalInt;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.function.UnaryOperator;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.waggle.common.checkpoint.LedgerEntry;
 import org.waggle.common.checkpoint.Manifest;
@@ -59,6 +58,7 @@ final class RunJournal implements Journal {
     private final StateProtection protection;
     private final ResidentMemory memory;
     private final Hints hints;
+    private final BestStepSelection selection;
     private final StopSignal stop;
     private final StepListener listener;
     private final List<MetricsLine> lines;
@@ -94,6 +94,8 @@ final class RunJournal implements Journal {
         this.lines = new ArrayList<>(lines);
         this.hints = Hints.of(recipe);
         lines.forEach(hints::next);
+        this.selection = new BestStepSelection(run);
+        lines.forEach(selection::add);
     }
 
     /** The journal's measurement sources and outputs. */
@@ -134,9 +136,9 @@ final class RunJournal implements Journal {
         return finished;
     }
 
-    /** Returns all metrics lines of the run so far. */
+    /** Returns a view of all metrics lines of the run. */
     List<MetricsLine> lines() {
-        return List.copyOf(lines);
+        return Collections.unmodifiableList(lines);
     }
 
     /**
@@ -247,8 +249,7 @@ final class RunJournal implements Journal {
                 evaluate();
             }
             protection.endStep(secondsSince(started), versions.size());
-            BestStepSelection selection = new BestStepSelection(
-                    run, Stream.concat(lines.stream(), Stream.of(line())).toList());
+            selection.add(line());
             selection.requireMetrics();
             Optional<String> earlyStop = step.isLastOfPhase() ? Optional.empty() : selection.earlyStop();
             if (earlyStop.isPresent()) {

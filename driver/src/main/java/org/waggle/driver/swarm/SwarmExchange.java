@@ -35,7 +35,7 @@ final class SwarmExchange implements Exchange {
     SwarmExchange(RunContext context, Sharing sharing, Run run, Peers peers) {
         this.context = context;
         this.sharing = sharing;
-        this.history = new ExchangeHistory(context.names().size(), run.lines());
+        this.history = new ExchangeHistory(context.names(), run.lines());
         this.peers = peers;
         this.stage = new ExchangeStage(context);
     }
@@ -45,7 +45,7 @@ final class SwarmExchange implements Exchange {
         Draw.Shares explicit = new Draw.Shares(phase.problems(), sharing.external());
         return context.names().stream()
                 .map(name -> draw(phase)
-                        .callWithoutTimeout(name, draw -> draw.shares(explicit, history.rounds(phase, name))))
+                        .callWithoutTimeout(name, draw -> draw.shares(explicit, history.rounds(phase.name(), name))))
                 .toList();
     }
 
