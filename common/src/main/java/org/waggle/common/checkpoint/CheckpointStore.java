@@ -118,8 +118,10 @@ public final class CheckpointStore {
 
     /** Returns the newest committed checkpoint with a readable manifest, without verifying its files. */
     public Optional<Manifest> latest() {
-        List<Manifest> all = list();
-        return all.isEmpty() ? Optional.empty() : Optional.of(all.get(all.size() - 1));
+        return steps().stream()
+                .sorted(Comparator.reverseOrder())
+                .flatMap(step -> readable(step, warning -> {}).stream())
+                .findFirst();
     }
 
     /**
@@ -136,6 +138,10 @@ public final class CheckpointStore {
                             ? "none"
                             : steps().stream().map(String::valueOf).collect(Collectors.joining(", ")));
         }
+        return manifest(step);
+    }
+
+    private Manifest manifest(int step) {
         return Manifest.parse(folder(step).toString(), storage.read(new Path(folder(step), MANIFEST)));
     }
 
@@ -258,7 +264,7 @@ public final class CheckpointStore {
 
     private Optional<Manifest> readable(int step, Consumer<String> warning) {
         try {
-            return Optional.of(at(step));
+            return Optional.of(manifest(step));
         } catch (RunException e) {
             warning.accept(e.getMessage());
             return Optional.empty();
