@@ -46,8 +46,21 @@ public final class TokenizerCache {
 
     /** Returns the prompt encoder for these model files. The cache owns its tokenizer. */
     public static Prompts prompts(Map<String, String> files, PromptRecipe recipe) {
-        Opened opened = OPEN.computeIfAbsent(files, TokenizerCache::open);
+        Opened opened = opened(files);
         return new Prompts(opened.tokenizer(), opened.template(), recipe);
+    }
+
+    /**
+     * Makes the caller's copy of the files the key. Comparing two copies reads megabytes, and validation asks several
+     * times for each row.
+     */
+    private static Opened opened(Map<String, String> files) {
+        synchronized (OPEN) {
+            Opened known = OPEN.remove(files);
+            Opened opened = known == null ? open(files) : known;
+            OPEN.put(files, opened);
+            return opened;
+        }
     }
 
     /** Returns whether two models have the same vocabulary size, and decode each token id to the same text. */

@@ -3,6 +3,7 @@ package org.waggle.executor.tokenizer;
 import ai.djl.huggingface.tokenizers.Encoding;
 import ai.djl.huggingface.tokenizers.HuggingFaceTokenizer;
 import ai.djl.huggingface.tokenizers.jni.CharSpan;
+import ai.djl.huggingface.tokenizers.jni.TokenizersLibrary;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
@@ -300,9 +301,15 @@ public final class Tokenizer implements AutoCloseable {
         memory.clean();
     }
 
+    /** Calls the library directly, because DJL's {@link Encoding} also copies each token's text, offsets and masks. */
     private int[] ids(String text, boolean special) {
         try {
-            return narrowed(tokenizer.encode(text, special, false).getIds());
+            long encoding = TokenizersLibrary.LIB.encode(tokenizer.getHandle(), text, special);
+            try {
+                return narrowed(TokenizersLibrary.LIB.getTokenIds(encoding));
+            } finally {
+                TokenizersLibrary.LIB.deleteEncoding(encoding);
+            }
         } finally {
             Reference.reachabilityFence(this);
         }
