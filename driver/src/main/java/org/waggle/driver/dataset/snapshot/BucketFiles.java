@@ -17,10 +17,7 @@ import org.waggle.driver.dataset.reader.RowLocation;
 import org.waggle.driver.dataset.validation.RowStatus;
 import org.waggle.driver.dataset.validation.ValidatedRows;
 
-/**
- * Writes the files of one bucket (hash partition) of a dataset snapshot, at most one per split, and counts the bucket's
- * rows.
- */
+/** Writes the files of one bucket (hash partition) of a dataset snapshot, and counts the bucket's rows. */
 final class BucketFiles implements AutoCloseable {
     static final String STATUS = "fate";
     static final String FILE = "file";
@@ -46,8 +43,9 @@ final class BucketFiles implements AutoCloseable {
     static final String EXAMPLE = "example";
 
     /**
-     * Schema of a bucket's summary. Each row status has one entry with its file name (empty if none), row count and
-     * file size; invalid rows have one entry per reason. Further entries count each column's missing values.
+     * Schema of a bucket's summary. Each file has one entry with its name, row count and size, and each status without
+     * a file has one with an empty name; invalid rows have one entry per reason. Further entries count each column's
+     * missing values.
      */
     static final StructType SUMMARY_SCHEMA = new StructType()
             .add(STATUS, DataTypes.StringType)
@@ -64,7 +62,7 @@ final class BucketFiles implements AutoCloseable {
     private final Path folder;
     private final Map<RowStatus, Packer> packers;
     private final Map<RowStatus, Long> counts = new EnumMap<>(RowStatus.class);
-    private final Map<RowStatus, SplitFile> files = new EnumMap<>(RowStatus.class);
+    private final Map<RowStatus, SplitFiles> files = new EnumMap<>(RowStatus.class);
     private final Map<String, Long> absent = new TreeMap<>();
     private final DropReasons reasons = new DropReasons();
 
@@ -82,11 +80,10 @@ final class BucketFiles implements AutoCloseable {
         counts.merge(status, 1L, Long::sum);
         if (status.isKept()) {
             row.<String>getAs(ValidatedRows.ABSENT).lines().forEach(column -> absent.merge(column, 1L, Long::sum));
-            SplitFile file = files.get(status);
+            SplitFiles file = files.get(status);
             if (file == null) {
-                file = new SplitFile(
-                        ProblemFile.create(storage, path(status, row.getAs(ValidatedRows.BUCKET))),
-                        packers.get(status));
+                Path stem = stem(status, row.getAs(ValidatedRows.BUCKET));
+                file = new SplitFiles(storage, stem, status, packers.get(status), SplitFiles.FILE_BYTES);
                 files.put(status, file);
             }
             file.add(ValidatedRows.problem(row));
@@ -98,11 +95,11 @@ final class BucketFiles implements AutoCloseable {
         List<Row> summaries = new ArrayList<>();
         for (Map.Entry<RowStatus, Long> count : counts.entrySet()) {
             RowStatus status = count.getKey();
-            SplitFile file = files.get(status);
-            summaries.add(
+            SplitFiles file = files.get(status);
+            summaries.addAll(
                     file == null
-                            ? RowFactory.create(status.name(), "", count.getValue(), 0L, "", "", null, 0L, 0L)
-                            : file.finish(status, count.getValue()));
+                            ? List.of(RowFactory.create(status.name(), "", count.getValue(), 0L, "", "", null, 0L, 0L))
+                            : file.finish());
         }
         absent.forEach((column, rows) -> summaries.add(RowFactory.create("", "", rows, 0L, column, "", null, 0L, 0L)));
         reasons.mostCommon()
@@ -113,11 +110,11 @@ final class BucketFiles implements AutoCloseable {
 
     @Override
     public void close() {
-        files.values().forEach(SplitFile::close);
+        files.values().forEach(SplitFiles::close);
     }
 
-    private Path path(RowStatus split, int bucket) {
-        return new Path(folder, "%s%05d.parquet".formatted(prefix(split), bucket));
+    private Path stem(RowStatus split, int bucket) {
+        return new Path(folder, "%s%05d".formatted(prefix(split), bucket));
     }
 
     /** Returns the file name prefix of a split. */

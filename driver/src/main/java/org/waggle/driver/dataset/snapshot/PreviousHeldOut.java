@@ -6,12 +6,9 @@ import org.apache.spark.api.java.function.MapFunction;
 import org.apache.spark.sql.Encoders;
 import org.apache.spark.sql.Row;
 import org.apache.spark.sql.SparkSession;
-import org.waggle.common.data.Chat;
-import org.waggle.common.data.Problem;
 import org.waggle.common.data.Split;
 import org.waggle.common.storage.LiteralPaths;
 import org.waggle.common.storage.Storage;
-import org.waggle.driver.dataset.validation.ExtraText;
 import org.waggle.driver.dataset.validation.ValidatedRows;
 
 /**
@@ -38,14 +35,6 @@ record PreviousHeldOut(int buckets) implements MapFunction<Row, Row> {
 
     @Override
     public Row call(Row row) {
-        return ValidatedRows.problem(
-                new Problem(
-                        row.getAs("id"),
-                        row.getAs("prompt"),
-                        new Chat(row.getAs("chat")),
-                        row.getAs("answer"),
-                        ExtraText.parse(row.getAs("extra"))),
-                true,
-                buckets);
+        return ValidatedRows.problem(ProblemFile.problem(row::getAs), true, buckets);
     }
 }

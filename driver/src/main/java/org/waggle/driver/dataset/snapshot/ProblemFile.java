@@ -1,8 +1,8 @@
 package org.waggle.driver.dataset.snapshot;
 
 import java.io.IOException;
+import java.util.function.UnaryOperator;
 import org.apache.hadoop.fs.Path;
-import org.apache.parquet.example.data.Group;
 import org.apache.parquet.example.data.simple.SimpleGroupFactory;
 import org.apache.parquet.schema.MessageType;
 import org.apache.parquet.schema.MessageTypeParser;
@@ -46,6 +46,11 @@ final class ProblemFile implements AutoCloseable {
                 .append("extra", ExtraText.of(problem.extra())));
     }
 
+    /** Returns the bytes of the values so far, before encoding and compression. */
+    long decodedBytes() {
+        return writer.decodedBytes();
+    }
+
     Path path() {
         return path;
     }
@@ -60,12 +65,13 @@ final class ProblemFile implements AutoCloseable {
         writer.close();
     }
 
-    static Problem problem(Group row) {
+    /** Returns the problem of a row, given the text of each column by name. */
+    static Problem problem(UnaryOperator<String> row) {
         return new Problem(
-                row.getString("id", 0),
-                row.getString("prompt", 0),
-                new Chat(row.getString("chat", 0)),
-                row.getString("answer", 0),
-                ExtraText.parse(row.getString("extra", 0)));
+                row.apply("id"),
+                row.apply("prompt"),
+                new Chat(row.apply("chat")),
+                row.apply("answer"),
+                ExtraText.parse(row.apply("extra")));
     }
 }

@@ -1,30 +1,29 @@
 package org.waggle.driver.dataset.snapshot;
 
 import java.io.IOException;
-import java.util.ArrayList;
 import java.util.List;
+import org.apache.hadoop.conf.Configuration;
 import org.apache.hadoop.fs.Path;
-import org.apache.parquet.HadoopReadOptions;
-import org.apache.parquet.column.page.PageReadStore;
-import org.apache.parquet.example.data.Group;
-import org.apache.parquet.example.data.simple.convert.GroupRecordConverter;
+import org.apache.parquet.column.statistics.Statistics;
 import org.apache.parquet.hadoop.ParquetFileReader;
+import org.apache.parquet.hadoop.ParquetInputFormat;
 import org.apache.parquet.hadoop.metadata.BlockMetaData;
+import org.apache.parquet.hadoop.metadata.ColumnChunkMetaData;
 import org.apache.parquet.hadoop.metadata.ParquetMetadata;
-import org.apache.parquet.hadoop.util.HadoopInputFile;
-import org.apache.parquet.io.ColumnIOFactory;
-import org.apache.parquet.io.RecordReader;
-import org.waggle.common.data.Problem;
+import org.waggle.common.failure.FailureKind;
 import org.waggle.common.failure.RunException;
 import org.waggle.common.storage.Storage;
 import org.waggle.driver.files.ParquetReaders;
 
 /** Reads the problems of one Parquet file, one row group at a time. */
-record ProblemReader(Storage storage, Path path, ParquetMetadata footer) {
+record ProblemReader(Path path, ParquetMetadata footer) implements ProblemCache.Entry {
+    /** The heap that describes one column of a row group, without its minimum and maximum. */
+    private static final int CHUNK_BYTES = 600;
+
     /** Reads the file's footer, which locates the row groups. */
     static ProblemReader open(Storage storage, Path path) {
         try (ParquetFileReader reader = ParquetReaders.open(storage, path)) {
-            return new ProblemReader(storage, path, reader.getFooter());
+            return new ProblemReader(path, reader.getFooter());
         } catch (IOException | RuntimeException e) {
             throw damaged(path, e);
         }
@@ -43,27 +42,31 @@ record ProblemReader(Storage storage, Path path, ParquetMetadata footer) {
         throw new IllegalStateException("Cannot read row %d of %s: the file has too few rows".formatted(row, path));
     }
 
-    /** Bytes of a row group before compression. */
-    long bytes(int group) {
-        return footer.getBlocks().get(group).getTotalByteSize();
+    @Override
+    public long bytes() {
+        return footer.getBlocks().stream()
+                .flatMap(group -> group.getColumns().stream())
+                .mapToLong(ProblemReader::bytes)
+                .sum();
     }
 
-    /** All problems of a row group; checksums are verified. */
-    List<Problem> read(int group) {
-        try (ParquetFileReader reader = ParquetFileReader.open(
-                HadoopInputFile.fromPath(path, storage.configuration(path)),
-                HadoopReadOptions.builder(storage.configuration(path))
-                        .usePageChecksumVerification()
-                        .build())) {
-            PageReadStore pages = reader.readRowGroup(group);
-            RecordReader<Group> rows = new ColumnIOFactory()
-                    .getColumnIO(ProblemFile.SCHEMA)
-                    .getRecordReader(pages, new GroupRecordConverter(ProblemFile.SCHEMA));
-            List<Problem> problems = new ArrayList<>();
-            for (long row = 0; row < pages.getRowCount(); row++) {
-                problems.add(ProblemFile.problem(rows.read()));
-            }
-            return problems;
+    private static long bytes(ColumnChunkMetaData chunk) {
+        Statistics<?> range = chunk.getStatistics();
+        return CHUNK_BYTES + (range.hasNonNullValue() ? range.getMinBytes().length + range.getMaxBytes().length : 0L);
+    }
+
+    /** Reads a row group, and verifies its checksums. */
+    @SuppressWarnings("deprecation") // In Parquet 1.13, every other way to open a file reads its footer again.
+    ProblemGroup read(Storage storage, int group) {
+        Configuration verifying = new Configuration(storage.configuration(path));
+        verifying.setBoolean(ParquetInputFormat.PAGE_VERIFY_CHECKSUM_ENABLED, true);
+        try (ParquetFileReader reader = new ParquetFileReader(
+                verifying,
+                footer.getFileMetaData(),
+                path,
+                List.of(footer.getBlocks().get(group)),
+                ProblemFile.SCHEMA.getColumns())) {
+            return new ProblemGroup(reader.readNextRowGroup());
         } catch (IOException | RuntimeException e) {
             throw damaged(path, e);
         }
@@ -71,7 +74,7 @@ record ProblemReader(Storage storage, Path path, ParquetMetadata footer) {
 
     private static RunException damaged(Path path, Exception e) {
         return new RunException(
-                org.waggle.common.failure.FailureKind.INPUT,
+                FailureKind.INPUT,
                 "Cannot read %s: %s (the run's data are corrupt; restore the file)"
                         .formatted(Storage.shown(path), e.getMessage()),
                 e);

@@ -2,6 +2,7 @@ package org.waggle.driver.dataset.snapshot;
 
 import java.io.IOException;
 import java.util.Map;
+import java.util.stream.IntStream;
 import org.apache.hadoop.fs.Path;
 import org.apache.parquet.column.ColumnWriteStore;
 import org.apache.parquet.column.ParquetProperties;
@@ -18,8 +19,8 @@ import org.waggle.common.storage.ChecksummedOutput;
 import org.waggle.common.storage.Storage;
 
 /**
- * Writes a Parquet file whose row groups end at 1,000 rows or 1 MiB, so that reading one row is cheap. Parquet's own
- * writer can limit the rows only since 1.16 (Spark 4.1).
+ * Writes a Parquet file of text columns whose row groups end at 1,000 rows or 1 MiB of text, so that reading one row is
+ * cheap. Parquet's own writer limits the compressed size, and the rows only since 1.16 (Spark 4.1).
  */
 final class RowGroupWriter implements AutoCloseable {
     private static final int GROUP_ROWS = 1000;
@@ -31,6 +32,7 @@ final class RowGroupWriter implements AutoCloseable {
     private final ParquetFileWriter file;
     private final ChecksummedOutput output;
     private RowGroup group;
+    private long decodedBytes;
 
     /**
      * Starts writing a file that becomes visible only on {@link #finish}, so that a killed attempt of a Spark task
@@ -54,12 +56,20 @@ final class RowGroupWriter implements AutoCloseable {
     }
 
     void write(Group row) throws IOException {
-        group.add(row);
+        long bytes = IntStream.range(0, schema.getFieldCount())
+                .mapToLong(column -> row.getBinary(column, 0).length())
+                .sum();
+        decodedBytes += bytes;
+        group.add(row, bytes);
         if (group.isFull()) {
             RowGroup full = group;
             group = new RowGroup();
             full.flush();
         }
+    }
+
+    long decodedBytes() {
+        return decodedBytes;
     }
 
     /** Commits the file, and returns its length in bytes. */
@@ -87,14 +97,16 @@ final class RowGroupWriter implements AutoCloseable {
         private final RecordConsumer records =
                 new ColumnIOFactory().getColumnIO(schema).getRecordWriter(columns);
         private int rows;
+        private long bytes;
 
-        void add(Group row) {
+        void add(Group row, long rowBytes) {
             new GroupWriter(records, schema).write(row);
             rows++;
+            bytes += rowBytes;
         }
 
         boolean isFull() {
-            return rows == GROUP_ROWS || columns.getBufferedSize() >= GROUP_BYTES;
+            return rows == GROUP_ROWS || bytes >= GROUP_BYTES;
         }
 
         void flush() throws IOException {

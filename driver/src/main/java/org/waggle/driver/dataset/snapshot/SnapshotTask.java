@@ -122,9 +122,7 @@ public record SnapshotTask(
     }
 
     private Problem read(Part part, long row) {
-        Path file = new Path(folder, part.file());
-        return ProblemCache.shared()
-                .problem(id + "/" + part.file(), row, () -> ProblemReader.open(hadoop.open(), file));
+        return ProblemCache.shared().problem(id + "/" + part.file(), new Path(folder, part.file()), row, hadoop::open);
     }
 
     private List<Part> of(Split split) {

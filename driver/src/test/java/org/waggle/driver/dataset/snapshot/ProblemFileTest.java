@@ -30,6 +30,11 @@ class ProblemFileTest {
         assertThat(rowGroups(9, 300_000)).containsExactly(4L, 4L, 1L);
     }
 
+    @Test
+    void aRowGroupEndsAtAMebibyteOfTextThatCompressesWell() throws IOException {
+        assertThat(rowGroups(250, 10_000)).containsExactly(105L, 105L, 40L);
+    }
+
     private List<Long> rowGroups(int rows, int promptLength) throws IOException {
         Storage storage = new Storage(new Configuration());
         Path path = new Path(folder.toString(), "train.parquet");

@@ -129,17 +129,4 @@ class SnapshotTaskTest {
                 .hasMessageStartingWith("Cannot read " + file + ": ")
                 .hasMessageEndingWith("(the run's data are corrupt; restore the file)");
     }
-
-    @Test
-    void theCacheKeepsWhatFitsAndForgetsTheEldest() {
-        org.apache.hadoop.fs.Path path = new org.apache.hadoop.fs.Path(folder + "/train-00000.parquet");
-        ProblemReader reader = ProblemReader.open(STORAGE, path);
-        ProblemCache cache = new ProblemCache(reader.bytes(0) + reader.bytes(1));
-
-        for (int row = 0; row < 2500; row += 100) {
-            assertThat(cache.problem(path.toString(), row, () -> reader)).isEqualTo(problem(100 + row));
-        }
-
-        assertThat(cache.bytes()).isEqualTo(reader.bytes(1) + reader.bytes(2));
-    }
 }

@@ -1,0 +1,101 @@
+package org.waggle.driver.dataset.snapshot;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.io.File;
+import java.io.IOException;
+import java.util.Map;
+import java.util.function.IntFunction;
+import org.apache.hadoop.conf.Configuration;
+import org.apache.hadoop.fs.Path;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.waggle.common.data.Problem;
+import org.waggle.common.storage.Storage;
+
+class ProblemCacheTest {
+    private static final Storage STORAGE = new Storage(new Configuration());
+    private static final String RUBRIC = "Award a point. ".repeat(700);
+
+    @TempDir
+    private File folder;
+
+    private int reads;
+
+    @Test
+    void theCacheKeepsWhatFitsAndForgetsTheEldest() throws IOException {
+        IntFunction<Problem> rows = row -> new Problem("id" + row, "prompt " + row, "é" + row, Map.of());
+        Path file = written(2500, rows);
+        ProblemReader reader = ProblemReader.open(STORAGE, file);
+        long kept = reader.bytes()
+                + reader.read(STORAGE, 1).bytes()
+                + reader.read(STORAGE, 2).bytes();
+        ProblemCache cache = new ProblemCache(kept);
+
+        for (int row = 0; row < 2500; row += 100) {
+            assertThat(problem(cache, file, row)).isEqualTo(rows.apply(row));
+        }
+
+        assertThat(cache.bytes()).isEqualTo(kept);
+        assertThat(reads).as("the footer and three row groups").isEqualTo(4);
+        problem(cache, file, 1000);
+        assertThat(reads).isEqualTo(4);
+        problem(cache, file, 0);
+        assertThat(reads).isEqualTo(5);
+    }
+
+    @Test
+    void textThatCompressesWellCountsWithItsDecodedSize() throws IOException {
+        Path file = written(300, row -> new Problem("id" + row, "prompt", "", Map.of("rubric", row + RUBRIC)));
+        ProblemCache cache = new ProblemCache(Long.MAX_VALUE);
+
+        for (int row = 0; row < 300; row++) {
+            problem(cache, file, row);
+        }
+
+        assertThat(STORAGE.length(file)).isLessThan(100_000);
+        assertThat(cache.bytes()).isBetween(300L * RUBRIC.length(), 330L * RUBRIC.length());
+    }
+
+    @Test
+    void aValueThatRowsShareIsHeldOnceInEachRowGroup() throws IOException {
+        Path file = written(300, row -> new Problem("id" + row, "prompt", "", Map.of("rubric", RUBRIC)));
+        ProblemCache cache = new ProblemCache(Long.MAX_VALUE);
+
+        for (int row = 0; row < 300; row++) {
+            assertThat(problem(cache, file, row).extra()).containsEntry("rubric", RUBRIC);
+        }
+
+        assertThat(cache.bytes()).isBetween(3L * RUBRIC.length(), 10L * RUBRIC.length());
+    }
+
+    @Test
+    void rowGroupsThatExceedTheCacheAreReadOnceInOrder() throws IOException {
+        Path file = written(2000, row -> new Problem("id" + row, "prompt", "", Map.of()));
+        ProblemCache cache = new ProblemCache(1);
+
+        for (int row = 0; row < 2000; row++) {
+            problem(cache, file, row);
+        }
+
+        assertThat(reads).isEqualTo(3);
+    }
+
+    private Problem problem(ProblemCache cache, Path file, int row) {
+        return cache.problem("contents", file, row, () -> {
+            reads++;
+            return STORAGE;
+        });
+    }
+
+    private Path written(int count, IntFunction<Problem> rows) throws IOException {
+        Path path = new Path(folder.toString(), "train.parquet");
+        try (ProblemFile file = ProblemFile.create(STORAGE, path)) {
+            for (int row = 0; row < count; row++) {
+                file.write(rows.apply(row));
+            }
+            file.finish();
+        }
+        return path;
+    }
+}
