@@ -26,6 +26,7 @@ import org.waggle.common.spi.ComponentRegistry;
 import org.waggle.driver.phase.PhasePlugin;
 import org.waggle.driver.progress.ProgressDisplay.Surface;
 import org.waggle.driver.progress.RunConsole;
+import org.waggle.driver.run.RunSetup;
 import org.waggle.driver.run.TrainingRun;
 import org.waggle.driver.spark.SparkSessions;
 import org.waggle.driver.stage.StopSignal;
@@ -83,11 +84,8 @@ class DriverBytesIT {
         try (JavaSparkContext spark = SparkSessions.open(
                 "test", "local[2]", Map.of("spark.local.dir", local.toString(), "spark.ui.enabled", "false"))) {
             Watch watch = new Watch(spark, local);
-            RunFolder run = TrainingRun.prepare(
-                    spark,
-                    recipe,
-                    new org.apache.hadoop.fs.Path(folder.resolve("run").toUri()),
-                    "name: tiny\n");
+            RunFolder run = new RunSetup(spark, recipe, "name: tiny\n", line -> {})
+                    .of(new org.apache.hadoop.fs.Path(folder.resolve("run").toUri()));
             RunConsole console = new RunConsole(new PrintStream(watch, true, StandardCharsets.UTF_8), Surface.LOG);
             new TrainingRun(spark, recipe, run, console, StopSignal.never()).run();
 

@@ -25,4 +25,23 @@ public interface Log extends Consumer<String> {
             accept(NOTE + text);
         }
     }
+
+    /** Prints how far some long work has come. Any thread may call this. */
+    default void progress(String line) {
+        accept(line);
+    }
+
+    /** Returns a log that shows only progress, for work whose lines and warnings are reported later. */
+    default Log progressOnly() {
+        Log shown = this;
+        return new Log() {
+            @Override
+            public void accept(String line) {}
+
+            @Override
+            public void progress(String line) {
+                shown.progress(line);
+            }
+        };
+    }
 }

@@ -5,10 +5,9 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
 import org.apache.hadoop.fs.Path;
-import org.apache.spark.api.java.JavaSparkContext;
+import org.jspecify.annotations.Nullable;
 import org.waggle.common.recipe.EnvironmentRecipe;
 import org.waggle.common.recipe.PhaseRecipe;
 import org.waggle.common.recipe.Recipe;
@@ -19,6 +18,7 @@ import org.waggle.common.warning.Log;
 import org.waggle.common.warning.SetupWarning;
 import org.waggle.common.warning.Warning;
 import org.waggle.driver.dataset.Datasets;
+import org.waggle.driver.dataset.snapshot.RowSample;
 import org.waggle.driver.dataset.tables.ReferenceCheck;
 import org.waggle.driver.dataset.tables.TableSnapshots;
 import org.waggle.driver.dataset.validation.RequiredColumns;
@@ -39,19 +39,32 @@ import org.waggle.executor.task.Query;
 import org.waggle.executor.task.RowTask;
 
 /** Reads a recipe's data as a run would, without keeping it. Spark starts only if there is a dataset to read. */
-public final class DataCheck implements AutoCloseable {
+public final class DataCheck {
     private final LazySpark spark;
     private final Storage storage;
     private final Log log;
+    private final Extent extent;
+
+    /** How much of a large dataset is read. */
+    public enum Extent {
+        /** A {@link RowSample}. */
+        SAMPLE,
+        /** Every row. */
+        ALL_ROWS
+    }
+
+    /** A task whose dataset is open, and the rows that it has of that dataset. */
+    private record Opened(Task task, RowSample sample) {}
 
     /**
      * Creates a check.
      *
-     * @param starter starts Spark; called at most once
+     * @param spark holds the rows that were read, until the caller closes it
      * @param log receives the summary of each dataset, an example of each phase, and hints
      */
-    public DataCheck(Supplier<JavaSparkContext> starter, Storage storage, Log log) {
-        this.spark = new LazySpark(starter, log);
+    public DataCheck(LazySpark spark, Storage storage, Log log, Extent extent) {
+        this.spark = spark;
+        this.extent = extent;
         this.storage = storage;
         this.log = log;
     }
@@ -59,19 +72,24 @@ public final class DataCheck implements AutoCloseable {
     /**
      * Validates the data of a recipe and its phases, except for queries over samples that do not exist yet.
      *
-     * @return the examples of the phases, usable until this is closed
+     * @return the examples of the phases, usable until Spark is closed
      * @throws org.waggle.common.failure.RunException if the data cannot be used
      */
     public List<PhaseExamples> read(Recipe recipe) {
         List<Model> models = Models.ofNodes(recipe, storage);
         Recipe bound = TableSnapshots.areNeeded(recipe) ? withCheckedTables(recipe) : recipe;
-        Recipe opened = DerivedTask.source(recipe.task()) instanceof RowTask
-                ? Datasets.opened(spark.context(), bound, models.get(0).spec(), spark.folder("task"), log)
-                : bound;
+        Recipe opened = bound;
+        RowSample sample = RowSample.ALL;
+        if (DerivedTask.source(recipe.task()) instanceof RowTask) {
+            ModelSpec first = models.get(0).spec();
+            Path folder = spark.folder("task");
+            sample = sampled(bound.task(), first, RequiredColumns.of(bound), folder, log);
+            opened = Datasets.opened(spark.context(), bound, first, folder, log);
+        }
         List<PhaseExamples> all = new ArrayList<>();
         Optional<Guarded<Environment>> environment = Optional.of(opened)
                 .filter(Recipe::hasEnvironment)
-                .map(any -> EpisodeRunner.of(EnvironmentRecipe.of(recipe), opened.environment())
+                .map(own -> EpisodeRunner.of(EnvironmentRecipe.of(recipe), own.environment())
                         .environment());
         for (Recipe part : opened.parts()) {
             ModelSpec model = Models.ofNodes(part, storage).get(0).spec();
@@ -80,22 +98,31 @@ public final class DataCheck implements AutoCloseable {
                         .beforeNewRun()
                         .forEach(log::warn);
             }
-            all.addAll(readPhases(part, model, environment));
+            all.addAll(readPhases(part, model, environment, sample));
         }
         RecipeWarnings.report(opened, models, log);
         return all;
     }
 
-    private List<PhaseExamples> readPhases(Recipe part, ModelSpec model, Optional<Guarded<Environment>> environment) {
+    private RowSample sampled(Task task, @Nullable ModelSpec model, RequiredColumns required, Path folder, Log shown) {
+        return extent == Extent.SAMPLE
+                ? Datasets.sampled(spark.context(), task, model, required, folder, shown)
+                : RowSample.ALL;
+    }
+
+    private List<PhaseExamples> readPhases(
+            Recipe part, ModelSpec model, Optional<Guarded<Environment>> environment, RowSample sample) {
         List<PhaseExamples> all = new ArrayList<>();
         Map<String, Task> ownTasks = new HashMap<>();
         for (PhaseRecipe phase : part.phases()) {
+            Opened opened = phase.hasOwnTask()
+                    ? ownTask(part, phase, model)
+                    : new Opened(part.node(model.name()).task(), sample);
+            Task task = opened.task();
             if (phase.hasOwnTask()) {
-                ownTasks.put(phase.name(), ownTask(part, phase, model));
+                ownTasks.put(phase.name(), task);
             }
-            Task task =
-                    ownTasks.getOrDefault(phase.name(), part.node(model.name()).task());
-            RowCounts.check(part, phase, task).ifPresent(log);
+            RowCounts.check(part, phase, task, opened.sample()).ifPresent(log);
             PhaseExamples.of(part, phase, model, task, environment).ifPresent(examples -> {
                 examples.show(log);
                 all.add(examples);
@@ -114,8 +141,10 @@ public final class DataCheck implements AutoCloseable {
     private Recipe withCheckedTables(Recipe recipe) {
         TableSnapshots tables = spark.tables(Optional.empty());
         Recipe bound = tables.bind(recipe);
-        Task unvalidated = Datasets.opened(
-                spark.context(), recipe.task(), null, RequiredColumns.NONE, spark.folder("references"), line -> {});
+        Path folder = spark.folder("references");
+        sampled(recipe.task(), null, RequiredColumns.NONE, folder, log.progressOnly());
+        Task unvalidated =
+                Datasets.opened(spark.context(), recipe.task(), null, RequiredColumns.NONE, folder, log.progressOnly());
         new ReferenceCheck(tables).lines(bound.withTask(unvalidated)).forEach(this::showReferenceLine);
         return bound;
     }
@@ -129,20 +158,15 @@ public final class DataCheck implements AutoCloseable {
         }
     }
 
-    private Task ownTask(Recipe recipe, PhaseRecipe phase, ModelSpec model) {
+    private Opened ownTask(Recipe recipe, PhaseRecipe phase, ModelSpec model) {
         Task source = DerivedTask.source(phase.task());
         if (!(source instanceof RowTask) || source instanceof Query) {
-            return phase.task();
+            return new Opened(phase.task(), RowSample.ALL);
         }
         Path folder = spark.folder("phase-" + phase.name());
-        return PhaseTasks.validated(
-                recipe,
-                phase,
-                Datasets.opened(spark.context(), phase.task(), model, RequiredColumns.of(recipe, phase), folder, log));
-    }
-
-    @Override
-    public void close() {
-        spark.close();
+        RequiredColumns required = RequiredColumns.of(recipe, phase);
+        RowSample sample = sampled(phase.task(), model, required, folder, log);
+        Task task = Datasets.opened(spark.context(), phase.task(), model, required, folder, log);
+        return new Opened(PhaseTasks.validated(recipe, phase, task), sample);
     }
 }

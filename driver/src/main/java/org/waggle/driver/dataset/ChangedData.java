@@ -1,16 +1,20 @@
 package org.waggle.driver.dataset;
 
+import java.io.Serializable;
 import java.math.BigInteger;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.apache.hadoop.fs.Path;
 import org.apache.spark.api.java.JavaSparkContext;
 import org.apache.spark.sql.SparkSession;
+import org.apache.spark.util.LongAccumulator;
 import org.waggle.common.checkpoint.RunFolder;
+import org.waggle.common.data.Problem;
 import org.waggle.common.data.Split;
 import org.waggle.common.failure.FailureKind;
 import org.waggle.common.failure.RunException;
@@ -18,17 +22,21 @@ import org.waggle.common.recipe.PhaseRecipe;
 import org.waggle.common.recipe.Recipe;
 import org.waggle.common.spi.Task;
 import org.waggle.common.storage.Storage;
+import org.waggle.common.warning.Log;
 import org.waggle.common.warning.ResumeWarning;
 import org.waggle.common.warning.Warning;
 import org.waggle.driver.dataset.format.Fingerprint;
 import org.waggle.driver.dataset.incremental.Watermark;
+import org.waggle.driver.dataset.scan.ScanProgress;
 import org.waggle.driver.dataset.snapshot.SnapshotManifest;
 import org.waggle.driver.dataset.snapshot.SnapshotTask;
 import org.waggle.driver.dataset.source.DataOrigin;
 import org.waggle.driver.dataset.source.DataOrigins;
 import org.waggle.driver.dataset.source.SourceFile;
 import org.waggle.driver.dataset.validation.RequiredColumns;
+import org.waggle.driver.files.DriverFiles;
 import org.waggle.driver.spark.HadoopSettings;
+import org.waggle.driver.spark.OnExecutor;
 import org.waggle.executor.model.Models;
 import org.waggle.executor.policy.ModelSpec;
 import org.waggle.executor.task.DerivedTask;
@@ -41,8 +49,10 @@ import org.waggle.executor.task.Table;
  *
  * <p>Files with their recorded names, sizes and times are not read. Other files, and tables, are snapshotted again into
  * a temporary folder. So a new run pays nothing, and copying, reordering or repartitioning rows is no change.
+ *
+ * @param log receives only the progress of a long comparison
  */
-public record ChangedData(JavaSparkContext spark, RunFolder run) {
+public record ChangedData(JavaSparkContext spark, RunFolder run, Log log) {
     /** Compares the data of a recipe, its nodes and its phases with the run's. Data that are gone get no warning. */
     public List<Warning> warnings(Recipe recipe) {
         List<Warning> found = new ArrayList<>(compare(recipe, recipe.task(), RequiredColumns.of(recipe), run.data()));
@@ -79,8 +89,10 @@ public record ChangedData(JavaSparkContext spark, RunFolder run) {
         try (TemporaryData fresh = new TemporaryData(spark)) {
             ModelSpec model =
                     Models.ofRun(recipe.parts().get(0), storage(), run).get(0).spec();
-            Map<String, Digest> before = contents(Datasets.opened(spark, task, model, required, stored, line -> {}));
-            return contents(Datasets.opened(spark, task, model, required, fresh.folder(), line -> {}))
+            Path readable = new DriverFiles(spark).readable(stored);
+            Map<String, Digest> before =
+                    contents(Datasets.opened(spark, task, model, required, readable, log.progressOnly()));
+            return contents(Datasets.opened(spark, task, model, required, fresh.folder(), log.progressOnly()))
                     .entrySet()
                     .stream()
                     .filter(now -> !now.getValue().equals(before.get(now.getKey())))
@@ -124,19 +136,32 @@ public record ChangedData(JavaSparkContext spark, RunFolder run) {
     }
 
     /** Returns the digest of the task's own data and of each separate held-out set, by their names in messages. */
-    private static Map<String, Digest> contents(Task opened) {
+    private Map<String, Digest> contents(Task opened) {
         SnapshotTask snapshot = (SnapshotTask) DerivedTask.source(opened);
         RowTask task = snapshot.settings();
         Map<String, Digest> contents = new LinkedHashMap<>();
-        contents.put("data " + task.path(), Digest.of(snapshot, Split.TRAIN));
+        contents.put("data " + task.path(), digest(snapshot, Split.TRAIN));
         if (task.heldOut() instanceof HeldOut.Named) {
             snapshot.heldOutSets()
                     .forEach((name, set) ->
-                            contents.put("the held-out set " + name, Digest.of((SnapshotTask) set, Split.HELD_OUT)));
+                            contents.put("the held-out set " + name, digest((SnapshotTask) set, Split.HELD_OUT)));
         } else {
-            contents.merge("data " + heldOutPath(task), Digest.of(snapshot, Split.HELD_OUT), Digest::plus);
+            contents.merge("data " + heldOutPath(task), digest(snapshot, Split.HELD_OUT), Digest::plus);
         }
         return contents;
+    }
+
+    /** A task reads each file. */
+    private Digest digest(SnapshotTask snapshot, Split split) {
+        LongAccumulator rows = ScanProgress.counter(spark, "read");
+        List<Integer> files = IntStream.range(0, snapshot.files(split)).boxed().toList();
+        return ScanProgress.shown(
+                        spark,
+                        "comparing data " + snapshot.settings().path(),
+                        log,
+                        () -> OnExecutor.forEach(spark, files, file -> Digest.of(snapshot.problems(split, file), rows)))
+                .stream()
+                .reduce(Digest.NONE, Digest::plus);
     }
 
     private static String heldOutPath(RowTask task) {
@@ -161,11 +186,11 @@ public record ChangedData(JavaSparkContext spark, RunFolder run) {
     }
 
     /** A count of problems and the sum of their hashes, which does not depend on their order. */
-    private record Digest(long rows, BigInteger sum) {
+    private record Digest(long rows, BigInteger sum) implements Serializable {
         static final Digest NONE = new Digest(0, BigInteger.ZERO);
 
-        static Digest of(SnapshotTask snapshot, Split split) {
-            return snapshot.problems(split)
+        static Digest of(Stream<Problem> problems, LongAccumulator read) {
+            return problems.peek(any -> read.add(1))
                     .map(problem -> new Digest(
                             1, new BigInteger(Fingerprint.of(problem.toString()).bits())))
                     .reduce(NONE, Digest::plus);

@@ -1,5 +1,6 @@
 package org.waggle.driver.dataset;
 
+import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.apache.hadoop.fs.Path;
@@ -16,8 +17,11 @@ import org.waggle.common.storage.Storage;
 import org.waggle.common.warning.Log;
 import org.waggle.common.warning.Warning;
 import org.waggle.driver.dataset.incremental.DataIncrement;
+import org.waggle.driver.dataset.scan.ScanProgress;
 import org.waggle.driver.dataset.snapshot.DataCounts;
 import org.waggle.driver.dataset.snapshot.DropWarnings;
+import org.waggle.driver.dataset.snapshot.RowSample;
+import org.waggle.driver.dataset.snapshot.SampleSnapshot;
 import org.waggle.driver.dataset.snapshot.Snapshot;
 import org.waggle.driver.dataset.snapshot.SnapshotManifest;
 import org.waggle.driver.dataset.snapshot.SnapshotTask;
@@ -39,7 +43,8 @@ public final class Datasets {
      * @param model the model whose tokenizer measures lengths
      * @param folder the snapshot folder, which is written unless it holds a complete snapshot. A started run therefore
      *     never rereads its source files, even after an upgrade that would parse them differently.
-     * @param log receives a summary of the kept and dropped rows, and warnings about the data
+     * @param log receives a summary of the kept and dropped rows, warnings about the data, and the progress of a long
+     *     read
      * @throws RunException if the data is unusable, or the recipe needs more data than there is
      */
     public static Recipe opened(JavaSparkContext spark, Recipe recipe, ModelSpec model, Path folder, Log log) {
@@ -59,7 +64,8 @@ public final class Datasets {
      * @param model the model whose tokenizer measures lengths, or null to skip length checks
      * @param required the requirements that rows must meet
      * @param folder the snapshot folder, which is written unless it holds a complete snapshot
-     * @param log receives a summary of the kept and dropped rows, and warnings about the data
+     * @param log receives a summary of the kept and dropped rows, warnings about the data, and the progress of a long
+     *     read
      * @throws RunException if the data is unusable
      */
     public static Task opened(
@@ -72,12 +78,9 @@ public final class Datasets {
         if (!(DerivedTask.source(task) instanceof RowTask settings)) {
             return task;
         }
-        RequiredColumns ofRows = task instanceof DerivedTask derived ? required.of(derived) : required;
-        if (model != null) {
-            DataRules.of(settings, ofRows, model).requirePreprocessing(task);
-        }
+        RequiredColumns ofRows = ofRows(task, settings, model, required);
         SnapshotManifest manifest = SnapshotManifest.read(new Storage(HadoopSettings.of(spark)), folder)
-                .orElseGet(() -> written(new Snapshot(spark, settings, model, ofRows), folder));
+                .orElseGet(() -> written(new Snapshot(spark, settings, model, ofRows), folder, log));
         if (!manifest.hasTrainingExamples()) {
             throw RunException.input(
                     "Cannot train on data %s: no usable rows remain (%s)%s",
@@ -128,9 +131,47 @@ public final class Datasets {
                 : task;
     }
 
-    private static SnapshotManifest written(Snapshot snapshot, Path folder) {
+    /**
+     * Returns what a task requires of its dataset's rows, and rejects preprocessing that the model does not support.
+     */
+    private static RequiredColumns ofRows(
+            Task task, RowTask settings, @Nullable ModelSpec model, RequiredColumns required) {
+        RequiredColumns ofRows = task instanceof DerivedTask derived ? required.of(derived) : required;
+        if (model != null) {
+            DataRules.of(settings, ofRows, model).requirePreprocessing(task);
+        }
+        return ofRows;
+    }
+
+    private static SnapshotManifest written(Snapshot snapshot, Path folder, Log log) {
         new Storage(HadoopSettings.of(snapshot.spark())).delete(folder);
-        return snapshot.write(folder);
+        return preparing(snapshot, log, () -> snapshot.write(folder));
+    }
+
+    private static <T> T preparing(Snapshot snapshot, Log log, Supplier<T> work) {
+        return ScanProgress.shown(
+                snapshot.spark(), "preparing data " + snapshot.settings().path(), log, work);
+    }
+
+    /**
+     * Snapshots a random sample of a task's dataset if that is large. {@link #opened} then reuses that snapshot, and
+     * otherwise reads all rows. The parameters are those of that method.
+     *
+     * @param folder a new folder
+     * @throws RunException if the data is unusable
+     */
+    public static RowSample sampled(
+            JavaSparkContext spark,
+            Task task,
+            @Nullable ModelSpec model,
+            RequiredColumns required,
+            Path folder,
+            Log log) {
+        if (!(DerivedTask.source(task) instanceof RowTask settings)) {
+            return RowSample.ALL;
+        }
+        Snapshot whole = new Snapshot(spark, settings, model, ofRows(task, settings, model, required));
+        return preparing(whole, log, () -> new SampleSnapshot(whole).write(folder, log));
     }
 
     /**
@@ -139,16 +180,17 @@ public final class Datasets {
      * @param recipe a recipe whose task is a dataset
      * @param model the model whose tokenizer measures lengths
      * @param folder the snapshot folder, which is overwritten
+     * @param log receives the progress, if this takes long
      * @return the number of training problems, possibly 0
      * @throws RunException if the data is unusable
      */
     public static long arrived(
-            JavaSparkContext spark, Recipe recipe, ModelSpec model, Path folder, DataIncrement increment) {
+            JavaSparkContext spark, Recipe recipe, ModelSpec model, Path folder, DataIncrement increment, Log log) {
         if (!(recipe.task() instanceof RowTask dataset)) {
             throw new IllegalArgumentException("Invalid task: %s (must have rows)".formatted(recipe.task()));
         }
-        return new Snapshot(spark, dataset, model, RequiredColumns.of(recipe))
-                .write(folder, increment)
+        Snapshot snapshot = new Snapshot(spark, dataset, model, RequiredColumns.of(recipe));
+        return preparing(snapshot, log, () -> snapshot.write(folder, increment))
                 .counts()
                 .getOrDefault(RowStatus.TRAIN, 0L);
     }

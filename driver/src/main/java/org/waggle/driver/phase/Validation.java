@@ -16,6 +16,7 @@ import org.waggle.common.recipe.TrainingSignal;
 import org.waggle.common.recipe.ValidationRecipe;
 import org.waggle.common.spi.Objective;
 import org.waggle.common.spi.Task;
+import org.waggle.common.warning.Log;
 import org.waggle.driver.dataset.Datasets;
 import org.waggle.driver.dataset.snapshot.SnapshotTask;
 import org.waggle.driver.dataset.validation.RequiredColumns;
@@ -45,7 +46,7 @@ public record Validation(RunContext context, TextPhase phase, Task task) {
      *
      * @param ownData the folder with the snapshot of the phase's own task, if it has one; written if it is missing
      */
-    public static Optional<Validation> of(RunContext context, PhaseRecipe phase, Supplier<Path> ownData) {
+    public static Optional<Validation> of(RunContext context, PhaseRecipe phase, Supplier<Path> ownData, Log log) {
         Recipe recipe = context.recipe();
         if (!(phase instanceof TextPhase text) || !applies(recipe, text)) {
             return Optional.empty();
@@ -57,7 +58,7 @@ public record Validation(RunContext context, TextPhase phase, Task task) {
                         context.specs().get(0),
                         RequiredColumns.of(recipe, phase),
                         ownData.get(),
-                        message -> {})
+                        log.progressOnly())
                 : recipe.task();
         return Optional.of(new Validation(context, text, task));
     }

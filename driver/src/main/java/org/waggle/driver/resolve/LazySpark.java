@@ -10,6 +10,7 @@ import org.waggle.common.checkpoint.RunFolder;
 import org.waggle.common.storage.Storage;
 import org.waggle.common.warning.Log;
 import org.waggle.driver.dataset.TemporaryData;
+import org.waggle.driver.dataset.scan.Scans;
 import org.waggle.driver.dataset.tables.TableSnapshots;
 import org.waggle.driver.spark.HadoopSettings;
 import org.waggle.driver.spark.RunningCluster;
@@ -27,7 +28,8 @@ public final class LazySpark implements AutoCloseable {
      * Creates an instance without starting Spark.
      *
      * @param starter starts Spark; called at most once
-     * @param log receives a line for each table that is copied, and for each minute without an executor
+     * @param log receives a line for each table that is copied and for each minute without an executor, and the
+     *     progress of long scans
      */
     public LazySpark(Supplier<JavaSparkContext> starter, Log log) {
         this.starter = starter;
@@ -41,6 +43,11 @@ public final class LazySpark implements AutoCloseable {
             new RunningCluster(context, log).awaitAny();
         }
         return context;
+    }
+
+    /** Returns this application as the place for scans of data. */
+    public Scans scans() {
+        return new Scans(this::context, log);
     }
 
     /** Returns a temporary folder that executors can read; it does not exist yet. */

@@ -31,6 +31,7 @@ import org.waggle.common.recipe.resolve.ResolutionContext;
 import org.waggle.common.recipe.resolve.ResolutionContext.Cluster;
 import org.waggle.common.storage.Storage;
 import org.waggle.common.warning.Warning;
+import org.waggle.driver.dataset.scan.Scans;
 import org.waggle.driver.dataset.source.DataFiles;
 import org.waggle.driver.dataset.source.DataOrigins;
 import org.waggle.driver.dataset.source.FileSchemaInference;
@@ -65,6 +66,7 @@ public final class RunResolutionContext implements ResolutionContext {
     private final ExecutorFacts executors;
     private final Set<Warning> warnings;
     private final Map<String, String> decisions = new LinkedHashMap<>();
+    private Optional<Scans> scans = Optional.empty();
 
     /**
      * Creates an instance that knows the cluster only from its settings.
@@ -122,7 +124,15 @@ public final class RunResolutionContext implements ResolutionContext {
 
     @Override
     public ResolutionContext forModels(List<String> folders) {
-        return new RunResolutionContext(storage, settings, executors, columns, folders, warnings);
+        RunResolutionContext copy = new RunResolutionContext(storage, settings, executors, columns, folders, warnings);
+        copy.scans = scans;
+        return copy;
+    }
+
+    /** Has a cluster read tables and large files, instead of this process, and returns this context. */
+    public RunResolutionContext scanningWith(Scans cluster) {
+        scans = Optional.of(cluster);
+        return this;
     }
 
     private boolean generatesImages() {
@@ -135,7 +145,7 @@ public final class RunResolutionContext implements ResolutionContext {
     }
 
     private FileSchemaInference schemaInference(String path) {
-        return new FileSchemaInference(storage, path, this::generatesImages);
+        return new FileSchemaInference(storage, path, this::generatesImages, scans);
     }
 
     @Override
@@ -218,7 +228,8 @@ public final class RunResolutionContext implements ResolutionContext {
 
     private Map<String, String> columnsOfFiles(String path, DataFormat format) {
         return schemaInference(path).needsSpark(format)
-                ? withTables(session -> new DataOrigins(session, storage).columns(path, format, this::generatesImages))
+                ? scanning(
+                        path, session -> new DataOrigins(session, storage).columns(path, format, this::generatesImages))
                 : schemaInference(path).columns(format);
     }
 
@@ -249,8 +260,10 @@ public final class RunResolutionContext implements ResolutionContext {
         String query = Table.query(name, sql);
         return columns.computeIfAbsent(
                 query + models,
-                asked -> withTables(session -> TableSchemaInference.columns(
-                        TableSchemaInference.rows(session, path, query), path, this::generatesImages)));
+                asked -> scanning(
+                        path,
+                        session -> TableSchemaInference.columns(
+                                TableSchemaInference.rows(session, path, query), path, this::generatesImages)));
     }
 
     @Override
@@ -264,6 +277,11 @@ public final class RunResolutionContext implements ResolutionContext {
     private Map<String, String> columnsOfRows(String path, String query) {
         return columns.computeIfAbsent(
                 query, asked -> withTables(session -> TableSchemaInference.columns(session, path, asked)));
+    }
+
+    /** Even the first rows of a query can take a pass over its tables. */
+    private <T> T scanning(String path, Function<SparkSession, T> infer) {
+        return scans.isPresent() ? scans.get().detectingColumns(path, infer) : withTables(infer);
     }
 
     private <T> T withTables(Function<SparkSession, T> infer) {

@@ -15,7 +15,7 @@ public record ChangedInputs(JavaSparkContext spark, RunFolder folder) {
     public void report(Recipe stored, Log log) {
         Storage storage = new Storage(HadoopSettings.of(spark));
         Recipe recipe = new StoredPaths(storage, folder).resolve(stored);
-        new ChangedData(spark, folder).warnings(recipe).forEach(log::warn);
+        new ChangedData(spark, folder, log).warnings(recipe).forEach(log::warn);
         new PlainRewardFiles(storage, folder).warnings(recipe).forEach(log::warn);
     }
 }

@@ -13,6 +13,7 @@ import org.waggle.common.recipe.Recipe;
 import org.waggle.common.recipe.RolloutsRecipe;
 import org.waggle.common.spi.Evaluator;
 import org.waggle.common.storage.Storage;
+import org.waggle.common.warning.Log;
 import org.waggle.driver.dataset.Datasets;
 import org.waggle.driver.dataset.TemporaryData;
 import org.waggle.driver.dataset.tables.TableSnapshots;
@@ -41,6 +42,12 @@ import org.waggle.executor.python.PythonCode;
 /** Measures a model with the evaluators and the validation loss of a recipe, through the same stages as training. */
 public final class Evaluation {
     private Evaluation() {}
+
+    /** An evaluation has no console, and its result may go to standard output. */
+    static Log progress() {
+        Log errors = System.err::println;
+        return errors.progressOnly();
+    }
 
     /**
      * Returns a run's recipe with its rewards bound to the reward models and LLM judges that the run trained.
@@ -112,13 +119,13 @@ public final class Evaluation {
                                                         spark,
                                                         new Path(temporary.folder(), "tables"),
                                                         run.map(RunFolder::tables),
-                                                        message -> {})
+                                                        progress())
                                                 .bind(recipe),
                                         model.spec(),
                                         data.filter(folder -> Datasets.areAt(storage, folder))
                                                 .map(new DriverFiles(spark)::readable)
                                                 .orElse(new Path(temporary.folder(), "task")),
-                                        message -> {}),
+                                        progress()),
                                 List.of(model.named("policy")),
                                 stop,
                                 StateStorage.inMemory(spark, recipe.engine().gradientTransport()),

@@ -95,7 +95,8 @@ public record ModelLoss(String phase, Optional<Path> reference, Optional<Path> d
                         context,
                         own,
                         () -> data.map(new DriverFiles(context.spark())::readable)
-                                .orElse(scratch)))
+                                .orElse(scratch),
+                        Evaluation.progress()))
                 .map(validation -> validation
                         .atEnd(stage(session, validation.phase(), policies, initial))
                         .get(0))

@@ -14,7 +14,10 @@ import org.waggle.common.recipe.PhaseRecipe;
 import org.waggle.common.recipe.Recipe;
 import org.waggle.common.spi.Task;
 import org.waggle.common.storage.Storage;
+import org.waggle.common.warning.Log;
 import org.waggle.driver.dataset.Datasets;
+import org.waggle.driver.dataset.snapshot.RowSample;
+import org.waggle.driver.dataset.snapshot.SnapshotTask;
 import org.waggle.driver.dataset.tables.TableSnapshots;
 import org.waggle.driver.dataset.validation.RequiredColumns;
 import org.waggle.driver.metrics.NumberText;
@@ -39,15 +42,18 @@ public final class RowCounts {
     /**
      * Returns {@code known} with the missing row counts added. Snapshots the data into the run folder if necessary.
      *
+     * @param log receives only the progress of a long snapshot
      * @throws RunException if a phase cannot make its configured passes over its data
      */
-    static Lengths of(JavaSparkContext spark, Recipe recipe, RunFolder folder, Lengths known) {
+    static Lengths of(JavaSparkContext spark, Recipe recipe, RunFolder folder, Lengths known, Log log) {
         Lengths lengths = known;
         for (Recipe part : recipe.parts()) {
             for (PhaseRecipe phase : part.phases()) {
                 if (areNeeded(recipe, phase)) {
                     Long stored = known.rows().get(phase.name());
-                    long rows = stored == null ? count(phase, tasks(spark, recipe, part, phase, folder)) : stored;
+                    long rows = stored == null
+                            ? count(phase, tasks(spark, recipe, part, phase, folder, log.progressOnly()))
+                            : stored;
                     lengths = validated(recipe, phase, lengths.withRows(phase, rows));
                 }
             }
@@ -57,14 +63,18 @@ public final class RowCounts {
 
     /**
      * Returns the line about a phase's length that {@code waggle check} prints; empty if its rows need not or cannot be
-     * counted. {@code task} is the first node's task.
+     * counted. {@code task} is the first node's task, which has the rows of {@code sample}.
      */
-    public static Optional<String> check(Recipe recipe, PhaseRecipe phase, Task task) {
+    public static Optional<String> check(Recipe recipe, PhaseRecipe phase, Task task, RowSample sample) {
         // The datasets that nodes have of their own are read only by a run.
         boolean isUnread = !phase.hasOwnTask() && DerivedTask.source(task) instanceof RowTask;
-        return areNeeded(recipe, phase) && !isUnread
-                ? line(phase, validated(recipe, phase, Lengths.NONE.withRows(phase, count(phase, List.of(task)))))
-                : Optional.empty();
+        if (!areNeeded(recipe, phase) || isUnread) {
+            return Optional.empty();
+        }
+        RowSample taken = DerivedTask.source(task) instanceof SnapshotTask ? sample : RowSample.ALL;
+        long rows = taken.scaled(count(phase, List.of(task)));
+        return line(phase, validated(recipe, phase, Lengths.NONE.withRows(phase, rows)))
+                .map(line -> taken.isAll() ? line : line + " (estimated from the sample)");
     }
 
     private static boolean areNeeded(Recipe recipe, PhaseRecipe phase) {
@@ -77,9 +87,9 @@ public final class RowCounts {
     }
 
     private static List<Task> tasks(
-            JavaSparkContext spark, Recipe recipe, Recipe part, PhaseRecipe phase, RunFolder folder) {
+            JavaSparkContext spark, Recipe recipe, Recipe part, PhaseRecipe phase, RunFolder folder, Log log) {
         if (!phase.hasOwnTask()) {
-            return RunData.opened(spark, recipe, folder, message -> {}).allNodes().values().stream()
+            return RunData.opened(spark, recipe, folder, log).allNodes().values().stream()
                     .map(NodeRecipe::task)
                     .toList();
         }
@@ -89,14 +99,9 @@ public final class RowCounts {
         ModelSpec model = Models.ofRun(part, new Storage(HadoopSettings.of(spark)), folder)
                 .get(0)
                 .spec();
-        Recipe bound = new TableSnapshots(spark, folder.tables(), Optional.empty(), message -> {}).bind(part);
+        Recipe bound = new TableSnapshots(spark, folder.tables(), Optional.empty(), log).bind(part);
         return List.of(Datasets.opened(
-                spark,
-                phase.task(),
-                model,
-                RequiredColumns.of(bound, phase),
-                folder.dataOfPhase(phase.name()),
-                message -> {}));
+                spark, phase.task(), model, RequiredColumns.of(bound, phase), folder.dataOfPhase(phase.name()), log));
     }
 
     private static boolean isQuery(PhaseRecipe phase) {

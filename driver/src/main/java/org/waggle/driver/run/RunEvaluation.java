@@ -12,6 +12,7 @@ import org.waggle.common.recipe.Interval;
 import org.waggle.common.recipe.NodeRecipe;
 import org.waggle.common.recipe.PhaseRecipe;
 import org.waggle.common.recipe.Recipe;
+import org.waggle.common.warning.Log;
 import org.waggle.driver.metrics.MetricsLine;
 import org.waggle.driver.phase.Validation;
 import org.waggle.driver.plan.Step;
@@ -22,17 +23,18 @@ import org.waggle.driver.stage.ValidationStage;
 import org.waggle.driver.state.Policies;
 
 /** Evaluates the policies during a run, and names the results as metrics. */
-record RunEvaluation(RunContext context, RunFolder folder, EvaluationStage evaluators, Previews previews) {
+record RunEvaluation(RunContext context, RunFolder folder, EvaluationStage evaluators, Previews previews, Log log) {
     private static final String EVAL = "eval/";
     private static final String NODE = "node/";
     private static final double NANOS = 1e9;
 
-    static RunEvaluation of(Recipe run, RunPart part, Session session, RunFolder folder) {
+    static RunEvaluation of(Recipe run, RunPart part, Session session, RunFolder folder, Log log) {
         return new RunEvaluation(
                 session.context(),
                 folder,
                 new EvaluationStage(session.context(), () -> part.initialModels(run, session.storage())),
-                new Previews(run, session.context(), session.storage(), folder));
+                new Previews(run, session.context(), session.storage(), folder),
+                log);
     }
 
     /** Checks the inference servers before the loop's first step, and takes the initial preview if it is due. */
@@ -102,7 +104,7 @@ record RunEvaluation(RunContext context, RunFolder folder, EvaluationStage evalu
 
     private Optional<Validation> validation(Step step) {
         return Validation.of(
-                context, step.phase(), () -> folder.dataOfPhase(step.phase().name()));
+                context, step.phase(), () -> folder.dataOfPhase(step.phase().name()), log);
     }
 
     /** Returns the evaluation metrics of the policies that a step produced. */

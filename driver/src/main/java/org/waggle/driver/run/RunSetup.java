@@ -17,6 +17,7 @@ import org.waggle.common.recipe.PhaseRecipe;
 import org.waggle.common.recipe.Recipe;
 import org.waggle.common.spi.SetupCheck;
 import org.waggle.common.storage.Storage;
+import org.waggle.common.warning.Log;
 import org.waggle.common.warning.Warning;
 import org.waggle.driver.dataset.Datasets;
 import org.waggle.driver.dataset.TemporaryData;
@@ -47,19 +48,20 @@ import org.waggle.executor.reward.external.PythonFunction;
  * Creates the folder of a new run. The recipe is written last, so a failed start leaves no run behind.
  *
  * @param yaml the recipe as text
+ * @param log receives only the progress of long preparation, since the run describes its data when it starts
  */
-record RunSetup(JavaSparkContext spark, Recipe recipe, String yaml) {
+public record RunSetup(JavaSparkContext spark, Recipe recipe, String yaml, Log log) {
     private static final Logger LOG = LoggerFactory.getLogger(RunSetup.class);
 
     /** Creates a run that uses all of its task's files. */
-    RunFolder of(Path root) {
+    public RunFolder of(Path root) {
         return of(root, folder -> 0L, 0).orElseThrow();
     }
 
     /** Creates a run on newly arrived data, or returns empty if there are fewer than {@code minProblems} problems. */
-    Optional<RunFolder> of(Path root, DataIncrement increment, int minProblems) {
+    public Optional<RunFolder> of(Path root, DataIncrement increment, int minProblems) {
         ModelSpec model = Models.ofNodes(recipe, storage()).get(0).spec();
-        return of(root, folder -> Datasets.arrived(spark, recipe, model, folder.data(), increment), minProblems);
+        return of(root, folder -> Datasets.arrived(spark, recipe, model, folder.data(), increment, log), minProblems);
     }
 
     /** Writes the run's data before the recipe's datasets are opened, and returns the number of problems. */
@@ -78,7 +80,8 @@ record RunSetup(JavaSparkContext spark, Recipe recipe, String yaml) {
         RunFolder folder = RunFolder.create(storage, root);
         new RunResources(spark, folder).requireFolders(recipe);
         deleteData(storage, folder);
-        if (!new RunSetup(spark, prepared, yaml).isMade(storage, folder, () -> data.problems(folder), minProblems)) {
+        if (!new RunSetup(spark, prepared, yaml, log)
+                .isMade(storage, folder, () -> data.problems(folder), minProblems)) {
             return Optional.empty();
         }
         storage.delete(folder.code());
@@ -96,7 +99,7 @@ record RunSetup(JavaSparkContext spark, Recipe recipe, String yaml) {
                 deleteData(storage, folder);
                 return false;
             }
-            Recipe opened = RunData.opened(spark, recipe, folder, message -> {});
+            Recipe opened = RunData.opened(spark, recipe, folder, log.progressOnly());
             checkEnvironment(storage, opened);
             List<Warning> warnings = checkRewards(storage, opened);
             warnings.forEach(warning -> LOG.warn(warning.line()));
@@ -104,7 +107,7 @@ record RunSetup(JavaSparkContext spark, Recipe recipe, String yaml) {
             StrictWarnings.require(recipe.warnings(), RunWarnings.read(storage, folder));
             ReferenceCheck.prepare(opened, storage, folder);
             checkLaterData(storage);
-            RowCounts.of(spark, recipe, folder, Lengths.NONE);
+            RowCounts.of(spark, recipe, folder, Lengths.NONE, log);
             return true;
         } catch (RuntimeException e) {
             deleteData(storage, folder);
@@ -129,7 +132,7 @@ record RunSetup(JavaSparkContext spark, Recipe recipe, String yaml) {
                                     model,
                                     RequiredColumns.of(part, phase),
                                     data.folder(),
-                                    message -> {});
+                                    log.progressOnly());
                         }
                     });
         }

@@ -21,7 +21,6 @@ import org.waggle.common.spi.RunEnd;
 import org.waggle.common.storage.JsonLinesLog;
 import org.waggle.common.storage.Storage;
 import org.waggle.common.warning.SetupWarning;
-import org.waggle.driver.dataset.incremental.DataIncrement;
 import org.waggle.driver.dataset.tables.ReferenceCheck;
 import org.waggle.driver.loop.Learner;
 import org.waggle.driver.loop.Phases;
@@ -75,7 +74,7 @@ public final class TrainingRun {
     /**
      * Creates a run for a prepared folder.
      *
-     * @param folder the run's folder, which already holds the recipe
+     * @param folder the run's folder, as {@link RunSetup} creates it
      * @param stop can stop the run early
      */
     public TrainingRun(JavaSparkContext spark, Recipe recipe, RunFolder folder, RunConsole console, StopSignal stop) {
@@ -93,26 +92,6 @@ public final class TrainingRun {
     public TrainingRun steeredBy(StepListener steering) {
         listener = steering;
         return this;
-    }
-
-    /**
-     * Creates a new run's folder, snapshots the task's data into it, and finally writes the resolved recipe. Only the
-     * recipe makes the folder a run, so a failed start leaves no run behind.
-     */
-    public static RunFolder prepare(JavaSparkContext spark, Recipe recipe, Path root, String recipeYaml) {
-        return new RunSetup(spark, recipe, recipeYaml).of(root);
-    }
-
-    /**
-     * As {@link #prepare(JavaSparkContext, Recipe, Path, String)}, for a run of a series.
-     *
-     * @param data the newly arrived data
-     * @param minProblems minimum number of training problems
-     * @return empty if there are too few problems, in which case no run is created
-     */
-    public static Optional<RunFolder> prepare(
-            JavaSparkContext spark, Recipe recipe, Path root, String recipeYaml, DataIncrement data, int minProblems) {
-        return new RunSetup(spark, recipe, recipeYaml).of(root, data, minProblems);
     }
 
     /**
@@ -207,7 +186,7 @@ public final class TrainingRun {
 
     private void plan(CheckpointStore store) {
         Recipe given = placement.recipe();
-        lengths = RowCounts.of(spark, given, folder, Lengths.ofIntact(store));
+        lengths = RowCounts.of(spark, given, folder, Lengths.ofIntact(store), console);
         recipe = lengths.resolve(given);
         if (begunAfter < 0) {
             given.phases().forEach(phase -> RowCounts.line(phase, lengths).ifPresent(console::info));
@@ -338,7 +317,7 @@ public final class TrainingRun {
                     recipe,
                     lengths,
                     new RunJournal.Instruments(
-                            RunEvaluation.of(recipe, start.part(), session, folder),
+                            RunEvaluation.of(recipe, start.part(), session, folder, console.on(display)),
                             session.clock(),
                             log,
                             display,

@@ -10,9 +10,10 @@ import org.waggle.common.recipe.NewDataRecipe;
 import org.waggle.common.recipe.Recipe;
 import org.waggle.common.recipe.ScheduledRecipe;
 import org.waggle.common.recipe.StartRecipe;
+import org.waggle.common.warning.Log;
 import org.waggle.driver.dataset.incremental.DataIncrement;
 import org.waggle.driver.dataset.incremental.Watermark;
-import org.waggle.driver.run.TrainingRun;
+import org.waggle.driver.run.RunSetup;
 
 /**
  * Prepares the next run of a series, which trains an earlier run's model on the data that arrived since that run.
@@ -20,8 +21,9 @@ import org.waggle.driver.run.TrainingRun;
  * @param recipe the series' recipe
  * @param texts serializes recipes
  * @param history the earlier runs
+ * @param log receives the progress of long preparation
  */
-record NextRun(JavaSparkContext spark, Recipe recipe, RecipeTexts texts, SeriesHistory history) {
+record NextRun(JavaSparkContext spark, Recipe recipe, RecipeTexts texts, SeriesHistory history, Log log) {
     /** Returns the next run's data: none if nothing has arrived since the last run, else all since its starting run. */
     DataIncrement arrivals(Instant now) {
         DataIncrement added = arrivals(history.last(), now);
@@ -43,11 +45,9 @@ record NextRun(JavaSparkContext spark, Recipe recipe, RecipeTexts texts, SeriesH
                             skipped.isEmpty() ? "" : ", apart from skipped data (" + skipped + ")")));
         }
         Optional<SeriesResult> start = start();
-        boolean isBegun = TrainingRun.prepare(
-                        spark,
-                        recipe(start),
+        boolean isBegun = new RunSetup(spark, recipe(start), texts.writer().apply(recipe(start)), log)
+                .of(
                         history.folder().run(history.next()).root(),
-                        texts.writer().apply(recipe(start)),
                         added,
                         settings().minProblems())
                 .isPresent();

@@ -106,7 +106,7 @@ public final class Series {
 
     /** Creates the next run's folder, or returns why there is nothing to do. */
     private Optional<SeriesResult> begin(SeriesHistory history, Instant now) {
-        NextRun next = new NextRun(spark, recipe, texts, history);
+        NextRun next = new NextRun(spark, recipe, texts, history, console);
         DataIncrement added = next.arrivals(now);
         skipped = added.skipped();
         // Before there is a run, which the next invocation would resume without looking at the data again.

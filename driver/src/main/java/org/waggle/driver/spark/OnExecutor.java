@@ -2,16 +2,19 @@ package org.waggle.driver.spark;
 
 import java.io.Serializable;
 import java.util.List;
+import java.util.stream.IntStream;
 import org.apache.spark.api.java.JavaSparkContext;
 import org.apache.spark.broadcast.Broadcast;
 import org.jspecify.annotations.Nullable;
 import org.waggle.common.failure.RunException;
 
 /**
- * Runs a check in one Spark task. Some checks need software that only executors may have, such as an environment's
- * packages.
+ * Runs checks in Spark tasks. Some checks need software that only executors may have, such as an environment's
+ * packages, and others read much data.
  */
 public final class OnExecutor {
+    private static final int MAX_TASKS = 1000;
+
     private OnExecutor() {}
 
     /** A check that returns what it found, such as lines of text or warnings. */
@@ -21,7 +24,14 @@ public final class OnExecutor {
         List<T> get();
     }
 
-    private record Result<T>(List<T> found, @Nullable RunException failure) implements Serializable {}
+    private record Result<T>(List<T> found, @Nullable RunException failure) implements Serializable {
+        List<T> orThrow() {
+            if (failure != null) {
+                throw failure;
+            }
+            return found;
+        }
+    }
 
     /**
      * Runs a check on an executor and returns what it found.
@@ -32,16 +42,35 @@ public final class OnExecutor {
         // A tokenizer is too large for a task's closure.
         Broadcast<Check<T>> sent = Transfers.broadcast(spark, check);
         try {
-            Result<T> result = Transfers.collect(
-                            spark.parallelize(List.of(0), 1).map(any -> result(sent.value())))
-                    .get(0);
-            if (result.failure() != null) {
-                throw result.failure();
-            }
-            return result.found();
+            return Transfers.collect(spark.parallelize(List.of(0), 1).map(any -> result(sent.value())))
+                    .get(0)
+                    .orThrow();
         } finally {
             sent.destroy();
         }
+    }
+
+    /** Work on one input. */
+    @FunctionalInterface
+    public interface Work<I, T> extends Serializable {
+        /** Returns the result for an input. */
+        T apply(I input);
+    }
+
+    /**
+     * Works on the inputs in parallel tasks, and returns the results in their order.
+     *
+     * @throws RunException that of the first input for which the work throws one; it is not retried
+     */
+    public static <I extends Serializable, T extends Serializable> List<T> forEach(
+            JavaSparkContext spark, List<I> inputs, Work<I, T> work) {
+        int size = inputs.size() / MAX_TASKS + 1;
+        List<List<I>> tasks = IntStream.iterate(0, i -> i < inputs.size(), i -> i + size)
+                .mapToObj(i -> List.copyOf(inputs.subList(i, Math.min(inputs.size(), i + size))))
+                .toList();
+        List<Result<T>> results = Transfers.collect(Transfers.parallelize(spark, tasks)
+                .map(task -> result(() -> task.stream().map(work::apply).toList())));
+        return results.stream().flatMap(result -> result.orThrow().stream()).toList();
     }
 
     private static <T> Result<T> result(Check<T> check) {

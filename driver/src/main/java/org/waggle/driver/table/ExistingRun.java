@@ -7,6 +7,7 @@ import org.waggle.common.checkpoint.RunFolder;
 import org.waggle.common.recipe.Recipe;
 import org.waggle.common.recipe.resolve.RecipeReader;
 import org.waggle.common.storage.Storage;
+import org.waggle.common.warning.Log;
 import org.waggle.common.warning.ResumeWarning;
 import org.waggle.common.warning.Warning;
 import org.waggle.driver.dataset.ChangedData;
@@ -24,8 +25,8 @@ record ExistingRun(JavaSparkContext spark, RunFolder folder) {
     }
 
     /** Returns what resuming would ignore of another training's data and rewards. Python compares its own code. */
-    List<Warning> ignoredOf(Recipe wanted) {
-        List<Warning> ignored = new ArrayList<>(new ChangedData(spark, folder).warnings(wanted));
+    List<Warning> ignoredOf(Recipe wanted, Log progress) {
+        List<Warning> ignored = new ArrayList<>(new ChangedData(spark, folder, progress).warnings(wanted));
         Recipe stored = recipe(List.of());
         if (!stored.rewards().keySet().equals(wanted.rewards().keySet())) {
             ignored.add(ResumeWarning.CHANGED_CODE_IGNORED.of(

@@ -42,7 +42,8 @@ public record TableEvaluation(
         JavaSparkContext spark =
                 JavaSparkContext.fromSparkContext(table.sparkSession().sparkContext());
         return training.onTable(table, job -> {
-            Recipe recipe = job.read(spark, TableTraining.components(), "evaluation", warning -> {});
+            Recipe recipe =
+                    job.read(spark, TableTraining.components(), "evaluation", warning -> {}, System.err::println);
             Evaluation.Subject subject = subject(recipe, new Storage(HadoopSettings.of(spark)));
             SortedMap<String, Double> means = new TreeMap<>();
             Evaluation.run(spark, recipe, subject, Optional.empty(), Optional.empty(), stop)

@@ -22,7 +22,9 @@ import org.waggle.common.recipe.resolve.RecipeReader;
 import org.waggle.common.recipe.yaml.RecipeWriter;
 import org.waggle.common.spi.ComponentRegistry;
 import org.waggle.common.storage.Storage;
+import org.waggle.common.warning.Log;
 import org.waggle.common.warning.Warning;
+import org.waggle.driver.dataset.scan.Scans;
 import org.waggle.driver.memory.MemoryCheck;
 import org.waggle.driver.memory.PlacedRun;
 import org.waggle.driver.memory.RunMemory;
@@ -35,6 +37,7 @@ import org.waggle.driver.run.ChangedInputs;
 import org.waggle.driver.run.LengthChange;
 import org.waggle.driver.run.RecipeValidation;
 import org.waggle.driver.run.Reports;
+import org.waggle.driver.run.RunSetup;
 import org.waggle.driver.run.StepListener;
 import org.waggle.driver.run.TrainingRun;
 import org.waggle.driver.spark.HadoopSettings;
@@ -158,24 +161,32 @@ public record TableTraining(String recipe, List<String> overrides, String run) {
         Path root = storage.qualified(run);
         ComponentRegistry components = components();
         new RunningCluster(context, console, stop::check).awaitAny();
-        Recipe read = read(context, components, root.getName(), warning -> console.record(warning, 0));
+        Recipe read = read(context, components, root.getName(), warning -> console.record(warning, 0), console);
         if (storage.exists(new RunFolder(root).recipe())) {
             // The refusal advises resuming, so first say what that would ignore.
-            new ExistingRun(context, new RunFolder(root)).ignoredOf(read).forEach(console::warn);
+            new ExistingRun(context, new RunFolder(root))
+                    .ignoredOf(read, console)
+                    .forEach(console::warn);
         }
         RunFolder.requireUnused(storage, root);
         if (context.isLocal()) {
             new MemoryCheck(PlacedRun.on(context, RunMemory.of(read, storage))).requireHeap();
         }
-        RunFolder folder = TrainingRun.prepare(context, read, root, new RecipeWriter(components).write(read));
+        RunFolder folder = new RunSetup(context, read, new RecipeWriter(components).write(read), console).of(root);
         return new TrainingRun(context, read, folder, console, stop);
     }
 
     /** Resolves and validates the recipe. {@code logged} receives the warnings that this has printed. */
-    Recipe read(JavaSparkContext context, ComponentRegistry components, String name, Consumer<Warning> logged) {
+    Recipe read(
+            JavaSparkContext context,
+            ComponentRegistry components,
+            String name,
+            Consumer<Warning> logged,
+            Log progress) {
         Storage storage = new Storage(HadoopSettings.of(context));
         RunResolutionContext resolution = RunResolutionContext.forRun(
-                storage, context.getConf(), () -> new RunningCluster(context, System.err::println));
+                        storage, context.getConf(), () -> new RunningCluster(context, System.err::println))
+                .scanningWith(new Scans(() -> context, progress));
         Recipe read = new RecipeReader(components, resolution)
                 .read(name, recipe, overrides, tried -> RecipeValidation.findError(tried, storage));
         resolution.warnings().forEach(logged);

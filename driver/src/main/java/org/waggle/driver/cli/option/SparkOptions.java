@@ -90,15 +90,16 @@ public final class SparkOptions {
 
     /**
      * As {@link #resolutionContext()}, but starts Spark early if a recipe's defaults need the size of the cluster or of
-     * its GPUs.
+     * its GPUs, or the columns of a table or of large files.
      */
     public RunResolutionContext resolutionContext(LazySpark spark) {
-        return RunResolutionContext.forRun(storage(), conf(), () -> {
+        RunResolutionContext resolution = RunResolutionContext.forRun(storage(), conf(), () -> {
             JavaSparkContext context = spark.context();
             // Otherwise inspecting a table would start its own session, and stop this context with it.
             SparkSession.builder().getOrCreate();
             return new RunningCluster(context, System.err::println);
         });
+        return resolution.scanningWith(spark.scans());
     }
 
     /** Returns the settings that a session will have. */

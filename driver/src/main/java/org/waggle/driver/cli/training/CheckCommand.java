@@ -6,6 +6,7 @@ import java.util.OptionalInt;
 import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
 import org.waggle.common.failure.RunException;
+import org.waggle.driver.check.DataCheck;
 import org.waggle.driver.cli.option.RecipeOptions;
 import org.waggle.driver.cli.option.RecipeText;
 import org.waggle.driver.cli.option.SparkOptions;
@@ -61,6 +62,12 @@ public final class CheckCommand implements Callable<Integer> {
                     + " environment is a server.")
     private @Nullable Integer episodes;
 
+    @Option(
+            names = "--all-rows",
+            description = "Validates every row, as train does. Default: a random sample of a dataset with more than"
+                    + " 20,000 rows, unless --examples is given.")
+    private boolean allRows;
+
     @Override
     public Integer call() {
         if (recipe == null && !parts.areGiven()) {
@@ -80,7 +87,9 @@ public final class CheckCommand implements Callable<Integer> {
                         new Launcher.CheckOptions(
                                 examplesFile,
                                 exampleCount,
-                                episodes == null ? OptionalInt.empty() : OptionalInt.of(episodes)));
+                                episodes == null ? OptionalInt.empty() : OptionalInt.of(episodes),
+                                // Which examples come first depends on all rows.
+                                allRows || examplesFile != null ? DataCheck.Extent.ALL_ROWS : DataCheck.Extent.SAMPLE));
         return 0;
     }
 }

@@ -10,6 +10,7 @@ import org.jspecify.annotations.Nullable;
 import org.waggle.common.checkpoint.Lease;
 import org.waggle.common.checkpoint.RunFolder;
 import org.waggle.common.recipe.resolve.JobRecipes;
+import org.waggle.driver.check.DataCheck;
 import org.waggle.driver.cli.option.RecipeOptions;
 import org.waggle.driver.cli.option.RecipeText;
 import org.waggle.driver.cli.option.SparkOptions;
@@ -107,8 +108,9 @@ public sealed interface Launcher<R> permits TrainingLauncher, JobLauncher {
      *
      * @param examplesFile receives the first {@code exampleCount} examples of each phase
      * @param episodes the number of trial episodes; empty for the default
+     * @param extent how much of a large dataset is read
      */
-    record CheckOptions(@Nullable Path examplesFile, int exampleCount, OptionalInt episodes) {}
+    record CheckOptions(@Nullable Path examplesFile, int exampleCount, OptionalInt episodes, DataCheck.Extent extent) {}
 
     /**
      * What a run needs from its cluster.

@@ -22,6 +22,7 @@ import org.waggle.driver.memory.PlacedRun;
 import org.waggle.driver.memory.RunMemory;
 import org.waggle.driver.phase.PhaseExamples;
 import org.waggle.driver.progress.StrictWarnings;
+import org.waggle.driver.resolve.LazySpark;
 import org.waggle.driver.resolve.RunResolutionContext;
 import org.waggle.driver.spark.ConfiguredCluster;
 import org.waggle.driver.spark.GpuSize;
@@ -33,20 +34,25 @@ record TrainingCheck(RecipeOptions recipes, SparkOptions spark, Launcher.CheckOp
 
     /** Prints the findings first, since they are what a person reads, and then the recipe and its plan. */
     void run(RecipeText text, List<String> overrides) {
+        CheckLog log = new CheckLog(System.out);
         RunResolutionContext resolution = spark.resolutionContext();
         Storage storage = resolution.storage();
-        Recipe read = RecipeOptions.tried(text, overrides, resolution);
-        PlacedRun placed = PlacedRun.fromSettings(RunMemory.of(read, storage), spark.conf());
-        CheckLog log = new CheckLog(System.out);
-        resolution.warnings().forEach(log::warn);
-        RunPlan.warnOfModels(read, storage, log);
-        String machines = RunPlan.hardwareChecks(read, storage, spark.conf()) + RunPlan.servers(read, log);
-        if (!spark.isLocal() && ConfiguredCluster.statesExecutors(spark.conf())) {
-            new LaneSpread(read, spark.conf(), resolution.cluster().executors())
-                    .hint()
-                    .ifPresent(log::warn);
+        Recipe read;
+        PlacedRun placed;
+        String machines;
+        try (LazySpark cluster = new LazySpark(() -> spark.open("check"), log)) {
+            read = RecipeOptions.tried(text, overrides, resolution.scanningWith(cluster.scans()));
+            placed = PlacedRun.fromSettings(RunMemory.of(read, storage), spark.conf());
+            resolution.warnings().forEach(log::warn);
+            RunPlan.warnOfModels(read, storage, log);
+            machines = RunPlan.hardwareChecks(read, storage, spark.conf()) + RunPlan.servers(read, log);
+            if (!spark.isLocal() && ConfiguredCluster.statesExecutors(spark.conf())) {
+                new LaneSpread(read, spark.conf(), resolution.cluster().executors())
+                        .hint()
+                        .ifPresent(log::warn);
+            }
+            tryData(cluster, read, storage, log);
         }
-        tryData(read, storage, log);
         List<String> memory = new MemoryReport(placed).verdict(log);
         log.printWarnings();
         memory.forEach(log);
@@ -68,9 +74,9 @@ record TrainingCheck(RecipeOptions recipes, SparkOptions spark, Launcher.CheckOp
         }
     }
 
-    private void tryData(Recipe read, Storage storage, CheckLog log) {
-        try (DataCheck data = new DataCheck(() -> spark.open("check"), storage, log)) {
-            List<PhaseExamples> phases = data.read(read);
+    private void tryData(LazySpark cluster, Recipe read, Storage storage, CheckLog log) {
+        try {
+            List<PhaseExamples> phases = new DataCheck(cluster, storage, log, options.extent()).read(read);
             write(phases);
             new TrialEpisodes(options.episodes(), storage, log).play(read, phases);
         } catch (RunException e) {

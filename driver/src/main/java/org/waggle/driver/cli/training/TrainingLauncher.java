@@ -24,6 +24,7 @@ import org.waggle.driver.resolve.RunResolutionContext;
 import org.waggle.driver.run.ArmRuns;
 import org.waggle.driver.run.ChangedInputs;
 import org.waggle.driver.run.LengthChange;
+import org.waggle.driver.run.RunSetup;
 import org.waggle.driver.run.TrainingRun;
 import org.waggle.driver.spark.HadoopSettings;
 import org.waggle.driver.stage.StopSignal;
@@ -167,7 +168,7 @@ final class TrainingLauncher implements Launcher<Recipe> {
 
         @Override
         public void create(JavaSparkContext context, Recipe recipe, RunFolder folder) {
-            TrainingRun.prepare(context, recipe, folder.root(), recipes.write(recipe));
+            new RunSetup(context, recipe, recipes.write(recipe), console).of(folder.root());
             hasCreatedRun = true;
             new Storage(HadoopSettings.of(context))
                     .replace(folder.rawRecipe(), given.text().getBytes(StandardCharsets.UTF_8));

@@ -3,7 +3,7 @@ package org.waggle.driver.dataset.reader;
 /** The names of the Spark columns that hold a raw row and its location. */
 public final class RowColumns {
     /** The bytes of a line, or a row as JSON. */
-    static final String LINE = "waggle_line";
+    public static final String LINE = "waggle_line";
 
     /** The file that a row comes from, as a URI; empty in a table. */
     public static final String FILE = "waggle_file";

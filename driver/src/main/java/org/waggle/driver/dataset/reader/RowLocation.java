@@ -4,19 +4,25 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.net.URI;
 import java.util.Arrays;
+import java.util.List;
+import java.util.function.Function;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.apache.hadoop.fs.Path;
 import org.apache.hadoop.io.Text;
 import org.apache.hadoop.util.LineReader;
+import org.apache.spark.api.java.JavaSparkContext;
 import org.apache.spark.sql.Row;
 import org.apache.spark.sql.catalyst.expressions.GenericRowWithSchema;
 import org.apache.spark.sql.types.DataTypes;
 import org.apache.spark.sql.types.StructType;
 import org.waggle.common.failure.OneLine;
+import org.waggle.common.storage.SerializableStorage;
 import org.waggle.common.storage.Storage;
 import org.waggle.driver.dataset.schema.ColumnPath;
 import org.waggle.driver.dataset.schema.SizeLimit;
+import org.waggle.driver.spark.HadoopSettings;
+import org.waggle.driver.spark.OnExecutor;
 import org.waggle.executor.task.DataFormat;
 
 /**
@@ -86,7 +92,7 @@ public final class RowLocation {
         return values.length() > SHOWN ? values.substring(0, SHOWN) + "…" : values.isEmpty() ? "nothing" : values;
     }
 
-    /** Captures the current row's location, for {@link #ofKept} to resolve later in any process. */
+    /** Captures the current row's location, for {@link #resolver} to resolve later. */
     public Row kept(Row row) {
         boolean isCounted = row.schema().getFieldIndex(RowColumns.LINE).isEmpty() || row.getAs(RowColumns.ROW) != null;
         Object[] values =
@@ -94,12 +100,22 @@ public final class RowLocation {
         return new GenericRowWithSchema(values, KEPT);
     }
 
-    /** Resolves a location captured by {@link #kept}, searching the file for the line if necessary. */
-    public String ofKept(Row kept) {
-        String text = kept.getAs(TEXT);
-        if (!text.isEmpty()) {
-            return text;
-        }
+    /**
+     * Returns a function that resolves the results of {@link #kept} on the driver. A task searches a file for a line.
+     */
+    public static Function<Row, String> resolver(JavaSparkContext spark) {
+        return kept -> {
+            String text = kept.getAs(TEXT);
+            if (!text.isEmpty()) {
+                return text;
+            }
+            SerializableStorage hadoop = new SerializableStorage(HadoopSettings.of(spark));
+            return OnExecutor.forEach(spark, List.of(kept), row -> new RowLocation(hadoop.open()).searched(row))
+                    .get(0);
+        };
+    }
+
+    private String searched(Row kept) {
         Path path = new Path(URI.create(kept.getAs(RowColumns.FILE)));
         return "%s line %d".formatted(Storage.shown(path), lineNumber(path, kept.getAs(RowColumns.LINE)));
     }

@@ -5,9 +5,9 @@ import com.fasterxml.jackson.databind.node.DecimalNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.MissingNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import java.io.Serializable;
 import java.math.BigDecimal;
 import java.util.HashMap;
-import java.util.IntSummaryStatistics;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -16,13 +16,14 @@ import java.util.stream.Stream;
 import org.waggle.executor.task.Labels;
 
 /** The columns of a dataset, merged over its rows. Each keeps one shortened sample of its most general type. */
-public final class Schema {
+public final class Schema implements Serializable {
     /** The placeholder value for a numeric or boolean column in {@link #addTypes}. */
     public static final JsonNode ANY_SCALAR = JsonNodeFactory.instance.numberNode(0);
 
     /** The placeholder value for a text column of which only the type is known. */
     public static final JsonNode ANY_TEXT = JsonNodeFactory.instance.textNode("text");
 
+    private static final long serialVersionUID = 1;
     private static final Pattern NUMBER =
             Pattern.compile("-?(0|[1-9][0-9]{0,19})(\\.[0-9]{1,30})?([eE][-+]?[0-9]{1,3})?");
     private static final Pattern INDEX = Pattern.compile("[0-9]{1,2}");
@@ -34,8 +35,14 @@ public final class Schema {
     private static final int MAX_NESTED_KEYS = 64;
 
     private final ObjectNode samples = JsonNodeFactory.instance.objectNode();
-    private final Map<String, IntSummaryStatistics> indices = new HashMap<>();
+    private final Map<String, Range> indices = new HashMap<>();
     private final Map<String, Integer> longestLists = new HashMap<>();
+
+    private record Range(int min, int max) implements Serializable {
+        Range and(Range other) {
+            return new Range(Math.min(min, other.min), Math.max(max, other.max));
+        }
+    }
 
     /** Value types, from the narrowest to the most general. */
     private enum Generality {
@@ -61,8 +68,7 @@ public final class Schema {
     public void addAll(Schema other) {
         merge(samples, other.samples, Integer.MAX_VALUE);
         other.longestLists.forEach((column, length) -> longestLists.merge(column, length, Math::max));
-        other.indices.forEach((column, range) -> indices.computeIfAbsent(column, name -> new IntSummaryStatistics())
-                .combine(range));
+        other.indices.forEach((column, range) -> indices.merge(column, range, Range::and));
     }
 
     private void measure(String column, JsonNode value) {
@@ -80,14 +86,13 @@ public final class Schema {
 
     /** Records one value of a column, for {@link #spans}. */
     public void measureScalar(String column, String value) {
-        indices.computeIfAbsent(column, name -> new IntSummaryStatistics())
-                .accept(INDEX.matcher(value).matches() ? Integer.parseInt(value) : -1);
+        int index = INDEX.matcher(value).matches() ? Integer.parseInt(value) : -1;
+        indices.merge(column, new Range(index, index), Range::and);
     }
 
     /** Whether a top-level column holds only integers, with exactly this minimum and maximum, both in [0, 99]. */
     public boolean spans(String column, int min, int max) {
-        IntSummaryStatistics range = indices.get(column);
-        return range != null && range.getMin() == min && range.getMax() == max;
+        return new Range(min, max).equals(indices.get(column));
     }
 
     /** Returns the length of the longest list in a top-level column; 0 if it has none. */

@@ -7,6 +7,7 @@ import org.apache.hadoop.fs.Path;
 import org.apache.spark.TaskContext;
 import org.apache.spark.api.java.function.MapPartitionsFunction;
 import org.apache.spark.sql.Row;
+import org.apache.spark.util.LongAccumulator;
 import org.waggle.common.failure.FailureKind;
 import org.waggle.common.failure.RunException;
 import org.waggle.common.storage.SerializableStorage;
@@ -20,8 +21,14 @@ import org.waggle.driver.dataset.validation.ValidatedRows;
  * @param folder the snapshot folder
  * @param deduplicates whether to drop duplicates, and training rows that are also held out
  * @param packers the packer of each split that uses sequence packing
+ * @param written counts the rows for the display of progress
  */
-record BucketWriter(SerializableStorage hadoop, String folder, boolean deduplicates, Map<RowStatus, Packer> packers)
+record BucketWriter(
+        SerializableStorage hadoop,
+        String folder,
+        boolean deduplicates,
+        Map<RowStatus, Packer> packers,
+        LongAccumulator written)
         implements MapPartitionsFunction<Row, Row> {
     @Override
     public Iterator<Row> call(Iterator<Row> rows) {
@@ -30,6 +37,7 @@ record BucketWriter(SerializableStorage hadoop, String folder, boolean deduplica
             while (rows.hasNext()) {
                 Row row = rows.next();
                 requireOwnBucket(row);
+                written.add(1);
                 files.add(deduplicates ? duplicates.status(row) : ValidatedRows.status(row), row);
             }
             return files.finish().iterator();

@@ -42,9 +42,9 @@ record SetSnapshots(Snapshot snapshot, Path folder) {
 
     private List<Part> write(String name, HeldOut set) {
         // Another writer, so that the snapshot's own does not count these rows twice.
-        Snapshot own = new Snapshot(snapshot.spark(), snapshot.settings(), snapshot.model(), snapshot.required());
+        Snapshot own = snapshot.of(snapshot.sample());
         DataOrigin origin = own.origins().heldOut(own.settings(), set).orElseThrow();
-        int buckets = Snapshot.buckets(List.of(origin));
+        int buckets = own.buckets(List.of(origin));
         Path target = new Path(folder, prefix(name));
         own.storage().makeFolder(target);
         List<Part> parts = Snapshot.parts(own.written(own.validatedRows(origin, true, buckets), buckets, target));

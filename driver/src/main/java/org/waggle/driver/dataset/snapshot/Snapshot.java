@@ -10,6 +10,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.function.Function;
 import java.util.stream.Stream;
 import org.apache.hadoop.fs.Path;
 import org.apache.spark.api.java.JavaSparkContext;
@@ -26,6 +27,8 @@ import org.waggle.driver.dataset.decontamination.Contamination;
 import org.waggle.driver.dataset.incremental.DataIncrement;
 import org.waggle.driver.dataset.reader.ReadFailure;
 import org.waggle.driver.dataset.reader.RowLocation;
+import org.waggle.driver.dataset.reader.SmallBatches;
+import org.waggle.driver.dataset.scan.ScanProgress;
 import org.waggle.driver.dataset.snapshot.SnapshotManifest.Dropped;
 import org.waggle.driver.dataset.snapshot.SnapshotManifest.Part;
 import org.waggle.driver.dataset.source.DataFiles;
@@ -52,25 +55,32 @@ import org.waggle.executor.task.Preprocessing;
 import org.waggle.executor.task.RowTask;
 
 /**
- * Converts a dataset into a snapshot: problems sorted by question hash, in one file per bucket and split. Writing takes
- * one shuffle, and the driver receives only counts and file names.
+ * Converts a dataset into a snapshot: problems sorted by question hash, in separate files for each bucket and split.
+ * Writing takes one shuffle, and the driver receives only counts and file names.
  *
  * @param settings the recipe's task settings
  * @param model the model whose tokenizer measures lengths, or null to skip length checks
  * @param required the recipe's requirements on rows
  * @param observed collects the columns of the rows
+ * @param sample the training rows to read; if it leaves some out, large held-out sets are sampled too
  */
 public record Snapshot(
         JavaSparkContext spark,
         RowTask settings,
         @Nullable ModelSpec model,
         RequiredColumns required,
-        ObservedSchema observed) {
+        ObservedSchema observed,
+        RowSample sample) {
     private static final long BUCKET_BYTES = 128L << 20;
 
-    /** Creates a snapshot writer that has observed no columns yet. */
+    /** Creates a writer of all rows that has observed no columns yet. */
     public Snapshot(JavaSparkContext spark, RowTask settings, @Nullable ModelSpec model, RequiredColumns required) {
-        this(spark, settings, model, required, ObservedSchema.on(spark));
+        this(spark, settings, model, required, ObservedSchema.on(spark), RowSample.ALL);
+    }
+
+    /** Returns a writer of the given rows that has observed no columns yet. */
+    Snapshot of(RowSample rows) {
+        return new Snapshot(spark, settings, model, required, ObservedSchema.on(spark), rows);
     }
 
     /** Writes the snapshot of all files into a folder, and its manifest last. */
@@ -82,21 +92,26 @@ public record Snapshot(
 
     /** Rejects configured column names that no row has. */
     private SnapshotManifest checked(SnapshotManifest manifest, DataOrigin origin) {
+        List<String> empty = unseenColumns(manifest);
+        if (!empty.isEmpty()) {
+            new MisspeltColumns(Source.open(session(), settings, origin, Source.Selection.ALL), settings).refuse(empty);
+        }
+        return manifest;
+    }
+
+    /** Returns the roles whose columns none of the rows had. */
+    List<String> unseenColumns(SnapshotManifest manifest) {
         long problems = manifest.counts().entrySet().stream()
                 .filter(count -> count.getKey().isKept())
                 .mapToLong(Map.Entry::getValue)
                 .sum();
-        List<String> empty = manifest.absent().entrySet().stream()
+        return manifest.absent().entrySet().stream()
                 .filter(column -> column.getValue() == problems)
                 .map(Map.Entry::getKey)
                 .filter(role -> observed.merged()
                         .sample(settings.columns().getOrDefault(role, role))
                         .isMissingNode())
                 .toList();
-        if (!empty.isEmpty()) {
-            new MisspeltColumns(Source.open(session(), settings, origin, Source.Selection.ALL), settings).refuse(empty);
-        }
-        return manifest;
     }
 
     /** Writes a snapshot of the newly arrived data into a folder, and its manifest last. */
@@ -117,11 +132,20 @@ public record Snapshot(
         return increment.heldOutBefore().isEmpty() ? checked(manifest, increment.rows()) : manifest;
     }
 
-    private SnapshotManifest write(Storage storage, Path folder, DataOrigin trained, List<String> before) {
+    /** Rejects files that the recipe cannot train on, whatever their rows hold. */
+    void requireTrainable() {
         if (settings instanceof Dataset files && !required.consumers().phases().isEmpty()) {
-            new DataFiles(storage, files.format()).requireTrainingFiles(files.path());
-            rules().ifPresent(rules -> rules.requireCompletions(storage, files));
+            new DataFiles(storage(), files.format()).requireTrainingFiles(files.path());
+            rules().ifPresent(rules -> rules.requireCompletions(storage(), files));
         }
+    }
+
+    SnapshotManifest write(Storage storage, Path folder, DataOrigin trained, List<String> before) {
+        return SmallBatches.during(session(), () -> writeFiles(storage, folder, trained, before));
+    }
+
+    private SnapshotManifest writeFiles(Storage storage, Path folder, DataOrigin trained, List<String> before) {
+        requireTrainable();
         List<DataOrigin> heldOut = origins().heldOut(settings);
         List<DataOrigin> all =
                 Stream.concat(Stream.of(trained), heldOut.stream()).toList();
@@ -179,7 +203,7 @@ public record Snapshot(
     }
 
     org.apache.spark.sql.Dataset<Row> validatedRows(DataOrigin origin, boolean heldOut, int buckets) {
-        Source source = Source.open(session(), settings, origin, selection(heldOut));
+        Source source = source(origin, heldOut);
         observed.declare(source.declared());
         RowValidator validator = new RowValidator(
                 settings,
@@ -190,7 +214,12 @@ public record Snapshot(
                 heldOut,
                 buckets,
                 observed);
-        return source.rows().mapPartitions(validator, Encoders.row(ValidatedRows.SCHEMA));
+        RowSample taken = heldOut && !sample.isAll() ? RowSample.of(origin, () -> source) : sample;
+        return taken.from(source.rows()).mapPartitions(validator, Encoders.row(ValidatedRows.SCHEMA));
+    }
+
+    Source source(DataOrigin origin, boolean heldOut) {
+        return Source.open(session(), settings, origin, selection(heldOut));
     }
 
     private Source.Selection selection(boolean heldOut) {
@@ -228,7 +257,11 @@ public record Snapshot(
             }
         }
         return new BucketWriter(
-                hadoop(), folder.toString(), settings.preprocessing() instanceof Preprocessing.Standard, packers);
+                hadoop(),
+                folder.toString(),
+                settings.preprocessing() instanceof Preprocessing.Standard,
+                packers,
+                ScanProgress.counter(spark, "stored"));
     }
 
     private SnapshotManifest manifest(
@@ -270,7 +303,7 @@ public record Snapshot(
                                 .distinct()
                                 .toList(),
                         new EvaluationQuestions(this).warnings(benchmarks),
-                        observed.warnings(settings, required, storage(), trained),
+                        observed.warnings(settings, required, storage(), trained, RowLocation.resolver(spark)),
                         rules().map(rules -> rules.fileHints(storage(), sources))
                                 .orElse(List.of()),
                         new DropWarnings(counts).all())
@@ -300,7 +333,7 @@ public record Snapshot(
     }
 
     private List<Dropped> dropped(List<Row> summaries) {
-        RowLocation locations = new RowLocation(storage());
+        Function<Row, String> locations = RowLocation.resolver(spark);
         return summaries.stream()
                 .filter(row -> !row.getAs(BucketFiles.REASON).equals(""))
                 .map(row -> {
@@ -308,14 +341,14 @@ public record Snapshot(
                     return new Dropped(
                             row.getAs(BucketFiles.REASON),
                             row.getAs(BucketFiles.ROWS),
-                            example == null ? "" : locations.ofKept(example));
+                            example == null ? "" : locations.apply(example));
                 })
                 .toList();
     }
 
-    static int buckets(List<DataOrigin> origins) {
+    int buckets(List<DataOrigin> origins) {
         long bytes = origins.stream().mapToLong(DataOrigin::bytes).sum();
-        return (int) (bytes / BUCKET_BYTES) + 1;
+        return sample.isAll() ? (int) (bytes / BUCKET_BYTES) + 1 : 1;
     }
 
     private SerializableStorage hadoop() {

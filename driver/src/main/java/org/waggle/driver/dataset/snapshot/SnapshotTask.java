@@ -104,9 +104,14 @@ public record SnapshotTask(
         return problems(Stream.of(Split.values()).flatMap(split -> of(split).stream()));
     }
 
-    /** Lazily reads the problems of one split in their stored order. */
-    public Stream<Problem> problems(Split split) {
-        return problems(of(split).stream());
+    /** Returns the number of files that hold a split. */
+    public int files(Split split) {
+        return of(split).size();
+    }
+
+    /** Lazily reads the problems of one of a split's {@link #files}, by its zero-based index. */
+    public Stream<Problem> problems(Split split, int file) {
+        return problems(Stream.of(of(split).get(file)));
     }
 
     private Stream<Problem> problems(Stream<Part> files) {

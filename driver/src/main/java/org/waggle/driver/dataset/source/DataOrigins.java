@@ -10,6 +10,7 @@ import org.apache.spark.sql.SparkSession;
 import org.waggle.common.failure.RunException;
 import org.waggle.common.storage.Storage;
 import org.waggle.driver.dataset.lake.ConnectedTable;
+import org.waggle.driver.dataset.scan.Scans;
 import org.waggle.executor.task.DataFormat;
 import org.waggle.executor.task.Dataset;
 import org.waggle.executor.task.HeldOut;
@@ -80,7 +81,8 @@ public record DataOrigins(SparkSession spark, Storage storage) {
     public SortedMap<String, String> columns(String path, DataFormat format, BooleanSupplier generatesImages) {
         return files(path, format) instanceof DataOrigin.Rows table
                 ? TableSchemaInference.columns(table.rows(), path, generatesImages)
-                : new FileSchemaInference(storage, path, generatesImages).columns(format);
+                : new FileSchemaInference(storage, path, generatesImages, Optional.of(Scans.on(spark, line -> {})))
+                        .columns(format);
     }
 
     private DataOrigin query(String path, String query) {

@@ -1,44 +1,35 @@
 package org.waggle.driver.dataset.source;
 
-import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
-import java.io.IOException;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
-import java.util.Set;
 import java.util.SortedMap;
 import java.util.function.BooleanSupplier;
 import org.apache.hadoop.fs.FileStatus;
 import org.apache.hadoop.fs.Path;
-import org.apache.parquet.ParquetRuntimeException;
 import org.waggle.common.failure.RunException;
-import org.waggle.common.storage.SerializableStorage;
 import org.waggle.common.storage.Storage;
 import org.waggle.driver.dataset.format.DatasetFormats;
-import org.waggle.driver.dataset.reader.DataRecord;
-import org.waggle.driver.dataset.reader.FilePart;
-import org.waggle.driver.dataset.reader.FileRecords;
+import org.waggle.driver.dataset.reader.FileSchemas;
 import org.waggle.driver.dataset.reader.LineDecoder;
-import org.waggle.driver.dataset.reader.ParquetSchema;
-import org.waggle.driver.dataset.reader.ReadFailure;
+import org.waggle.driver.dataset.scan.Scans;
 import org.waggle.driver.dataset.schema.Schema;
-import org.waggle.driver.dataset.schema.SizeLimit;
 import org.waggle.executor.task.DataFormat;
 import org.waggle.executor.task.RowTask;
 
 /**
- * Infers the file type and the column roles of a dataset, without Spark.
+ * Infers the file type and the column roles of a dataset. Only a scan of large files uses Spark.
  *
  * @param path the task's path
  * @param generatesImages whether the model generates images; called only if the data have images
+ * @param scans empty to read all files in this process
  */
-public record FileSchemaInference(Storage storage, String path, BooleanSupplier generatesImages) {
-    private static final long PART_BYTES = 64L << 20;
-
-    /** Creates an instance for a language model's data. */
+public record FileSchemaInference(
+        Storage storage, String path, BooleanSupplier generatesImages, Optional<Scans> scans) {
+    /** Creates an instance for a language model's data, which reads in this process. */
     public FileSchemaInference(Storage storage, String path) {
-        this(storage, path, () -> false);
+        this(storage, path, () -> false, Optional.empty());
     }
 
     /**
@@ -137,13 +128,7 @@ public record FileSchemaInference(Storage storage, String path, BooleanSupplier 
         if (format == DataFormat.TEXT) {
             schema.add(JsonNodeFactory.instance.objectNode().put(LineDecoder.TEXT, LineDecoder.TEXT));
         } else {
-            files.stream()
-                    .flatMap(file ->
-                            FilePart.split(file, format == DataFormat.JSONL ? PART_BYTES : Long.MAX_VALUE).stream())
-                    .toList()
-                    .parallelStream()
-                    .map(part -> schemaOf(format, part))
-                    .forEachOrdered(schema::addAll);
+            schema.addAll(new FileSchemas(storage, path, format, files, scans).all());
         }
         if (schema.names().isEmpty()) {
             throw RunException.input(
@@ -163,52 +148,9 @@ public record FileSchemaInference(Storage storage, String path, BooleanSupplier 
     private SortedMap<String, String> textRoles(DataFormat format, List<FileStatus> files, Schema schema) {
         return format == DataFormat.PARQUET
                 ? DatasetFormats.roles(
-                        schema, path, column -> files.forEach(file -> schema.addAll(range(file.getPath(), column))))
+                        schema,
+                        path,
+                        column -> schema.addAll(new FileSchemas(storage, path, format, files, scans).range(column)))
                 : DatasetFormats.roles(schema, path);
-    }
-
-    private Schema range(Path file, String column) {
-        try {
-            return new ParquetSchema(storage, file).range(column);
-        } catch (IOException | ParquetRuntimeException e) {
-            throw ReadFailure.unreadable(file, e);
-        }
-    }
-
-    private Schema schemaOf(DataFormat format, FilePart part) {
-        try {
-            return format == DataFormat.PARQUET ? new ParquetSchema(storage, part.path()).types() : scan(format, part);
-        } catch (IOException e) {
-            throw ReadFailure.unreadable(part.path(), e);
-        }
-    }
-
-    private Schema scan(DataFormat format, FilePart part) throws IOException {
-        FileRecords records =
-                new FileRecords(format, Set.of(), new SerializableStorage(storage.configuration()), List.of());
-        Schema schema = new Schema();
-        String firstError = "";
-        try (DataRecord.Reader reader = records.open(storage, part)) {
-            for (DataRecord record = reader == null ? null : reader.next();
-                    reader != null && record != null;
-                    record = reader.next()) {
-                if (firstError.isEmpty() && record.wrong().endsWith(SizeLimit.EXCEEDED)) {
-                    firstError = "line %d: %s".formatted(record.line(), record.wrong());
-                }
-                try {
-                    schema.add(LineDecoder.JSON.readTree(record.text()));
-                } catch (JsonProcessingException e) {
-                    // Among readable rows, task.invalid decides about this one when the snapshot is written.
-                    firstError = firstError.isEmpty()
-                            ? "line %d cannot be read as JSON (%s)"
-                                    .formatted(record.line(), LineDecoder.errorMessage(e))
-                            : firstError;
-                }
-            }
-        }
-        if (part.isFirst() && schema.names().isEmpty() && !firstError.isEmpty()) {
-            throw new IOException(firstError);
-        }
-        return schema;
     }
 }

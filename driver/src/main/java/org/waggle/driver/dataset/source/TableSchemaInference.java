@@ -3,6 +3,7 @@ package org.waggle.driver.dataset.source;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import java.util.Iterator;
 import java.util.List;
 import java.util.Optional;
 import java.util.SortedMap;
@@ -27,8 +28,10 @@ import org.waggle.driver.dataset.format.DatasetFormats;
 import org.waggle.driver.dataset.reader.ColumnText;
 import org.waggle.driver.dataset.reader.JsonColumns;
 import org.waggle.driver.dataset.reader.ReadFailure;
+import org.waggle.driver.dataset.reader.RowDecoder;
 import org.waggle.driver.dataset.schema.BadRow;
 import org.waggle.driver.dataset.schema.Schema;
+import org.waggle.driver.spark.Transfers;
 
 /** Infers column roles from a table's schema, for recipes that name only the table. */
 public final class TableSchemaInference {
@@ -62,7 +65,10 @@ public final class TableSchemaInference {
         ObjectNode types = (ObjectNode) sample(rows.schema());
         json.forEach(field -> types.putNull(field.name()));
         Schema schema = new Schema().addTypes(types);
-        decoded(rows.limit(SAMPLED_ROWS), json, schema::addTypes);
+        if (!json.isEmpty()) {
+            Source.Encoded encoded = encoded(rows, json);
+            decode(selected(rows.limit(SAMPLED_ROWS), encoded).toLocalIterator(), encoded.decoder(), schema::addTypes);
+        }
         return DatasetFormats.roles(schema, path, column -> measure(rows, column, schema));
     }
 
@@ -79,25 +85,40 @@ public final class TableSchemaInference {
         return JsonColumns.paths(field).contains("") || ColumnText.isVariant(field.dataType());
     }
 
-    private static void decoded(Dataset<Row> rows, List<StructField> fields, Consumer<JsonNode> consumer) {
-        if (fields.isEmpty()) {
-            return;
-        }
-        Source.Encoded encoded = Source.encoded(fields, rows.schema(), Source.Selection.WITH_ROLE);
-        rows.select(encoded.columns().toArray(Column[]::new)).toLocalIterator().forEachRemaining(row -> {
+    private static Source.Encoded encoded(Dataset<Row> rows, List<StructField> fields) {
+        return Source.encoded(fields, rows.schema(), Source.Selection.WITH_ROLE);
+    }
+
+    private static Dataset<Row> selected(Dataset<Row> rows, Source.Encoded encoded) {
+        return rows.select(encoded.columns().toArray(Column[]::new));
+    }
+
+    private static void decode(Iterator<Row> rows, RowDecoder decoder, Consumer<JsonNode> consumer) {
+        rows.forEachRemaining(row -> {
             try {
-                consumer.accept(encoded.decoder().decode(row));
+                consumer.accept(decoder.decode(row));
             } catch (BadRow e) {
                 // task.invalid decides about this row when the snapshot is written.
             }
         });
     }
 
+    /** Returns the schema of each partition of a JSON column. */
+    private static List<Schema> schemas(Dataset<Row> rows, StructField field) {
+        Source.Encoded encoded = encoded(rows, List.of(field));
+        RowDecoder decoder = encoded.decoder();
+        return Transfers.collect(selected(rows, encoded).javaRDD().mapPartitions(partition -> {
+            Schema schema = new Schema();
+            decode(partition, decoder, schema::add);
+            return List.of(schema).iterator();
+        }));
+    }
+
     private static void measure(Dataset<Row> rows, String name, Schema schema) {
         Column column = functions.col("`" + name.replace("`", "``") + "`");
         Dataset<Row> present = rows.where(column.isNotNull());
         if (isJson(rows.schema().apply(name))) {
-            decoded(present, List.of(rows.schema().apply(name)), schema::add);
+            schemas(present, rows.schema().apply(name)).forEach(schema::addAll);
         } else if (schema.sample(name).isArray()) {
             present.select(functions.size(column))
                     .distinct()

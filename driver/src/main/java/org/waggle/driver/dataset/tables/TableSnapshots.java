@@ -22,6 +22,7 @@ import org.waggle.common.storage.SerializableStorage;
 import org.waggle.common.storage.SqliteFiles;
 import org.waggle.common.storage.Storage;
 import org.waggle.common.warning.Log;
+import org.waggle.driver.dataset.scan.ScanProgress;
 import org.waggle.driver.files.CountedParquet;
 import org.waggle.driver.files.DriverFiles;
 import org.waggle.driver.spark.HadoopSettings;
@@ -118,7 +119,12 @@ public final class TableSnapshots {
         if (!copy.exists() && reader instanceof SqliteReader && sqlite.isFile()) {
             copy.write(target -> sqlite.copy(Map.of("database", sqlite.file()), target));
         } else if (!copy.exists()) {
-            copy.write(SparkSession.builder().getOrCreate(), reader.maxTableRows());
+            SparkSession session = SparkSession.builder().getOrCreate();
+            ScanProgress.shown(
+                    JavaSparkContext.fromSparkContext(session.sparkContext()), "copying table " + text, log, () -> {
+                        copy.write(session, reader.maxTableRows());
+                        return copy;
+                    });
         } else {
             new CountedParquet(storage, copy.folder()).requireIntact();
         }

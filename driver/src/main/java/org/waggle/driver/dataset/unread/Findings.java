@@ -7,6 +7,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
 import java.util.stream.IntStream;
@@ -14,7 +15,6 @@ import java.util.stream.Stream;
 import org.apache.spark.sql.Row;
 import org.waggle.common.warning.DataWarning;
 import org.waggle.common.warning.Warning;
-import org.waggle.driver.dataset.reader.RowLocation;
 import org.waggle.driver.dataset.schema.Quote;
 import org.waggle.driver.dataset.unread.EffectProbe.Verdict;
 
@@ -61,7 +61,7 @@ public final class Findings implements Serializable {
      *
      * @param isReadByCode tests a message key for whether a reward reads it
      */
-    public List<Warning> warnings(RowLocation locations, Predicate<String> isReadByCode) {
+    public List<Warning> warnings(Function<Row, String> locations, Predicate<String> isReadByCode) {
         Predicate<Finding> isLost = finding -> finding.kind() != Finding.Kind.KEY || !isReadByCode.test(finding.name());
         return Stream.of(
                         warning(
@@ -90,7 +90,7 @@ public final class Findings implements Serializable {
     }
 
     private Optional<Warning> warning(
-            DataWarning kind, Predicate<Finding> isLost, RowLocation locations, String format) {
+            DataWarning kind, Predicate<Finding> isLost, Function<Row, String> locations, String format) {
         List<Map.Entry<Finding, Count>> lost = counts.entrySet().stream()
                 .filter(entry -> entry.getKey().kind().warning() == kind)
                 .filter(entry -> entry.getValue().verdict() == Verdict.LOST && isLost.test(entry.getKey()))
@@ -98,7 +98,7 @@ public final class Findings implements Serializable {
         // Locating a row may reread its file.
         List<String> places = lost.stream()
                 .limit(Quote.ITEMS)
-                .map(entry -> locations.ofKept(entry.getValue().first()))
+                .map(entry -> locations.apply(entry.getValue().first()))
                 .toList();
         return lost.isEmpty() ? Optional.empty() : Optional.of(kind.of(format.formatted(items(lost, places))));
     }

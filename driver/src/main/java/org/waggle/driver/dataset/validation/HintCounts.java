@@ -6,6 +6,7 @@ import java.util.EnumMap;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.function.Function;
 import java.util.function.Supplier;
 import org.apache.spark.TaskContext;
 import org.apache.spark.sql.Row;
@@ -26,8 +27,8 @@ public final class HintCounts {
      * @param example the location of the first such row, as returned by {@link RowLocation#kept}
      */
     public record Count(RowHint hint, int partition, long rows, String text, Row example) implements Serializable {
-        Warning warning(RowLocation locations) {
-            return hint.kind().of("%s; %s, first %s".formatted(text, Quote.rows(rows), locations.ofKept(example)));
+        Warning warning(Function<Row, String> locations) {
+            return hint.kind().of("%s; %s, first %s".formatted(text, Quote.rows(rows), locations.apply(example)));
         }
 
         Count plus(long more) {

@@ -7,14 +7,18 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.function.Function;
 import org.apache.spark.TaskContext;
 import org.apache.spark.api.java.JavaSparkContext;
+import org.apache.spark.sql.Row;
 import org.apache.spark.util.CollectionAccumulator;
+import org.apache.spark.util.LongAccumulator;
 import org.apache.spark.util.TaskCompletionListener;
 import org.waggle.common.storage.Storage;
 import org.waggle.common.warning.DataWarning;
 import org.waggle.common.warning.Warning;
 import org.waggle.driver.dataset.reader.RowLocation;
+import org.waggle.driver.dataset.scan.ScanProgress;
 import org.waggle.driver.dataset.schema.RowValues;
 import org.waggle.driver.dataset.schema.Schema;
 import org.waggle.driver.dataset.source.ClassLabels;
@@ -31,18 +35,21 @@ import org.waggle.executor.task.RowTask;
  * @param partitions the samples of each partition's schema, as JSON
  * @param hints the hints about each partition's rows
  * @param surveys what each partition's rows hold that is not read
+ * @param rows counts the rows for the display of progress
  */
 public record ObservedSchema(
         CollectionAccumulator<String> partitions,
         CollectionAccumulator<HintCounts.Count> hints,
-        CollectionAccumulator<PartitionSurvey> surveys)
+        CollectionAccumulator<PartitionSurvey> surveys,
+        LongAccumulator rows)
         implements Serializable {
     /** Creates an empty collector. */
     public static ObservedSchema on(JavaSparkContext spark) {
         return new ObservedSchema(
                 spark.sc().collectionAccumulator(),
                 spark.sc().collectionAccumulator(),
-                spark.sc().collectionAccumulator());
+                spark.sc().collectionAccumulator(),
+                ScanProgress.counter(spark, "validated"));
     }
 
     /** Adds column names without values, so that the schema also lists columns that are never decoded. */
@@ -83,9 +90,17 @@ public record ObservedSchema(
         return survey;
     }
 
-    /** Returns the warnings about the columns and rows; call it on the driver after the job. */
-    public List<Warning> warnings(RowTask settings, RequiredColumns required, Storage storage, DataOrigin train) {
-        RowLocation locations = new RowLocation(storage);
+    /**
+     * Returns the warnings about the columns and rows; call it on the driver after the job.
+     *
+     * @param locations a {@link RowLocation#resolver}
+     */
+    public List<Warning> warnings(
+            RowTask settings,
+            RequiredColumns required,
+            Storage storage,
+            DataOrigin train,
+            Function<Row, String> locations) {
         List<Warning> warnings = unread(settings, required.consumers(), locations);
         new ColumnHints(settings, required, merged())
                 .classIndices(ClassLabels.of(storage, settings, train))
@@ -95,7 +110,7 @@ public record ObservedSchema(
         return warnings;
     }
 
-    private List<Warning> unread(RowTask settings, Consumers consumers, RowLocation locations) {
+    private List<Warning> unread(RowTask settings, Consumers consumers, Function<Row, String> locations) {
         // A partition that was computed twice counts once.
         Map<Integer, PartitionSurvey> distinct = new TreeMap<>();
         surveys.value().forEach(survey -> distinct.put(survey.partition(), survey));

@@ -78,6 +78,7 @@ public record RowValidator(
     private record Observers(Schema schema, HintCounts hints, PartitionSurvey survey) {}
 
     private Row validateRow(Row row, RowLocation location, BadRows bad, Observers observers) {
+        observed.rows().add(1);
         try {
             JsonNode decoded = decoder.decode(row);
             observers.schema().add(decoded);

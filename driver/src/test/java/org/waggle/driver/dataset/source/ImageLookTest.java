@@ -8,6 +8,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import org.apache.hadoop.conf.Configuration;
 import org.apache.parquet.example.data.Group;
 import org.apache.parquet.example.data.simple.SimpleGroup;
@@ -31,7 +32,7 @@ class ImageLookTest {
     private Path folder;
 
     private FileSchemaInference look() {
-        return new FileSchemaInference(storage, folder.toString(), () -> true);
+        return new FileSchemaInference(storage, folder.toString(), () -> true, Optional.empty());
     }
 
     private ImageLayout layout() {

@@ -2,7 +2,6 @@ package org.waggle.curation.cli;
 
 import java.util.Optional;
 import java.util.concurrent.Callable;
-import org.apache.spark.api.java.JavaSparkContext;
 import org.jspecify.annotations.Nullable;
 import org.waggle.common.failure.Check;
 import org.waggle.common.failure.RunException;
@@ -17,6 +16,7 @@ import org.waggle.driver.cli.option.ModelOptions;
 import org.waggle.driver.cli.option.RecipeOptions;
 import org.waggle.driver.cli.option.SparkOptions;
 import org.waggle.driver.cli.option.YamlArgument;
+import org.waggle.driver.resolve.LazySpark;
 import org.waggle.executor.task.HeldOut;
 import org.waggle.executor.task.RowTask;
 import picocli.CommandLine.Command;
@@ -103,13 +103,14 @@ final class CurateCommand implements Callable<Integer> {
     @Override
     public Integer call() {
         Check.that(timeout >= 1, "--timeout", timeout, "must be >= 1");
-        RecipeReader reader = new RecipeReader(RecipeOptions.components(), spark.resolutionContext());
-        Criteria criteria = criteria(reader);
-        criteria.rewards().forEach(RewardCommand::validateModels);
-        Curation curation = new Curation(
-                rows(reader, criteria), criteria, !noFlip, spark.storage().qualified(out));
-        try (JavaSparkContext context = spark.open("curate")) {
-            System.out.print(curation.run(context, timeout).text());
+        try (LazySpark cluster = spark.lazily("curate")) {
+            RecipeReader reader = new RecipeReader(
+                    RecipeOptions.components(), spark.resolutionContext().scanningWith(cluster.scans()));
+            Criteria criteria = criteria(reader);
+            criteria.rewards().forEach(RewardCommand::validateModels);
+            Curation curation = new Curation(
+                    rows(reader, criteria), criteria, !noFlip, spark.storage().qualified(out));
+            System.out.print(curation.run(cluster.context(), timeout).text());
         }
         return 0;
     }

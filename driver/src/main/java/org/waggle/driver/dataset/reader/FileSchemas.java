@@ -1,0 +1,132 @@
+package org.waggle.driver.dataset.reader;
+
+import com.fasterxml.jackson.core.JsonProcessingException;
+import java.io.IOException;
+import java.io.Serializable;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import org.apache.hadoop.fs.FileStatus;
+import org.apache.parquet.ParquetRuntimeException;
+import org.apache.spark.api.java.JavaSparkContext;
+import org.apache.spark.sql.SparkSession;
+import org.apache.spark.util.LongAccumulator;
+import org.waggle.common.storage.SerializableStorage;
+import org.waggle.common.storage.Storage;
+import org.waggle.driver.dataset.scan.ScanProgress;
+import org.waggle.driver.dataset.scan.Scans;
+import org.waggle.driver.dataset.schema.Schema;
+import org.waggle.driver.dataset.schema.SizeLimit;
+import org.waggle.driver.files.DriverFiles;
+import org.waggle.driver.spark.HadoopSettings;
+import org.waggle.driver.spark.OnExecutor;
+import org.waggle.executor.task.DataFormat;
+
+/**
+ * Reads the schema of data files: in Spark tasks if they are large, and otherwise in this process. Both ways merge the
+ * same parts in the same order.
+ *
+ * @param path names the data in messages
+ * @param scans empty for a command that has no cluster
+ */
+public record FileSchemas(
+        Storage storage, String path, DataFormat format, List<FileStatus> files, Optional<Scans> scans) {
+    /** Up to this size, reading the files takes less time than starting Spark. */
+    private static final long SMALL_BYTES = 16L << 20;
+
+    private static final long PART_BYTES = 64L << 20;
+
+    /** Returns the schema of all rows; of Parquet files, only the types in their footers. */
+    public Schema all() {
+        DataFormat ofFiles = format;
+        return format == DataFormat.PARQUET
+                ? inProcess((hadoop, part, rows) -> new ParquetSchema(hadoop.open(), part.path()).types())
+                : scanned((hadoop, part, rows) ->
+                        scan(new FileRecords(ofFiles, Set.of(), hadoop, List.of()), part, rows));
+    }
+
+    /** Returns the value range or list length of one column of Parquet files. */
+    public Schema range(String column) {
+        return scanned((hadoop, part, rows) -> new ParquetSchema(hadoop.open(), part.path()).range(column));
+    }
+
+    /** Reads one part of a file, and counts its rows. */
+    @FunctionalInterface
+    private interface Scan extends Serializable {
+        Schema of(SerializableStorage hadoop, FilePart part, LongAccumulator rows) throws IOException;
+    }
+
+    private Schema scanned(Scan scan) {
+        return scans.filter(any -> files.stream().mapToLong(FileStatus::getLen).sum() > SMALL_BYTES)
+                .map(cluster -> cluster.detectingColumns(path, session -> inTasks(session, scan)))
+                .orElseGet(() -> inProcess(scan));
+    }
+
+    private Schema inProcess(Scan scan) {
+        SerializableStorage hadoop = new SerializableStorage(storage.configuration());
+        Schema schema = new Schema();
+        parts(files).parallelStream()
+                .map(part -> schemaOf(scan, hadoop, part, new LongAccumulator()))
+                .forEachOrdered(schema::addAll);
+        return schema;
+    }
+
+    private Schema inTasks(SparkSession session, Scan scan) {
+        JavaSparkContext spark = JavaSparkContext.fromSparkContext(session.sparkContext());
+        Schema schema = new Schema();
+        try {
+            List<FilePart> parts = parts(new DriverFiles(spark).readable(files));
+            SerializableStorage hadoop = new SerializableStorage(HadoopSettings.of(session));
+            LongAccumulator rows = ScanProgress.counter(spark, "read");
+            OnExecutor.forEach(spark, parts, part -> schemaOf(scan, hadoop, part, rows))
+                    .forEach(schema::addAll);
+        } catch (Exception e) {
+            // Scala does not declare its checked exceptions.
+            throw ReadFailure.of(path, e);
+        }
+        return schema;
+    }
+
+    private List<FilePart> parts(List<FileStatus> found) {
+        long bytes = format == DataFormat.JSONL ? PART_BYTES : Long.MAX_VALUE;
+        return found.stream()
+                .flatMap(file -> FilePart.split(file, bytes).stream())
+                .toList();
+    }
+
+    private static Schema schemaOf(Scan scan, SerializableStorage hadoop, FilePart part, LongAccumulator rows) {
+        try {
+            return scan.of(hadoop, part, rows);
+        } catch (IOException | ParquetRuntimeException e) {
+            throw ReadFailure.unreadable(part.path(), e);
+        }
+    }
+
+    private static Schema scan(FileRecords records, FilePart part, LongAccumulator rows) throws IOException {
+        Schema schema = new Schema();
+        String firstError = "";
+        try (DataRecord.Reader reader = records.open(records.hadoop().open(), part)) {
+            for (DataRecord record = reader == null ? null : reader.next();
+                    reader != null && record != null;
+                    record = reader.next()) {
+                rows.add(1);
+                if (firstError.isEmpty() && record.wrong().endsWith(SizeLimit.EXCEEDED)) {
+                    firstError = "line %d: %s".formatted(record.line(), record.wrong());
+                }
+                try {
+                    schema.add(LineDecoder.JSON.readTree(record.text()));
+                } catch (JsonProcessingException e) {
+                    // Among readable rows, task.invalid decides about this one when the snapshot is written.
+                    firstError = firstError.isEmpty()
+                            ? "line %d cannot be read as JSON (%s)"
+                                    .formatted(record.line(), LineDecoder.errorMessage(e))
+                            : firstError;
+                }
+            }
+        }
+        if (part.isFirst() && schema.names().isEmpty() && !firstError.isEmpty()) {
+            throw new IOException(firstError);
+        }
+        return schema;
+    }
+}

@@ -1,0 +1,67 @@
+package org.waggle.driver.dataset.snapshot;
+
+import java.util.List;
+import org.apache.hadoop.fs.Path;
+import org.waggle.common.warning.Log;
+import org.waggle.driver.dataset.reader.ReadFailure;
+import org.waggle.driver.dataset.source.DataOrigin;
+import org.waggle.driver.dataset.validation.RowStatus;
+import org.waggle.executor.task.HeldOut;
+
+/**
+ * Snapshots a {@link RowSample} of a large dataset.
+ *
+ * @param whole the writer of all rows
+ */
+public record SampleSnapshot(Snapshot whole) {
+    /**
+     * Writes a sample into a new folder. Leaves no snapshot there if the dataset is small, or if the sample lacks
+     * something that a run may need and that other rows may have.
+     *
+     * @param log is told that only a sample is read, before an error about one of its rows
+     * @return {@link RowSample#ALL} if the folder has no snapshot
+     */
+    public RowSample write(Path folder, Log log) {
+        DataOrigin origin = whole.origins().all(whole.settings());
+        whole.requireTrainable();
+        RowSample sample = counted(origin);
+        if (sample.isAll()) {
+            return sample;
+        }
+        log.note(("data %s has %,d rows, so check reads a random sample of about %,d. Its counts and warnings describe"
+                        + " that sample; train validates every row, and so does check --all-rows")
+                .formatted(whole.settings().path(), sample.total(), RowSample.ROWS));
+        Snapshot sampled = whole.of(sample);
+        String lacking = lacking(sampled, sampled.write(whole.storage(), folder, origin, List.of()));
+        if (lacking.isEmpty()) {
+            return sample;
+        }
+        log.note("the sample has no %s, so check reads every row after all".formatted(lacking));
+        whole.storage().delete(folder);
+        return RowSample.ALL;
+    }
+
+    private RowSample counted(DataOrigin origin) {
+        try {
+            return RowSample.of(origin, () -> whole.source(origin, false));
+        } catch (Exception e) {
+            // Scala does not declare its checked exceptions.
+            throw ReadFailure.of(whole.settings().path(), e);
+        }
+    }
+
+    private String lacking(Snapshot sampled, SnapshotManifest manifest) {
+        if (!manifest.hasTrainingExamples()) {
+            return "usable training row";
+        }
+        if (whole.settings().heldOut() instanceof HeldOut.Share held
+                && held.share() > 0
+                && !manifest.counts().containsKey(RowStatus.HELD_OUT)) {
+            return "held-out row";
+        }
+        return sampled.unseenColumns(manifest).stream()
+                .map("value for task.columns."::concat)
+                .findFirst()
+                .orElse("");
+    }
+}
