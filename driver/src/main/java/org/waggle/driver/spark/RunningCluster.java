@@ -116,7 +116,8 @@ public record RunningCluster(JavaSparkContext spark, Log log, Runnable checkStop
                 .toList();
         return new Census(
                 known.stream()
-                        .filter(ExecutorSummary::isActive)
+                        // An executor can store nothing until its block manager has registered too.
+                        .filter(executor -> executor.isActive() && executor.maxMemory() > 0)
                         .map(ExecutorSummary::totalCores)
                         .toList(),
                 known.stream()
