@@ -1,6 +1,5 @@
 package org.waggle.driver.phase;
 
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.IntStream;
@@ -8,10 +7,11 @@ import org.apache.spark.api.java.JavaRDD;
 import org.apache.spark.broadcast.Broadcast;
 import org.waggle.common.arrow.ArrowBatch;
 import org.waggle.common.arrow.GroupCodec;
-import org.waggle.common.data.Group;
 import org.waggle.common.data.GroupId;
 import org.waggle.common.data.GroupSummary;
+import org.waggle.driver.plan.GroupAssignment;
 import org.waggle.driver.plan.Step;
+import org.waggle.driver.spark.Transfers;
 import org.waggle.driver.stage.RunContext;
 import org.waggle.driver.stage.ScoreStage;
 import org.waggle.driver.stage.ScoreStage.Scored;
@@ -37,33 +37,30 @@ final class DatasetRollouts implements Rollouts {
     public Scored draw(NodeDecisions decisions, List<ScoreWorker> judges, Policies policies) {
         Step step = decisions.step();
         context.describe(step.stage("score"));
-        int partitions = context.lanes().count();
-        int problems = step.problems();
-        int nodes = context.specs().size();
-        int number = step.number();
         long first = step.firstProblem();
         long version = policies.version();
         Broadcast<NodeModels> models = context.nodes();
         List<DatasetCompletions> replies = context.each(node -> new DatasetCompletions(
                 context.task(node), context.seed(node), phase.sampler().settings()));
-        JavaRDD<ArrowBatch> groups = context.spark()
-                .parallelize(IntStream.range(0, partitions).boxed().toList(), partitions)
-                .map(part -> {
-                    List<Group> own = new ArrayList<>();
-                    for (int index = part; index < nodes * problems; index += partitions) {
-                        int node = index / problems;
-                        int ordinal = index % problems;
-                        own.add(replies.get(node)
+        JavaRDD<ArrowBatch> groups = Transfers.parallelize(context.spark(), groupsByTask(step))
+                .map(ids -> GroupCodec.encode(ids.stream()
+                        .map(id -> replies.get(id.node())
                                 .group(
                                         TokenizerCache.prompts(
-                                                models.value().specs().get(node)),
-                                        new GroupId(number, node, ordinal),
-                                        first + ordinal,
-                                        version));
-                    }
-                    return GroupCodec.encode(own);
-                });
+                                                models.value().specs().get(id.node())),
+                                        id,
+                                        first + id.ordinal(),
+                                        version))
+                        .toList()));
         return scoreStage.run(judges, groups);
+    }
+
+    private List<List<GroupId>> groupsByTask(Step step) {
+        int problems = step.problems();
+        List<GroupId> ids = IntStream.range(0, context.specs().size() * problems)
+                .mapToObj(index -> new GroupId(step.number(), index / problems, index % problems))
+                .toList();
+        return GroupAssignment.of(ids, context.lanes().count()).groupsByTask();
     }
 
     @Override

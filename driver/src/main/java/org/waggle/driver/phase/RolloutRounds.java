@@ -64,7 +64,7 @@ final class RolloutRounds {
                     "Invalid allocator of phase %s: it requested no rollouts (must request at least one; step %d)",
                     phase.name(), decisions.step().number());
         }
-        return Scored.merged(rounds);
+        return scoreStage.merged(rounds);
     }
 
     /** Builds the rollout RDD by calling {@code sampling}, and scores its groups. */

@@ -3,25 +3,25 @@ package org.waggle.driver.replay;
 import static org.apache.spark.sql.functions.col;
 
 import java.util.ArrayList;
-import java.util.Comparator;
 import java.util.List;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.stream.IntStream;
 import org.apache.hadoop.fs.Path;
 import org.apache.spark.api.java.JavaRDD;
 import org.apache.spark.sql.Row;
 import org.apache.spark.sql.SparkSession;
 import org.waggle.common.arrow.ArrowBatch;
-import org.waggle.common.arrow.ScoredGroupCodec;
 import org.waggle.common.data.GroupId;
 import org.waggle.common.data.ScoredGroup;
 import org.waggle.common.storage.LiteralPaths;
+import org.waggle.driver.plan.GroupAssignment;
 import org.waggle.driver.spark.Transfers;
-import org.waggle.driver.stage.Batches;
 import org.waggle.driver.stage.RunContext;
 import org.waggle.driver.stage.ScoreStage;
 import org.waggle.driver.stage.ScoreStage.Scored;
 import org.waggle.executor.task.Epochs;
+import scala.Tuple2;
 
 /** Loads a step's groups from recorded completions, replacing the rollout and scoring stages. */
 public record RecordedStage(RunContext context, RecordedSamples samples) {
@@ -39,35 +39,25 @@ public record RecordedStage(RunContext context, RecordedSamples samples) {
             wanted.computeIfAbsent(order.problemAt(first + ordinal), place -> new ArrayList<>())
                     .add(ordinal);
         }
-        int partitions = context.lanes().count();
+        GroupAssignment assignment = GroupAssignment.of(
+                IntStream.range(0, count)
+                        .mapToObj(ordinal -> new GroupId(step, 0, ordinal))
+                        .toList(),
+                context.lanes().count());
         JavaRDD<Row> rows = SparkSession.builder()
                 .getOrCreate()
                 .read()
                 .parquet(LiteralPaths.glob(new Path(samples.folder())))
                 .where(col(RecordedSamples.PLACE).isInCollection(wanted.keySet()))
                 .toJavaRDD();
-        JavaRDD<ArrowBatch> shuffled = Transfers.byPartition(
-                rows.mapPartitions(part -> {
-                    List<ScoredGroup> drawn = new ArrayList<>();
-                    part.forEachRemaining(row -> wanted.getOrDefault(
-                                    row.getLong(row.fieldIndex(RecordedSamples.PLACE)), List.of())
-                            .forEach(ordinal -> drawn.add(new RecordedRow(row).group(new GroupId(step, 0, ordinal)))));
-                    return Batches.byBucket(
-                            drawn, group -> group.group().id().ordinal() % partitions, ScoredGroupCodec::encode);
-                }),
-                partitions);
-        JavaRDD<ArrowBatch> groups = Transfers.persist(
-                shuffled.mapPartitions(batches -> List.of(mergeGroups(Batches.rows(batches, ScoredGroupCodec::decode)))
-                        .iterator()),
-                context.storage());
+        JavaRDD<Tuple2<Integer, ArrowBatch>> parts = rows.mapPartitions(part -> {
+            List<ScoredGroup> drawn = new ArrayList<>();
+            part.forEachRemaining(row -> wanted.getOrDefault(
+                            row.getLong(row.fieldIndex(RecordedSamples.PLACE)), List.of())
+                    .forEach(ordinal -> drawn.add(new RecordedRow(row).group(new GroupId(step, 0, ordinal)))));
+            return ScoreStage.byTask(drawn, assignment);
+        });
+        JavaRDD<ArrowBatch> groups = Transfers.persist(ScoreStage.joined(parts, assignment), context.storage());
         return new Scored(groups, ScoreStage.summaries(groups), List.of(), () -> {});
-    }
-
-    /** Merges single-completion groups into whole groups. */
-    private static ArrowBatch mergeGroups(List<ScoredGroup> parts) {
-        parts.sort(Comparator.comparingInt(
-                part -> part.group().completions().get(0).sample()));
-        // Recorded completions have no attachments, so they fit one batch.
-        return ScoreStage.mergeGroups(parts).get(0);
     }
 }

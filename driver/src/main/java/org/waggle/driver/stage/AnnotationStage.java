@@ -49,8 +49,10 @@ public final class AnnotationStage {
     private Scored run(Scored scored, List<JavaRDD<WeightShard>> weights, LaneWork lane) {
         JavaRDD<ArrowBatch> groups =
                 Placement.on(context.spark().getConf(), context.recipe()).apartFromScoring(scored.batches());
+        GatherRdd.Lanes lanes = new GatherRdd.Lanes(
+                1, groups.getNumPartitions(), context.engine().shards());
         JavaRDD<ArrowBatch> annotated =
-                Transfers.persist(GatherRdd.of(groups, 0, weights, context.lanes(), lane), context.storage());
+                Transfers.persist(GatherRdd.of(groups, 0, weights, lanes, lane), context.storage());
         return new Scored(annotated, ScoreStage.summaries(annotated), List.of(scored), () -> {});
     }
 

@@ -4,6 +4,7 @@ import java.io.Serializable;
 import java.util.ArrayList;
 import java.util.Iterator;
 import java.util.List;
+import java.util.function.UnaryOperator;
 import java.util.stream.IntStream;
 import org.apache.spark.api.java.JavaRDD;
 import org.apache.spark.broadcast.Broadcast;
@@ -11,6 +12,7 @@ import org.apache.spark.util.LongAccumulator;
 import org.waggle.common.arrow.ArrowBatch;
 import org.waggle.common.arrow.GroupCodec;
 import org.waggle.common.data.Group;
+import org.waggle.driver.plan.GroupAssignment;
 import org.waggle.driver.spark.GatherRdd;
 import org.waggle.driver.spark.Transfers;
 import org.waggle.driver.state.NodeModels;
@@ -48,28 +50,29 @@ public final class RolloutStage {
      * Samples groups lazily. The caller must persist what it derives from the result, or sampling runs twice.
      *
      * @param workers each node's rollout worker, [nodes]
-     * @param requests the requests of all nodes, assigned round-robin to each node's rollout lanes
+     * @param requests the requests of all nodes, which are spread over each node's rollout lanes
      * @param notes annotates the groups of a lane
-     * @return groups as Arrow batches, in as many partitions as there are gradient lanes
+     * @return groups as Arrow batches, spread evenly over one partition per gradient lane, or per group if there are
+     *     fewer groups
      */
     public JavaRDD<ArrowBatch> run(
             List<RolloutWorker> workers, List<RolloutRequest> requests, Policies policies, Notes notes) {
         List<RolloutWorker> ofNodes = List.copyOf(workers);
         PolicyGather gather = PolicyGather.of(context, policies);
-        return shuffled(sampled(
+        return sampled(
                 requests,
                 List.of(policies.weights()),
                 (node, wanted, weights) -> gather.use(
                         node,
                         weights.get(0),
-                        policy -> notes.of(policy.policy(), ofNodes.get(node).run(policy, gather.version(), wanted)))));
+                        policy -> notes.of(policy.policy(), ofNodes.get(node).run(policy, gather.version(), wanted))));
     }
 
     /** Like {@link #run}, but samples from inference servers. The lanes load no policy and reserve no GPU. */
     public JavaRDD<ArrowBatch> served(RolloutWorker worker, List<RolloutRequest> requests, Deployment servers) {
         Placement clients =
                 Placement.on(context.spark().getConf(), context.engine().placement());
-        return shuffled(clients.scoring(sampled(requests, List.of(), fromServers(worker, servers))));
+        return sampled(requests, List.of(), fromServers(worker, servers), clients::scoring);
     }
 
     /**
@@ -83,10 +86,10 @@ public final class RolloutStage {
         }
         Sampling sampling = fromServers(worker, servers);
         PolicyGather gather = PolicyGather.of(context, policies);
-        return shuffled(sampled(requests, List.of(policies.weights()), (node, wanted, weights) -> {
+        return sampled(requests, List.of(policies.weights()), (node, wanted, weights) -> {
             List<Group> groups = sampling.of(node, wanted, weights);
             return gather.use(node, weights.get(0), policy -> notes.of(policy.policy(), groups));
-        }));
+        });
     }
 
     private Sampling fromServers(RolloutWorker worker, Deployment servers) {
@@ -101,34 +104,47 @@ public final class RolloutStage {
         List<Group> of(int node, List<RolloutRequest> requests, List<Iterable<WeightShard>> weights);
     }
 
-    private JavaRDD<Tuple2<Integer, ArrowBatch>> sampled(
+    private JavaRDD<ArrowBatch> sampled(
             List<RolloutRequest> requests, List<JavaRDD<WeightShard>> weights, Sampling sampling) {
-        GatherRdd.Lanes lanes = context.rolloutLanes();
-        JavaRDD<List<RolloutRequest>> work = Transfers.parallelize(context.spark(), deal(requests));
+        return sampled(requests, weights, sampling, UnaryOperator.identity());
+    }
+
+    private JavaRDD<ArrowBatch> sampled(
+            List<RolloutRequest> requests,
+            List<JavaRDD<WeightShard>> weights,
+            Sampling sampling,
+            UnaryOperator<JavaRDD<Tuple2<Integer, ArrowBatch>>> placed) {
+        GroupAssignment scoring = assigned(requests, context.lanes().count());
+        JavaRDD<List<RolloutRequest>> work = Transfers.parallelize(context.spark(), byLane(requests));
         LaneWork lane = new LaneWork(
                 sampling,
-                context.lanes().count(),
+                scoring,
                 context.spark().sc().longAccumulator("completions"),
                 context.spark().sc().longAccumulator("tokens"));
-        return GatherRdd.of(work, 0, weights, lanes, lane);
+        return Transfers.byPartition(
+                placed.apply(GatherRdd.of(work, 0, weights, context.rolloutLanes(), lane)), scoring.tasks());
     }
 
-    private JavaRDD<ArrowBatch> shuffled(JavaRDD<Tuple2<Integer, ArrowBatch>> groups) {
-        return Transfers.byPartition(groups, context.lanes().count());
-    }
-
-    private List<List<RolloutRequest>> deal(List<RolloutRequest> requests) {
+    private List<List<RolloutRequest>> byLane(List<RolloutRequest> requests) {
         int perNode = context.engine().rolloutLanes();
+        List<GroupAssignment> nodes = context.each(node -> assigned(
+                requests.stream().filter(each -> each.group().node() == node).toList(), perNode));
         List<List<RolloutRequest>> lanes = new ArrayList<>();
-        IntStream.range(0, context.specs().size() * perNode).forEach(lane -> lanes.add(new ArrayList<>()));
-        requests.forEach(request -> lanes.get(
-                        request.group().node() * perNode + request.group().ordinal() % perNode)
-                .add(request));
+        IntStream.range(0, nodes.size() * perNode).forEach(lane -> lanes.add(new ArrayList<>()));
+        for (RolloutRequest request : requests) {
+            int node = request.group().node();
+            lanes.get(node * perNode + nodes.get(node).task(request.group())).add(request);
+        }
         return lanes;
     }
 
+    private static GroupAssignment assigned(List<RolloutRequest> requests, int maxTasks) {
+        return GroupAssignment.of(requests, RolloutRequest::group, RolloutRequest::samples, maxTasks);
+    }
+
     /** One lane's sampling. The accumulators are only for Spark's UI, since a retried task counts twice. */
-    private record LaneWork(Sampling sampling, int partitions, LongAccumulator completions, LongAccumulator tokens)
+    private record LaneWork(
+            Sampling sampling, GroupAssignment scoring, LongAccumulator completions, LongAccumulator tokens)
             implements GatherRdd.LaneFunction<List<RolloutRequest>, Tuple2<Integer, ArrowBatch>> {
         @Override
         public Iterator<Tuple2<Integer, ArrowBatch>> apply(
@@ -142,11 +158,8 @@ public final class RolloutStage {
                 completions.add(1L);
                 tokens.add((long) completion.length());
             });
-            return Batches.byBucket(groups, this::partition, Group::attachedBytes, GroupCodec::encode);
-        }
-
-        private int partition(Group group) {
-            return Math.floorMod(31 * group.id().ordinal() + group.id().node(), partitions);
+            return Batches.byBucket(
+                    groups, group -> scoring.task(group.id()), Group::attachedBytes, GroupCodec::encode);
         }
     }
 }

@@ -17,10 +17,12 @@ import org.waggle.common.data.GroupSummary;
 import org.waggle.common.data.Pick;
 import org.waggle.common.data.ScoredGroup;
 import org.waggle.common.spi.Batch;
+import org.waggle.driver.plan.GroupAssignment;
 import org.waggle.driver.spark.Actions;
 import org.waggle.driver.spark.Transfers;
 import org.waggle.executor.policy.PolicyCache;
 import org.waggle.executor.score.ScoreWorker;
+import scala.Tuple2;
 
 /** Computes the rewards of every group and caches the result, so that neither sampling nor scoring runs twice. */
 public final class ScoreStage {
@@ -52,17 +54,45 @@ public final class ScoreStage {
         return new Scored(scored, summaries(scored), List.of(), () -> {});
     }
 
-    private static Iterator<ArrowBatch> merge(Iterator<ArrowBatch> left, Iterator<ArrowBatch> right) {
-        List<ScoredGroup> parts = Batches.rows(left, ScoredGroupCodec::decode);
-        parts.addAll(Batches.rows(right, ScoredGroupCodec::decode));
-        return mergeGroups(parts).iterator();
+    /** Merges a step's sampling rounds, joining each group's completions. Closing the result closes the rounds. */
+    public Scored merged(List<Scored> rounds) {
+        if (rounds.size() == 1) {
+            return rounds.get(0);
+        }
+        // Each round spreads its own groups evenly, so the parts of a group can be in different partitions.
+        GroupAssignment assignment = GroupAssignment.of(
+                rounds.stream().flatMap(round -> round.summaries().stream()).toList(),
+                GroupSummary::id,
+                GroupSummary::drawn,
+                context.lanes().count());
+        JavaRDD<Tuple2<Integer, ArrowBatch>> parts = rounds.stream()
+                .map(Scored::batches)
+                .reduce(JavaRDD::union)
+                .orElseThrow()
+                .flatMap(batch -> byTask(ScoredGroupCodec.decode(batch), assignment));
+        JavaRDD<ArrowBatch> all = placement.scoring(joined(parts, assignment));
+        return new Scored(all, summaries(all), List.copyOf(rounds), () -> {});
     }
 
-    /** Merges partial groups with the same id, keeping their completions in the order of the parts. */
-    public static List<ArrowBatch> mergeGroups(List<ScoredGroup> parts) {
-        SortedMap<GroupId, ScoredGroup> groups = new TreeMap<>();
-        parts.forEach(part -> groups.merge(part.group().id(), part, ScoredGroup::followedBy));
-        return encoded(List.copyOf(groups.values()));
+    /** Encodes scored groups, or parts of groups, as Arrow batches that are keyed by their task. */
+    public static Iterator<Tuple2<Integer, ArrowBatch>> byTask(List<ScoredGroup> parts, GroupAssignment assignment) {
+        return Batches.byBucket(
+                parts,
+                part -> assignment.task(part.group().id()),
+                part -> part.group().attachedBytes(),
+                ScoredGroupCodec::encode);
+    }
+
+    /** Shuffles the result of {@link #byTask}, and joins the parts of each group in the order of their samples. */
+    public static JavaRDD<ArrowBatch> joined(JavaRDD<Tuple2<Integer, ArrowBatch>> parts, GroupAssignment assignment) {
+        return Transfers.byPartition(parts, assignment.tasks()).mapPartitions(batches -> {
+            SortedMap<GroupId, ScoredGroup> groups = new TreeMap<>();
+            Batches.rows(batches, ScoredGroupCodec::decode).stream()
+                    .sorted(Comparator.comparingInt(
+                            part -> part.group().completions().get(0).sample()))
+                    .forEachOrdered(part -> groups.merge(part.group().id(), part, ScoredGroup::followedBy));
+            return encoded(List.copyOf(groups.values())).iterator();
+        });
     }
 
     private static List<ArrowBatch> encoded(List<ScoredGroup> groups) {
@@ -90,18 +120,6 @@ public final class ScoreStage {
      */
     public record Scored(JavaRDD<ArrowBatch> batches, List<GroupSummary> summaries, List<Scored> parts, Runnable others)
             implements AutoCloseable {
-        /** Merges a step's sampling rounds, joining each group's completions across rounds. */
-        public static Scored merged(List<Scored> rounds) {
-            if (rounds.size() == 1) {
-                return rounds.get(0);
-            }
-            JavaRDD<ArrowBatch> all = rounds.stream()
-                    .map(Scored::batches)
-                    .reduce((left, right) -> left.zipPartitions(right, ScoreStage::merge))
-                    .orElseThrow();
-            return new Scored(all, ScoreStage.summaries(all), List.copyOf(rounds), () -> {});
-        }
-
         /**
          * Returns a cached copy without lineage, and closes the original. Spark cannot recompute the copy, so losing it
          * rolls the run back.

@@ -12,6 +12,7 @@ import org.waggle.common.arrow.ScoredGroupCodec;
 import org.waggle.common.data.GroupSummary;
 import org.waggle.common.data.Rejection;
 import org.waggle.common.data.ScoredGroup;
+import org.waggle.driver.plan.GroupAssignment;
 import org.waggle.driver.spark.GatherRdd;
 import org.waggle.driver.spark.Transfers;
 import org.waggle.driver.stage.Batches;
@@ -129,19 +130,25 @@ final class ExchangeStage {
     public Taken arrival(ExternalScoring arrival, Taken taken, Policies policies) {
         GatherRdd.Lanes lanes = context.lanes();
         int perNode = lanes.perNode();
-        JavaRDD<ArrowBatch> dealt = Transfers.byPartition(
-                taken.batches()
-                        .flatMap(batch -> Batches.byBucket(
-                                ScoredGroupCodec.decode(batch),
-                                group -> group.group().id().node() * perNode
-                                        + group.group().id().ordinal() % perNode,
-                                ScoredGroupCodec::encode)),
-                lanes.count());
+        JavaRDD<ArrowBatch> dealt =
+                Transfers.byPartition(taken.batches().flatMap(batch -> byLane(batch, perNode)), lanes.count());
         Seen seen = new Seen(arrival, PolicyGather.of(context, policies));
         JavaRDD<ArrowBatch> batches = Transfers.persist(
                 placement.apartFromScoring(GatherRdd.of(dealt, 0, List.of(policies.weights()), lanes, seen)),
                 context.storage());
         return new Taken(batches, taken.reports(), taken.judged());
+    }
+
+    /** Spreads all the groups that one node accepted over that node's lanes. */
+    private static Iterator<Tuple2<Integer, ArrowBatch>> byLane(ArrowBatch accepted, int perNode) {
+        List<ScoredGroup> groups = ScoredGroupCodec.decode(accepted);
+        GroupAssignment lanes = GroupAssignment.of(
+                groups, each -> each.group().id(), each -> each.group().size(), perNode);
+        return Batches.byBucket(
+                groups,
+                each -> each.group().id().node() * perNode
+                        + lanes.task(each.group().id()),
+                ScoredGroupCodec::encode);
     }
 
     private record Seen(ExternalScoring arrival, PolicyGather gather)
