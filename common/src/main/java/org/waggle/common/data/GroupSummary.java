@@ -12,12 +12,19 @@ import org.waggle.common.failure.RunException;
  * @param samples its completions, ordered by sample index
  * @param dropped number of further completions that have no reward, because a channel failed on them or none applies
  * @param logged the metrics that rewards logged for the group
+ * @param promptTokens number of tokens in the prompt that the completions share
  */
-public record GroupSummary(GroupId id, String problem, List<SampleSummary> samples, int dropped, LoggedMetrics logged)
+public record GroupSummary(
+        GroupId id, String problem, List<SampleSummary> samples, int dropped, LoggedMetrics logged, int promptTokens)
         implements Serializable {
     /** Copies the list. */
     public GroupSummary {
         samples = List.copyOf(samples);
+    }
+
+    /** A group whose prompt counts as empty. */
+    public GroupSummary(GroupId id, String problem, List<SampleSummary> samples, int dropped, LoggedMetrics logged) {
+        this(id, problem, samples, dropped, logged, 0);
     }
 
     /** A group without logged metrics. */

@@ -45,7 +45,8 @@ public record ScoredGroup(Group group, SortedMap<String, Scores> channels, doubl
                         .mapToObj(place -> SampleSummary.of(this, place))
                         .toList(),
                 group.size() - places().length,
-                LoggedMetrics.of(group));
+                LoggedMetrics.of(group),
+                group.promptTokens().length);
     }
 
     /** Returns the list positions of the completions that were not dropped. */

@@ -163,7 +163,9 @@ final class ReinforcementSource implements ExperienceSource {
         return new TrainingPlan.BatchLayout(
                 phase.epochs(),
                 phase.miniBatches(),
-                context.specs().size(),
+                context.specs().stream()
+                        .map(spec -> spec.modality().tokenCost())
+                        .toList(),
                 context.engine().lanes(),
                 phase.sampler().settings().maxTokens());
     }

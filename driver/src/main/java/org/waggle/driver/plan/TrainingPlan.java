@@ -15,6 +15,8 @@ import org.waggle.common.data.Pick;
 import org.waggle.common.data.SampleSummary;
 import org.waggle.common.data.Seed;
 import org.waggle.common.failure.RunException;
+import org.waggle.driver.plan.LaneAssignment.GroupCost;
+import org.waggle.executor.policy.Modality.TokenCost;
 
 /**
  * Assigns each selected item to updates and lanes, and holds the totals that normalize each update's loss. The driver
@@ -42,11 +44,15 @@ public record TrainingPlan(int nodes, Map<GroupId, List<Assignment>> places, Lis
      *
      * @param epochs passes over the batch
      * @param miniBatches updates per pass
-     * @param nodes number of nodes
+     * @param costs what tokens cost each node's model, [nodes]
      * @param lanes lanes per node
      * @param maxTokens maximum completion length
      */
-    public record BatchLayout(int epochs, int miniBatches, int nodes, int lanes, int maxTokens) {
+    public record BatchLayout(int epochs, int miniBatches, List<TokenCost> costs, int lanes, int maxTokens) {
+        int nodes() {
+            return costs.size();
+        }
+
         int updates() {
             return epochs * miniBatches;
         }
@@ -54,7 +60,7 @@ public record TrainingPlan(int nodes, Map<GroupId, List<Assignment>> places, Lis
 
     /**
      * Assigns picks to updates and lanes. Each epoch shuffles whole groups and splits them evenly into mini-batches.
-     * Within an update and node, groups go longest first to the lane with the fewest tokens so far.
+     * Within an update and node, a group's items share a lane unless that would leave the lanes uneven.
      *
      * @param seed the step's shuffle seed
      */
@@ -137,7 +143,10 @@ public record TrainingPlan(int nodes, Map<GroupId, List<Assignment>> places, Lis
                 for (int mini = 0; mini < layout.miniBatches(); mini++) {
                     int from = shuffled.size() * mini / layout.miniBatches();
                     int to = shuffled.size() * (mini + 1) / layout.miniBatches();
-                    lanes(epoch, mini, shuffled.subList(from, to));
+                    lanes(
+                            epoch,
+                            mini,
+                            shuffled.subList(from, to).stream().sorted().toList());
                 }
             }
         }
@@ -152,22 +161,18 @@ public record TrainingPlan(int nodes, Map<GroupId, List<Assignment>> places, Lis
         }
 
         private void lanes(int epoch, int mini, List<GroupId> members) {
-            long[] load = new long[layout.lanes()];
-            members.stream()
-                    .sorted(Comparator.comparingLong((GroupId id) -> -cost(id))
-                            .thenComparing(Comparator.naturalOrder()))
-                    .forEach(id -> {
-                        int lane = lightest(load);
-                        load[lane] += cost(id);
-                        assign(id, epoch, mini, lane);
-                    });
+            int[][] lanes = LaneAssignment.of(members.stream().map(this::cost).toList(), layout.lanes());
+            for (int group = 0; group < lanes.length; group++) {
+                assign(members.get(group), epoch, mini, lanes[group]);
+            }
         }
 
-        private void assign(GroupId id, int epoch, int mini, int lane) {
+        private void assign(GroupId id, int epoch, int mini, int[] lanes) {
             int update = epoch * layout.miniBatches() + mini;
-            for (Pick pick : picks(id)) {
+            for (int item = 0; item < lanes.length; item++) {
+                Pick pick = picks(id).get(item);
                 places.computeIfAbsent(id, key -> new ArrayList<>())
-                        .add(new Assignment(pick, update, epoch, mini, lane));
+                        .add(new Assignment(pick, update, epoch, mini, lanes[item]));
                 long[] sum = sums[update * layout.nodes() + id.node()];
                 sum[0]++;
                 sum[1] += pick.samples().length;
@@ -180,28 +185,28 @@ public record TrainingPlan(int nodes, Map<GroupId, List<Assignment>> places, Lis
         }
 
         /** Returns a group's training cost in tokens, including masked tokens, which are computed too. */
-        private long cost(GroupId id) {
-            return picks(id).stream()
-                    .mapToLong(pick -> sum(pick, SampleSummary::tokens))
-                    .sum();
+        private GroupCost cost(GroupId id) {
+            TokenCost cost = layout.costs().get(id.node());
+            return new GroupCost(
+                    (long) cost.perPromptToken() * summary(id).promptTokens(),
+                    picks(id).stream()
+                            .mapToLong(pick -> cost.perCompletionToken() * sum(pick, SampleSummary::tokens))
+                            .toArray());
         }
 
         private long sum(Pick pick, ToLongFunction<SampleSummary> number) {
-            GroupSummary summary = summaries.get(pick.group());
-            if (summary == null) {
-                throw RunException.input("Invalid pick: group %s (must be in the batch)", pick.group());
-            }
             return IntStream.of(pick.samples())
-                    .mapToObj(summary::sample)
+                    .mapToObj(summary(pick.group())::sample)
                     .mapToLong(number)
                     .sum();
         }
 
-        private static int lightest(long[] load) {
-            return IntStream.range(0, load.length)
-                    .boxed()
-                    .min(Comparator.comparingLong(lane -> load[lane]))
-                    .orElseThrow();
+        private GroupSummary summary(GroupId id) {
+            GroupSummary summary = summaries.get(id);
+            if (summary == null) {
+                throw RunException.input("Invalid pick: group %s (must be in the batch)", id);
+            }
+            return summary;
         }
 
         List<BatchTotals> totals() {

@@ -9,15 +9,18 @@ import org.junit.jupiter.api.Test;
 import org.waggle.common.data.BatchTotals;
 import org.waggle.common.data.GroupId;
 import org.waggle.common.data.GroupSummary;
+import org.waggle.common.data.LoggedMetrics;
 import org.waggle.common.data.Pick;
 import org.waggle.common.data.SampleSummary;
 import org.waggle.common.data.Seed;
 import org.waggle.common.data.StopReason;
 import org.waggle.common.failure.RunException;
+import org.waggle.executor.policy.Modality.TokenCost;
 
 class TrainingPlanTest {
     private static final Seed SEED = new Seed(1);
-    private static final TrainingPlan.BatchLayout CUT = new TrainingPlan.BatchLayout(1, 1, 1, 2, 8);
+    private static final List<TokenCost> TEXT = List.of(TokenCost.TEXT);
+    private static final TrainingPlan.BatchLayout CUT = new TrainingPlan.BatchLayout(1, 1, TEXT, 2, 8);
 
     private static SampleSummary sample(int index, int tokens, int trainedTokens) {
         return new SampleSummary(index, 0, new TreeMap<>(), tokens, trainedTokens, 0, 0, StopReason.LENGTH, 0);
@@ -42,7 +45,7 @@ class TrainingPlanTest {
         GroupSummary second = group(1, sample(0, 3, 3));
         List<Pick> picks = List.of(Pick.of(first.id(), 0), Pick.of(second.id(), 0));
         TrainingPlan plan =
-                TrainingPlan.of(picks, List.of(first, second), new TrainingPlan.BatchLayout(1, 2, 1, 2, 8), SEED);
+                TrainingPlan.of(picks, List.of(first, second), new TrainingPlan.BatchLayout(1, 2, TEXT, 2, 8), SEED);
         TrainingPlan counted = plan.withTokens(new long[] {0, 2});
         assertThat(counted.hasWork(0)).isFalse();
         assertThat(counted.totals(1)).containsExactly(new BatchTotals(1, 1, 2, 8));
@@ -60,6 +63,53 @@ class TrainingPlanTest {
         assertThat(plan.places().values())
                 .extracting(places -> places.get(0).lane())
                 .containsExactly(0, 1, 1);
+    }
+
+    @Test
+    void aGroupIsSplitBetweenItsItemsAndKeepsItsTotals() {
+        GroupSummary group =
+                group(0, sample(0, 500, 500), sample(1, 400, 400), sample(2, 300, 300), sample(3, 200, 100));
+        List<Pick> pairs =
+                List.of(new Pick(group.id(), new int[] {0, 3}, 1, 1), new Pick(group.id(), new int[] {1, 2}, 1, 1));
+        TrainingPlan plan =
+                TrainingPlan.of(pairs, List.of(group), new TrainingPlan.BatchLayout(1, 1, TEXT, 4, 8), SEED);
+        assertThat(plan.places().get(group.id()))
+                .containsExactly(
+                        new TrainingPlan.Assignment(pairs.get(0), 0, 0, 0, 0),
+                        new TrainingPlan.Assignment(pairs.get(1), 0, 0, 0, 1));
+        assertThat(plan.totals()).containsExactly(new BatchTotals(2, 4, 1300, 8));
+    }
+
+    @Test
+    void aLongPromptKeepsAGroupWholeUnlessTheModelDoesNotPayForIt() {
+        GroupSummary group = new GroupSummary(
+                new GroupId(1, 0, 0),
+                "p",
+                List.of(sample(0, 300, 300), sample(1, 300, 300)),
+                0,
+                LoggedMetrics.NONE,
+                8000);
+        assertThat(lanes(group, TokenCost.TEXT)).containsExactly(0, 0);
+        assertThat(lanes(group, new TokenCost(0, 1))).containsExactly(0, 1);
+    }
+
+    @Test
+    void aFewDenoisingStepsAreWorthSplitting() {
+        GroupSummary group = group(0, sample(0, 10, 10), sample(1, 10, 10));
+        assertThat(lanes(group, TokenCost.TEXT)).containsExactly(0, 0);
+        assertThat(lanes(group, new TokenCost(0, 1024))).containsExactly(0, 1);
+    }
+
+    /** Returns the lanes, out of two, of a group's first two completions. */
+    private static List<Integer> lanes(GroupSummary group, TokenCost cost) {
+        List<Pick> picks = List.of(Pick.of(group.id(), 0), Pick.of(group.id(), 1));
+        return TrainingPlan.of(picks, List.of(group), new TrainingPlan.BatchLayout(1, 1, List.of(cost), 2, 8), SEED)
+                .places()
+                .values()
+                .stream()
+                .flatMap(List::stream)
+                .map(TrainingPlan.Assignment::lane)
+                .toList();
     }
 
     @Test

@@ -29,6 +29,11 @@ record MediaModality(MediaShape shape) implements Modality {
     }
 
     @Override
+    public TokenCost tokenCost() {
+        return new TokenCost(0, shape.tokensPerStep());
+    }
+
+    @Override
     public boolean isClassifier() {
         return false;
     }

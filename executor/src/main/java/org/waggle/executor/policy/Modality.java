@@ -28,11 +28,25 @@ public sealed interface Modality extends Serializable permits TextModality, Medi
      */
     record SamplingDefaults(int maxTokens, int previews, int previewTokens) {}
 
+    /**
+     * Estimates the work of training, in the tokens that {@code micro-batch-tokens} counts.
+     *
+     * @param perPromptToken the cost of a prompt's token, which a group's completions share
+     * @param perCompletionToken the cost of a completion's token, at least 1
+     */
+    record TokenCost(int perPromptToken, int perCompletionToken) {
+        /** Every token counts once. */
+        public static final TokenCost TEXT = new TokenCost(1, 1);
+    }
+
     /** Returns the architecture and sizes. */
     ModelShape shape();
 
     /** Returns the media type of what the model generates. */
     String mediaType();
+
+    /** Returns what the tokens of a sampled group cost in training. */
+    TokenCost tokenCost();
 
     /** Returns whether the model scores its input instead of generating. */
     boolean isClassifier();

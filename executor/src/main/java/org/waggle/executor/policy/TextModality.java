@@ -34,6 +34,11 @@ record TextModality(TextShape shape) implements Modality {
     }
 
     @Override
+    public TokenCost tokenCost() {
+        return TokenCost.TEXT;
+    }
+
+    @Override
     public boolean isClassifier() {
         return !shape.hasLmHead();
     }
