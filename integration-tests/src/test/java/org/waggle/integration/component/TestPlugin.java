@@ -24,6 +24,7 @@ public final class TestPlugin implements Plugin {
                 .add(Environment.class, "counter", Counter.class)
                 .add(Environment.class, "adder", Adder.class)
                 .add(Reward.class, "alternating", Alternating.class)
+                .add(Reward.class, "tallied", TalliedReward.class)
                 .add(Allocator.class, "broken", BrokenParts.BrokenAllocator.class)
                 .add(Composer.class, "broken", BrokenParts.BrokenComposer.class)
                 .add(Selector.class, "broken", BrokenParts.BrokenSelector.class)
