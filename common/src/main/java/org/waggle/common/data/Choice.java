@@ -31,6 +31,8 @@ public enum Choice {
     LANES_PER_TASK("an executor's GPUs under static allocation, else 1"),
     /** Number of weight shards. */
     SHARDS("one per 16 million parameters, or per 1.6 billion with an adapter, and at least one per executor"),
+    /** Data type of shuffled gradients. */
+    GRADIENT_TRANSPORT("bfloat16 between several GPU executors that compute in bfloat16, else float32"),
     /** Generation batch size in sequences. */
     SLOTS("64 on CPUs; on GPUs, as many of a lane's sequences as fit, up to 256"),
     /** Micro-batch size in tokens. */

@@ -39,7 +39,10 @@ public record EngineRecipe(
         @Auto(Choice.SHARDS) @Doc("Number of shards for a model's weights, optimizer state and gradients.")
         int shards,
 
-        @Default("float32") @Doc("Data type of shuffled gradients; bfloat16 halves the traffic but rounds the values.")
+        @Default("float32")
+        @Auto(Choice.GRADIENT_TRANSPORT)
+        @Doc("Data type of shuffled gradients; bfloat16 halves the traffic but rounds the values. If lanes is auto, it"
+                + " defaults to auto: bfloat16 between several GPU executors, unless precision is float32.")
         GradientTransport gradientTransport,
 
         @Auto(Choice.SLOTS)

@@ -1,5 +1,6 @@
 package org.waggle.driver.resolve;
 
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -66,6 +67,7 @@ public final class RunResolutionContext implements ResolutionContext {
     private final ExecutorFacts executors;
     private final Set<Warning> warnings;
     private final Map<String, String> decisions = new LinkedHashMap<>();
+    private final Set<String> automatic = new HashSet<>();
     private Optional<Scans> scans = Optional.empty();
 
     /**
@@ -318,6 +320,12 @@ public final class RunResolutionContext implements ResolutionContext {
     @Override
     public void decided(String key, String value, String rule) {
         decisions.put(key, "# auto          %s: %s (%s)\n".formatted(key, value, rule));
+        automatic.add(key);
+    }
+
+    @Override
+    public void followsCluster(String key) {
+        automatic.add(key);
     }
 
     /**
@@ -327,11 +335,7 @@ public final class RunResolutionContext implements ResolutionContext {
     public Recipe withEngineOf(Recipe begun, Recipe resolved) {
         Map<String, Object> stored = Records.values(begun.engine());
         Map<String, Object> values = Records.values(resolved.engine());
-        values.replaceAll((key, value) -> decisions.containsKey("engine." + key) ? stored.get(key) : value);
-        // With automatic lanes, this key follows the cluster too, but a choice of 1 is not recorded as one.
-        if (decisions.containsKey("engine.lanes") && resolved.engine().lanesPerTask() == 1) {
-            values.put("lanes-per-task", begun.engine().lanesPerTask());
-        }
+        values.replaceAll((key, value) -> automatic.contains("engine." + key) ? stored.get(key) : value);
         return Records.with(resolved, "engine", Records.with(resolved.engine(), values.values()));
     }
 

@@ -46,6 +46,7 @@ record AutoValues(YamlNode recipe, RecipeSchema schema, RecordReader records, Re
             case THREADS -> Optional.of(plain(Math.max(1, cluster().cores() / lanesPerExecutor()), key));
             case LANES_PER_TASK -> Optional.of(plain(lanesPerTask(), key));
             case SHARDS -> Optional.of(plain(shards(), key));
+            case GRADIENT_TRANSPORT -> Optional.of(plain(roundsGradients() ? "bfloat16" : "float32", key));
             case SLOTS -> Optional.of(plain(cluster().hasGpus() ? 256 : 64, key));
             case MICRO_BATCH -> Optional.of(plain(cluster().hasGpus() ? 8192 : 1024, key));
             case VERDICT ->
@@ -179,6 +180,13 @@ record AutoValues(YamlNode recipe, RecipeSchema schema, RecordReader records, Re
                         || !cluster().hasGpus()
                 ? 1
                 : context.gpusPerTask();
+    }
+
+    /** Returns whether gradients travel between GPU executors, in a run that does not ask for full precision. */
+    boolean roundsGradients() {
+        return cluster().hasGpus()
+                && cluster().executors() > 1
+                && at("engine.precision").filter("float32"::equals).isEmpty();
     }
 
     private long shards() {

@@ -28,7 +28,6 @@ import org.waggle.common.recipe.yaml.YamlPath;
  */
 record RecipeDefaults(RecipeSchema schema, RecordReader records, ResolutionContext context) {
     private static final String NODES = "nodes";
-    private static final String LANES_PER_TASK = "lanes-per-task";
 
     /** Resolves a whole recipe. Nodes come last, because they inherit from the rest. */
     void complete(String source, YamlNode root, SettingOverrides settings) {
@@ -40,7 +39,7 @@ record RecipeDefaults(RecipeSchema schema, RecordReader records, ResolutionConte
         requireEssentials(source, recipe);
         YamlNode nodes = recipe.values().remove(NODES);
         complete(Recipe.class, recipe, "", recipe);
-        groupAutomaticLanes(recipe);
+        followAutomaticLanes(recipe);
         new CompletionLengths(
                         new AutoValues(recipe, schema, records, context),
                         settings.of(Setting.MAX_TOKENS).map(SetOption::value))
@@ -55,18 +54,27 @@ record RecipeDefaults(RecipeSchema schema, RecordReader records, ResolutionConte
     }
 
     /**
-     * Lets {@code lanes-per-task} follow the cluster if {@code lanes} does. It decides the order of the gradient's sum,
-     * so a recipe that states its lanes keeps giving the same bits on every cluster.
+     * Lets the keys that decide how the gradient is summed follow the cluster if {@code lanes} does. So a recipe that
+     * states its lanes keeps giving the same bits on every cluster.
      */
-    private void groupAutomaticLanes(YamlNode.Mapping recipe) {
+    private void followAutomaticLanes(YamlNode.Mapping recipe) {
         AutoValues choices = new AutoValues(recipe, schema, records, context);
-        if (choices.wasDecided("engine.lanes")
-                && choices.lanesPerTask() > 1
-                && recipe.values().get("engine") instanceof YamlNode.Mapping engine
-                && engine.values().get(LANES_PER_TASK) instanceof YamlNode.Scalar value
+        if (choices.wasDecided("engine.lanes")) {
+            follow(recipe, "lanes-per-task", choices.lanesPerTask() > 1);
+            follow(recipe, "gradient-transport", choices.roundsGradients());
+        }
+    }
+
+    /** Resolves an omitted engine key as {@code auto}. Users are shown the choice only if it is not the default. */
+    private void follow(YamlNode.Mapping recipe, String key, boolean differs) {
+        if (recipe.values().get("engine") instanceof YamlNode.Mapping engine
+                && engine.values().get(key) instanceof YamlNode.Scalar value
                 && value.place().startsWith("default of ")) {
-            engine.values().put(LANES_PER_TASK, new YamlNode.Scalar("auto", false, value.place()));
-            complete(EngineRecipe.class, engine, "engine", recipe);
+            context.followsCluster("engine." + key);
+            if (differs) {
+                engine.values().put(key, new YamlNode.Scalar("auto", false, value.place()));
+                complete(EngineRecipe.class, engine, "engine", recipe);
+            }
         }
     }
 

@@ -111,4 +111,7 @@ public interface ResolutionContext {
      * Receives each resolved key's path, YAML value and rule. A later call for the same key supersedes an earlier one.
      */
     default void decided(String key, String value, String rule) {}
+
+    /** Receives the path of an omitted key that depends on the cluster, even where it keeps its default. */
+    default void followsCluster(String key) {}
 }
