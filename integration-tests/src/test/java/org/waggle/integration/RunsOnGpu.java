@@ -93,6 +93,35 @@ class RunsOnGpu {
         gpu.free();
     }
 
+    /** A state that fits only several GPUs relies on this to give the weights of a run on one. */
+    @Test
+    void anUpdateWithTheHostsArithmeticIsBitwiseThatOfTheHost() {
+        float[] weights = new float[10_000];
+        float[] gradient = new float[weights.length];
+        for (int i = 0; i < weights.length; i++) {
+            weights[i] = (float) Math.sin(i);
+            gradient[i] = (float) (Math.cos(i) * Math.pow(10, -(i % 25)));
+        }
+        AdamW optimizer = new AdamW(
+                new OptimizerRecipe(
+                        0.1, 0.9, 0.95, 1e-8, 0.1, 0, new ScheduleRecipe(ScheduleRecipe.Shape.CONSTANT, 0, 1)),
+                List.of(new FlatRange(1, 5_000)));
+        OptimizerShard expected = OptimizerShard.fresh(0, weights);
+        DeviceShard.Place gpu =
+                new DeviceShard.Place(DeviceValues.newOwner(), List.of(0), 1, DeviceShard.Arithmetic.AS_ON_HOST);
+        DeviceShard held = gpu.hold(0, expected);
+
+        for (int number = 1; number <= 3; number++) {
+            AdamW.Update update = new AdamW.Update(number, 0.1, 0.7 / number);
+            held.update(optimizer, () -> FloatBuffer.wrap(gradient), update);
+            expected = optimizer.update(expected, gradient, update);
+        }
+
+        assertThat(held.weights().copy()).isEqualTo(expected.weights());
+        assertThat(held.secondMoment().copy()).isEqualTo(expected.secondMoment());
+        gpu.free();
+    }
+
     @Test
     void theSameRunHasTheSameBytes() throws IOException {
         String recipe = Waggle.tiny(folder);
