@@ -3,7 +3,7 @@
 import json
 import os
 import tempfile
-from collections.abc import Iterable, Iterator
+from collections.abc import Iterable, Iterator, Mapping
 from contextlib import ExitStack, contextmanager
 from pathlib import Path
 from typing import NamedTuple
@@ -11,6 +11,7 @@ from unittest import mock
 
 from gpu.emulator.gpus import Gpus
 from gpu.emulator.log import Counts, Log
+from gpu.users import GPU_EXECUTORS, options
 from support.cli import Row, SharedJvm, from_jsonl, shared_jvm, to_jsonl
 
 CPU = "none"
@@ -39,23 +40,41 @@ class Trained(NamedTuple):
     def metrics(self) -> list[Row]:
         return from_jsonl((self.folder / "metrics.jsonl").read_text())
 
+    @property
+    def weights(self) -> list[bytes]:
+        """The files of the last checkpoint's model."""
+        files = sorted(max(self.folder.glob("checkpoints/step-*")).glob("policy/*.safetensors"))
+        assert files, f"{self.folder} has no weights"
+        return [file.read_bytes() for file in files]
+
 
 class Machine:
     """Runs commands one after another. Relative paths start at `folder`."""
 
-    def __init__(self, waggle: SharedJvm, folder: Path, master: str) -> None:
+    def __init__(self, waggle: SharedJvm, folder: Path, master: str, settings: Mapping[str, str]) -> None:
         self.waggle = waggle
         self.jvm = waggle.jvm
         self.folder = folder
         self.master = master
         self.log = Log(folder / "log")
-        settings = self.jvm.java.util.Collections.singletonMap("spark.ui.enabled", "false")
-        context = self.jvm.org.waggle.driver.spark.SparkSessions.open("gpu", master, settings).sc()
+        self.settings = {"spark.ui.enabled": "false", **settings}
+        conf = self.jvm.java.util.HashMap()
+        conf.update(self.settings)
+        context = self.jvm.org.waggle.driver.spark.SparkSessions.open("gpu", master, conf).sc()
         self.spark = self.jvm.org.apache.spark.sql.SparkSession.builder().sparkContext(context).getOrCreate()
 
     def select(self, gpu: int | str) -> None:
         """Sets the session's GPU, or `CPU`. A command shares the session only if its `--gpu` is the same."""
         self.spark.sparkContext().conf().set("spark.waggle.gpu", str(gpu))
+
+    @contextmanager
+    def limited_to(self, gpu_memory: str) -> Iterator[None]:
+        """Makes the runs of the shared session plan for smaller GPUs, such as `200m`."""
+        self.spark.sparkContext().conf().set("spark.waggle.gpuMemory", gpu_memory)
+        try:
+            yield
+        finally:
+            self.spark.sparkContext().conf().remove("spark.waggle.gpuMemory")
 
     def execute(self, *arguments: object, rows: Iterable[Row] = ()) -> Outcome:
         """Runs `waggle ARGUMENTS` with rows on its standard input."""
@@ -64,7 +83,11 @@ class Machine:
         return Outcome(code, out, err, self.log.take())
 
     def on_spark(self, *arguments: object, gpu: int | str = 0, rows: Iterable[Row] = ()) -> Outcome:
-        """Runs a command that takes `--master` and `--gpu` in the shared session."""
+        """Runs a command that takes `--master` and `--gpu` in the shared session. A cluster assigns its own GPUs."""
+        if self.master.startswith("local-cluster"):
+            # Spark extends the Java options, after which they would not match the session's.
+            shared = {key: value for key, value in self.settings.items() if not key.endswith("JavaOptions")}
+            return self.execute(*arguments, "--master", self.master, *options(shared), rows=rows)
         self.select(gpu)
         return self.execute(*arguments, "--master", self.master, "--gpu", gpu, rows=rows)
 
@@ -78,9 +101,22 @@ class Machine:
 
 
 @contextmanager
-def machine(gpus: Gpus, folder: Path, master: str = "local[1]") -> Iterator[Machine]:
+def machine(gpus: Gpus, folder: Path, master: str = "local[1]", settings: Mapping[str, str] | None = None) -> Iterator[Machine]:
     """Starts a machine that works and logs in a folder."""
     with ExitStack() as stack:
         with mock.patch.dict(os.environ, gpus.environment(folder / "log")):
             waggle = stack.enter_context(shared_jvm(folder))
-        yield Machine(waggle, folder, master)
+        yield Machine(waggle, folder, master, settings or {})
+
+
+@contextmanager
+def cluster(executors: int, gpus_each: int, folder: Path, settings: Mapping[str, str] | None = None) -> Iterator[Machine]:
+    """Starts executors with a core for each of their GPUs, which compute in full float32. Each logs to a file of its own."""
+    amounts = {f"spark.{owner}.resource.gpu.amount": str(gpus_each) for owner in ("worker", "executor")}
+    gpus = Gpus(memory_mib=(23028,) * gpus_each, tf32=False)
+    master = f"local-cluster[{executors},{gpus_each},1024]"
+    with machine(gpus, folder, master, GPU_EXECUTORS | amounts | dict(settings or {})) as started:
+        try:
+            yield started
+        finally:
+            started.spark.stop()

@@ -15,6 +15,7 @@ class Call(NamedTuple):
         allocated_bytes: held by tensors when the call ended, on all GPUs of the process.
         peak_bytes: the most that tensors held during the call.
         reserved_bytes: held by the caching allocator when the call ended.
+        gpu_bits: a bit for each GPU that the calling thread's operators used. Threads do not mix here.
     """
 
     method: str
@@ -29,6 +30,11 @@ class Call(NamedTuple):
     allocated_bytes: int
     peak_bytes: int
     reserved_bytes: int
+    gpu_bits: int
+
+    @property
+    def gpus(self) -> tuple[int, ...]:
+        return tuple(gpu for gpu in range(self.gpu_bits.bit_length()) if self.gpu_bits >> gpu & 1)
 
 
 class Note(NamedTuple):
@@ -63,6 +69,16 @@ class Counts:
     @property
     def waits(self) -> int:
         return sum(call.waits for call in self.calls)
+
+    @property
+    def host_bytes(self) -> int:
+        """The bytes that were copied between the host and a GPU, in either direction."""
+        return sum(call.uploaded_bytes + call.downloaded_bytes for call in self.calls)
+
+    @property
+    def gpus(self) -> set[tuple[int, ...]]:
+        """The distinct sets of GPUs that the calls used."""
+        return {call.gpus for call in self.calls if call.gpus}
 
     @property
     def traffic_bytes(self) -> int:
