@@ -51,7 +51,10 @@ public final class GpuStage {
         List<Use> uses = uses(context);
         uses.forEach(use -> use.report(log));
         if (uses.stream().anyMatch(use -> !use.isWarning() && !use.text().equals(ON_CPUS) && !use.equals(Use.NONE))) {
-            log.note(idleGpus(context.spark().getConf(), CudaDriver.gpus().size(), context.lanes().count()));
+            log.note(idleGpus(
+                    context.spark().getConf(),
+                    CudaDriver.gpus().size(),
+                    context.lanes().count()));
         }
     }
 

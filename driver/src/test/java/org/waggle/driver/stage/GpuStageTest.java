@@ -19,11 +19,13 @@ class GpuStageTest {
 
         assertThat(GpuStage.idleGpus(local, 1, 8)).isEmpty();
         assertThat(GpuStage.idleGpus(local, 4, 8)).startsWith("4 GPUs are visible; to use them all, pass --gpu all");
-        assertThat(GpuStage.idleGpus(local.set(TaskGpus.GPU_SETTING, "0,2"), 4, 8)).isEmpty();
+        assertThat(GpuStage.idleGpus(local.set(TaskGpus.GPU_SETTING, "0,2"), 4, 8))
+                .isEmpty();
         assertThat(GpuStage.idleGpus(local.set(TaskGpus.GPU_SETTING, "0,2,3"), 4, 8))
                 .isEqualTo(
                         "only 2 of the 3 GPUs can compute at a time, one for each task slot (use the master local[3])");
-        assertThat(GpuStage.idleGpus(local, 4, 1)).startsWith("only 1 of the 3 GPUs can compute gradients, one for each lane");
+        assertThat(GpuStage.idleGpus(local, 4, 1))
+                .startsWith("only 1 of the 3 GPUs can compute gradients, one for each lane");
         assertThat(GpuStage.idleGpus(cluster.set("spark.executor.cores", "4"), 0, 8))
                 .isEmpty();
         assertThat(GpuStage.idleGpus(cluster.set("spark.task.cpus", "2"), 0, 8))
