@@ -21,6 +21,8 @@ import org.waggle.driver.spark.SparkTypes;
 /** A long run on executors that have JVMs of their own. */
 @Tag("scale")
 class LongClusterRunIT {
+    private static final int SHARDS = 2;
+
     @TempDir
     private Path folder;
 
@@ -43,7 +45,12 @@ class LongClusterRunIT {
         try {
             spark.sparkContext().addSparkListener(updates);
             LongRun.assertSteady(
-                    spark, run.toString(), LongRun.GRPO, "engine.lanes=3", "engine.rollout-lanes=2", "engine.shards=2");
+                    spark,
+                    run.toString(),
+                    LongRun.GRPO,
+                    "engine.lanes=3",
+                    "engine.rollout-lanes=2",
+                    "engine.shards=" + SHARDS);
         } finally {
             spark.stop();
         }
@@ -59,7 +66,9 @@ class LongClusterRunIT {
 
         @Override
         public void onStageSubmitted(SparkListenerStageSubmitted event) {
-            if (event.stageInfo().name().endsWith("· update")) {
+            // The footprints' jobs, of one task each, inherit the name.
+            if (event.stageInfo().name().endsWith("· update")
+                    && event.stageInfo().numTasks() == SHARDS) {
                 for (var places : SparkTypes.list(event.stageInfo().taskLocalityPreferences())) {
                     preferAnExecutor.add(
                             SparkTypes.list(places).stream().anyMatch(ExecutorCacheTaskLocation.class::isInstance));
