@@ -7,7 +7,7 @@
 {{- pick $env "HF_HOME" "HF_HUB_CACHE" "HUGGINGFACE_HUB_CACHE" "XDG_CACHE_HOME" "HOME" | keys | sortAlpha | join ", " -}}
 {{- end -}}
 
-{{/* Takes a dict: root, role. Only the driver downloads, so executors get neither the token nor the claim. */}}
+{{/* Takes a dict: root, role. Executors can fetch from the driver, so they get neither the token nor the claim. */}}
 {{- define "waggle.hubEnv" -}}
 {{- $values := .root.Values -}}
 {{- if and (eq .role "driver") ($values.storage.modelCache).claim }}

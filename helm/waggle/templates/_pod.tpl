@@ -118,7 +118,7 @@ spec:
 - name: tmp
   emptyDir:
     sizeLimit: {{ $values.storage.tmp.sizeLimit }}
-{{- /* Spark delivers an executor's copies of Hub models to its working folder. */}}
+{{- /* An executor keeps its copies of Hub models in its working folder. */}}
 - name: work
   emptyDir:
     sizeLimit: {{ include "waggle.modelCacheSize" .root }}
