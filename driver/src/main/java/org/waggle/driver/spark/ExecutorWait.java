@@ -15,12 +15,16 @@ import org.waggle.common.warning.Log;
  *
  * @param census lists the executors
  * @param pause is called between two lists
- * @param timeout the longest wait
+ * @param timeout the longest wait for further executors
+ * @param mayFail whether the timeout also ends the wait for the first one; a queue may hold an application for hours
  */
-record ExecutorWait(Supplier<Census> census, InstantSource clock, Runnable pause, Log log, Duration timeout) {
+record ExecutorWait(
+        Supplier<Census> census, InstantSource clock, Runnable pause, Log log, Duration timeout, boolean mayFail) {
     /** The Spark setting for the longest wait. */
     static final String TIMEOUT = "spark.waggle.executorTimeout";
 
+    private static final String ADVICE =
+            "check that the cluster has the cores, memory and GPUs that an executor asks for";
     private static final Duration FIRST_REPORT = Duration.ofSeconds(15);
     private static final Duration REPORT_INTERVAL = Duration.ofMinutes(1);
 
@@ -45,13 +49,16 @@ record ExecutorWait(Supplier<Census> census, InstantSource clock, Runnable pause
      *
      * @param patience how long after the last change another executor may still be expected
      * @param goal completes "waiting for"
-     * @throws RunException of kind {@link FailureKind#RESOURCE} if there is no executor after the timeout
+     * @throws RunException of kind {@link FailureKind#RESOURCE} if it may fail, and has no executor after the timeout
      */
     Census until(Predicate<Census> enough, Duration patience, String goal) {
         Instant deadline = clock.instant().plus(timeout);
         Instant report = clock.instant().plus(FIRST_REPORT);
         while (true) {
             Census present = census.get();
+            if (present.count() == 0 && !mayFail) {
+                deadline = clock.instant().plus(timeout);
+            }
             if (present.count() > 0
                     && (enough.test(present) || hasPassed(present.changed().plus(patience)) || hasPassed(deadline))) {
                 return present;
@@ -60,13 +67,18 @@ record ExecutorWait(Supplier<Census> census, InstantSource clock, Runnable pause
                 throw noExecutor();
             }
             if (hasPassed(report)) {
-                long left = Duration.between(clock.instant(), deadline).toSeconds();
-                log.accept("waiting for %s: %d registered so far (at most %,d s more; see %s)"
-                        .formatted(goal, present.count(), left, TIMEOUT));
+                log.accept("waiting for %s: %s".formatted(goal, status(present, deadline)));
                 report = clock.instant().plus(REPORT_INTERVAL);
             }
             pause.run();
         }
+    }
+
+    private String status(Census present, Instant deadline) {
+        long left = Duration.between(clock.instant(), deadline).toSeconds();
+        return present.count() == 0 && !mayFail
+                ? "none registered so far (%s)".formatted(ADVICE)
+                : "%d registered so far (at most %,d s more; see %s)".formatted(present.count(), left, TIMEOUT);
     }
 
     private boolean hasPassed(Instant time) {
@@ -76,8 +88,7 @@ record ExecutorWait(Supplier<Census> census, InstantSource clock, Runnable pause
     private RunException noExecutor() {
         return new RunException(
                 FailureKind.RESOURCE,
-                ("Cannot continue: no executor registered within %,d s (check that the cluster has the cores, memory"
-                                + " and GPUs that an executor asks for, or raise %s)")
-                        .formatted(timeout.toSeconds(), TIMEOUT));
+                "Cannot continue: no executor registered within %,d s (%s, or raise %s)"
+                        .formatted(timeout.toSeconds(), ADVICE, TIMEOUT));
     }
 }

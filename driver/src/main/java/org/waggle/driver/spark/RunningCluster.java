@@ -70,7 +70,7 @@ public record RunningCluster(JavaSparkContext spark, Log log, Runnable checkStop
      *
      * @param goal completes "waiting for"
      * @return the number of executors, at least 1
-     * @throws RunException of kind {@link FailureKind#RESOURCE} if there is none by then
+     * @throws RunException of kind {@link FailureKind#RESOURCE} if there is none by then, and the timeout was set
      */
     public int await(int executors, String goal) {
         return spark.isLocal()
@@ -84,7 +84,13 @@ public record RunningCluster(JavaSparkContext spark, Log log, Runnable checkStop
         boolean mustAsk = ConfiguredCluster.isDynamic(spark.getConf()) && before.count() < executors;
         // Executors that are asked for only now deserve the whole patience, however long ago the last one came.
         Instant since = mustAsk ? Instant.now() : Instant.ofEpochMilli(spark.startTime());
-        ExecutorWait wait = new ExecutorWait(() -> census(since), InstantSource.system(), this::pause, log, timeout());
+        ExecutorWait wait = new ExecutorWait(
+                () -> census(since),
+                InstantSource.system(),
+                this::pause,
+                log,
+                timeout(),
+                spark.getConf().contains(ExecutorWait.TIMEOUT));
         if (!mustAsk) {
             return wait.until(enough, patience, goal);
         }

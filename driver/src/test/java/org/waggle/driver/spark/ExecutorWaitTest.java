@@ -18,6 +18,7 @@ class ExecutorWaitTest {
 
     private final List<String> lines = new ArrayList<>();
     private long second;
+    private boolean isTimeoutSet;
 
     @Test
     void aLongWaitIsReportedEveryMinuteAndEndsWithTheLastExecutorNeeded() {
@@ -26,8 +27,8 @@ class ExecutorWaitTest {
         assertThat(second).isEqualTo(100);
         assertThat(lines)
                 .containsExactly(
-                        "waiting for them: 1 registered so far (at most 585 s more; see spark.waggle.executorTimeout)",
-                        "waiting for them: 2 registered so far (at most 525 s more; see spark.waggle.executorTimeout)");
+                        "waiting for them: 1 registered so far (at most 589 s more; see spark.waggle.executorTimeout)",
+                        "waiting for them: 2 registered so far (at most 529 s more; see spark.waggle.executorTimeout)");
     }
 
     @Test
@@ -53,7 +54,18 @@ class ExecutorWaitTest {
     }
 
     @Test
-    void withoutAnyExecutorTheWaitFails() {
+    void aQueuedApplicationWaitsForItsFirstExecutorBeyondTheDefaultTimeout() {
+        assertThat(await(3, 10, 2 * TIMEOUT, 2 * TIMEOUT + 1)).isEqualTo(2);
+
+        assertThat(lines)
+                .hasSize(20)
+                .allMatch(line -> line.startsWith("waiting for them: none registered so far (check"));
+    }
+
+    @Test
+    void withoutAnyExecutorATimeoutThatWasSetFailsTheWait() {
+        isTimeoutSet = true;
+
         assertThatThrownBy(() -> await(1, 10))
                 .isInstanceOf(RunException.class)
                 .hasMessageStartingWith("Cannot continue: no executor registered within 600 s");
@@ -68,7 +80,8 @@ class ExecutorWaitTest {
                 () -> Instant.ofEpochSecond(second),
                 () -> second++,
                 lines::add,
-                Duration.ofSeconds(TIMEOUT));
+                Duration.ofSeconds(TIMEOUT),
+                isTimeoutSet);
         return wait.until(present -> present.count() >= wanted, Duration.ofSeconds(patience), "them")
                 .count();
     }
