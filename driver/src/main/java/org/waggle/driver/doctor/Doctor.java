@@ -9,6 +9,7 @@ import org.apache.spark.api.java.JavaSparkContext;
 import org.waggle.common.recipe.Recipe;
 import org.waggle.common.storage.ExclusiveCreate;
 import org.waggle.common.storage.Storage;
+import org.waggle.common.warning.Log;
 import org.waggle.driver.doctor.Cluster.Span;
 import org.waggle.driver.doctor.Machine.Round;
 import org.waggle.driver.memory.RunMemory;
@@ -28,12 +29,13 @@ public final class Doctor {
      * @param beside the parent folder of runs; a test folder is created in it and then deleted
      * @param recipe a training recipe or a job recipe
      * @param need the recipe's memory estimate
+     * @param log receives a line for each minute without executors
      * @return the findings in display order
      */
     public static List<Finding> examine(
-            JavaSparkContext spark, Path beside, Optional<Record> recipe, Optional<RunMemory> need) {
+            JavaSparkContext spark, Path beside, Optional<Record> recipe, Optional<RunMemory> need, Log log) {
         // This also gives all of a standalone cluster's executors the time to register.
-        int executors = new RunningCluster(spark, System.err::println).size().executors();
+        int executors = new RunningCluster(spark, log).size().executors();
         Storage storage = new Storage(HadoopSettings.of(spark));
         Round round = Round.begun(storage, beside);
         try {

@@ -7,6 +7,7 @@ import java.util.SortedMap;
 import java.util.function.Supplier;
 import org.apache.hadoop.fs.Path;
 import org.apache.spark.api.java.JavaSparkContext;
+import org.slf4j.LoggerFactory;
 import org.waggle.common.checkpoint.CheckpointStore;
 import org.waggle.common.checkpoint.RunFolder;
 import org.waggle.common.recipe.Recipe;
@@ -43,10 +44,10 @@ import org.waggle.executor.python.PythonCode;
 public final class Evaluation {
     private Evaluation() {}
 
-    /** An evaluation has no console, and its result may go to standard output. */
-    static Log progress() {
-        Log errors = System.err::println;
-        return errors.progressOnly();
+    /** Returns where an evaluation shows its progress. It has no console, and its result may go to standard output. */
+    public static Log progress() {
+        Log logged = LoggerFactory.getLogger(Evaluation.class)::info;
+        return logged.progressOnly();
     }
 
     /**

@@ -43,7 +43,7 @@ public record TableEvaluation(
                 JavaSparkContext.fromSparkContext(table.sparkSession().sparkContext());
         return training.onTable(table, job -> {
             Recipe recipe =
-                    job.read(spark, TableTraining.components(), "evaluation", warning -> {}, System.err::println);
+                    job.read(spark, TableTraining.components(), "evaluation", warning -> {}, Evaluation.progress());
             Evaluation.Subject subject = subject(recipe, new Storage(HadoopSettings.of(spark)));
             SortedMap<String, Double> means = new TreeMap<>();
             Evaluation.run(spark, recipe, subject, Optional.empty(), Optional.empty(), stop)

@@ -185,7 +185,7 @@ public record TableTraining(String recipe, List<String> overrides, String run) {
             Log progress) {
         Storage storage = new Storage(HadoopSettings.of(context));
         RunResolutionContext resolution = RunResolutionContext.forRun(
-                        storage, context.getConf(), () -> new RunningCluster(context, System.err::println))
+                        storage, context.getConf(), () -> new RunningCluster(context, progress::progress))
                 .scanningWith(new Scans(() -> context, progress));
         Recipe read = new RecipeReader(components, resolution)
                 .read(name, recipe, overrides, tried -> RecipeValidation.findError(tried, storage));

@@ -74,7 +74,8 @@ public final class DoctorCommand implements Callable<Integer> {
                 cluster.context(),
                 parent,
                 needs.map(Launcher.Requirements::recipe),
-                needs.flatMap(Launcher.Requirements::memory));
+                needs.flatMap(Launcher.Requirements::memory),
+                System.err::println);
         System.out.print(json ? json(findings) : table(findings));
         return findings.stream().anyMatch(it -> it.verdict() == Finding.Verdict.FAILED)
                 ? FailureKind.RESOURCE.exitCode()
