@@ -17,6 +17,14 @@ ENGINE: Row = {"precision": "float32", "decoding-weights": "exact", "component-t
 ENGINE |= {"lanes": 1, "rollout-lanes": 1, "threads-per-lane": 1, "threads-per-rollout-lane": 1, "shards": 1}
 # Large enough for a wrong update to show in the second step.
 OPTIMIZER: Row = {"learning-rate": 1e-3, "schedule": {"warm-up": 0}}
+# Its weights dwarf the tokens and scores of a step.
+WIDE: Row = {
+    "type": "random-llama",
+    "alphabet": "0123456789+=",
+    "max-positions": 32,
+    "hidden-size": 128,
+    "intermediate-size": 512,
+}
 
 
 def recipe(
@@ -37,6 +45,14 @@ def recipe(
 def rl(method: str = "grpo", *, sampler: Row | None = None, phase: Row | None = None, **options: object) -> Row:
     sampling = {"problems": 3, "allocator": 4, "sampler": {"settings": SHORT, **(sampler or {})}}
     return recipe({"type": method, **sampling, **(phase or {})}, **options)
+
+
+def wide(phase: Row | None = None, **engine: object) -> Row:
+    """Returns three steps of GRPO on WIDE, with as many lanes as the default gives."""
+    keys = {"problems": 8, "steps": 3, **(phase or {})}
+    automatic = {key: value for key, value in ENGINE.items() if not key.endswith("lanes")}
+    sizes = {"shards": 6, "slots": 8, "micro-batch-tokens": 64}
+    return rl(phase=keys, models={"policy": WIDE}, checkpoints={"every": "never"}) | {"engine": automatic | sizes | engine}
 
 
 def supervised(method: str, *, phase: Row | None = None, **options: object) -> Row:

@@ -15,32 +15,17 @@ from gpu.emulator.gpus import Gpus
 from gpu.emulator.log import Counts
 from gpu.machine import Machine, Trained, cluster, machine
 from gpu.models import reference
-from gpu.recipes import ENGINE, KL, LORA, QLORA, SHORT, images, reward_model, rl, supervised
+from gpu.recipes import KL, LORA, QLORA, SHORT, images, reward_model, rl, supervised, wide
 from support.cli import LAUNCHER, QUICK_START, ROOT, Row, run
 
 EACH_ALONE = {(0,), (1,), (2,), (3,)}
 FOUR_LANES: Row = {"lanes": 4, "rollout-lanes": 4, "shards": 6}
-# Its weights dwarf the tokens and scores of a step.
-WIDE: Row = {
-    "type": "random-llama",
-    "alphabet": "0123456789+=",
-    "max-positions": 32,
-    "hidden-size": 128,
-    "intermediate-size": 512,
-}
 
 
 @pytest.fixture(scope="module")
 def four(tmp_path_factory: pytest.TempPathFactory) -> Iterator[Machine]:
     with machine(Gpus(memory_mib=(23028,) * 4, tf32=False), tmp_path_factory.mktemp("four"), "local[4]") as started:
         yield started
-
-
-def wide(**engine: object) -> Row:
-    """Returns three steps of GRPO on WIDE, with as many lanes as the default gives."""
-    recipe = rl(phase={"problems": 8, "steps": 3}, models={"policy": WIDE}, checkpoints={"every": "never"})
-    automatic = {key: value for key, value in ENGINE.items() if not key.endswith("lanes")}
-    return recipe | {"engine": automatic | {"shards": 6, "slots": 8, "micro-batch-tokens": 64} | engine}
 
 
 @pytest.fixture(scope="module")
