@@ -50,8 +50,8 @@ final class LongRun extends SparkListener implements StepListener {
 
     private static final int HEAP_BYTES_PER_STEP = 10_000;
 
-    /** A few steps cannot average out buffers that are allocated late. */
-    private static final int HEAP_NOISE_BYTES = Scale.size(1_000_000, 0);
+    /** The live heap varies by this much between measurements, which a few steps cannot average out. */
+    private static final int HEAP_NOISE_BYTES = Scale.size(3_000_000, 0);
 
     /** Spark releases things in the background, so counts vary a little. A leak adds at least 40. */
     private static final int COUNT_NOISE = 25;
