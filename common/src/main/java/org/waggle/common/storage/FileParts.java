@@ -63,8 +63,12 @@ final class FileParts {
         storeAfter(parts.subList(0, kept).stream().allMatch(this::isIntact) ? kept : 0);
     }
 
-    /** Leaves the whole content in the file itself. */
+    /** Leaves the whole content in the file itself, unless another driver has taken the file over. */
     void merge() {
+        int end = offset(parts.size());
+        if (!parts.stream().allMatch(this::isIntact) || (end > 0 && storage.exists(file(path, end)))) {
+            return;
+        }
         if (parts.size() > 1) {
             storeAfter(0);
         }

@@ -100,6 +100,18 @@ class FilePartsTest {
     }
 
     @Test
+    void aReplacedDriverThatClosesItsLogLeavesTheSuccessorsLines() {
+        JsonLinesLog replaced = abandoned();
+        try (JsonLinesLog current = JsonLinesLog.resume(storage, file, 90)) {
+            current.append(line(91));
+        }
+
+        replaced.close();
+
+        assertThat(JsonLinesLog.lines(storage, file)).isEqualTo(lines(91));
+    }
+
+    @Test
     void aFileForOtherProgramsIsWholeAfterEachFlush() {
         try (GrowingFile events = new GrowingFile(storage, file, new byte[100])) {
             events.write(1);
