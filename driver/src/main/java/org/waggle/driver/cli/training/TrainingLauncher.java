@@ -155,7 +155,7 @@ final class TrainingLauncher implements Launcher<Recipe> {
                 return recipes.stored(storage, folder.recipe(), AttemptKeys.overrides(given));
             }
             // The cluster need not be asked, since the run keeps what it chose for the cluster of its first start.
-            RunResolutionContext resolution = spark.resolutionContext();
+            RunResolutionContext resolution = spark.resolutionContext().scanningWith(cluster.scans());
             Recipe resolved = resolve(resolution);
             Recipe begun = recipes.stored(storage, folder.recipe());
             return FormerDefaults.resuming(
