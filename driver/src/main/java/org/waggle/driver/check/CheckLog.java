@@ -21,11 +21,22 @@ public final class CheckLog implements Log {
     private static final Pattern UNSAFE = Pattern.compile("[\\p{Cc}\\u2028\\u2029\\uFEFF\\uFFFE\\uFFFF&&[^\\t]]");
 
     private final PrintStream out;
+    private final PrintStream progress;
     private final Set<Warning> warnings = new LinkedHashSet<>();
 
-    /** Creates a log that prints to {@code out}. */
-    public CheckLog(PrintStream out) {
+    /**
+     * Creates a log that prints to {@code out}.
+     *
+     * @param progress receives the progress of long work, which depends on the clock and so is no part of the result
+     */
+    public CheckLog(PrintStream out, PrintStream progress) {
         this.out = out;
+        this.progress = progress;
+    }
+
+    @Override
+    public void progress(String line) {
+        progress.println(line);
     }
 
     @Override

@@ -34,7 +34,7 @@ record TrainingCheck(RecipeOptions recipes, SparkOptions spark, Launcher.CheckOp
 
     /** Prints the findings first, since they are what a person reads, and then the recipe and its plan. */
     void run(RecipeText text, List<String> overrides) {
-        CheckLog log = new CheckLog(System.out);
+        CheckLog log = new CheckLog(System.out, System.err);
         RunResolutionContext resolution = spark.resolutionContext();
         Storage storage = resolution.storage();
         Recipe read;
