@@ -119,7 +119,7 @@ class TensorBoardTest {
         for (int file = 0; file < 3; file++) {
             List<UnknownFieldSet> events = events(file);
             assertThat(text(events.get(0), 3)).isEqualTo("brain.Event:2");
-            // The first file goes on with the restart and the recipe.
+            // The first file also holds the restart and the recipe.
             numbers.addAll(events.subList(file == 0 ? 3 : 1, events.size()));
         }
         assertThat(numbers)
