@@ -29,9 +29,10 @@ public final class SparkDefaults {
     /** Settings for a session that only trains. */
     private static final Map<String, String> DEDICATED = Map.ofEntries(
             Map.entry("spark.serializer", KryoSerializer.class.getName()),
-            // Wait briefly for the executor that holds a shard, and not at all for other locality levels.
+            // Wait for the executor that holds a shard about as long as moving the shard would take, and not at all
+            // for other locality levels.
             Map.entry("spark.locality.wait", "0s"),
-            Map.entry("spark.locality.wait.process", "100ms"),
+            Map.entry("spark.locality.wait.process", "1s"),
             Map.entry("spark.shuffle.reduceLocality.enabled", "false"),
             // Gradients and Arrow buffers are floats, which lz4 doesn't shrink.
             Map.entry("spark.shuffle.compress", "false"),
@@ -40,6 +41,8 @@ public final class SparkDefaults {
             Map.entry("spark.shuffle.checksum.enabled", "false"),
             // The same for the heap, where each update allocates a new state. Spark's JVMs ignore options they lack.
             Map.entry("spark.executor.defaultJavaOptions", "-XX:+UseTransparentHugePages"),
+            // With epoll, Spark 4.1's default, a file is copied to the socket in small pieces instead of by sendfile.
+            Map.entry("spark.shuffle.io.mode", "NIO"),
             // How long a fetch from a dead executor waits before it retries or tries another executor.
             Map.entry("spark.shuffle.io.retryWait", "1s"),
             Map.entry("spark.shuffle.io.maxRetries", "15"),
