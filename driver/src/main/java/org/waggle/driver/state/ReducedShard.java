@@ -2,7 +2,6 @@ package org.waggle.driver.state;
 
 import java.io.Serializable;
 import java.nio.FloatBuffer;
-import java.util.Arrays;
 import java.util.Comparator;
 import java.util.List;
 import org.waggle.common.data.WeightedSums;
@@ -51,7 +50,12 @@ public final class ReducedShard implements Serializable {
         List<GradientShard> ordered = ordered(parts);
         boolean inPlace = !ordered.isEmpty() && ordered.get(0).isWritable();
         FloatBuffer values = inPlace ? ordered.get(0).values() : FloatBuffer.allocate(length);
-        double squares = add(values, ordered.stream().map(GradientShard::values).toList());
+        double squares = add(
+                values,
+                ordered.stream()
+                        .skip(inPlace ? 1 : 0)
+                        .map(GradientShard::values)
+                        .toList());
         ordered.stream().skip(1).forEach(GradientShard::release);
         return inHostMemory(index, values, squares, sums(ordered));
     }
@@ -84,7 +88,7 @@ public final class ReducedShard implements Serializable {
         List<DeviceValues> there = onDevices(ordered);
         FloatBuffer values =
                 DeviceValues.sum(there, there.get(index % there.size()).gpu()).offHeap();
-        return inHostMemory(index, values, add(values, List.of(values)), sums(ordered));
+        return inHostMemory(index, values, add(values, List.of()), sums(ordered));
     }
 
     private static List<DeviceValues> onDevices(List<GradientShard> parts) {
@@ -103,21 +107,21 @@ public final class ReducedShard implements Serializable {
         return sums;
     }
 
-    /**
-     * Sums the parts into {@code values}, in chunks that fit the CPU cache, and returns the result's sum of squares.
-     */
+    /** Adds the parts to {@code values}, in chunks that fit the CPU cache, and returns the result's sum of squares. */
     private static double add(FloatBuffer values, List<FloatBuffer> parts) {
         float[] sum = new float[PIECE];
         float[] piece = new float[PIECE];
         double squares = 0;
         for (int from = 0; from < values.limit(); from += PIECE) {
             int count = Math.min(PIECE, values.limit() - from);
-            Arrays.fill(sum, 0);
+            values.get(from, sum, 0, count);
             for (FloatBuffer part : parts) {
                 part.get(from, piece, 0, count);
                 add(sum, piece);
             }
-            values.put(from, sum, 0, count);
+            if (!parts.isEmpty()) {
+                values.put(from, sum, 0, count);
+            }
             squares = GradientNorm.sumOfSquares(squares, sum, count);
         }
         return squares;
