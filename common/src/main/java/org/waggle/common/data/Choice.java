@@ -30,7 +30,8 @@ public enum Choice {
     /** Gradient lanes per Spark task. */
     LANES_PER_TASK("an executor's GPUs under static allocation, else 1"),
     /** Number of weight shards. */
-    SHARDS("one per 16 million parameters, or per 1.6 billion with an adapter, and at least one per executor"),
+    SHARDS(
+            "one per 16 million parameters, or per 1.6 billion with an adapter, rounded up to a multiple of the executors"),
     /** Data type of shuffled gradients. */
     GRADIENT_TRANSPORT("bfloat16 between several GPU executors that compute in bfloat16, else float32"),
     /** Generation batch size in sequences. */

@@ -24,7 +24,7 @@ import org.waggle.driver.spark.TaskGpus;
 class ExecutorNeedTest {
     private static final long GIB = 1L << 30;
     private static final double GRADIENT = 4 * 7_615_616_512.0;
-    private static final double SHARD = GRADIENT / 476;
+    private static final double SHARD = GRADIENT / 512;
     private static final String FLOAT32 = "engine.gradient-transport=float32";
 
     private final LargeModels models;
@@ -61,7 +61,7 @@ class ExecutorNeedTest {
 
         assertThat(RunPlan.of(models.placed("qwen2.5-7b", machines, FLOAT32), STORAGE))
                 .contains(
-                        "# reduce        10,985.8 MiB of heap: 60 shards at once, each with its sum and 2 parts",
+                        "# reduce        10,894.2 MiB of heap: 60 shards at once, each with its sum and 2 parts",
                         "# local disk    58,102.5 MiB: 2 shuffled gradients, of which one is a reserve");
     }
 
@@ -83,8 +83,8 @@ class ExecutorNeedTest {
 
     @Test
     void aRunWaitsForTheFewestExecutorsThatHoldItsStateAndGradients() throws IOException {
-        // Four copies of 18 bytes per parameter are 510.7 GiB, and the reduce leaves 14.57 of 16 GiB.
-        assertThat(StateRoom.fewestExecutors(placed(16, 9999, FLOAT32), 64)).isEqualTo(36);
+        // Four copies of 18 bytes per parameter are 510.7 GiB, and the reduce leaves 14.67 of 16 GiB.
+        assertThat(StateRoom.fewestExecutors(placed(16, 9999, FLOAT32), 64)).isEqualTo(35);
         // 100 GiB hold three gradients, of which one is the reserve.
         assertThat(StateRoom.fewestExecutors(placed(999, 100, FLOAT32), 64)).isEqualTo(32);
         assertThat(StateRoom.fewestExecutors(placed(4, 100, FLOAT32), 64)).isEqualTo(64);
@@ -92,7 +92,8 @@ class ExecutorNeedTest {
     }
 
     @Test
-    void evenAnAdapterHasAShardOnEachExecutor() throws IOException {
+    void allExecutorsHaveTheSameNumberOfShardsEvenOfAnAdapter() throws IOException {
+        assertThat(models.recipe("qwen2.5-7b", conf).engine().shards()).isEqualTo(512);
         assertThat(models.recipe("qwen2.5-7b", conf, LORA).engine().shards()).isEqualTo(64);
         assertThat(models.recipe("qwen2.5-7b", local(80), LORA).engine().shards())
                 .isEqualTo(5);

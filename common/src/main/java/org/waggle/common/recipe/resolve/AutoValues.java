@@ -196,8 +196,10 @@ record AutoValues(YamlNode recipe, RecipeSchema schema, RecordReader records, Re
                 .mapToLong(model -> isAdapted(model) ? parameters(model) / 100 : parameters(model))
                 .max()
                 .orElse(0);
-        // With fewer shards than executors, a few executors would receive every lane's gradient.
-        return Math.max(cluster().executors(), (largest + PARAMETERS_PER_SHARD - 1) / PARAMETERS_PER_SHARD);
+        // An executor with more shards than the others would receive more of every lane's gradient, and finish last.
+        long executors = Math.max(1, cluster().executors());
+        long perRound = executors * PARAMETERS_PER_SHARD;
+        return executors * Math.max(1, (largest + perRound - 1) / perRound);
     }
 
     /** Returns a model's parameter count, or 0 if it has no path. */
