@@ -28,7 +28,6 @@ import org.waggle.driver.spark.SparkSessions;
 import org.waggle.driver.stage.BatchInvarianceStage;
 import org.waggle.driver.stage.DeterminismStage;
 import org.waggle.driver.stage.GpuStage;
-import org.waggle.driver.stage.Placement;
 import org.waggle.driver.stage.PrecisionStage;
 import org.waggle.driver.stage.RunContext;
 import org.waggle.executor.model.Model;
@@ -87,8 +86,7 @@ record StartupSummary(JavaSparkContext spark, Recipe recipe, RunFolder folder, S
     }
 
     private void printPlacement(Session session, int finished) {
-        String message =
-                Placement.on(spark.getConf(), session.context().recipe()).describe();
+        String message = session.context().placement().describe();
         if (!SparkSessions.isOneProcess(spark.getConf())) {
             console.info(message);
             int executors = new RunningCluster(spark, console).size().executors();

@@ -47,8 +47,7 @@ public final class AnnotationStage {
     }
 
     private Scored run(Scored scored, List<JavaRDD<WeightShard>> weights, LaneWork lane) {
-        JavaRDD<ArrowBatch> groups =
-                Placement.on(context.spark().getConf(), context.recipe()).apartFromScoring(scored.batches());
+        JavaRDD<ArrowBatch> groups = context.placement().apartFromScoring(scored.batches());
         GatherRdd.Lanes lanes = new GatherRdd.Lanes(
                 1, groups.getNumPartitions(), context.engine().shards());
         JavaRDD<ArrowBatch> annotated =

@@ -77,12 +77,11 @@ public final class LearnStage {
             Seed seed = context.seed().at("learn").at(learner.key());
             StepContext when = new StepContext(step.inPhase(), step.phase().steps(), seed);
             SortedMap<GroupId, byte[]> observations = new TreeMap<>();
-            Transfers.collect(Placement.on(context.spark().getConf(), context.recipe())
-                            .scoring(scored.map(batch -> {
-                                // Observing may open a model, as scoring does.
-                                PolicyCache.shared().enter(run);
-                                return learner.observe(batch, when);
-                            })))
+            Transfers.collect(context.placement().scoring(scored.map(batch -> {
+                        // Observing may open a model, as scoring does.
+                        PolicyCache.shared().enter(run);
+                        return learner.observe(batch, when);
+                    })))
                     .forEach(part -> observations.putAll(part));
             next.put(
                     learner.key(),

@@ -70,6 +70,7 @@ public final class RolloutStage {
 
     /** Like {@link #run}, but samples from inference servers. The lanes load no policy and reserve no GPU. */
     public JavaRDD<ArrowBatch> served(RolloutWorker worker, List<RolloutRequest> requests, Deployment servers) {
+        // Unlike scoring, these lanes need no GPU even if a reward loads a model.
         Placement clients =
                 Placement.on(context.spark().getConf(), context.engine().placement());
         return sampled(requests, List.of(), fromServers(worker, servers), clients::scoring);

@@ -107,6 +107,11 @@ public record RunContext(
         return new GatherRdd.Lanes(specs().size(), engine().rolloutLanes(), engine().shards());
     }
 
+    /** Returns which executors run which stages. */
+    public Placement placement() {
+        return Placement.on(spark.getConf(), recipe);
+    }
+
     /** Returns what the tasks of training reserve on executors. */
     TaskResources taskResources() {
         return TaskResources.on(spark.getConf(), engine().placement());

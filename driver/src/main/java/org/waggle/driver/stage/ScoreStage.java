@@ -32,7 +32,7 @@ public final class ScoreStage {
     /** Creates the stage for a run. */
     public ScoreStage(RunContext context) {
         this.context = context;
-        this.placement = Placement.on(context.spark().getConf(), context.recipe());
+        this.placement = context.placement();
     }
 
     /**

@@ -41,7 +41,7 @@ final class ExchangeStage {
     /** Creates the stage for a run. */
     public ExchangeStage(RunContext context) {
         this.context = context;
-        this.placement = Placement.on(context.spark().getConf(), context.recipe());
+        this.placement = context.placement();
     }
 
     /**
