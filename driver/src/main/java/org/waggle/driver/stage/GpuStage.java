@@ -16,9 +16,9 @@ import org.apache.spark.SparkEnv;
 import org.waggle.common.failure.ShortList;
 import org.waggle.common.warning.Log;
 import org.waggle.common.warning.SetupWarning;
-import org.waggle.driver.spark.ConfiguredCluster;
 import org.waggle.driver.spark.EveryExecutor;
 import org.waggle.driver.spark.EveryExecutor.Answer;
+import org.waggle.driver.spark.IdleGpus;
 import org.waggle.driver.spark.SparkSessions;
 import org.waggle.driver.spark.TaskGpus;
 import org.waggle.driver.spark.Transfers;
@@ -29,16 +29,24 @@ import org.waggle.executor.natives.CudaDriver;
 /** Detects the GPUs, if any, that Spark tasks use. */
 public final class GpuStage {
     private static final String ON_CPUS = "computes on CPUs, without the GPU";
-    private static final String CORES = "spark.executor.cores";
 
     private GpuStage() {}
 
+    /** What a process computes on. */
+    enum Device {
+        GPU,
+        /** The CPU, because there is no GPU or the user wants none. */
+        CPU,
+        /** The CPU, although a GPU was expected. */
+        FALLBACK
+    }
+
     /** A sentence about one process's device; empty if it has no GPU. */
-    record Use(String text, boolean isWarning) implements Serializable {
-        static final Use NONE = new Use("", false);
+    record Use(String text, Device device) implements Serializable {
+        static final Use NONE = new Use("", Device.CPU);
 
         void report(Log log) {
-            if (isWarning) {
+            if (device == Device.FALLBACK) {
                 log.warn(SetupWarning.GPU_UNUSED.of(text));
             } else if (!text.isEmpty()) {
                 log.accept(text);
@@ -50,41 +58,12 @@ public final class GpuStage {
     public static void report(RunContext context, Log log) {
         List<Use> uses = uses(context);
         uses.forEach(use -> use.report(log));
-        if (uses.stream().anyMatch(use -> !use.isWarning() && !use.text().equals(ON_CPUS) && !use.equals(Use.NONE))) {
-            log.note(idleGpus(
+        if (uses.stream().anyMatch(use -> use.device() == Device.GPU)) {
+            log.note(IdleGpus.explain(
                     context.spark().getConf(),
                     CudaDriver.gpus().size(),
                     context.lanes().count()));
         }
-    }
-
-    /**
-     * Returns why a run that computes on GPUs leaves some of a process's idle, with the remedy; empty if it does not.
-     *
-     * @param visible the number of GPUs that the driver sees
-     * @param lanes the gradient lanes of all nodes
-     */
-    static String idleGpus(SparkConf conf, int visible, int lanes) {
-        boolean oneProcess = SparkSessions.isOneProcess(conf);
-        if (oneProcess && visible > 1 && conf.get(TaskGpus.GPU_SETTING, "").isEmpty()) {
-            return "%d GPUs are visible; to use them all, pass --gpu all, or call waggle.session(gpu=\"all\") in Python"
-                    .formatted(visible);
-        }
-        int gpus = TaskGpus.perProcess(conf);
-        if (oneProcess && lanes < gpus) {
-            return "only %d of the %d GPUs can compute gradients, one for each lane (a new run without engine.lanes uses all)"
-                    .formatted(lanes, gpus);
-        }
-        int cpus = conf.getInt("spark.task.cpus", 1);
-        int tasks = ConfiguredCluster.of(conf).cores() / cpus;
-        if (oneProcess && tasks < gpus) {
-            return "only %d of the %d GPUs can compute at a time, one for each task slot (use the master local[%d])"
-                    .formatted(tasks, gpus, gpus * cpus);
-        }
-        return !oneProcess && conf.contains(CORES) && tasks < gpus
-                ? "only %d of an executor's %d GPUs can run tasks at a time (set %s to at least %d)"
-                        .formatted(tasks, gpus, CORES, gpus * cpus)
-                : "";
     }
 
     private static List<Use> uses(RunContext context) {
@@ -95,13 +74,13 @@ public final class GpuStage {
             return List.of();
         }
         if (conf.get(TaskGpus.GPU_SETTING, "").equals(Libtorch.NO_GPU)) {
-            return oneProcess || isAssigned ? List.of(new Use(ON_CPUS, false)) : List.of();
+            return oneProcess || isAssigned ? List.of(new Use(ON_CPUS, Device.CPU)) : List.of();
         }
         if (isAssigned && !conf.contains(TaskGpus.TASK_AMOUNT)) {
             return List.of(new Use(
                     "the executors have GPUs, but Spark assigns none to tasks; falling back to the CPU (start the session with %s=1)"
                             .formatted(TaskGpus.TASK_AMOUNT),
-                    true));
+                    Device.FALLBACK));
         }
         context.describe("GPU self-test");
         if (isAssigned) {
@@ -116,7 +95,7 @@ public final class GpuStage {
         List<Integer> gpus = TaskGpus.usable();
         if (gpus.isEmpty()) {
             // This process has already logged the reason.
-            return new Use("%s (%s)".formatted(ON_CPUS, UnusedGpu.remedy()), true);
+            return new Use("%s (%s)".formatted(ON_CPUS, UnusedGpu.remedy()), Device.FALLBACK);
         }
         return new Use(
                 "computes on %s %s: %s"
@@ -124,7 +103,7 @@ public final class GpuStage {
                                 gpus.size() == 1 ? "GPU" : "GPUs",
                                 gpus.stream().map(String::valueOf).collect(joining(", ")),
                                 gpus.stream().map(GpuStage::name).distinct().collect(joining("; "))),
-                false);
+                Device.GPU);
     }
 
     private static Use onCluster() {
@@ -134,15 +113,15 @@ public final class GpuStage {
             return new Use(
                     "Spark assigns %d GPUs, but CUDA sees only %d; some lanes fall back to the CPU (the discovery script must list CUDA's indices)"
                             .formatted(each, CudaDriver.gpus().size()),
-                    true);
+                    Device.FALLBACK);
         }
         if (gpu.isPresent()) {
             String which = each > 1 ? each + " GPUs" : "GPU " + gpu.getAsInt();
-            return new Use("computes on %s of an executor: %s".formatted(which, name(gpu.getAsInt())), false);
+            return new Use("computes on %s of an executor: %s".formatted(which, name(gpu.getAsInt())), Device.GPU);
         }
         return TaskGpus.addresses().isEmpty() && CudaDriver.gpus().isEmpty()
                 ? Use.NONE
-                : new Use(TaskGpus.whyUnused(), true);
+                : new Use(TaskGpus.whyUnused(), Device.FALLBACK);
     }
 
     private static String name(int gpu) {
@@ -153,14 +132,15 @@ public final class GpuStage {
     static List<Use> summary(List<Answer<Use>> answers) {
         Stream<Use> used = answers.stream()
                 .map(Answer::value)
-                .filter(use -> !use.isWarning() && !use.equals(Use.NONE))
+                .filter(use -> use.device() == Device.GPU)
                 .limit(1);
         Map<Use, List<String>> executors = answers.stream()
-                .filter(answer -> answer.value().isWarning())
+                .filter(answer -> answer.value().device() == Device.FALLBACK)
                 .collect(groupingBy(Answer::value, LinkedHashMap::new, mapping(Answer::displayName, toList())));
         Stream<Use> unused = executors.entrySet().stream()
                 .map(reason -> new Use(
-                        "%s, on %s".formatted(reason.getKey().text(), ShortList.of(reason.getValue(), 1)), true));
+                        "%s, on %s".formatted(reason.getKey().text(), ShortList.of(reason.getValue(), 1)),
+                        Device.FALLBACK));
         return Stream.concat(used, unused).toList();
     }
 }

@@ -88,8 +88,11 @@ public record Libtorch(String version, String flavor, String place, int gpus, bo
     }
 
     private static RunException unavailable(String requested, int visible) {
+        String numbering = System.getenv("CUDA_VISIBLE_DEVICES") == null
+                ? ""
+                : "; those in CUDA_VISIBLE_DEVICES are numbered from 0";
         String reason = visible > 0
-                ? "must be less than %d, the number of visible GPUs".formatted(visible)
+                ? "must be less than %d, the number of visible GPUs%s".formatted(visible, numbering)
                 : "no GPU is visible to libtorch; "
                         + (CudaDriver.gpus().isEmpty() ? "run waggle doctor for a fix" : UnusedGpu.remedy());
         return new RunException(FailureKind.RESOURCE, "Invalid --gpu: %s (%s)".formatted(requested, reason));
