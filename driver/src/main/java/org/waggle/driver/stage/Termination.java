@@ -6,6 +6,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 import org.jline.utils.Signals;
 import org.waggle.common.failure.FailureKind;
+import org.waggle.common.failure.RunException;
 
 /** Forwards SIGTERM to a run, and exits if the run has not stopped within the grace period. */
 public final class Termination {
@@ -42,6 +43,14 @@ public final class Termination {
         Object before = Signals.register(TERM, this::begin);
         try {
             return work.get();
+        } catch (RunException e) {
+            throw e;
+        } catch (Exception e) {
+            // A stop cancels Spark's jobs, also while the data is prepared. Scala does not declare their exception.
+            if (signal.isRequested() && !signal.isCommitted()) {
+                throw new RunException(FailureKind.STOPPED, "Stopped", e);
+            }
+            throw e;
         } finally {
             ended.countDown();
             Signals.unregister(TERM, before);

@@ -1,13 +1,17 @@
 package org.waggle.driver.stage;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.junit.jupiter.api.Assertions.assertDoesNotThrow;
 
 import java.time.Duration;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Supplier;
 import org.junit.jupiter.api.Test;
+import org.waggle.common.failure.FailureKind;
+import org.waggle.common.failure.RunException;
 
 class TerminationTest {
     private final BlockingQueue<String> events = new LinkedBlockingQueue<>();
@@ -26,6 +30,22 @@ class TerminationTest {
 
         assertThat(next()).isEqualTo("save");
         assertThat(next()).isEqualTo("exit");
+    }
+
+    @Test
+    void aJobThatAStopCancelsIsReportedAsAStopAndNotAsABug() {
+        StopSignal signal = StopSignal.never();
+        Supplier<String> cancelled = () -> {
+            throw new IllegalStateException("Job 1 cancelled");
+        };
+
+        assertThatThrownBy(() -> Termination.during(signal, Duration.ofHours(1), cancelled))
+                .hasMessage("Job 1 cancelled");
+        signal.request();
+        assertThatThrownBy(() -> Termination.during(signal, Duration.ofHours(1), cancelled))
+                .hasMessage("Stopped")
+                .isInstanceOfSatisfying(
+                        RunException.class, e -> assertThat(e.kind()).isEqualTo(FailureKind.STOPPED));
     }
 
     private String next() {
