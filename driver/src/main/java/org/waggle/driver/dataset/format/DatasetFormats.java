@@ -6,6 +6,7 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.function.Consumer;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.waggle.common.failure.RunException;
 import org.waggle.driver.dataset.schema.ColumnPath;
 import org.waggle.driver.dataset.schema.Quote;
@@ -47,11 +48,11 @@ public final class DatasetFormats {
     public static SortedMap<String, String> roles(Schema schema, String path) {
         Roles roles = new Roles(schema, inferred(schema));
         if (!roles.hasPrompt() && !roles.has(RowTask.CHOSEN)) {
-            if (schema.find("input_ids").isPresent()) {
+            if (schema.find(RowTask.INPUT_IDS).isPresent()) {
                 throw RunException.input(
                         "Cannot use data %s: it has %s, and token ids are not detected (set task.preprocessing=trl and"
-                                + " task.columns.input_ids=input_ids, or pass the text from before tokenization)",
-                        path, ColumnPath.listed(schema.names()));
+                                + " 'task.columns=%s', or pass the text from before tokenization)",
+                        path, ColumnPath.listed(schema.names()), tokenColumns(schema));
             }
             throw RunException.input(
                     "Cannot infer which column of data %s is the prompt: it has %s (set task.columns, such"
@@ -60,6 +61,13 @@ public final class DatasetFormats {
                     path, ColumnPath.listed(schema.names()), placeholders(schema));
         }
         return roles.columns();
+    }
+
+    /** Names the masks too, since the masked tokens would be trained on without them. */
+    private static String tokenColumns(Schema schema) {
+        return Stream.of(RowTask.INPUT_IDS, "labels", "completion_mask", "assistant_masks")
+                .flatMap(role -> schema.find(role).map(column -> role + ": " + column).stream())
+                .collect(Collectors.joining(", ", "{", "}"));
     }
 
     private static String placeholders(Schema schema) {

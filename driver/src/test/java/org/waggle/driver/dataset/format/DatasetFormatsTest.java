@@ -57,7 +57,8 @@ class DatasetFormatsTest {
     @Test
     void tokenIdsAreRefusedAsSuch() {
         assertThatThrownBy(() -> roles(row("{'input_ids':[5,6],'labels':[-100,6]}")))
-                .hasMessageContaining("it has input_ids, labels, and token ids are not detected");
+                .hasMessageContaining("it has input_ids, labels, and token ids are not detected")
+                .hasMessageContaining("'task.columns={input_ids: input_ids, labels: labels}'");
     }
 
     @ParameterizedTest
