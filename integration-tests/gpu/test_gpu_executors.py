@@ -28,7 +28,13 @@ def digits(completions, **columns):
 
 def stages_of(recipe: Row, executors: int, gpus_each: int, folder: Path) -> list[event_log.Stage]:
     folder.mkdir()
-    with cluster(executors, gpus_each, folder, event_log.settings(folder / "events")) as started:
+    # The bytes that are gathered depend on how many executors have started by then.
+    complete = {
+        "spark.cores.max": str(executors * gpus_each),
+        "spark.scheduler.minRegisteredResourcesRatio": "1.0",
+        "spark.scheduler.maxRegisteredResourcesWaitingTime": "5min",
+    }
+    with cluster(executors, gpus_each, folder, event_log.settings(folder / "events") | complete) as started:
         started.train(recipe)
     return event_log.stages(folder / "events")
 
