@@ -92,27 +92,25 @@ class LargeDatasetIT {
     void tasksDetectAColumnThatOnlyTheLastRowHas() throws IOException, TimeoutException {
         Path data =
                 file(WIDE_ROWS, row -> row < WIDE_ROWS ? "{\"question\": \"1+1=\"%s}".formatted(PADDING) : sum(row));
-        SparkContext spark = SharedSpark.session().sparkContext();
-        AtomicLong read = new AtomicLong();
-        SparkListener counter = new SparkListener() {
-            @Override
-            public void onTaskEnd(SparkListenerTaskEnd event) {
-                SparkTypes.list(event.taskInfo().accumulables()).stream()
-                        .filter(count -> count.name().contains("waggle: rows read"))
-                        .forEach(count -> read.addAndGet((Long) count.update().get()));
-            }
-        };
-        spark.addSparkListener(counter);
-        try {
-            assertThat(inference(data).columns(DataFormat.JSONL))
-                    .containsEntry("prompt", "question")
-                    .containsEntry("answer", "answer");
-            spark.listenerBus().waitUntilEmpty(Duration.ofMinutes(5).toMillis());
-        } finally {
-            spark.removeSparkListener(counter);
-        }
 
-        assertThat(read).hasValue(WIDE_ROWS);
+        long read = rowsReadByTasks(() -> assertThat(inference(data).columns(DataFormat.JSONL))
+                .containsEntry("prompt", "question")
+                .containsEntry("answer", "answer"));
+
+        assertThat(read).isEqualTo(WIDE_ROWS);
+    }
+
+    @Test
+    void evaluateLeavesTheDetectionOfColumnsToTasks() throws IOException, TimeoutException {
+        Path data = file(WIDE_ROWS, row -> sum(row).replace("}", PADDING + "}"));
+
+        long read = rowsReadByTasks(() -> {
+            Waggle.Outcome outcome = Waggle.spark(
+                    "local[2]", "evaluate", "--fool", "--reward=exact-match", "--problems=2", "--task=" + data);
+            assertThat(outcome.code()).as(outcome.err()).isZero();
+        });
+
+        assertThat(read).isEqualTo(WIDE_ROWS);
     }
 
     @Test
@@ -130,6 +128,27 @@ class LargeDatasetIT {
 
         assertThat(check(data, "--set=task.invalid=drop").out())
                 .contains("1,699 to train on", "as in %s line 1600".formatted(data));
+    }
+
+    private static long rowsReadByTasks(Runnable work) throws TimeoutException {
+        SparkContext spark = SharedSpark.session().sparkContext();
+        AtomicLong read = new AtomicLong();
+        SparkListener counter = new SparkListener() {
+            @Override
+            public void onTaskEnd(SparkListenerTaskEnd event) {
+                SparkTypes.list(event.taskInfo().accumulables()).stream()
+                        .filter(count -> count.name().contains("waggle: rows read"))
+                        .forEach(count -> read.addAndGet((Long) count.update().get()));
+            }
+        };
+        spark.addSparkListener(counter);
+        try {
+            work.run();
+            spark.listenerBus().waitUntilEmpty(Duration.ofMinutes(5).toMillis());
+        } finally {
+            spark.removeSparkListener(counter);
+        }
+        return read.get();
     }
 
     private static FileSchemaInference inference(Path data) {

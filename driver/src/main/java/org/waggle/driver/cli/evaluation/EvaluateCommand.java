@@ -8,7 +8,6 @@ import java.util.SortedMap;
 import java.util.concurrent.Callable;
 import java.util.function.Function;
 import java.util.function.Supplier;
-import org.apache.spark.api.java.JavaSparkContext;
 import org.jspecify.annotations.Nullable;
 import org.waggle.common.checkpoint.CheckpointStore;
 import org.waggle.common.checkpoint.RunFolder;
@@ -129,15 +128,18 @@ public final class EvaluateCommand implements Callable<Integer> {
     @Override
     public Integer call() {
         requireTaskForItsOptions();
-        if (measuresReward()) {
-            return measureReward();
+        try (LazySpark lazy = spark.lazily("evaluate")) {
+            if (measuresReward()) {
+                return measureReward(lazy);
+            }
+            String source = source();
+            return task.isGiven() ? measureOnTask(source, lazy) : measureByRecipe(source, lazy);
         }
-        String source = source();
-        if (task.isGiven()) {
-            return measure(source);
-        }
+    }
+
+    private int measureByRecipe(String source, LazySpark lazy) {
         RunFolders folders = new RunFolders(spark.storage());
-        Recipe read = judged(source, folders, recipe(source, folders));
+        Recipe read = judged(source, folders, recipe(source, folders, lazy));
         Model model = choice.readFor(read, spark.storage(), source);
 
         Optional<RunFolder> own = Optional.of(source)
@@ -148,15 +150,13 @@ public final class EvaluateCommand implements Callable<Integer> {
             throw RunException.input(
                     "Missing value: evaluators (the recipe defines none, and no validation loss for this model; see validation.loss and task.held-out)");
         }
-        try (JavaSparkContext context = spark.open("evaluate")) {
-            Evaluation.Subject subject = new Evaluation.Subject(model, choice.checkpoint(), loss);
-            SortedMap<String, Measurement> measured =
-                    Evaluation.run(context, read, subject, data(source, folders, read), own, StopSignal.never());
-            if (measured.isEmpty() && read.evaluators().isEmpty()) {
-                throw RunException.input("Cannot evaluate %s: no row is held out (set task.held-out)", source);
-            }
-            System.out.print(task.json() ? Measurements.json(measured) : Measurements.table(measured));
+        Evaluation.Subject subject = new Evaluation.Subject(model, choice.checkpoint(), loss);
+        SortedMap<String, Measurement> measured =
+                Evaluation.run(lazy.context(), read, subject, data(source, folders, read), own, StopSignal.never());
+        if (measured.isEmpty() && read.evaluators().isEmpty()) {
+            throw RunException.input("Cannot evaluate %s: no row is held out (set task.held-out)", source);
         }
+        System.out.print(task.json() ? Measurements.json(measured) : Measurements.table(measured));
         return 0;
     }
 
@@ -190,19 +190,17 @@ public final class EvaluateCommand implements Callable<Integer> {
                 .findFirst();
     }
 
-    private int measureReward() {
-        try (LazySpark lazy = spark.lazily("evaluate")) {
-            RewardEvaluation evaluation = new RewardEvaluation(
-                    command.commandLine().getParseResult(),
-                    task,
-                    new Seed(recipes.seed().orElse(0)),
-                    () -> Optional.ofNullable(model)
-                            .map(source -> opened(source).spec()),
-                    new TaskFiles(lazy));
-            System.out.print(pluginMeasurement()
-                    .map(measurement -> measurement.measure(evaluation))
-                    .orElseGet(() -> evaluation.ranked(Set.of(), List.of())));
-        }
+    private int measureReward(LazySpark lazy) {
+        RewardEvaluation evaluation = new RewardEvaluation(
+                command.commandLine().getParseResult(),
+                task,
+                new Seed(recipes.seed().orElse(0)),
+                () -> Optional.ofNullable(model).map(source -> opened(source).spec()),
+                new TaskFiles(lazy),
+                spark.resolutionContext(lazy));
+        System.out.print(pluginMeasurement()
+                .map(measurement -> measurement.measure(evaluation))
+                .orElseGet(() -> evaluation.ranked(Set.of(), List.of())));
         return 0;
     }
 
@@ -237,20 +235,18 @@ public final class EvaluateCommand implements Callable<Integer> {
         return source;
     }
 
-    private int measure(String source) {
+    private int measureOnTask(String source, LazySpark lazy) {
         if (recipe != null) {
             throw RunException.input("Invalid command: evaluate takes --recipe or --task (exactly one)");
         }
-        TaskRecipe spec = task.recipe();
+        TaskRecipe spec = task.recipe(spark.resolutionContext(lazy));
         InferenceModel opened = opened(source);
         Optional<EnvironmentSpec> named = task.environment().read(spark, source);
         Environment environment = named.map(it -> it.recipe().environment()).orElse(new Environment.None());
-        try (LazySpark lazy = spark.lazily("evaluate")) {
-            // Bound together, because a reward may query the environment's tables.
-            Bound bound = lazy.withTables(new Bound(environment, spec), named.flatMap(EnvironmentSpec::run));
-            TaskRecipe read = new TaskFiles(lazy).read(bound.task(), opened.spec(), bound.environment());
-            return measure(opened, read, named.map(it -> it.runner(bound.environment())));
-        }
+        // Bound together, because a reward may query the environment's tables.
+        Bound bound = lazy.withTables(new Bound(environment, spec), named.flatMap(EnvironmentSpec::run));
+        TaskRecipe read = new TaskFiles(lazy).read(bound.task(), opened.spec(), bound.environment());
+        return measure(opened, read, named.map(it -> it.runner(bound.environment())));
     }
 
     private record Bound(Environment environment, TaskRecipe task) {}
@@ -298,13 +294,13 @@ public final class EvaluateCommand implements Callable<Integer> {
         }
     }
 
-    private Recipe recipe(String source, RunFolders folders) {
+    private Recipe recipe(String source, RunFolders folders, LazySpark lazy) {
         List<String> overrides = slots.after(precision.after(recipes.overrides()));
         return recipe == null
                 ? RecipeOptions.complete(source + "/recipe.yaml", folders.recipe(source), overrides)
                 : RecipeOptions.read(
                         new RecipeText(recipe.toString(), RecipeOptions.text(recipe)),
                         overrides,
-                        spark.resolutionContext());
+                        spark.resolutionContext(lazy));
     }
 }

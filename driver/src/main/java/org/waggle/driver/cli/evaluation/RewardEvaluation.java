@@ -17,6 +17,7 @@ import org.waggle.common.recipe.FailedReward;
 import org.waggle.common.recipe.PromptRecipe;
 import org.waggle.common.recipe.RewardRecipe;
 import org.waggle.common.recipe.TaskRecipe;
+import org.waggle.common.recipe.resolve.ResolutionContext;
 import org.waggle.common.spi.Environment;
 import org.waggle.common.spi.Task;
 import org.waggle.driver.cli.option.TaskFiles;
@@ -49,6 +50,7 @@ public final class RewardEvaluation {
     private final Seed seed;
     private final Supplier<Optional<ModelSpec>> tokenizerModel;
     private final TaskFiles files;
+    private final ResolutionContext resolution;
 
     /**
      * A reward with the problems to test it on.
@@ -63,12 +65,14 @@ public final class RewardEvaluation {
             TaskOptions options,
             Seed seed,
             Supplier<Optional<ModelSpec>> tokenizerModel,
-            TaskFiles files) {
+            TaskFiles files,
+            ResolutionContext resolution) {
         this.parsed = parsed;
         this.options = options;
         this.seed = seed;
         this.tokenizerModel = tokenizerModel;
         this.files = files;
+        this.resolution = resolution;
     }
 
     /** Returns whether {@code --ranked} is set. */
@@ -113,7 +117,7 @@ public final class RewardEvaluation {
     public OnTask onTask(String option) {
         allowOnly(option, Stream.of(Set.of(option), REWARD_OPTIONS, TASK_OPTIONS));
         Optional<ModelSpec> model = tokenizerModel.get();
-        TaskRecipe given = options.recipe();
+        TaskRecipe given = options.recipe(resolution);
         RewardRecipe rewards = options.judge().orElseGet(() -> options.only(given.channels()));
         TaskRecipe recipe =
                 files.read(new TaskRecipe(given.task(), rewards.rewards()), model.orElse(null), new Environment.None());

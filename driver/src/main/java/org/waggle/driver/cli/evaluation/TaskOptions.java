@@ -14,6 +14,7 @@ import org.waggle.common.failure.RunException;
 import org.waggle.common.recipe.RewardRecipe;
 import org.waggle.common.recipe.TaskRecipe;
 import org.waggle.common.recipe.resolve.RecipeReader;
+import org.waggle.common.recipe.resolve.ResolutionContext;
 import org.waggle.common.spi.Reward;
 import org.waggle.driver.cli.option.EnvironmentOption;
 import org.waggle.driver.cli.option.GenerationOptions;
@@ -172,12 +173,12 @@ final class TaskOptions {
         return timeout;
     }
 
-    /** Parses the task and its rewards. */
-    TaskRecipe recipe() {
+    /** Parses the task and its rewards; the context detects the columns of a dataset. */
+    TaskRecipe recipe(ResolutionContext context) {
         if (task == null) {
             throw RunException.input("Missing value: --task");
         }
-        RecipeReader reader = RecipeOptions.parts();
+        RecipeReader reader = new RecipeReader(RecipeOptions.components(), context);
         SortedMap<String, Reward> rewards = new YamlArgument(reward == null ? "exact-match" : reward)
                 .read("--reward", reader::rewards)
                 .channels();

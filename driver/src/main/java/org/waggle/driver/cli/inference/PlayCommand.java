@@ -62,10 +62,11 @@ public final class PlayCommand implements Callable<Integer> {
 
     @Override
     public Integer call() {
-        PlayedRecipe played = PlayedRecipe.read(source, recipes, spark.resolutionContext());
-        EnvironmentSpec named = played.environment();
-        PlayedRewards rewards = played.rewards();
         try (LazySpark lazy = spark.lazily("play")) {
+            PlayedRecipe played =
+                    PlayedRecipe.read(source, recipes, spark.resolutionContext().scanningWith(lazy.scans()));
+            EnvironmentSpec named = played.environment();
+            PlayedRewards rewards = played.rewards();
             ProblemOptions.Chosen chosen = problems.chosen(played, rewards, new TaskFiles(lazy));
             // Bound together, because a reward may query the environment's tables.
             Bound bound = lazy.withTablesInProcess(
