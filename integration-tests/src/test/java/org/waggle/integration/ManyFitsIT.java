@@ -66,7 +66,7 @@ class ManyFitsIT {
                 .config("spark.driver.host", "localhost")
                 .config("spark.sql.shuffle.partitions", "1")
                 // Spark's sort leaves its last page in a task thread's stale ThreadLocal for a while: 32 MB by default.
-                .config("spark.buffer.pageSize", "256k")
+                .config("spark.buffer.pageSize", "32k")
                 // Spark's own history has a limit, which the first fits must reach.
                 .config("spark.ui.retainedJobs", "5")
                 .config("spark.ui.retainedStages", "10")
