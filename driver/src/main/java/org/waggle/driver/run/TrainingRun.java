@@ -141,7 +141,7 @@ public final class TrainingRun {
             return finished;
         } catch (Exception e) {
             // Includes checked exceptions, which Scala does not declare.
-            if (stop.isRequested() && !stop.isCommitted()) {
+            if (stop.isAborting()) {
                 end = RunEnd.STOPPED;
                 throw new RunException(FailureKind.STOPPED, resume.stopped(newest(store)), e);
             }
@@ -362,9 +362,7 @@ public final class TrainingRun {
                             .iterator());
             finishedEarly = journal.isFinished();
         } catch (Exception e) {
-            if ((stop.isRequested() && !stop.isCommitted())
-                    || NoServerException.in(e).isPresent()
-                    || StrictWarnings.caused(e)) {
+            if (stop.isAborting() || NoServerException.in(e).isPresent() || StrictWarnings.caused(e)) {
                 journal.save();
             }
             if (StrictWarnings.caused(e)) {

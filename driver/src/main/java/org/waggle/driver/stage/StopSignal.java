@@ -58,13 +58,18 @@ public final class StopSignal {
         return committed;
     }
 
+    /** Returns whether a stop was requested and is not deferred, so that the current work is being aborted. */
+    public synchronized boolean isAborting() {
+        return isRequested() && !isCommitted();
+    }
+
     /**
      * Throws if a stop was requested and the step can still be aborted.
      *
      * @throws RunException of kind {@link FailureKind#STOPPED}
      */
     public synchronized void check() {
-        if (requested && !committed) {
+        if (isAborting()) {
             throw new RunException(FailureKind.STOPPED, "Stopped");
         }
     }

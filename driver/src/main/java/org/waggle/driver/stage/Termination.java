@@ -47,7 +47,7 @@ public final class Termination {
             throw e;
         } catch (Exception e) {
             // A stop cancels Spark's jobs, also while the data is prepared. Scala does not declare their exception.
-            if (signal.isRequested() && !signal.isCommitted()) {
+            if (signal.isAborting()) {
                 throw new RunException(FailureKind.STOPPED, "Stopped", e);
             }
             throw e;
