@@ -90,6 +90,15 @@ public sealed interface RowTask extends Task permits Dataset, Query, Table {
     /** Column with the token ids of a document, for {@link Preprocessing.Trl}. */
     String INPUT_IDS = "input_ids";
 
+    /** Column with each token's own id, or -100 where {@link #INPUT_IDS} is not trained on. */
+    String TOKEN_LABELS = "labels";
+
+    /** Column that is 1 for the completion's tokens in {@link #INPUT_IDS}. */
+    String COMPLETION_MASK = "completion_mask";
+
+    /** Column that is 1 for the assistant's tokens in {@link #INPUT_IDS}. */
+    String ASSISTANT_MASKS = "assistant_masks";
+
     /** The column with which tokenizers mark the padding of {@link #INPUT_IDS}. It has no role. */
     String ATTENTION_MASK = "attention_mask";
 

@@ -65,7 +65,7 @@ public final class DatasetFormats {
 
     /** Names the masks too, since the masked tokens would be trained on without them. */
     private static String tokenColumns(Schema schema) {
-        return Stream.of(RowTask.INPUT_IDS, "labels", "completion_mask", "assistant_masks")
+        return Stream.of(RowTask.INPUT_IDS, RowTask.TOKEN_LABELS, RowTask.COMPLETION_MASK, RowTask.ASSISTANT_MASKS)
                 .flatMap(role -> schema.find(role).map(column -> role + ": " + column).stream())
                 .collect(Collectors.joining(", ", "{", "}"));
     }

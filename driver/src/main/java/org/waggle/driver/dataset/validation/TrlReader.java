@@ -85,15 +85,16 @@ public record TrlReader(RowTask settings, Preprocessing.Trl rules, RequiredColum
 
     private MaskedTokens tokenized(JsonNode json) throws BadRow {
         int[] ids = integers(json, RowTask.PROMPT);
-        if (has("labels")) {
-            int[] labels = perToken(json, "labels", ids.length);
+        if (has(RowTask.TOKEN_LABELS)) {
+            int[] labels = perToken(json, RowTask.TOKEN_LABELS, ids.length);
             if (IntStream.range(1, ids.length).anyMatch(i -> labels[i] != ids[i] && labels[i] != IGNORED_LABEL)) {
-                throw new BadRow("column '%s' must have each token's own id, unshifted, or -100", column("labels"));
+                throw new BadRow(
+                        "column '%s' must have each token's own id, unshifted, or -100", column(RowTask.TOKEN_LABELS));
             }
             return MaskedTokens.of(ids, i -> labels[i] != IGNORED_LABEL);
         }
-        int[] completion = perToken(json, "completion_mask", ids.length);
-        int[] assistant = perToken(json, "assistant_masks", ids.length);
+        int[] completion = perToken(json, RowTask.COMPLETION_MASK, ids.length);
+        int[] assistant = perToken(json, RowTask.ASSISTANT_MASKS, ids.length);
         return MaskedTokens.of(ids, i -> assistant[i] != 0 && (completion[i] != 0 || !rules.completionOnlyLoss()));
     }
 
