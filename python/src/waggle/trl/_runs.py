@@ -118,7 +118,8 @@ def find(output: Folder, start: bool | PathLike) -> tuple[Folder, int]:
 def overrides(run: Folder, step: int, plan: Plan) -> list[str]:
     """Returns the overrides that give a stored run the plan's length and intervals. Raises Error if the plan differs in more."""
     stored, wanted = run.read(_SETTINGS)["settings"], _settings(plan)
-    if stored.pop("gradient_checkpointing") != (recomputes := wanted.pop("gradient_checkpointing")):
+    recomputed, recomputes = stored.pop("gradient_checkpointing"), wanted.pop("gradient_checkpointing")
+    if recomputes not in (None, recomputed):
         wanted.setdefault(_CHECKPOINTING, recomputes)
     # The script may load the checkpoint's adapter instead of passing peft_config again.
     if _adapters.is_configured_as(plan.given["model"], (checkpoint(run, step) / "policy").read(_adapters.CONFIG)):

@@ -80,7 +80,7 @@ REFUSED_ARGUMENTS = {
 def translate(plan: Plan) -> None:
     """Sets the seed, activation checkpointing and strict mode, and refuses what needs PyTorch's loop or processes."""
     args = plan.args
-    plan.keywords.update(seed=args.seed, gradient_checkpointing=args.activation_checkpointing is not False)
+    plan.keywords.update(seed=args.seed, gradient_checkpointing=args.activation_checkpointing)
     plan.keywords.update({name: getattr(args, name) for name in ("strict", "allow_warnings") if plan.is_set(name)})
     for name, instead in REFUSED_ARGUMENTS.items():
         if plan.given.get(name) not in (None, (None, None)):

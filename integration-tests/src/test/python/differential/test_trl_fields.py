@@ -57,7 +57,9 @@ def test_defaults_are_accepted_and_trls_own_config_means_the_same(name):
 
     assert own.ignored == []
     assert sorted(theirs.ignored) == ["dataloader_pin_memory", "use_cpu"]
-    assert (theirs.keywords, theirs.settings) == (own.keywords, own.settings)
+    # TRL's config fills in its default, which then looks like the script's choice.
+    assert own.keywords["gradient_checkpointing"] is None
+    assert (theirs.keywords, theirs.settings) == (own.keywords | {"gradient_checkpointing": True}, own.settings)
 
 
 def test_arguments_of_earlier_releases_are_accepted():

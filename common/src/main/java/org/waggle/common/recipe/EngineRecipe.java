@@ -54,9 +54,11 @@ public record EngineRecipe(
                 + " counts once.")
         int microBatchTokens,
 
-        @Default("true")
-        @Doc("Recomputes activations in the backward pass, which saves memory and takes about a third longer.")
-        boolean gradientCheckpointing,
+        @Default("auto")
+        @FormerDefault("true")
+        @Doc("Recomputes activations in the backward pass, which saves memory and takes about a third longer. auto does"
+                + " so on GPUs, and on CPUs that lack the memory to keep them. Does not affect gradients.")
+        GradientCheckpointing gradientCheckpointing,
 
         @Later
         @Default("auto")
@@ -117,7 +119,7 @@ public record EngineRecipe(
         Check.that(headChunkTokens >= 1, "head-chunk-tokens", headChunkTokens, "must be >= 1");
         Check.that(componentTimeoutSeconds >= 1, "component-timeout-seconds", componentTimeoutSeconds, "must be >= 1");
         Check.that(
-                gradientCheckpointing || !offload.movesActivations(),
+                gradientCheckpointing.recomputes() || !offload.movesActivations(),
                 "offload",
                 Names.of(offload),
                 "requires gradient-checkpointing: true");

@@ -64,7 +64,7 @@ public record GpuFit(long bytes, int lanes) {
             return List.of(run);
         }
         Stream<RunMemory> possible = Stream.of(Offload.ACTIVATIONS, Offload.BASE)
-                .filter(any -> run.engine().gradientCheckpointing())
+                .filter(any -> run.engine().gradientCheckpointing().recomputes())
                 .map(offload -> run.withEngine("offload", offload))
                 .filter(RunMemory::isValid);
         return Stream.concat(Stream.of(run.withEngine("offload", Offload.NONE)), possible)

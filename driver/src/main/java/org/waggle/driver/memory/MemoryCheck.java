@@ -7,7 +7,6 @@ import java.util.Optional;
 import java.util.function.ToDoubleFunction;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
-import org.apache.spark.SparkConf;
 import org.waggle.common.failure.FailureKind;
 import org.waggle.common.failure.RunException;
 import org.waggle.common.warning.SetupWarning;
@@ -18,12 +17,6 @@ import org.waggle.driver.spark.SparkSessions;
 public record MemoryCheck(PlacedRun run) {
     private static final double MEBIBYTE = 1 << 20;
     private static final double GIBIBYTE = 1 << 30;
-
-    /** The baseline memory use of Spark, the JVM and libtorch. */
-    private static final double PROCESS_BYTES = 700e6;
-
-    private static final double OVERHEAD_FACTOR = 0.1;
-    private static final double MIN_OVERHEAD = 384 * MEBIBYTE;
 
     /** A recipe change is suggested only if it reduces the memory shortfall by at least this fraction. */
     private static final double MIN_SAVING = 0.05;
@@ -54,14 +47,16 @@ public record MemoryCheck(PlacedRun run) {
     private Result host() {
         MemoryNeed need = run.need();
         double heap = run.hardware().heap();
-        double offHeap = isInContainer() ? overhead() : run.hardware().machine() - Math.min(heap, heapBytes(need));
+        HostRoom room = new HostRoom(run.conf(), run.hardware());
+        double offHeap = room.limit(heapBytes(need));
         String found = "needs %,.0f MiB of heap (has %,.0f) and %,.0f MiB off-heap (has %,.0f)"
                 .formatted(
                         heapBytes(need) / MEBIBYTE, heap / MEBIBYTE, offHeapBytes(need) / MEBIBYTE, offHeap / MEBIBYTE);
         String moreHeap = SparkSessions.isOneProcess(run.conf())
                 ? "raise the heap with WAGGLE_JAVA_OPTS=-Xmx… or spark.driver.memory"
                 : "raise spark.executor.memory, or add executors";
-        String moreOffHeap = isInContainer() ? "raise spark.executor.memoryOverhead" : "use a machine with more memory";
+        String moreOffHeap =
+                room.isInContainer() ? "raise spark.executor.memoryOverhead" : "use a machine with more memory";
         return new Result(
                 found,
                 joined(Stream.concat(
@@ -112,7 +107,7 @@ public record MemoryCheck(PlacedRun run) {
      * @throws RunException of kind {@link FailureKind#RESOURCE}
      */
     public void requireMachine() {
-        ToDoubleFunction<MemoryNeed> bytes = need -> stateBytes(need) + offHeapBytes(need) + PROCESS_BYTES;
+        ToDoubleFunction<MemoryNeed> bytes = need -> stateBytes(need) + offHeapBytes(need) + HostRoom.PROCESS_BYTES;
         double room = run.hardware().machine();
         int nodes = run.recipe().allNodes().size();
         String advice = joined(advice(
@@ -187,22 +182,5 @@ public record MemoryCheck(PlacedRun run) {
 
     private double usable() {
         return GpuFit.USABLE * run.gpuBytes();
-    }
-
-    /**
-     * Returns whether executors run on YARN or Kubernetes, which kill a container that exceeds its heap plus memory
-     * overhead. Elsewhere the limit is the machine's memory.
-     */
-    private boolean isInContainer() {
-        String master = run.conf().get("spark.master");
-        return master.startsWith("yarn") || master.startsWith("k8s");
-    }
-
-    private double overhead() {
-        SparkConf conf = run.conf();
-        double factor = conf.getDouble("spark.executor.memoryOverheadFactor", OVERHEAD_FACTOR);
-        return conf.contains("spark.executor.memoryOverhead")
-                ? conf.getSizeAsMb("spark.executor.memoryOverhead") * MEBIBYTE
-                : Math.max(MIN_OVERHEAD, factor * run.hardware().heap());
     }
 }

@@ -86,6 +86,13 @@ record MemoryNeed(List<Stage> stages, EngineRecipe engine, ProcessGpus gpus) {
         return peak(stage -> bytes(stage, (long) lanes * gpus.count(), total -> total, part -> !part.onGpu()));
     }
 
+    /** Like {@link #offHeapBytes}, but only while gradients are computed. */
+    double offHeapGradientBytes(int lanes) {
+        List<Stage> gradients =
+                stages.stream().filter(stage -> stage.work() == When.GRADIENT).toList();
+        return new MemoryNeed(gradients, engine, gpus).offHeapBytes(lanes);
+    }
+
     /** Returns the peak memory of a GPU that {@code lanes} lanes share. */
     double gpuBytes(int lanes) {
         return peak(stage -> onOneGpu(stage, lanes));

@@ -5,6 +5,7 @@ import static org.waggle.driver.memory.MemoryPart.mebibytes;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.OptionalInt;
+import java.util.function.ToIntFunction;
 import java.util.stream.Stream;
 import org.waggle.common.data.Precision;
 import org.waggle.common.data.Records;
@@ -34,18 +35,20 @@ record MemoryPlan(Recipe recipe, PlannedModel planned, Device device, ProcessGpu
     private static final int STATE_BYTES = 3 * Float.BYTES;
     private static final int PREVIEW_SLOTS = 4;
 
-    /** Returns one line per memory part, followed by the totals. */
-    List<String> lines() {
+    /**
+     * Returns one line per memory part, followed by the totals, of which the last is that of the plan {@code onGpu}.
+     */
+    List<String> lines(MemoryPlan onGpu) {
         List<MemoryPart> parts = parts();
         List<String> lines = new ArrayList<>(List.of("memory"));
         parts.forEach(part -> lines.add(part.line()));
         MemoryNeed.Stage.of(List.of(parts))
                 .filter(stage -> parts.stream().anyMatch(part -> part.when() == stage.work()))
                 .forEach(stage -> lines.add(sum(stage)));
-        List<MemoryPart> onGpu = device.isGpu() ? parts : new MemoryPlan(recipe, planned, Device.GPU, gpus).parts();
         lines.add("  on a GPU    %s with one lane of each kind"
-                .formatted(mebibytes(
-                        new MemoryNeed(MemoryNeed.Stage.of(List.of(onGpu)).toList(), engine()).gpuBytes(1))));
+                .formatted(mebibytes(new MemoryNeed(
+                                MemoryNeed.Stage.of(List.of(onGpu.parts())).toList(), engine())
+                        .gpuBytes(1))));
         return lines;
     }
 
@@ -153,7 +156,9 @@ record MemoryPlan(Recipe recipe, PlannedModel planned, Device device, ProcessGpu
         GpuMemory memory = sizes().gpu(precision());
         long tokens = recipe.phases().stream()
                 .mapToLong(phase -> memory.microBatchTokens(
-                        engine().microBatchTokens(), sequencesPerItem(phase), longestTrained(phase)))
+                        engine().microBatchTokens(),
+                        sequencesPerItem(phase),
+                        longestTrained(phase, RowTask::plannedTokens)))
                 .max()
                 .orElse(engine().microBatchTokens());
         long offloaded = memory.offloaded(engine().offload(), tokens);
@@ -165,6 +170,18 @@ record MemoryPlan(Recipe recipe, PlannedModel planned, Device device, ProcessGpu
                 new MemoryPart(When.GRADIENT, Owner.LANE, "offloaded layer inputs", offloaded, "float32"));
     }
 
+    /** Returns the tokens of the longest training item. Offline rows without a length limit may fill the context. */
+    int longestItem() {
+        return recipe.phases().stream()
+                .mapToInt(phase -> (int) Math.min(
+                        Integer.MAX_VALUE,
+                        (long) sequencesPerItem(phase)
+                                * longestTrained(
+                                        phase, rows -> rows.maxTokens() == 0 ? Integer.MAX_VALUE : rows.maxTokens())))
+                .max()
+                .orElse(0);
+    }
+
     private static int sequencesPerItem(PhaseRecipe phase) {
         return (phase.objective().comparesPairs() ? 2 : 1) + (phase.objective().comparesTypical() ? 1 : 0);
     }
@@ -172,13 +189,15 @@ record MemoryPlan(Recipe recipe, PlannedModel planned, Device device, ProcessGpu
     /**
      * Returns the tokens of the longest sequence that a phase trains on; 0 for an offline phase on a generated task,
      * which has no length limit.
+     *
+     * @param rowTokens gives the longest row of an offline phase's dataset
      */
-    private int longestTrained(PhaseRecipe phase) {
+    private int longestTrained(PhaseRecipe phase, ToIntFunction<RowTask> rowTokens) {
         if (phase.sampling().isPresent()) {
             return planned.longestSequence(recipe);
         }
         return DerivedTask.source(recipe.of(phase).node(model().name()).task()) instanceof RowTask dataset
-                ? model().modality().withinContext(dataset.plannedTokens())
+                ? model().modality().withinContext(rowTokens.applyAsInt(dataset))
                 : 0;
     }
 

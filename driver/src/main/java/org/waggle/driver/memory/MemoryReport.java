@@ -19,7 +19,7 @@ public record MemoryReport(PlacedRun run) {
      * node.
      */
     public List<String> model(int part, int node) {
-        return run.plan(part, node).lines();
+        return run.plan(part, node).lines(run.gpuPlan(part, node));
     }
 
     /** Returns the memory plan of the reward models, LLM judges and other scoring models. */

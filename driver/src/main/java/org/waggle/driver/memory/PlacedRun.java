@@ -15,7 +15,7 @@ import org.waggle.driver.state.StateStorage;
 import org.waggle.executor.engine.DeviceShard;
 import org.waggle.executor.engine.DeviceValues;
 
-/** A run on given executors: what it offloads, where its state is, and how much memory that takes. */
+/** A run on given executors: what it offloads or recomputes, where its state is, and how much memory that takes. */
 public final class PlacedRun {
     private final RunMemory given;
     private final SparkConf conf;
@@ -30,8 +30,13 @@ public final class PlacedRun {
         this.conf = conf;
         this.executors = Math.max(1, executors);
         this.hardware = hardware;
-        this.resolved = hardware.gpu() > 0 ? offloadedOnAllGpus() : run;
+        this.resolved = hardware.gpu() > 0 ? offloadedOnAllGpus() : checkpointedOnCpus();
         this.device = hardware.gpu() == 0 ? Device.CPU : holdsState(resolved) ? Device.GPU_WITH_STATE : Device.GPU;
+    }
+
+    private RunMemory checkpointedOnCpus() {
+        double heap = onExecutor(given.need(Device.CPU)).heapBytes();
+        return new CpuFit(new HostRoom(conf, hardware).assured(heap), lanes()).checkpointed(given);
     }
 
     /** With more GPUs, less is offloaded, but never so little that a state which fits one GPU would have to leave. */
@@ -65,7 +70,7 @@ public final class PlacedRun {
         return new PlacedRun(run, spark.getConf(), executors(spark), hardware);
     }
 
-    /** Returns the recipe, with {@code engine.offload} resolved if there is a GPU. */
+    /** Returns the recipe, with {@code engine.offload} resolved on GPUs, and gradient checkpointing on CPUs. */
     public Recipe recipe() {
         return resolved.recipe();
     }
@@ -105,7 +110,7 @@ public final class PlacedRun {
 
     /** Returns the minimum GPU memory, in bytes, for also keeping the training state on the GPU. */
     double gpuBytesForState() {
-        return gpuBytesForState(resolved);
+        return gpuBytesForState(device.isGpu() ? resolved : given);
     }
 
     private static double gpuBytesForState(RunMemory run) {
@@ -159,6 +164,11 @@ public final class PlacedRun {
 
     MemoryPlan plan(int part, int node) {
         return resolved.plan(part, node, device);
+    }
+
+    /** Returns the plan that a model has on a GPU, or would have there without the choices made for CPUs. */
+    MemoryPlan gpuPlan(int part, int node) {
+        return device.isGpu() ? plan(part, node) : given.plan(part, node, Device.GPU);
     }
 
     ProcessGpus gpus() {

@@ -3,6 +3,7 @@ package org.waggle.driver.memory;
 import java.util.List;
 import org.waggle.common.data.Precision;
 import org.waggle.common.recipe.AdapterRecipe.Lora;
+import org.waggle.common.recipe.GradientCheckpointing;
 import org.waggle.common.recipe.Offload;
 import org.waggle.common.recipe.RolloutsRecipe;
 import org.waggle.executor.model.QuantizedModels;
@@ -43,7 +44,7 @@ enum Remedy {
             case NF4 ->
                 run.withTrained(model -> model.adapter() instanceof Lora ? QuantizedModels.maxQuantized(model) : model);
             case BFLOAT16 -> run.withEngine("precision", Precision.BFLOAT16);
-            case CHECKPOINTING -> run.withEngine("gradient-checkpointing", true);
+            case CHECKPOINTING -> run.withEngine("gradient-checkpointing", GradientCheckpointing.TRUE);
             case OFFLOAD -> run.withEngine("offload", Offload.AUTO);
             case VLLM -> served(run);
             case SLOTS -> run.withEngine("slots", SlotRange.of(run).min());
@@ -64,7 +65,7 @@ enum Remedy {
     }
 
     private static RunMemory served(RunMemory run) {
-        if (!run.engine().gradientCheckpointing()
+        if (!run.engine().gradientCheckpointing().recomputes()
                 || run.engine().offload() != Offload.AUTO
                 || run.recipe().rollouts() instanceof RolloutsRecipe.Vllm) {
             return run;

@@ -97,6 +97,15 @@ public final class RunMemory {
         return new MemoryPlan(recipe.parts().get(part), parts.get(part).nodes().get(node), device, gpus);
     }
 
+    /** Returns the tokens of the longest training item of any model. */
+    int longestItem() {
+        return IntStream.range(0, parts.size())
+                .flatMap(part -> IntStream.range(0, parts.get(part).nodes().size())
+                        .map(node -> plan(part, node, Device.CPU).longestItem()))
+                .max()
+                .orElse(0);
+    }
+
     /** Returns whether a run would accept these settings. */
     boolean isValid() {
         return recipe.contradictions().isEmpty()

@@ -23,7 +23,7 @@ import org.waggle.driver.state.StateStorage;
 /**
  * The placement of a run's weights and training state in GPU or host memory, decided at each start or resume.
  *
- * @param recipe the recipe with {@code engine.offload} resolved
+ * @param recipe the recipe with {@code engine.offload} and gradient checkpointing resolved
  * @param placed the placement; empty if the run's models could not be read
  * @param awaitExecutors returns once the executors can hold the state, which rolling back loads again
  */

@@ -202,7 +202,9 @@ class GpuFitTest {
             PlacedRun run = models.placed(shape, local(size), settings);
             cells.add(cell(fits(run) ? run : models.placed(shape, local(size), served)));
         }
-        cells.add(host(models.placed(shape, local(0), settings)));
+        String[] checkpointed = Stream.concat(Stream.of(settings), Stream.of("engine.gradient-checkpointing=true"))
+                .toArray(String[]::new);
+        cells.add(host(models.placed(shape, local(0), checkpointed)));
         return "| %s |\n".formatted(String.join(" | ", cells));
     }
 

@@ -16,6 +16,7 @@ import org.waggle.common.recipe.EngineRecipe;
 import org.waggle.common.recipe.EpisodeRecipe;
 import org.waggle.common.recipe.ExchangeRecipe;
 import org.waggle.common.recipe.FailedReward;
+import org.waggle.common.recipe.GradientCheckpointing;
 import org.waggle.common.recipe.GradientTransport;
 import org.waggle.common.recipe.Interval;
 import org.waggle.common.recipe.LastBatch;
@@ -106,7 +107,7 @@ class ContradictionsTest {
                 GradientTransport.FLOAT32,
                 4,
                 1,
-                false,
+                GradientCheckpointing.FALSE,
                 Offload.AUTO,
                 1,
                 Precision.FLOAT32,

@@ -7,6 +7,7 @@ import org.waggle.common.data.Precision;
 import org.waggle.common.recipe.AdapterRecipe;
 import org.waggle.common.recipe.DecodingPrecision;
 import org.waggle.common.recipe.EngineRecipe;
+import org.waggle.common.recipe.GradientCheckpointing;
 import org.waggle.common.recipe.GradientTransport;
 import org.waggle.common.recipe.Offload;
 import org.waggle.common.recipe.PlacementRecipe;
@@ -28,7 +29,7 @@ class BatchInvarianceStageTest {
                 GradientTransport.FLOAT32,
                 4,
                 64,
-                false,
+                GradientCheckpointing.FALSE,
                 Offload.AUTO,
                 16,
                 precision,

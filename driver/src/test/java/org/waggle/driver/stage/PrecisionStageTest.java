@@ -6,6 +6,7 @@ import org.junit.jupiter.api.Test;
 import org.waggle.common.data.Precision;
 import org.waggle.common.recipe.DecodingPrecision;
 import org.waggle.common.recipe.EngineRecipe;
+import org.waggle.common.recipe.GradientCheckpointing;
 import org.waggle.common.recipe.GradientTransport;
 import org.waggle.common.recipe.Offload;
 import org.waggle.common.recipe.PlacementRecipe;
@@ -24,7 +25,7 @@ class PrecisionStageTest {
                 GradientTransport.FLOAT32,
                 4,
                 64,
-                false,
+                GradientCheckpointing.FALSE,
                 Offload.AUTO,
                 16,
                 precision,

@@ -66,7 +66,7 @@ public record ComputeSettings(
                 engine.threadsPerLane(),
                 engine.threadsPerRolloutLane(),
                 engine.headChunkTokens(),
-                engine.gradientCheckpointing() ? Activations.RECOMPUTED : Activations.KEPT,
+                engine.gradientCheckpointing().recomputes() ? Activations.RECOMPUTED : Activations.KEPT,
                 engine.precision(),
                 engine.decodingWeights(),
                 engine.offload(),

@@ -9,9 +9,12 @@ import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.waggle.common.recipe.Recipe;
 import org.waggle.common.recipe.resolve.FormerDefaults;
 import org.waggle.common.recipe.resolve.RecipeReader;
+import org.waggle.common.recipe.yaml.RecipeWriter;
 import org.waggle.driver.recipe.ShippedRecipe;
 
 class FormerDefaultsTest {
@@ -48,6 +51,22 @@ class FormerDefaultsTest {
         assertThat(resumes(stored, "rewards.correct.tolerance=1e-12", "rewards.correct.limits.max-result-rows=100000"))
                 .isTrue();
         assertThat(resumes(stored, "rewards.correct.tolerance=1e-3")).isFalse();
+    }
+
+    @Test
+    void aRunThatCheckpointedGradientsByDefaultKeepsDoingSo() {
+        assertThat(resumes(released, "engine.gradient-checkpointing=auto")).isTrue();
+        assertThat(resumes(released, "engine.gradient-checkpointing=false")).isFalse();
+        assertThat(hints).singleElement().asString().contains("engine.gradient-checkpointing: true");
+    }
+
+    @ParameterizedTest
+    @CsvSource({"True,true", "yes,true", "ON,true", "False,false", "no,false", "off,false", "auto,auto"})
+    void gradientCheckpointingStillTakesEverySpellingOfABoolean(String given, String stored) {
+        Recipe recipe = reader.read("given", released, List.of("engine.gradient-checkpointing=" + given));
+
+        assertThat(new RecipeWriter(ShippedRecipe.REGISTRY).write(recipe))
+                .contains("  gradient-checkpointing: %s\n".formatted(stored));
     }
 
     @Test

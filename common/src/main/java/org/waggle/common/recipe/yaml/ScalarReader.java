@@ -5,6 +5,7 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Optional;
 import java.util.regex.Pattern;
 import org.waggle.common.failure.RunException;
 import org.waggle.common.recipe.Interval;
@@ -95,11 +96,11 @@ public final class ScalarReader {
     }
 
     private static boolean parseBoolean(YamlNode.Scalar scalar, String path) {
-        Boolean truth = BOOLEANS.get(scalar.text().strip().toLowerCase(Locale.ROOT));
-        if (truth == null) {
-            throw invalid(scalar, path, "must be true or false");
-        }
-        return truth;
+        return truth(scalar).orElseThrow(() -> invalid(scalar, path, "must be true or false"));
+    }
+
+    private static Optional<Boolean> truth(YamlNode.Scalar scalar) {
+        return Optional.ofNullable(BOOLEANS.get(scalar.text().strip().toLowerCase(Locale.ROOT)));
     }
 
     private static Object number(Class<?> type, YamlNode.Scalar scalar, String path) {
@@ -136,8 +137,11 @@ public final class ScalarReader {
     }
 
     private static Object word(Class<?> type, YamlNode.Scalar scalar, String path) {
+        // An enum with the words true and false extends a boolean, so it takes all of a boolean's spellings.
+        String truth = truth(scalar).map(String::valueOf).orElse("");
         for (Object constant : type.getEnumConstants()) {
-            if (Names.of((Enum<?>) constant).equals(scalar.text())) {
+            String word = Names.of((Enum<?>) constant);
+            if (word.equals(scalar.text()) || word.equals(truth)) {
                 return constant;
             }
         }

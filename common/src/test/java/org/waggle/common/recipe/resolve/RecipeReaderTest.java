@@ -15,6 +15,7 @@ import org.waggle.common.recipe.CheckpointRecipe;
 import org.waggle.common.recipe.DecodingPrecision;
 import org.waggle.common.recipe.DeferredRecipeError;
 import org.waggle.common.recipe.EngineRecipe;
+import org.waggle.common.recipe.GradientCheckpointing;
 import org.waggle.common.recipe.GradientTransport;
 import org.waggle.common.recipe.Interval;
 import org.waggle.common.recipe.ModelRecipe;
@@ -47,7 +48,7 @@ class RecipeReaderTest {
                         GradientTransport.FLOAT32,
                         64,
                         4096,
-                        false,
+                        GradientCheckpointing.FALSE,
                         Offload.AUTO,
                         1024,
                         Precision.FLOAT32,

@@ -1,0 +1,128 @@
+package org.waggle.driver.memory;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.waggle.driver.memory.LargeModels.LORA;
+import static org.waggle.driver.memory.LargeModels.STORAGE;
+import static org.waggle.driver.memory.LargeModels.local;
+
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.stream.Stream;
+import org.apache.spark.SparkConf;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.waggle.common.recipe.GradientCheckpointing;
+import org.waggle.common.recipe.Recipe;
+import org.waggle.driver.check.RunPlan;
+
+/** Qwen3-0.6B with LoRA has 2.2 GiB of float32 weights, and keeps about 1.7 GiB of activations per 1,024 tokens. */
+class CpuFitTest {
+    private static final long GIB = 1L << 30;
+    private static final String SFT = "phases=[{type: sft}]";
+    private static final String ROWS = "task.columns={prompt: question, completion: answer}";
+
+    private final LargeModels models;
+
+    CpuFitTest(@TempDir Path root) {
+        models = new LargeModels(root);
+    }
+
+    @Test
+    void activationsAreRecomputedOnlyOnAMachineThatCannotKeepThem() throws IOException {
+        assertThat(recomputes(local(0), 16)).isFalse();
+        assertThat(recomputes(local(0), 6)).isTrue();
+    }
+
+    @Test
+    void theStoredRecipeLeavesTheChoiceToEachStart() throws IOException {
+        assertThat(models.recipe("qwen3-0.6b", local(0)).engine().gradientCheckpointing())
+                .isEqualTo(GradientCheckpointing.AUTO);
+    }
+
+    @Test
+    void anExplicitSettingWins() throws IOException {
+        assertThat(recomputes(local(0), 999, "engine.gradient-checkpointing=true"))
+                .isTrue();
+        assertThat(recomputes(local(0), 1, "engine.gradient-checkpointing=false"))
+                .isFalse();
+        assertThat(recomputes(local(0), 999, "engine.offload=activations")).isTrue();
+    }
+
+    @Test
+    void everyLaneNeedsRoomForItsActivations() throws IOException {
+        assertThat(recomputes(local(0), 16, "engine.lanes=8")).isTrue();
+    }
+
+    @Test
+    void aLargeKvCacheDoesNotCountAgainstTheActivations() throws IOException {
+        assertThat(recomputes(local(0), 16, "engine.slots=1024")).isFalse();
+    }
+
+    @Test
+    void anItemThatExceedsTheMicroBatchNeedsRoomToo() throws IOException {
+        assertThat(recomputes(local(0), 16, SFT, ROWS)).isFalse();
+        assertThat(recomputes(local(0), 16, SFT, ROWS, "task.max-tokens=16384")).isTrue();
+        assertThat(recomputes(local(0), 16, SFT, ROWS, "task.max-tokens=0")).isTrue();
+        assertThat(recomputes(local(0), 16, "phases=[{type: grpo, sampler: {settings: {max-tokens: 16384}}}]"))
+                .isTrue();
+    }
+
+    @Test
+    void aContainerHasOnlyItsOverhead() throws IOException {
+        SparkConf yarn = new SparkConf(false).setMaster("yarn");
+
+        assertThat(recomputes(yarn, 999)).isTrue();
+        assertThat(recomputes(yarn.set("spark.executor.memoryOverhead", "16g"), 999))
+                .isFalse();
+    }
+
+    @Test
+    void anExecutorCountsOnlyOnItsShareOfAMachine() throws IOException {
+        SparkConf standalone = new SparkConf(false).setMaster("spark://master:7077");
+
+        assertThat(recomputes(standalone.set("spark.executor.cores", "8"), 24)).isFalse();
+        assertThat(recomputes(standalone.set("spark.executor.cores", "2"), 24)).isTrue();
+    }
+
+    @Test
+    void aGpuRecomputesThem() throws IOException {
+        assertThat(models.placed("qwen3-0.6b", local(79), LORA)
+                        .recipe()
+                        .engine()
+                        .gradientCheckpointing()
+                        .recomputes())
+                .isTrue();
+    }
+
+    @Test
+    void thePlanShowsTheChoiceAndTheSameNeedsOfAGpu() throws IOException {
+        String roomy = RunPlan.of(placed(local(0), 16), STORAGE);
+        String tight = RunPlan.of(placed(local(0), 6), STORAGE);
+
+        assertThat(roomy).contains("1,024 tokens, of all layers");
+        assertThat(tight).contains("1,024 tokens, layer inputs, plus one full layer");
+        assertThat(aboutGpus(roomy)).hasSize(2).isEqualTo(aboutGpus(tight));
+    }
+
+    private static List<String> aboutGpus(String plan) {
+        return plan.lines().filter(line -> line.contains("GPU")).toList();
+    }
+
+    private boolean recomputes(SparkConf conf, int gibibytes, String... settings) throws IOException {
+        return placed(conf, gibibytes, settings)
+                .recipe()
+                .engine()
+                .gradientCheckpointing()
+                .recomputes();
+    }
+
+    private PlacedRun placed(SparkConf conf, int gibibytes, String... settings) throws IOException {
+        String[] all = Stream.concat(
+                        Stream.of(LORA, "evaluators={}", "engine={lanes: 1, precision: float32}"), Stream.of(settings))
+                .toArray(String[]::new);
+        Recipe recipe = models.recipe("qwen3-0.6b", conf, all);
+        Hardware hardware = new Hardware(2 * GIB, gibibytes * GIB, 0, 8, 999 * GIB);
+        return new PlacedRun(RunMemory.of(recipe, STORAGE), conf, 1, hardware);
+    }
+}
