@@ -27,5 +27,7 @@ phases:
     problems: 4
     sampler: {settings: {min-tokens: 64, max-tokens: 64}}
     selector: all
+    # No advantage is 0, so no group skips its backward pass.
+    advantage: {type: constant-baseline, baseline: 0.5}
     optimizer: {schedule: {final-fraction: 1}}
     evaluate-every: 0

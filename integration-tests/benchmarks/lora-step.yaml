@@ -11,5 +11,7 @@ phases:
     problems: 1
     allocator: 4
     selector: all
+    # No advantage is 0, so no group skips its backward pass.
+    advantage: {type: constant-baseline, baseline: 0.5}
     sampler: {settings: {min-tokens: 8, max-tokens: 8}}
     evaluate-every: 0

@@ -2,9 +2,14 @@ package org.waggle.executor.gradient;
 
 import java.io.Serializable;
 import java.util.List;
+import java.util.Map;
+import java.util.Set;
 import java.util.function.BiConsumer;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 import org.waggle.common.data.BatchTotals;
+import org.waggle.common.data.GroupId;
 import org.waggle.common.data.TrainingItem;
 import org.waggle.common.data.TrainingSequence;
 import org.waggle.common.data.WeightedSums;
@@ -16,9 +21,13 @@ import org.waggle.executor.engine.TokenBatch;
 import org.waggle.executor.engine.TokenLoss;
 import org.waggle.executor.engine.TokenScores;
 import org.waggle.executor.guard.Guarded;
+import org.waggle.executor.objective.AdvantageWeighted;
 
 /**
  * Computes the gradient of one lane: micro-batch by micro-batch, in a fixed order.
+ *
+ * <p>Groups whose gradient is exactly zero get no backward pass. They still count in the {@code totals}, and are scored
+ * for the metrics, such as the entropy.
  *
  * @param objective the loss to minimize
  * @param totals sums over all lanes of the update, which normalize the loss
@@ -57,7 +66,31 @@ public record GradientWorker(
      * @return metrics, including {@code loss}
      */
     public WeightedSums run(List<TrainingItem> items, GradientAccumulator gradient, @Nullable Policy reference) {
-        return run(items, gradient.policy(), reference, (tokens, loss) -> gradient.add(tokens, temperature, loss));
+        Policy policy = gradient.policy();
+        Set<GroupId> learning = groupsWithGradient(items);
+        Map<Boolean, List<TrainingItem>> byGradient =
+                items.stream().collect(Collectors.partitioningBy(item -> learning.contains(item.group())));
+        WeightedSums sums = run(
+                byGradient.getOrDefault(true, List.of()),
+                policy,
+                reference,
+                (tokens, loss) -> gradient.add(tokens, temperature, loss));
+        return sums.add(evaluate(byGradient.getOrDefault(false, List.of()), policy, reference));
+    }
+
+    /** Whole groups are kept together, because their items share the computation of a prompt. */
+    private Set<GroupId> groupsWithGradient(List<TrainingItem> items) {
+        boolean needsAdvantage =
+                objective.component() instanceof AdvantageWeighted weighted && weighted.learnsOnlyFromAdvantages();
+        return items.stream()
+                .filter(item -> !needsAdvantage || item.sequences().stream().anyMatch(GradientWorker::hasAdvantage))
+                .map(TrainingItem::group)
+                .collect(Collectors.toSet());
+    }
+
+    private static boolean hasAdvantage(TrainingSequence sequence) {
+        return IntStream.range(0, sequence.tokens().length)
+                .anyMatch(token -> sequence.trained()[token] && sequence.advantage()[token] != 0);
     }
 
     /** Returns what {@link #run} would report, from a forward pass alone. */

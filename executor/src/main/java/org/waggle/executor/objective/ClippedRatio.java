@@ -39,7 +39,7 @@ public record ClippedRatio(
 
         @Later @Default("false") @Doc(KlPenalty.BIAS_CORRECTION)
         boolean klBiasCorrection)
-        implements TokenObjective {
+        implements TokenObjective, AdvantageWeighted {
     /** Checks every range. */
     public ClippedRatio {
         new ClipBounds(clipLow, clipHigh);

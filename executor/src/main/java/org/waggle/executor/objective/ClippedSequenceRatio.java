@@ -41,7 +41,7 @@ public record ClippedSequenceRatio(
         @Default("true")
         @Doc("Whether the ratio is the geometric mean of the tokens' ratios (GSPO) rather than their product (RLOO).")
         boolean lengthNormalized)
-        implements SequenceObjective {
+        implements SequenceObjective, AdvantageWeighted {
     /** Checks every range. */
     public ClippedSequenceRatio {
         new ClipBounds(clipLow, clipHigh);

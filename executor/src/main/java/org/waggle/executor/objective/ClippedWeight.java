@@ -30,7 +30,7 @@ public record ClippedWeight(
 
         @Later @Default("false") @Doc(KlPenalty.BIAS_CORRECTION)
         boolean klBiasCorrection)
-        implements TokenObjective {
+        implements TokenObjective, AdvantageWeighted {
     /** Checks every range. */
     public ClippedWeight {
         Check.that(ratioCap > 0 && Double.isFinite(ratioCap), "ratio-cap", ratioCap, "must be > 0");

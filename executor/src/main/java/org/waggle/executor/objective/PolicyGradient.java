@@ -12,7 +12,7 @@ import org.waggle.common.spi.TokenArrays;
 public record PolicyGradient(
         @Default("token-mean") @Doc("Loss aggregation: token-mean, sequence-mean or fixed-length-mean.")
         Aggregation aggregation)
-        implements TokenObjective {
+        implements TokenObjective, AdvantageWeighted {
     @Override
     public TokenLoss tokenLoss(TokenArrays sequence, int token) {
         double advantage = sequence.advantage()[token];

@@ -34,7 +34,7 @@ public record SoftClippedRatio(
 
         @Later @Default("false") @Doc(KlPenalty.BIAS_CORRECTION)
         boolean klBiasCorrection)
-        implements TokenObjective {
+        implements TokenObjective, AdvantageWeighted {
     /** Checks every range. */
     public SoftClippedRatio {
         checkTemperature("positive-temperature", positiveTemperature);

@@ -35,7 +35,7 @@ public record TwoSidedClip(
 
         @Later @Default("false") @Doc(KlPenalty.BIAS_CORRECTION)
         boolean klBiasCorrection)
-        implements TokenObjective {
+        implements TokenObjective, AdvantageWeighted {
     /** Checks every range. */
     public TwoSidedClip {
         new ClipBounds(clipLow, clipHigh);
