@@ -1,0 +1,238 @@
+"""Random calls of each operator. A case returns the outputs, and a function that computes them in float64."""
+
+import hashlib
+
+import torch
+
+import references
+from draws import FLOAT_TYPES, NONE, Draw
+from library import ops
+
+SEEDS = range(40)
+
+
+def stored_weight(draw: Draw, rows: int, columns: int, dtype: torch.dtype):
+    """The arguments `weight` and `scales`, and the matrix that they stand for."""
+    if dtype != torch.uint8:
+        weight = draw.either_way(draw.values(rows, columns).to(dtype))
+        return weight, NONE, weight.float()
+    blocks = -(-rows * columns // 64)
+    codes, scales = draw.integers(256, blocks, 32, dtype=torch.uint8), draw.values(blocks, 1).abs()
+    return codes, scales, references.dequantized(codes, scales, rows, columns)
+
+
+def product(draw: Draw, R: int = 0, N: int = 0, M: int = 0):
+    R, N, M = R or draw.size(draw.choice([9, 220])), N or draw.size(200), M or draw.size(400)
+    dtype, transposed, add = draw.choice([*FLOAT_TYPES, torch.uint8]), draw.flag(), draw.flag()
+    if draw.flag():
+        # The usual row length, for which NF4 and few rows have their own code.
+        N, M = (N, M + -M % 64) if transposed else (N + -N % 64, M)
+    weight, scales, matrix = stored_weight(draw, *((N, M) if transposed else (M, N)), dtype)
+    x, old = draw.either_way(draw.values(R, M)), draw.values(R, N)
+    bias = draw.floats(N, dtype=draw.choice(FLOAT_TYPES)) if draw.flag() else NONE
+    out = draw.place(old) if add else draw.output(R, N)
+    ops.product(out, x, weight, scales, bias, transposed, add)
+    start = old.double() * add + (bias if len(bias) else 0)
+    return [out], lambda: [start + x.double() @ (matrix.t() if transposed else matrix).double()]
+
+
+def deep_product(draw: Draw):
+    """More inputs than are packed at once."""
+    return product(draw, draw.size(20), draw.size(40), 2040 + draw.size(300))
+
+
+def heads(draw: Draw) -> tuple[int, int, int]:
+    """Q, K and D."""
+    K, group = draw.choice([(1, 1), (1, 3), (2, 2), (3, 1), (2, 5), (4, 1), (1, 7), (1, 50)])
+    return K * group, K, draw.size(6 if group == 50 else 80)
+
+
+def attention_settings(draw: Draw) -> tuple[float, int, float]:
+    """The scale, window and soft cap."""
+    return draw.choice([0.125, 0.3, 1.0]), draw.choice([0, 0, 1, 5, 40]), draw.choice([0.0, 0.0, 2.0, 50.0])
+
+
+def packed_tokens(draw: Draw):
+    """Returns q, k, v, the table and the settings. Sequences may be empty, and have padding between them."""
+    (Q, K, D), (scale, window, cap), causal = heads(draw), attention_settings(draw), draw.random() < 0.8
+    table, T = [], 0
+    for i in range(draw.randint(1, 4)):
+        roots = [j for j, row in enumerate(table) if row[2] < 0 and causal]
+        length = 0 if i > 0 and draw.random() < 0.1 else draw.size(draw.choice([20, 20 if Q == 50 else 150]))
+        table.append([T, length, draw.choice([-1, *roots, *roots])])
+        T += length + draw.choice([0, 0, 2])
+    qkv = draw.floats(T, Q + 2 * K, D).split([Q, K, K], 1) if draw.flag() else [draw.floats(T, n, D) for n in (Q, K, K)]
+    return *qkv, table, (scale, window * causal, cap, causal)
+
+
+def attention(draw: Draw):
+    q, k, v, table, settings = packed_tokens(draw)
+    out = draw.output(*q.shape)
+    ops.attention(out, q, k, v, draw.spaced(torch.tensor(table)), *settings)
+    return [out], lambda: [references.attention(q.double(), k.double(), v.double(), table, *settings)]
+
+
+def attention_backward(draw: Draw):
+    q, k, v, table, settings = packed_tokens(draw)
+    counts, dout = [x.size(1) for x in (q, k, v)], draw.floats(*q.shape)
+    joined = draw.output(len(q), sum(counts), q.size(2)).split(counts, 1)
+    outputs = joined if draw.flag() else [draw.output(*x.shape) for x in (q, k, v)]
+    ops.attention_backward(*outputs, dout, q, k, v, torch.tensor(table), *settings)
+    return outputs, lambda: references.gradients(lambda *qkv: references.attention(*qkv, table, *settings), [q, k, v], dout)
+
+
+def cached_attention(draw: Draw):
+    (Q, K, D), settings, S, M = heads(draw), attention_settings(draw), draw.randint(1, 4), draw.size(100)
+    cache = draw.floats(2, S, K, M, D)
+    prefixes = cache if draw.flag() else draw.floats(2, 2, K, draw.size(100), D)
+    table = []
+    for _ in range(draw.randint(1, 3)):
+        prefix = [draw.randrange(prefixes.size(1)), draw.choice([0, draw.size(prefixes.size(3))])]
+        for _ in range(draw.randint(1, 4)):
+            slot, start = draw.randrange(S), draw.choice([0, draw.randrange(M)])
+            table += [[slot, start, draw.randint(start + 1, M), *prefix] for _ in range(draw.choice([1, 1, 9]))]
+    q, out = draw.floats(len(table), Q, D), draw.output(len(table), Q, D)
+    ops.cached_attention(out, q, *cache, *prefixes, draw.spaced(torch.tensor(table)), *settings)
+
+    def expected(query, slot, start, end, prefix, length):
+        kv = torch.cat([prefixes[:, prefix, :, :length], cache[:, slot, :, start:end]], 2).transpose(1, 2)
+        return references.last_queries(query.double(), *kv.double(), *settings)
+
+    return [out], lambda: [torch.cat([expected(query, *row) for query, row in zip(q.split(1), table, strict=True)])]
+
+
+def norm_arguments(draw: Draw):
+    T, N = draw.matrix(90, 600)
+    x = draw.floats(T, draw.choice([1, 1, 3]), N, scale=4.0)
+    settings = draw.choice([1e-2, 0.5]), draw.choice([0.0, 1.0]), draw.flag()
+    return x, draw.floats(x.size(2), dtype=draw.choice(FLOAT_TYPES)), settings
+
+
+def norm(draw: Draw):
+    x, weight, settings = norm_arguments(draw)
+    bias = draw.floats(x.size(2), dtype=draw.choice(FLOAT_TYPES)) if draw.flag() else NONE
+    out, given = x if draw.flag() else draw.output(*x.shape), x.double()
+    ops.norm(out, x, weight, bias, *settings)
+    return [out], lambda: [references.norm(given, weight.double(), bias if len(bias) else 0, *settings)]
+
+
+def norm_backward(draw: Draw):
+    (x, weight, settings), add = norm_arguments(draw), draw.flag()
+    dout, dx = draw.floats(*x.shape), draw.floats(*x.shape) if add else draw.output(*x.shape)
+    outputs = [dx, *(draw.floats(x.size(2)) if draw.random() < 0.7 else NONE for _ in range(2))]
+    olds = [out.double().nan_to_num() for out in outputs]
+    ops.norm_backward(*outputs, dout, x, weight, *settings, add)
+
+    def expected():
+        found = references.gradients(lambda *leaves: references.norm(*leaves, *settings), [x, weight, weight], dout)
+        return [old + new if len(old) else old for old, new in zip(olds, found, strict=True)]
+
+    return outputs, expected
+
+
+def rotary_angles(draw: Draw):
+    (T, n), factor = draw.matrix(300, 70), draw.choice([1.0, 1.25])
+    positions, frequencies = draw.spaced(draw.integers(draw.choice([100, 1 << 22]), T)), draw.floats(n)
+    outputs = [draw.output(T, 2 * n) for _ in range(2)]
+    ops.rotary_angles(*outputs, positions, frequencies, factor)
+    angles = (positions.float().unsqueeze(1) * frequencies).double()
+    return outputs, lambda: [angles.cos().repeat(1, 2) * factor, torch.cat([-angles.sin(), angles.sin()], 1) * factor]
+
+
+def rotate(draw: Draw):
+    (T, n), back = draw.matrix(100, 70), draw.flag()
+    x = draw.floats(T, draw.size(3), 2 * n + draw.choice([0, draw.size(30)]))
+    cos, sin = draw.floats(T, 2 * n), draw.floats(T, 2 * n)
+    out, given = x if draw.flag() else draw.output(*x.shape), x.double()
+    ops.rotate(out, x, cos, sin, back)
+    return [out], lambda: [references.rotate(given, cos.double(), -sin.double() if back else sin.double())]
+
+
+def activation_arguments(draw: Draw):
+    """The gate, up, the function's number, and the formula."""
+    R, N = draw.matrix(100, 500)
+    gate, up = draw.floats(R, 2 * N, scale=draw.choice([1.0, 8.0, 128.0])).chunk(2, 1)
+    number, gated = draw.randrange(4), draw.random() < 0.7
+    return gate, up if gated else NONE, number, lambda x, y: references.ACTIVATIONS[number](x) * (y if gated else 1)
+
+
+def activate(draw: Draw):
+    gate, up, number, formula = activation_arguments(draw)
+    out, given = gate if draw.flag() else draw.output(*gate.shape), [gate.double(), up.double()]
+    ops.activate(out, gate, up, number)
+    return [out], lambda: [formula(*given)]
+
+
+def activate_backward(draw: Draw):
+    gate, up, number, formula = activation_arguments(draw)
+    dout, given = draw.floats(*gate.shape), [gate.double(), up.double()]
+    outputs = [gate, up] if draw.flag() else [draw.output(*x.shape) for x in (gate, up)]
+    ops.activate_backward(*outputs, dout, gate, up, number)
+    return outputs, lambda: references.gradients(formula, given, dout)
+
+
+def logits(draw: Draw):
+    """Products [R, V], and the scale, soft cap and temperature."""
+    products = draw.floats(*draw.matrix(24, draw.choice([200, 3000])), scale=draw.choice([2.0, 8.0]))
+    return products, (draw.choice([1.0, 0.125]), draw.choice([0.0, 0.0, 5.0]), draw.choice([1.0, 0.7, 2.0]))
+
+
+def scored(draw: Draw):
+    products, settings = logits(draw)
+    R, V = products.shape
+    targets = draw.spaced(torch.where(draw.integers(3, R) == 0, products.argmax(1), draw.integers(V, R)))
+    scores = draw.either_way(torch.full([3, R], torch.nan))
+    ops.score(scores, products, targets, *settings)
+    return scores, products, targets, settings, lambda x: references.scores(references.log_probabilities(x, *settings), targets)
+
+
+def score(draw: Draw):
+    scores, products, _, _, formula = scored(draw)
+    return list(scores), lambda: list(formula(products.double()))
+
+
+def score_backward(draw: Draw):
+    scores, products, targets, settings, formula = scored(draw)
+    dscores, given = draw.floats(*scores.shape), products.double()
+    out = products if draw.flag() else draw.output(*products.shape)
+    ops.score_backward(out, dscores, scores, products, targets, *settings)
+    return [out], lambda: references.gradients(formula, [given], dscores)
+
+
+def sample(draw: Draw):
+    (products, settings), greedy = logits(draw), draw.random() < 0.2
+    R, V = products.shape
+    # Token 0 is never excluded.
+    ends = draw.spaced(draw.integers(V - 1, 3) + 1) if V > 1 and draw.flag() else NONE.long()
+    bias = draw.values(R, V, scale=4.0)
+    bias[:, 1:].masked_fill_(draw.integers(2, R, V - 1) == 0, -torch.inf)
+    bias = draw.place(bias) if draw.flag() else NONE
+    uniforms, too_short, out = draw.spaced(draw.values(R).abs()), draw.spaced(draw.integers(2, R)), draw.output(4, R)
+    ops.sample(out, products, bias, uniforms, too_short, ends, *settings, greedy)
+
+    def expected():
+        logp, tokens = references.log_probabilities(products.double(), *settings), out[0].long()
+        kept = logp + (bias if len(bias) else 0)
+        kept[:, ends] = kept[:, ends].masked_fill(too_short.unsqueeze(1) > 0, -torch.inf)
+        kept = kept.log_softmax(1)
+        own, upper = kept[range(R), tokens], kept.exp().cumsum(1)[range(R), tokens]
+        if greedy:
+            assert (own >= kept.amax(1) - 1e-5).all()
+        else:
+            assert ((upper - own.exp() - 1e-6 <= uniforms) & (uniforms <= upper + 1e-6)).all()
+        return [tokens.double(), torch.zeros_like(own) if greedy else own, *references.scores(logp, tokens)[:2]]
+
+    return list(out), expected
+
+
+CASES = [product, deep_product, attention, attention_backward, cached_attention, norm, norm_backward, rotary_angles, rotate]
+CASES += [activate, activate_backward, score, score_backward, sample]
+
+
+def digest(case) -> str:
+    """A hash of a case's outputs for all seeds."""
+    result = hashlib.sha256()
+    for seed in SEEDS:
+        for out in case(Draw(seed))[0]:
+            result.update(out.numpy().tobytes())
+    return result.hexdigest()[:16]
