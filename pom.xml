@@ -52,6 +52,7 @@
     <pytorch.version>2.7.1</pytorch.version>
     <!-- DJL's name of the libtorch platform. The profiles below detect it; override it with -Dplatform=linux-aarch64. -->
     <platform>linux-x86_64</platform>
+    <waggle.kernels.skip>false</waggle.kernels.skip>
     <picocli.version>4.7.7</picocli.version>
     <!-- Arbitrary-precision real and complex arithmetic, for the math reward. -->
     <apfloat.version>1.14.0</apfloat.version>
@@ -242,6 +243,7 @@
         <plugin><groupId>org.apache.maven.plugins</groupId><artifactId>maven-deploy-plugin</artifactId><version>3.1.4</version></plugin>
         <plugin><groupId>org.apache.maven.plugins</groupId><artifactId>maven-site-plugin</artifactId><version>3.21.0</version></plugin>
         <plugin><groupId>org.apache.maven.plugins</groupId><artifactId>maven-shade-plugin</artifactId><version>3.6.2</version></plugin>
+        <plugin><groupId>org.codehaus.mojo</groupId><artifactId>exec-maven-plugin</artifactId><version>3.5.0</version></plugin>
         <plugin>
           <groupId>org.apache.maven.plugins</groupId><artifactId>maven-jar-plugin</artifactId><version>3.5.1</version>
           <configuration><skipIfEmpty>true</skipIfEmpty></configuration>
@@ -528,6 +530,7 @@
     <profile>
       <id>built</id>
       <properties>
+        <waggle.kernels.skip>true</waggle.kernels.skip>
         <enforcer.skip>true</enforcer.skip>
         <spotless.check.skip>true</spotless.check.skip>
         <checkstyle.skip>true</checkstyle.skip>

@@ -36,9 +36,34 @@
       <!-- TorchScript ships as source, and is packed into an archive when the engine starts. -->
       <resource><directory>src/main/torchscript</directory><targetPath>torchscript</targetPath></resource>
       <!-- waggle install-gpu compiles the CUDA graph extension on the user's machine. -->
-      <resource><directory>src/main/cpp</directory><targetPath>cpp</targetPath></resource>
+      <resource>
+        <directory>src/main/cpp</directory><targetPath>cpp</targetPath>
+        <includes><include>graph.cpp</include></includes>
+      </resource>
     </resources>
     <plugins>
+      <plugin>
+        <groupId>org.codehaus.mojo</groupId><artifactId>exec-maven-plugin</artifactId>
+        <executions>
+          <execution>
+            <!-- The builds for both versions of Spark share the object files. -->
+            <id>cpu-kernels</id>
+            <phase>generate-resources</phase>
+            <goals><goal>exec</goal></goals>
+            <configuration>
+              <skip>${waggle.kernels.skip}</skip>
+              <executable>${java.home}/bin/java</executable>
+              <arguments>
+                <argument>-XX:TieredStopAtLevel=1</argument>
+                <argument>${project.basedir}/src/main/cpp/kernels/Build.java</argument>
+                <argument>${project.basedir}/src/main/cpp/kernels</argument>
+                <argument>${project.basedir}/target/kernels</argument>
+                <argument>${project.build.outputDirectory}/kernels/${os.arch}/libwaggle_cpu.so</argument>
+              </arguments>
+            </configuration>
+          </execution>
+        </executions>
+      </plugin>
       <plugin>
         <groupId>org.apache.maven.plugins</groupId><artifactId>maven-jar-plugin</artifactId>
         <executions>
