@@ -270,10 +270,10 @@ final class CachedDecoding implements DecodingSession {
     }
 
     /**
-     * Moves the given slots to the first rows of the KV cache if that at least halves the rows to compute. Returns the
-     * padded number of rows to compute.
+     * Moves the given slots to the first rows of the KV cache if that saves enough rows. Returns the padded number of
+     * rows to compute.
      */
-    private int gather(int[] slots) {
+    int gather(int[] slots) {
         for (int slot : slots) {
             if (table.length(slot) < 1 || table.length(slot) >= maxLength) {
                 throw new IllegalStateException(
@@ -281,10 +281,22 @@ final class CachedDecoding implements DecodingSession {
                                 .formatted(slot, maxLength, table.length(slot)));
             }
         }
-        int needed = Padding.rows(slots.length);
-        if (2 * needed <= Padding.rows(table.rowsUsed(slots))) {
-            cache.move(table.gather(slots), table.longest());
+        if (isWorthGathering(Padding.rows(slots.length), Padding.rows(table.rowsUsed(slots)))) {
+            int[] moves = table.gather(slots);
+            int longest = Arrays.stream(moves)
+                    .map(row -> table.length(table.slot(row)))
+                    .max()
+                    .orElseThrow();
+            cache.move(moves, longest);
         }
         return rows(table.rowsUsed(slots));
+    }
+
+    /**
+     * A CPU pays for every idle row in every step, but for a move only once. On a GPU, idle rows add no kernel
+     * launches, whereas a move does.
+     */
+    private boolean isWorthGathering(int needed, int spanned) {
+        return policy.settings().gpu().isEmpty() ? needed < spanned : 2 * needed <= spanned;
     }
 }
