@@ -24,7 +24,6 @@ ROOT = HERE.parents[1]
 LAUNCHER = os.environ.get("WAGGLE_LAUNCHER", str(ROOT / "waggle"))
 AVX2 = {
     "ATEN_CPU_CAPABILITY": "avx2",
-    "FBGEMM_ENABLE_INSTRUCTIONS": "AVX2",
     "MKL_ENABLE_INSTRUCTIONS": "AVX2",
     "ONEDNN_MAX_CPU_ISA": "AVX2",
 }

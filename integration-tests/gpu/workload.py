@@ -69,7 +69,6 @@ class Setup:
             self.head_chunk_tokens,
             engine.Activations.RECOMPUTED if self.checkpointing else engine.Activations.KEPT,
             common.data.Precision.valueOf(self.precision.upper()),
-            common.recipe.DecodingPrecision.EXACT,
             common.recipe.Offload.valueOf(self.offload.upper()),
             True,
         )

@@ -5,7 +5,9 @@ from typing import List, NamedTuple
 import torch
 from torch import Tensor
 
+from cpu_kernels import has_kernels
 from matrix import Factors
+from products import add_scaled, matmul
 from weights import cut
 
 
@@ -89,14 +91,15 @@ def low_rank_backward(x: Tensor, dy: Tensor, factors: Factors, adapters: List[Lo
 
     The factors join all the adapters of a fused matrix, so that x is read twice however many there are.
     """
-    dlow = dy @ factors.b
-    das, lows = (transposed_factor(dlow) @ x).chunk(len(adapters)), transposed_factor(x @ factors.a.t()).chunk(len(adapters))
+    dlow = matmul(dy, factors.b)
+    das = matmul(transposed_factor(dlow), x).chunk(len(adapters))
+    lows = transposed_factor(matmul(x, factors.a.t())).chunk(len(adapters))
     for i, to in enumerate(adapters):
         to.da.add_(das[i])
-        to.db.add_((lows[i] @ dy.narrow(1, to.first, to.db.size(0))).t(), alpha=to.scale)
+        add_scaled(to.db, matmul(lows[i], dy.narrow(1, to.first, to.db.size(0))).t(), to.scale)
     return dlow
 
 
 def transposed_factor(x: Tensor) -> Tensor:
     """xᵀ for the left side of a product, which oneDNN multiplies twice as fast if it is stored row by row."""
-    return x.t() if x.is_cuda else x.t().contiguous()
+    return x.t() if x.is_cuda or has_kernels(x) else x.t().contiguous()

@@ -12,7 +12,6 @@ from torch import Tensor
 from adapters import add_adapter, by_matrix, joined_factors, replace_whole, values_gradient
 from attention import unpack, unpack_runs
 from decoding import append_tokens, feed_tokens, next_tokens, prefill_prompts
-from fbgemm import pack_float16
 from fixed_cache import like_cache
 from guidance import list_candidates, sample_biased
 from head import gradient_norms, head_logits, lm_head
@@ -215,13 +214,11 @@ def update(
 # ---- generation: DecodingWeights, ComputedPrompts, AppendPass, SlotCache, CachedDecoding
 
 
-def decoding_copies(
-    weights: Dict[str, Tensor], transposed: Dict[str, Tensor], extras: Dict[str, Tensor], float16: bool
-) -> Dict[str, Matrix]:
+def decoding_copies(weights: Dict[str, Tensor], transposed: Dict[str, Tensor], extras: Dict[str, Tensor]) -> Dict[str, Matrix]:
     """See add_copies(). Both paths use it, and name the LM head lm_head."""
     copies: Dict[str, Matrix] = {}
-    add_copies(copies, weights, extras, False, float16)
-    add_copies(copies, transposed, extras, True, float16)
+    add_copies(copies, weights, extras, False)
+    add_copies(copies, transposed, extras, True)
     return copies
 
 
@@ -235,11 +232,6 @@ def decoding_model(
 def multiplies(number: int) -> None:
     """Fails where this processor has no instructions for products of a type."""
     reordered(torch.zeros([16, 16], dtype=dtype(number)))
-
-
-def packs_float16(size: int) -> None:
-    """Fails where this libtorch or processor lacks FBGEMM."""
-    pack_float16(torch.zeros([size, size]))
 
 
 def wait(x: Tensor) -> None:

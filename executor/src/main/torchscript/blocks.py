@@ -1,21 +1,26 @@
 """Building blocks of architectures, over packed tokens [T, ...] in float32. Block.Builder declares what they read."""
 
+from typing import List
+
 import torch
 import torch.nn.functional as F
 from torch import Tensor
 
-from attention import Attention
+from attention import Attention, PackedBatch
 from attention import attend as attend_packed
 from batch import Batch, packed_rows
 from cached import attend_cached
-from gpu_attention import attention_type, gpu_attention
-from layers import rotate
-from query_blocks import QueryBlocks
-from tape import Net, dense, has, layer_setting, param, record, setting
+from cpu_kernels import kernel_activate, kernel_norm
+from layers import norm_rows, rotate
+from packed_attention import has_packed_attention, packed_attention, packed_type
+from products import with_contiguous_rows
+from tape import Net, as_matrix, dense, has, interrupt, layer_setting, param, setting
 
 
 def rms(x: Tensor, net: Net, module: str, offset: float = 0.0) -> Tensor:
     """RMSNorm (arXiv:1910.07467) over the last axis, scaled by offset + weight."""
+    if has_norm_kernel(net, module):
+        return norm_by_kernel(x, net, module, "rms", offset)
     weight = param(net, module + ".weight")
     normalized = x * torch.rsqrt((x * x).mean(-1, keepdim=True) + setting(net, "eps"))
     return normalized * (weight if offset == 0 else weight + offset)
@@ -23,18 +28,48 @@ def rms(x: Tensor, net: Net, module: str, offset: float = 0.0) -> Tensor:
 
 def layer_norm(x: Tensor, net: Net, module: str) -> Tensor:
     """LayerNorm (arXiv:1607.06450) over the last axis, with its bias if it has one."""
+    if has_norm_kernel(net, module):
+        return norm_by_kernel(x, net, module, "layer_norm", 0.0)
     bias = param(net, module + ".bias") if has(net, module + ".bias") else None
     return F.layer_norm(x, [x.size(-1)], param(net, module + ".weight"), bias, setting(net, "eps"))
+
+
+def has_norm_kernel(net: Net, module: str) -> bool:
+    """The kernel takes no weight with a row for each head."""
+    return net.operands.kernels and net.weights[module + ".weight"].dim() == 1
+
+
+def norm_by_kernel(x: Tensor, net: Net, module: str, kind: str, offset: float) -> Tensor:
+    name, centered = module + ".weight", kind == "layer_norm"
+    out, rows = x.new_empty(x.size()), with_contiguous_rows(norm_rows(x.detach()))
+    bias = net.weights.get(module + ".bias") if centered else None
+    kernel_norm(norm_rows(out), rows, net.weights[name], bias, setting(net, "eps"), offset, centered)
+    return interrupt(net, kind, name, x, out, offset)
 
 
 def activate(x: Tensor, net: Net) -> Tensor:
     """The activation function that Block.Builder.activation selected."""
     number = setting(net, "activation")
+    if net.operands.kernels:
+        out = x.new_empty(x.size())
+        kernel_activate(as_matrix(out), with_contiguous_rows(as_matrix(x.detach())), None, int(number))
+        return interrupt(net, "activation", "", x, out, number)
     if number == 0:
         return F.silu(x)
     if number == 3:
         return F.relu(x)
     return F.gelu(x, approximate="none" if number == 1 else "tanh")
+
+
+def branches(x: Tensor, sizes: List[int], net: Net) -> List[Tensor]:
+    """torch.split() for pieces that go through different weights, such as experts.
+
+    The backward pass then joins their gradients once, instead of padding each one to the size of x.
+    """
+    pieces = list(torch.split(x, sizes))
+    if net.operands.kernels and net.tape is not None:
+        return [interrupt(net, "branch", "", piece, piece.detach().clone(), float(i)) for (i, piece) in enumerate(pieces)]
+    return pieces
 
 
 def gated_mlp(x: Tensor, net: Net, module: str) -> Tensor:
@@ -70,12 +105,11 @@ def attend(q: Tensor, k: Tensor, v: Tensor, net: Net, i: int, batch: Batch) -> T
     if cache is not None:
         return attend_cached(q.to(net.dtype), k.to(net.dtype), v.to(net.dtype), cache, how).float()
     qkv, packed = torch.cat([q, k, v], 1), packed_rows(batch)
-    blocks = packed.blocks
-    return attend_packed(qkv, packed, how) if blocks is None else attend_blocks(qkv, net, i, blocks, "causal")
+    return attend_unpadded(qkv, net, i, packed, "causal") if has_packed_attention(packed) else attend_packed(qkv, packed, how)
 
 
-def attend_blocks(qkv: Tensor, net: Net, i: int, blocks: QueryBlocks, kind: str) -> Tensor:
-    """Causal or bidirectional attention of layer i on a GPU: [T, Q + 2 K, D] -> [T, Q D]."""
+def attend_unpadded(qkv: Tensor, net: Net, i: int, packed: PackedBatch, kind: str) -> Tensor:
+    """Causal or bidirectional packed_attention() of layer i: [T, Q + 2 K, D] -> [T, Q D]."""
     how = attention_of(net, i)
-    qkv = qkv.to(attention_type(qkv.new_empty([0], dtype=net.dtype), qkv.size(2), blocks, how))
-    return record(net, kind, str(i), qkv, gpu_attention(qkv.detach(), blocks, how, kind == "causal")[0].float())
+    qkv = qkv.to(packed_type(qkv.new_empty([0], dtype=net.dtype), qkv.size(2), packed, how))
+    return interrupt(net, kind, "", qkv, packed_attention(qkv.detach(), packed, how, kind == "causal")[0].float(), float(i))

@@ -6,28 +6,34 @@ import torch
 from torch import Tensor
 
 from attention import Runs, cache_masks, layer_attention, prompt_attention, runs_attention
+from cpu_kernels import has_kernels, kernel_rotate
 from fixed_cache import decode_into, layer_cache
 from head import lm_head
 from layers import feed_forward, head_norms, rms_norm, rotary_angles, rotate, scaled
 from matrix import product
 from model import Config, Decoder, Layer
+from products import plus_scaled
 from sampling import Sampling, sample_next
 from spans import Span, attend_spans, store_last
 
 
 def layer_heads(x: Tensor, w: Layer, config: Config, i: int, cos: Tensor, sin: Tensor) -> Tuple[Tensor, Tensor, Tensor]:
-    """The stream x [..., H] -> queries [..., Q, D], keys and values [..., K, D] of layer i."""
+    """The stream x [T, H] -> queries [T, Q, D], keys and values [T, K, D] of layer i."""
     qkv = torch.unflatten(product(rms_norm(x, w.input_norm, config.eps), w.qkv, w.qkv_bias), -1, [-1, config.head_size])
     qk, v = qkv.split([config.heads + config.kv_heads, config.kv_heads], -2)
     qk = head_norms(qk, w, config)
-    q, k = (rotate(qk, cos, sin) if config.rotates[i] else qk).type_as(v).split([config.heads, config.kv_heads], -2)
+    if config.rotates[i] and has_kernels(qk):
+        kernel_rotate(qk, qk, cos.squeeze(1), sin.squeeze(1), False)
+    elif config.rotates[i]:
+        qk = rotate(qk, cos, sin)
+    q, k = qk.type_as(v).split([config.heads, config.kv_heads], -2)
     return q, k, v
 
 
 def layer_output(x: Tensor, attended: Tensor, w: Layer, config: Config) -> Tensor:
-    """The stream [..., H] after a layer, given the stream x before it and its attention [..., Q D]."""
-    x = x.add(product(attended, w.output, w.output_bias), alpha=config.residual_scale)
-    return x.add(feed_forward(rms_norm(x, w.post_norm, config.eps), w), alpha=config.residual_scale)
+    """The stream [T, H] after a layer, given the stream x before it and its attention [T, Q D]."""
+    x = plus_scaled(x, product(attended, w.output, w.output_bias), config.residual_scale)
+    return plus_scaled(x, feed_forward(rms_norm(x, w.post_norm, config.eps), w), config.residual_scale)
 
 
 def prefill_prompts(ids: Tensor, lengths: Tensor, model: Decoder) -> Tuple[Tensor, Tensor]:
@@ -37,17 +43,18 @@ def prefill_prompts(ids: Tensor, lengths: Tensor, model: Decoder) -> Tuple[Tenso
     config = model.config
     B, T = ids.size(0), ids.size(1)
     kv_heads, device = config.kv_heads, model.embeddings.device
-    cache = torch.empty([2 * len(model.layers), B, kv_heads, T, config.head_size], dtype=model.embeddings.dtype, device=device)
-    x = scaled(torch.embedding(model.embeddings, ids.to(device=device, non_blocking=True)).float(), config.embedding_scale)
-    cos, sin = rotary_angles(torch.arange(T, device=device), model.frequencies, config.rotary_scale)
+    cache = torch.empty([2 * len(model.layers), B, kv_heads, T, config.head_size], dtype=model.norm.dtype, device=device)
+    tokens = ids.to(device=device, non_blocking=True).flatten()
+    x = scaled(torch.embedding(model.embeddings, tokens).float(), config.embedding_scale)
+    cos, sin = rotary_angles(torch.arange(T, device=device).repeat(B), model.frequencies, config.rotary_scale)
     for i, w in enumerate(model.layers):
         q, k, v = layer_heads(x, w, config, i, cos, sin)
-        q, k, v = q.transpose(1, 2), k.transpose(1, 2), v.transpose(1, 2)
+        q, k, v = [torch.unflatten(heads, 0, [B, T]).transpose(1, 2) for heads in [q, k, v]]
         cache[2 * i].copy_(k)
         cache[2 * i + 1].copy_(v)
-        x = layer_output(x, prompt_attention(q, k, v, layer_attention(config, i)), w, config)
+        x = layer_output(x, prompt_attention(q, k, v, layer_attention(config, i)).flatten(0, 1), w, config)
     last = torch.arange(B, device=device) * T + lengths.to(device=device, non_blocking=True) - 1
-    return cache, rms_norm(x, model.norm, config.eps).flatten(0, 1).index_select(0, last)
+    return cache, rms_norm(x, model.norm, config.eps).index_select(0, last)
 
 
 def append_tokens(tokens: Tensor, spans: List[Span], cache: Tensor, last: Tensor, model: Decoder) -> None:

@@ -9,15 +9,17 @@ from typing import List, NamedTuple, Tuple
 import torch
 from torch import Tensor
 
+from cpu_kernels import kernel_score, kernel_score_backward
 from layers import scaled, soft_cap, temporary_values
-from matrix import Matrix, product
+from matrix import Matrix, input_gradient, multiply_parts, output_count, product
 from model import Decoder
+from products import add_matmul
 
 
 class Head(NamedTuple):
     """The logits of hidden states h are soft_cap(scale h matrixᵀ, cap)."""
 
-    matrix: Matrix  # [V, H]; a plain weight except in decoding
+    matrix: Matrix  # [V, H]; see head_matrix()
     scale: float
     cap: float  # 0 for none
 
@@ -35,6 +37,13 @@ def head_logits(h: Tensor, head: Head) -> Tensor:
 def head_forward(h: Tensor, head: Head, targets: Tensor, temperature: float, chunk: int) -> Tensor:
     """Scores [3, N] for hidden states h [N, H]: log-probabilities of targets [N], entropies, and 1 where a target is top-1."""
     scores = torch.empty([3, h.size(0)], dtype=torch.float32, device=h.device)
+    if head.matrix.kernels:
+        buffer = chunk_buffer(h, head, chunk)
+        rows = buffer.size(0)
+        for own_h, own_targets, own_scores in zip(h.split(rows), targets.split(rows), scores.split(rows, 1)):
+            products = multiply_parts(buffer[: own_h.size(0)], own_h, head.matrix.parts, None)
+            kernel_score(own_scores, products, own_targets, head.scale, head.cap, temperature)
+        return scores
     rows = rows_at_once(head.matrix.weight.size(0), h)
     for own_h, own_targets, own_scores in zip(h.split(chunk), targets.split(chunk), scores.split(chunk, 1)):
         products, shifts = shifted_products(own_h, head.matrix.weight, own_targets)
@@ -51,6 +60,8 @@ def head_backward(
     """Adds dL/dweight to dw, unless that is empty, and returns dL/dh, for the scores of head_forward() and
     dscores = dL/dscores [3, N], which come from the CPU.
     """
+    if head.matrix.kernels:
+        return kernel_head_backward(h, head, dw, targets, scores[:3], dscores[:3], temperature, chunk)
     dh = torch.empty_like(h)
     rows = rows_at_once(head.matrix.weight.size(0), h)
     # Checked on the CPU, to avoid waiting for a GPU.
@@ -72,6 +83,27 @@ def head_backward(
             dz, factor = logits_backward(z, target, score, dscore, with_entropy, temperature)
             torch.mul(dz if slope is None else dz.mul_(slope), scaled(factor, head.scale), out=product)
         torch.mm(products, head.matrix.weight, out=own_dh)
+        add_outer(dw, products, own_h)
+    return dh
+
+
+def chunk_buffer(h: Tensor, head: Head, chunk: int) -> Tensor:
+    """Room for the products [rows, V] of each chunk in turn. The CPU kernels are no faster with more than 384 rows."""
+    return h.new_empty([max(1, min([h.size(0), chunk, 384])), output_count(head.matrix)])
+
+
+def kernel_head_backward(
+    h: Tensor, head: Head, dw: Tensor, targets: Tensor, scores: Tensor, dscores: Tensor, temperature: float, chunk: int
+) -> Tensor:
+    """head_backward() with the CPU kernels."""
+    buffer = chunk_buffer(h, head, chunk)
+    rows, dh = buffer.size(0), torch.empty_like(h)
+    for own_h, own_dh, own_targets, own_scores, own_dscores in zip(
+        h.split(rows), dh.split(rows), targets.split(rows), scores.split(rows, 1), dscores.split(rows, 1)
+    ):
+        products = multiply_parts(buffer[: own_h.size(0)], own_h, head.matrix.parts, None)
+        kernel_score_backward(products, own_dscores, own_scores, products, own_targets, head.scale, head.cap, temperature)
+        own_dh.copy_(input_gradient(products, head.matrix))
         add_outer(dw, products, own_h)
     return dh
 
@@ -140,9 +172,10 @@ def gradient_norms(h: Tensor, head: Head, targets: Tensor, logp: Tensor, lengths
     """|d(sum of log p(target))/dweight| of each sequence [S], for its own tokens of h, targets and logp."""
     sizes: List[int] = lengths.tolist()
     norms: List[Tensor] = []
+    w = head.matrix.parts[0].values if head.matrix.kernels else head.matrix.weight
     for own_h, own_targets, own_logp in zip(h.split(sizes), targets.split(sizes), logp.split(sizes)):
         tempered = own_h.float() / (temperature / head.scale)
-        norms.append(gradient_norm(tempered, head.matrix.weight, head.cap / temperature, own_targets, own_logp))
+        norms.append(gradient_norm(tempered, w, head.cap / temperature, own_targets, own_logp))
     return torch.stack(norms)
 
 
@@ -191,7 +224,7 @@ def add_outer(total: Tensor, z: Tensor, h: Tensor) -> None:
     if total.numel() == 0:
         return
     if total.dtype == h.dtype:
-        total.addmm_(z.t(), h)
+        add_matmul(total, z.t(), h)
         return
     if total.is_cuda:
         total.add_(z.t() @ h)

@@ -6,6 +6,7 @@ import torch
 import torch.nn.functional as F
 from torch import Tensor
 
+from cpu_kernels import has_kernels, kernel_activate, kernel_norm, kernel_rotary_angles, kernel_rotate
 from matrix import product
 from model import Config, Layer
 
@@ -30,8 +31,17 @@ def normalized(x: Tensor, eps: float) -> Tuple[Tensor, Tensor]:
 
 def rms_norm(x: Tensor, weight: Tensor, eps: float) -> Tensor:
     """RMSNorm (arXiv:1910.07467), rounded once, to the type of the weight."""
+    if has_kernels(x):
+        out = x.new_empty(x.size())
+        kernel_norm(norm_rows(out), norm_rows(x), weight, None, eps, 0.0, False)
+        return out.type_as(weight)
     y, _ = normalized(x, eps)
     return y.mul_(weight) if y.dtype == weight.dtype else weighted(y, weight)
+
+
+def norm_rows(x: Tensor) -> Tensor:
+    """[..., N] as the three axes that the kernels' norms take: a view of x if that is contiguous, or has three."""
+    return x if x.dim() == 3 else x.reshape(-1, 1, x.size(-1))
 
 
 def weighted(y: Tensor, weight: Tensor) -> Tensor:
@@ -54,6 +64,12 @@ def rotary_angles(positions: Tensor, frequencies: Tensor, factor: float) -> Tupl
 
     The first half of the sine is negated.
     """
+    if has_kernels(frequencies):
+        size = 2 * frequencies.size(0)
+        tables = frequencies.new_empty([2, positions.numel(), size])
+        kernel_rotary_angles(tables[0], tables[1], positions.flatten(), frequencies, factor)
+        shape = list(positions.size()) + [1, size]
+        return tables[0].view(shape), tables[1].view(shape)
     angles = (positions.float().unsqueeze(-1) * frequencies).unsqueeze(-2)
     sin = scaled(torch.sin(angles), factor)
     cos = scaled(torch.cos(angles), factor)
@@ -68,15 +84,21 @@ def rotate(x: Tensor, cos: Tensor, sin: Tensor) -> Tensor:
     size = cos.size(-1)
     partial = size < x.size(-1)
     y = (x[..., :size] if partial else x).float()
-    rotated = torch.addcmul(y * cos, torch.roll(y, [size // 2], [-1]), sin).type_as(x)
+    crossed = torch.roll(y, [size // 2], [-1])
+    # addcmul rounds once on some CPUs, and twice on others.
+    rotated = (y * cos + crossed * sin if has_kernels(y) else torch.addcmul(y * cos, crossed, sin)).type_as(x)
     return torch.cat([rotated, x[..., size:]], -1) if partial else rotated
 
 
 def rotate_back_into(out: Tensor, x: Tensor, cos: Tensor, sin: Tensor, rotates: bool) -> None:
-    """Writes rotate(x, cos, -sin) to out, which may be x or of another type; or x itself in a layer that does not rotate.
+    """Writes rotate(x, cos, -sin) to out [T, heads, D], which may be x or of another type; or x itself in a layer that
+    does not rotate.
 
     Unlike rotate(), it copies nothing, and autograd cannot follow it.
     """
+    if rotates and has_kernels(x) and has_kernels(out):
+        kernel_rotate(out, x, cos.squeeze(1), sin.squeeze(1), True)
+        return
     size = cos.size(-1) if rotates else 0
     if size < x.size(-1):
         out.copy_(x)
@@ -92,6 +114,9 @@ def head_norms(qk: Tensor, w: Layer, config: Config) -> Tensor:
     q_norm, k_norm = w.q_norm, w.k_norm
     if q_norm is None or k_norm is None:
         return qk
+    if has_kernels(qk):
+        q, k = qk.split([config.heads, config.kv_heads], -2)
+        return torch.cat([rms_norm(q, q_norm.float(), config.eps), rms_norm(k, k_norm.float(), config.eps)], -2)
     y, _ = normalized(qk, config.eps)
     q, k = y.split([config.heads, config.kv_heads], -2)
     q.mul_(q_norm)
@@ -99,10 +124,18 @@ def head_norms(qk: Tensor, w: Layer, config: Config) -> Tensor:
     return y
 
 
+def swiglu(gate_up: Tensor) -> Tensor:
+    """silu(gate) up (arXiv:2002.05202): [..., 2 I] -> [..., I]."""
+    gate, up = gate_up.chunk(2, -1)
+    if not has_kernels(gate_up):
+        return F.silu(gate).mul_(up)
+    out = gate.new_empty(gate.size())
+    kernel_activate(out.flatten(0, -2), gate.flatten(0, -2), up.flatten(0, -2), 0)
+    return out
+
+
 def feed_forward(x: Tensor, w: Layer) -> Tensor:
-    """SwiGLU (arXiv:2002.05202)."""
-    gate, up = product(x, w.gate_up, w.gate_up_bias).chunk(2, -1)
-    return product(F.silu(gate) * up, w.down, w.down_bias)
+    return product(swiglu(product(x, w.gate_up, w.gate_up_bias)), w.down, w.down_bias)
 
 
 def repeat_heads(x: Tensor, times: int) -> Tensor:

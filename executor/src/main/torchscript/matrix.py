@@ -6,9 +6,10 @@ import torch
 import torch.nn.functional as F
 from torch import Tensor
 
-from fbgemm import float16_linear
+from cpu_kernels import has_kernels, kernel_product
 from onednn import reordered, reordered_linear, reordered_linear_add
-from stored import Stored, block_rows, expand_into, read_rows, upload
+from products import add_matmul, matmul, with_contiguous_axis
+from stored import Stored, block_rows, expand_into, read_rows, scales_of, stored, upload
 
 
 class Factors(NamedTuple):
@@ -20,30 +21,38 @@ class Factors(NamedTuple):
 
 class Matrix(NamedTuple):
     weight: Tensor  # W; or, if there are parts, an empty tensor of the dtype and device to compute in
-    parts: List[Stored]  # W's rows, which each use expands
+    parts: List[Stored]  # W's rows, which the CPU kernels read as they are, and libtorch expands on each use
     lora: Optional[Factors]
     late_bias: bool  # see product()
     blockwise: bool  # multiply each block while it is in the CPU's cache, which pays for few rows
-    half: Optional[torch.ScriptObject]  # W in float16, for product() alone; the weight is then [0, M]
+    kernels: bool  # the CPU kernels multiply, unseen by autograd
     scratch: Optional[Tensor]  # where expanded() writes; see with_scratch()
 
 
 def plain(weight: Tensor) -> Matrix:
+    """A matrix that libtorch multiplies, or a gradient."""
     parts: List[Stored] = []
-    return Matrix(weight, parts, None, False, False, None, None)
+    return Matrix(weight, parts, None, False, False, False, None)
 
 
 def uploaded(w: Matrix) -> Matrix:
     """Moves an offloaded matrix to the device, so that several products share one transfer."""
-    return Matrix(w.weight, [upload(part, w.weight) for part in w.parts], w.lora, w.late_bias, w.blockwise, w.half, w.scratch)
+    parts = [upload(part, w.weight) for part in w.parts]
+    return Matrix(w.weight, parts, w.lora, w.late_bias, w.blockwise, w.kernels, w.scratch)
 
 
 def as_float32(w: Matrix) -> Matrix:
+    if w.weight.dtype == torch.float32:
+        return w
     lora = w.lora
     if lora is not None:
         lora = Factors(lora.a.float(), lora.b.float())
-    scratch = w.scratch if w.weight.dtype == torch.float32 else None
-    return Matrix(w.weight.float(), w.parts, lora, False, w.blockwise, w.half, scratch)
+    return Matrix(w.weight.float(), w.parts, lora, False, w.blockwise, False, None)
+
+
+def output_count(w: Matrix) -> int:
+    """N."""
+    return sum([part.rows for part in w.parts]) if len(w.parts) > 0 else w.weight.size(0)
 
 
 def expanded(w: Matrix) -> Tensor:
@@ -74,8 +83,32 @@ def linear_add(x: Tensor, w: Tensor, other: Tensor) -> Tensor:
     return other.flatten(0, -2).addmm_(x.flatten(0, -2), w.t()).view(other.size())
 
 
+def multiply_parts(out: Tensor, x: Tensor, parts: List[Stored], bias: Optional[Tensor]) -> Tensor:
+    """Writes x Wᵀ + bias to out [R, N] with the CPU kernels, and returns that."""
+    first = 0
+    for part in parts:
+        own = None if bias is None else bias.narrow(0, first, part.rows)
+        kernel_product(out.narrow(1, first, part.rows), x, part.values, scales_of(part), own, True, False)
+        first += part.rows
+    return out
+
+
+def kernel_linear(x: Tensor, w: Matrix, bias: Optional[Tensor]) -> Tensor:
+    """product() with the CPU kernels."""
+    rows, outputs = with_contiguous_axis(x.reshape(-1, x.size(-1))), output_count(w)
+    out = x.new_empty(list(x.size()[:-1]) + [outputs])
+    y, lora = multiply_parts(out.view(-1, outputs), rows, w.parts, bias), w.lora
+    if lora is not None:
+        add_matmul(y, matmul(rows, lora.a.t()), lora.b.t())
+    return out
+
+
 def blockwise_linear(x: Tensor, parts: List[Stored], update: Optional[Tensor]) -> Tensor:
     """x Wᵀ + update, rounded once."""
+    wide = x.reshape(-1, x.size(-1)).float()
+    if has_kernels(wide):
+        y = multiply_parts(wide.new_empty([wide.size(0), sum([part.rows for part in parts])]), wide, parts, None)
+        return plus(y.view(list(x.size()[:-1]) + [y.size(1)]), update).type_as(x)
     outputs: List[Tensor] = []
     done = 0
     for part in parts:
@@ -97,16 +130,34 @@ def product(x: Tensor, w: Matrix, bias: Optional[Tensor]) -> Tensor:
     A small update vanishes if it is added to a bfloat16 number. So it enters the float32 accumulator of x Wᵀ, and the bias
     comes later. A reference policy sets late_bias too, and so has the same bits as a policy whose B is 0.
     """
+    if w.kernels:
+        return kernel_linear(x, w, bias)
     lora = w.lora
     update = linear(linear(x, lora.a, None), lora.b, None) if lora is not None else None
-    half = w.half
-    if half is not None:
-        return plus(plus(float16_linear(x, half), bias), update)
     if w.blockwise:
         return plus(blockwise_linear(x, w.parts, update), bias)
     if not w.late_bias:
         return plus(linear(x, expanded(w), bias), update)
     return plus(linear(x, expanded(w), None) if update is None else linear_add(x, expanded(w), update), bias)
+
+
+def summed_parts(parts: List[Stored]) -> List[Stored]:
+    """Parts over whose rows the kernels sum as over those of the whole matrix: in blocks of 128. NF4 is never held whole."""
+    if all([part.rows % 128 == 0 for part in parts[:-1]]) or any([part.nf4 is not None for part in parts]):
+        return parts
+    return [stored(torch.cat([part.values for part in parts]))]
+
+
+def input_gradient(dy: Tensor, w: Matrix) -> Tensor:
+    """dy W without the update: [R, N] -> [R, M]."""
+    if not w.kernels:
+        return dy @ expanded(w)
+    dy = with_contiguous_axis(dy)
+    dx, first = dy.new_empty([dy.size(0), w.parts[0].columns]), 0
+    for part in summed_parts(w.parts):
+        kernel_product(dx, dy.narrow(1, first, part.rows), part.values, scales_of(part), None, False, first > 0)
+        first += part.rows
+    return dx
 
 
 def plus(y: Tensor, other: Optional[Tensor]) -> Tensor:

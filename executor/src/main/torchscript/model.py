@@ -8,8 +8,8 @@ from typing import List, NamedTuple, Optional
 
 from torch import Tensor
 
-from matrix import Matrix, as_float32, plain, uploaded
-from operands import Operands, matrix_of
+from matrix import Matrix, as_float32, uploaded
+from operands import Operands, head_matrix, matrix_of
 
 
 class Numbers(NamedTuple):
@@ -76,9 +76,9 @@ class Layer(NamedTuple):
 
 
 class Decoder(NamedTuple):
-    embeddings: Tensor  # [V, H]
+    embeddings: Tensor  # [V, H]; with the CPU kernels, in any dtype
     layers: List[Layer]
-    norm: Tensor  # [H]
+    norm: Tensor  # [H], in the dtype to compute in
     head: Matrix  # [V, H]; the embeddings where it is tied to them
     values: Tensor  # [n, H]; [0, H] where the model says none
     value_bias: Optional[Tensor]  # [n]
@@ -131,17 +131,18 @@ def decoder(weights: List[Tensor], operands: Operands, frequencies: Tensor, numb
     n = unpack_numbers(numbers)
     layers = [named(weights, operands, 1 + i * n.layer_weights, n) for i in range(n.layers)]
     norm, value_head = norm_index(n), value_head_index(weights, n)
-    head = operands.copies.get("lm_head", plain(weights[norm + 1] if norm + 1 < value_head else weights[0]))
+    head = head_matrix(operands, weights[norm + 1] if norm + 1 < value_head else weights[0])
     values = weights[value_head] if n.value_heads > 0 else weights[0][:0]
     bias = weights[-1] if n.value_bias > 0 else None
     config = unpack_config(n, numbers, eps)
-    return Decoder(weights[0], layers, weights[norm], head, values, bias, frequencies, config, "offload" in operands.extras)
+    last = weights[norm].float() if operands.kernels else weights[norm]
+    return Decoder(weights[0], layers, last, head, values, bias, frequencies, config, "offload" in operands.extras)
 
 
 def named(weights: List[Tensor], operands: Operands, first: int, n: Numbers) -> Layer:
     w = weights[first : first + n.layer_weights]
     qkv, output, gate_up, down = [matrix_of(operands, str(first + i), w[i], False) for i in [1, 2, 4, 5]]
-    return Layer(
+    layer = Layer(
         w[0],
         qkv,
         output,
@@ -155,6 +156,7 @@ def named(weights: List[Tensor], operands: Operands, first: int, n: Numbers) -> 
         optional(w, n.q_norm),
         optional(w, n.k_norm),
     )
+    return in_float32(layer) if operands.kernels else layer
 
 
 def optional(w: List[Tensor], place: int) -> Optional[Tensor]:

@@ -9,7 +9,7 @@ import torch
 from torch import Tensor
 
 from module import forward
-from operands import without_copies
+from operands import for_libtorch
 from tape import Graph, Net, Trained, Use, network, pop_graph, pull_back, push_graph, weight_indices, with_operands, with_tape
 
 
@@ -60,7 +60,7 @@ def backward_pass(
 
 
 def module_net(weights: Dict[str, Tensor], settings: Dict[str, Tensor], extras: Dict[str, Tensor]) -> Net:
-    return with_operands(network(weights, settings), without_copies(extras))
+    return with_operands(network(weights, settings), for_libtorch(extras))
 
 
 def on_device(inputs: List[Tensor], weights: Dict[str, Tensor]) -> List[Tensor]:

@@ -61,7 +61,7 @@ def head_gradient_norms(
     batch = packed_batch(net, frequencies, unpack(plan, sizes, frequencies), types)
     final = infer(net, batch)
     h, logp = scored_rows(final, net, chosen), scores_forward(final, net, chosen)[0]
-    out.copy_(gradient_norms(h, lm_head(net, weights), chosen.targets, logp, lengths, chosen.temperature))
+    out.copy_(gradient_norms(h, lm_head(net), chosen.targets, logp, lengths, chosen.temperature))
 
 
 def forward_pass(
@@ -173,4 +173,4 @@ def next_logits(
 ) -> Tensor:
     """Feeds as step() does, and returns float32 logits [R, V] instead of sampling."""
     fed = feed.to(device=frequencies.device, non_blocking=True)
-    return head_logits(feed_tokens(fed, cache, used, unpack_runs(runs), net, frequencies), lm_head(net, net.weights))
+    return head_logits(feed_tokens(fed, cache, used, unpack_runs(runs), net, frequencies), lm_head(net))

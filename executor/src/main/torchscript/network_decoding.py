@@ -62,7 +62,7 @@ def next_tokens(
 ) -> Tensor:
     """One step of the first R slots, from feed [5, R] to out [4, R] as in step() of api.py."""
     last = feed_tokens(feed, entries, used, runs, net, frequencies)
-    return sample_next(last, lm_head(net, net.weights), feed[4], feed[3].long(), how)
+    return sample_next(last, lm_head(net), feed[4], feed[3].long(), how)
 
 
 def token_matrices(net: Net, frequencies: Tensor) -> List[Matrix]:
@@ -74,5 +74,5 @@ def token_matrices(net: Net, frequencies: Tensor) -> List[Matrix]:
     for use in tape:
         if use.kind in ["dense", "transposed"] and use.x.numel() > 0:
             found.append(module_matrix(net, use.name[: -len(".weight")], use.kind))
-    found.append(lm_head(net, net.weights).matrix)
+    found.append(lm_head(net).matrix)
     return found

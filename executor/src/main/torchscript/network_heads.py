@@ -7,18 +7,25 @@ from torch import Tensor
 
 from head import Head
 from matrix import plain
+from operands import head_matrix
 from scoring import Heads, Scored, add_rows, heads_backward, heads_forward, write_scores
 from tape import Net, has, setting
 
 
-def lm_head(net: Net, tensors: Dict[str, Tensor]) -> Head:
-    """The LM head among a model's weights or gradients; empty if it is absent."""
-    matrix = net.operands.copies.get("lm_head", plain(tensors.get("lm_head.weight", torch.empty([0]))))
-    return Head(matrix, setting(net, "logit_scale"), setting(net, "logit_cap"))
+def lm_head(net: Net) -> Head:
+    return Head(head_matrix(net.operands, net.weights["lm_head.weight"]), setting(net, "logit_scale"), setting(net, "logit_cap"))
 
 
-def decoder_heads(net: Net, tensors: Dict[str, Tensor]) -> Heads:
-    lm: Optional[Head] = lm_head(net, tensors) if has(net, "lm_head.weight") else None
+def decoder_heads(net: Net) -> Heads:
+    return with_value_head(lm_head(net) if has(net, "lm_head.weight") else None, net, net.weights)
+
+
+def head_gradients(net: Net, gradients: Dict[str, Tensor]) -> Heads:
+    """Where the gradients of decoder_heads() are added; empty for frozen weights."""
+    return with_value_head(Head(plain(gradients.get("lm_head.weight", torch.empty([0]))), 1.0, 0.0), net, gradients)
+
+
+def with_value_head(lm: Optional[Head], net: Net, tensors: Dict[str, Tensor]) -> Heads:
     values = tensors.get("score.weight", torch.empty([0]))
     return Heads(lm, values, tensors.get("score.bias"), int(setting(net, "head.chunk")))
 
@@ -32,7 +39,7 @@ def scores_forward(out: Tensor, net: Net, scored: Scored) -> Tensor:
     """Scores [3 + n, N] as in heads_forward(). An encoder's values are the logits of the sequences scored.rows."""
     if setting(net, "head.encoder") > 0:
         return torch.cat([out.new_zeros([3, scored.rows.size(0)]), out.index_select(0, scored.rows).t()])
-    return heads_forward(scored_rows(out, net, scored), decoder_heads(net, net.weights), scored)
+    return heads_forward(scored_rows(out, net, scored), decoder_heads(net), scored)
 
 
 def write_outputs(target: Tensor, scores: Tensor, out: Tensor, net: Net, scored: Scored) -> None:
@@ -47,7 +54,7 @@ def scores_backward(
     if setting(net, "head.encoder") > 0:
         drows = dscores[3:].to(device=out.device, non_blocking=True).t()
     else:
-        heads, dheads = decoder_heads(net, net.weights), decoder_heads(net, gradients)
+        heads, dheads = decoder_heads(net), head_gradients(net, gradients)
         drows = heads_backward(scored_rows(out, net, scored), heads, dheads, scored, scores, dscores)
     dout = torch.zeros_like(out)
     add_rows(dout, scored.rows, drows.float())

@@ -17,20 +17,27 @@ import torch
 import torch.nn.functional as F
 from torch import Tensor
 
-from fbgemm import pack_float16, suits_float16
+from cpu_kernels import has_kernels
 from matrix import Factors, Matrix, expanded, plain
 from onednn import reordered
-from stored import Nf4, Stored
+from stored import Nf4, Stored, stored
 
 
 class Operands(NamedTuple):
     extras: Dict[str, Tensor]
-    copies: Dict[str, Matrix]  # see add_copies(); empty unless a CPU decodes
+    copies: Dict[str, Matrix]  # see add_copies(); empty unless libtorch decodes on a CPU
+    kernels: bool  # the model computes with the CPU kernels, and may then hold any weight in 16 bits
 
 
 def without_copies(extras: Dict[str, Tensor]) -> Operands:
     copies: Dict[str, Matrix] = {}
-    return Operands(extras, copies)
+    return Operands(extras, copies, has_kernels(extras["dtype"]))
+
+
+def for_libtorch(extras: Dict[str, Tensor]) -> Operands:
+    """Operands that never use the CPU kernels, so that autograd can follow all products."""
+    copies: Dict[str, Matrix] = {}
+    return Operands(extras, copies, False)
 
 
 def with_scratch(extras: Dict[str, Tensor]) -> Operands:
@@ -38,27 +45,29 @@ def with_scratch(extras: Dict[str, Tensor]) -> Operands:
 
     glibc does not reuse a freed aligned block for another of the same size, so each layer would leave a hole in the heap.
     """
-    own, like = extras.copy(), extras.get("dtype")
-    if like is not None and not like.is_cuda:
+    own, like = extras.copy(), extras["dtype"]
+    if not like.is_cuda:
         own["scratch"] = like.new_empty([0])
     return without_copies(own)
 
 
 def no_operands() -> Operands:
     extras: Dict[str, Tensor] = {}
-    return without_copies(extras)
+    return for_libtorch(extras)
 
 
 def for_decoding(extras: Dict[str, Tensor], copies: Dict[str, Matrix]) -> Operands:
     """Where the base has copies, the adapter gets exact ones in oneDNN's layout."""
+    if len(copies) == 0:
+        return without_copies(extras)
     own = extras.copy()
     for name, a in extras.items():
-        if len(copies) > 0 and name.endswith(".a"):
+        if name.endswith(".a"):
             # With AVX2, oneDNN rounds a product with fewer outputs differently above 16 rows.
             padding = max(0, 32 - a.size(0)) if a.dtype == torch.float32 else 0
             own[name] = reordered(F.pad(a, [0, 0, 0, padding]))
             own[name[:-1] + "b"] = reordered(F.pad(extras[name[:-1] + "b"], [0, padding]))
-    return Operands(own, copies)
+    return Operands(own, copies, False)
 
 
 def matrix_of(operands: Operands, name: str, weight: Tensor, transposed: bool) -> Matrix:
@@ -70,39 +79,38 @@ def matrix_of(operands: Operands, name: str, weight: Tensor, transposed: bool) -
     late_bias = "lora" in extras and weight.dtype == torch.bfloat16
     parts: List[Stored] = []
     if name in operands.copies:
-        copy = operands.copies[name]
-        return Matrix(copy.weight, parts, lora, late_bias, False, copy.half, None)
+        return Matrix(operands.copies[name].weight, parts, lora, late_bias, False, False, None)
     while name + "." + str(len(parts)) in extras:
         parts.append(part_of(extras, name + "." + str(len(parts)), transposed))
+    whole = weight.t() if transposed else weight
+    if operands.kernels:
+        return Matrix(extras["dtype"], parts if len(parts) > 0 else [stored(whole)], lora, False, False, True, None)
     blockwise = len(parts) > 0 and len(operands.copies) > 0
-    return Matrix(weight.t() if transposed else weight, parts, lora, late_bias, blockwise, None, extras.get("scratch"))
+    return Matrix(whole, parts, lora, late_bias, blockwise, False, extras.get("scratch"))
+
+
+def head_matrix(operands: Operands, weight: Tensor) -> Matrix:
+    """The LM head, which has no adapter and is never quantized."""
+    if operands.kernels:
+        return Matrix(operands.extras["dtype"], [stored(weight)], None, False, False, True, None)
+    return operands.copies.get("lm_head", plain(weight))
 
 
 def part_of(extras: Dict[str, Tensor], key: str, transposed: bool) -> Stored:
     if key + ".scales" in extras:
         size: List[int] = extras[key + ".size"].tolist()
         return Stored(extras[key], Nf4(extras[key + ".scales"], extras["levels"]), size[0], size[1])
-    values = extras[key].t() if transposed else extras[key]
-    return Stored(values, None, values.size(0), values.size(1))
+    return stored(extras[key].t() if transposed else extras[key])
 
 
-def add_copies(
-    copies: Dict[str, Matrix], weights: Dict[str, Tensor], extras: Dict[str, Tensor], transposed: bool, float16: bool
-) -> None:
-    """Adds each matrix in the layout that a CPU decodes fastest. NF4 gets no copy, which would undo its saving."""
+def add_copies(copies: Dict[str, Matrix], weights: Dict[str, Tensor], extras: Dict[str, Tensor], transposed: bool) -> None:
+    """Adds each matrix in the layout that libtorch decodes fastest on a CPU. NF4 gets no copy, which would undo its saving."""
     operands = with_scratch(extras)
     for name, weight in weights.items():
         w = matrix_of(operands, name, weight, transposed)
         if all([part.nf4 is None for part in w.parts]):
             whole = expanded(w).contiguous()
-            copies[name] = decoding_copy(whole, float16)
+            copies[name] = plain(reordered(whole))
             if copies[name].weight is whole:
                 # Without oneDNN, the copy keeps the scratch.
                 operands = with_scratch(extras)
-
-
-def decoding_copy(weight: Tensor, float16: bool) -> Matrix:
-    if float16 and suits_float16(weight):
-        parts: List[Stored] = []
-        return Matrix(weight.new_empty([0, weight.size(1)]), parts, None, False, False, pack_float16(weight), None)
-    return plain(reordered(weight))

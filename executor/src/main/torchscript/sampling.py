@@ -5,7 +5,10 @@ from typing import NamedTuple, Optional
 import torch
 from torch import Tensor
 
+from cpu_kernels import has_kernels, kernel_sample
 from head import Head, head_logits, rows_at_once
+from layers import scaled, soft_cap
+from matrix import product
 
 
 class Sampling(NamedTuple):
@@ -18,8 +21,27 @@ class Sampling(NamedTuple):
 
 def sample_next(hidden: Tensor, head: Head, uniforms: Tensor, too_short: Tensor, how: Sampling) -> Tensor:
     """sample() from hidden states [R, H]. Returns float32 [4, R]: the tokens, then their three scores."""
+    if has_kernels(hidden):
+        return kernel_draw(product(hidden, head.matrix, None), head.scale, head.cap, None, uniforms, too_short, how)
     out = torch.empty([4, hidden.size(0)], dtype=torch.float32, device=hidden.device)
     out[0].copy_(sample(head_logits(hidden, head), uniforms, too_short, how, out[1:]))
+    return out
+
+
+def kernel_draw(
+    products: Tensor, scale: float, cap: float, bias: Optional[Tensor], uniforms: Tensor, too_short: Tensor, how: Sampling
+) -> Tensor:
+    """sample_next() with the CPU kernels, from the head's products [R, V]. They take the filters as a bias of -infinity."""
+    if how.filtered:
+        z = soft_cap(scaled(products, scale), cap) / how.temperature
+        z.sub_(z.amax(-1, keepdim=True))
+        if bias is not None:
+            z.add_(bias)
+        forbid(z, too_short, how.ends, -float("inf"))
+        excluded = filter_scores(z, how.filters) == -float("inf")
+        bias = (torch.zeros_like(z) if bias is None else bias).masked_fill(excluded, -float("inf"))
+    out = products.new_empty([4, products.size(0)])
+    kernel_sample(out, products, bias, uniforms, too_short, how.ends, scale, cap, how.temperature, how.greedy)
     return out
 
 
@@ -45,6 +67,10 @@ def sample_rows(
 
     bias [R, V] is added to z before the filters, and changes only the distribution that tokens are drawn from.
     """
+    if has_kernels(logits):
+        drawn = kernel_draw(logits, 1.0, 0.0, bias, uniforms, too_short, how)
+        out.copy_(drawn[1:])
+        return drawn[0].long()
     z = logits / how.temperature
     z.sub_(z.amax(-1, keepdim=True))
     w = torch.exp(z)

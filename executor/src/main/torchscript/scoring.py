@@ -6,6 +6,7 @@ import torch
 from torch import Tensor
 
 from head import Head, head_backward, head_forward
+from products import add_column_sums, matmul
 
 
 class Scored(NamedTuple):
@@ -38,7 +39,7 @@ def heads_forward(h: Tensor, heads: Heads, scored: Scored) -> Tensor:
     else:
         scores = torch.zeros([3, h.size(0)], device=h.device)
     if heads.values.size(0) > 0:
-        values = heads.values.float() @ h.float().t()
+        values = matmul(heads.values.float(), h.float().t())
         if bias is not None:
             values = values + bias.float().unsqueeze(1)
         scores = torch.cat([scores, values])
@@ -67,11 +68,11 @@ def heads_backward(h: Tensor, heads: Heads, dheads: Heads, scored: Scored, score
 
 def values_backward(h: Tensor, w: Tensor, dw: Tensor, dbias: Optional[Tensor], dvalues: Tensor, dh: Tensor) -> None:
     """For values = w hᵀ + bias [n, N]: adds dL/dw to dw unless that is empty, dL/dbias to dbias, and dL/dh to dh."""
-    dh.add_((dvalues.t() @ w.float()).type_as(dh))
+    dh.add_(matmul(dvalues.t(), w.float()).type_as(dh))
     if dw.numel() > 0:
-        dw.add_(dvalues @ h.float())
+        dw.add_(matmul(dvalues, h.float()))
     if dbias is not None:
-        dbias.add_(dvalues.sum(1))
+        add_column_sums(dbias, dvalues.t())
 
 
 def add_rows(total: Tensor, index: Tensor, rows: Tensor) -> None:

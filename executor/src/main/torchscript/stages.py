@@ -1,15 +1,14 @@
 """The forward and backward pass of any architecture, with one autograd graph per stage: embed, each layer, finish."""
 
-from typing import List, Optional, Tuple
+from typing import List, Tuple
 
 import torch
 from torch import Tensor
 
 from architecture import embed, finish, layer
-from batch import Batch, packed_rows
-from blocks import attention_of
-from gpu_attention import gpu_attention_backward
-from tape import Graph, Net, Trained, Use, is_attention, pop_graph, pull_back, push_graph, setting, weight_indices, with_tape
+from batch import Batch
+from interruptions import stage_backward
+from tape import Graph, Net, Trained, Use, pop_graph, push_graph, setting, weight_indices, with_tape
 
 
 def stage_count(net: Net) -> int:
@@ -65,32 +64,3 @@ def stages_backward(net: Net, batch: Batch, saved: List[Tensor], dout: Tensor, t
             dout = stage_backward(record_stage(x, net, stage, batch), net, batch, dout, trained)
         else:
             dout = stage_backward(pop_graph(saved, names), net, batch, dout, trained)
-
-
-def stage_backward(graph: Graph, net: Net, batch: Batch, dout: Tensor, trained: Trained) -> Tensor:
-    """Adds a stage's gradients and returns that of its input.
-
-    TorchScript has no custom autograd functions, so autograd stops at each attention on a GPU and restarts at its input.
-    """
-    attentions: List[Use] = []
-    for use in graph.tape:
-        if is_attention(use.kind):
-            attentions.append(use)
-    inputs = [graph.x] + [use.leaf for use in attentions]
-    found = pull_back(graph.tape, inputs, graph.out, dout, trained)
-    blocks = packed_rows(batch).blocks
-    while len(attentions) > 0:
-        last, dattended = attentions.pop(), found.pop()
-        if dattended is not None and blocks is not None:
-            how = attention_of(net, int(last.name))
-            dqkv = gpu_attention_backward(last.x.detach(), None, dattended, blocks, how, last.kind == "causal")
-            for i, more in enumerate(pull_back(graph.tape, inputs[: len(found)], last.x, dqkv, trained)):
-                found[i] = optional_sum(found[i], more)
-    dx = found[0]
-    return dx if dx is not None else torch.zeros_like(graph.x)
-
-
-def optional_sum(a: Optional[Tensor], b: Optional[Tensor]) -> Optional[Tensor]:
-    if a is None:
-        return b
-    return a if b is None else a + b

@@ -1,4 +1,4 @@
-"""Rows of a frozen matrix as they are held between uses: in any float dtype or in NF4, on the host or the device."""
+"""Rows of a matrix as they are held between uses: in any float dtype or in NF4, on the host or the device."""
 
 from typing import NamedTuple, Optional
 
@@ -18,6 +18,15 @@ class Stored(NamedTuple):
     nf4: Optional[Nf4]
     rows: int
     columns: int
+
+
+def stored(values: Tensor) -> Stored:
+    return Stored(values, None, values.size(0), values.size(1))
+
+
+def scales_of(part: Stored) -> Optional[Tensor]:
+    nf4 = part.nf4
+    return nf4.scales if nf4 is not None else None
 
 
 def upload(part: Stored, like: Tensor) -> Stored:

@@ -2,6 +2,7 @@
 
 No matrix is a leaf of autograd. Autograd returns dL/dy for each recorded y = x Wᵀ, and pull_back() adds dL/dW, or the
 gradient of a LoRA adapter, in place. Inputs and outputs are float32; only matrix multiplications use the weights' dtype.
+What autograd cannot follow at all is recorded as an interruption (interruptions.py).
 """
 
 from typing import Dict, List, NamedTuple, Optional
@@ -13,16 +14,19 @@ from adapters import LowRank, low_rank_backward
 from head import add_outer
 from matrix import Factors, Matrix, product
 from operands import Operands, matrix_of, no_operands
+from products import add_column_sums
 from scoring import add_rows
 
 
 class Use(NamedTuple):
-    """One use of a weight, or of attention on a GPU, which interrupts autograd's graph."""
+    """One use of a weight, or an interruption of autograd's graph."""
 
     kind: str  # one of use_kinds()
-    name: str  # of the weight, or the number of attention's layer
-    x: Tensor  # the input
+    name: str  # of the weight; empty if there is none
+    x: Tensor  # the input, which requires a gradient only in an interruption
     leaf: Tensor  # has the gradient of the output
+    number: float  # attention's layer, a norm's offset, or the number of an activation function or a branch
+    version: int  # of x, which counts its changes in place
 
 
 class Net(NamedTuple):
@@ -70,11 +74,11 @@ def with_tape(net: Net, tape: List[Use]) -> Net:
 
 
 def use_kinds() -> List[str]:
-    return ["param", "lookup", "dense", "transposed", "causal", "bidirectional"]
+    return ["param", "lookup", "dense", "transposed", "causal", "bidirectional", "rms", "layer_norm", "activation", "branch"]
 
 
-def is_attention(kind: str) -> bool:
-    return kind in ["causal", "bidirectional"]
+def interrupts(use: Use) -> bool:
+    return use.x.requires_grad
 
 
 def has(net: Net, name: str) -> bool:
@@ -97,7 +101,7 @@ def param(net: Net, name: str) -> Tensor:
     weight, tape = net.weights[name].float(), net.tape
     if tape is not None:
         weight = weight.detach().requires_grad_(True)
-        tape.append(Use("param", name, weight, weight))
+        tape.append(Use("param", name, weight.detach(), weight, 0.0, 0))
     return weight
 
 
@@ -123,33 +127,62 @@ def module_matrix(net: Net, module: str, kind: str) -> Matrix:
 
 def multiply(x: Tensor, net: Net, module: str, kind: str) -> Tensor:
     name = module + ".weight"
-    # Not net.dtype: an adapter's classification head stays float32.
-    x = x.to(net.weights[name].dtype)
-    return record(net, kind, name, x, product(x, module_matrix(net, module, kind), net.weights.get(module + ".bias")).float())
+    # An adapter's classification head stays float32 in a bfloat16 model.
+    x = x.to(torch.promote_types(net.dtype, net.weights[name].dtype))
+    w = module_matrix(net, module, kind)
+    if w.kernels:
+        return interrupt(net, kind, name, x, product(x.detach(), w, net.weights.get(module + ".bias")), 0.0)
+    return record(net, kind, name, x, product(x, w, net.weights.get(module + ".bias")).float())
 
 
 def record(net: Net, kind: str, name: str, x: Tensor, y: Tensor) -> Tensor:
+    """Records the use of a weight that turned x into y, and returns y."""
     tape = net.tape
     if tape is not None:
-        # A broadcast zero receives dL/dy, so the tape does not keep y in memory.
-        leaf = y.new_zeros([1]).expand(y.size()).requires_grad_(True)
-        tape.append(Use(kind, name, x if is_attention(kind) else x.detach(), leaf))
-        y.add_(leaf)
+        tape.append(Use(kind, name, x.detach(), gradient_leaf(y), 0.0, 0))
     return y
 
 
-def pull_back(tape: List[Use], inputs: List[Tensor], out: Tensor, dout: Tensor, trained: Trained) -> List[Optional[Tensor]]:
-    """Adds the gradients of the trained weights that led to out, and returns those of the inputs, given dout = dL/dout.
+def interrupt(net: Net, kind: str, name: str, x: Tensor, y: Tensor, number: float) -> Tensor:
+    """As record(), for a y that autograd has not followed from x."""
+    tape = net.tape
+    if tape is not None:
+        source = x if x.requires_grad else x.detach().requires_grad_(True)
+        version = torch.ops.aten._version(x) if torch.is_grad_enabled() else 0
+        tape.append(Use(kind, name, source, gradient_leaf(y), number, version))
+    return y
 
-    All inputs but the first interrupt the graph, so with any of those it is kept for further calls.
-    """
+
+def gradient_leaf(y: Tensor) -> Tensor:
+    """Adds a broadcast zero to y, and returns it. It receives dL/dy, so the tape does not keep y in memory."""
+    leaf = y.new_zeros([1]).expand(y.size()).requires_grad_(True)
+    y.add_(leaf)
+    return leaf
+
+
+def pull_back(tape: List[Use], inputs: List[Tensor], out: Tensor, dout: Tensor, trained: Trained) -> List[Optional[Tensor]]:
+    """Adds the gradients of the trained weights that led to out, and returns those of the inputs, given dout = dL/dout."""
+    return pull_back_uses(followed_uses(tape, trained), inputs, [out], [dout], trained, False)
+
+
+def followed_uses(tape: List[Use], trained: Trained) -> List[Use]:
+    """The uses of trained weights that autograd has followed."""
     uses: List[Use] = []
     for use in tape:
-        if use.name in trained.gradients or sibling(use, "lora_A.weight") in trained.gradients:
+        if not interrupts(use) and (use.name in trained.gradients or sibling(use, "lora_A.weight") in trained.gradients):
             uses.append(use)
-    given: List[Optional[Tensor]] = [dout]
-    leaves, keep = [use.leaf for use in uses] + inputs, len(inputs) > 1
-    found: List[Optional[Tensor]] = list(torch.autograd.grad([out], leaves, given, retain_graph=keep, allow_unused=True))
+    return uses
+
+
+def pull_back_uses(
+    uses: List[Use], inputs: List[Tensor], outs: List[Tensor], douts: List[Tensor], trained: Trained, keep: bool
+) -> List[Optional[Tensor]]:
+    """pull_back() from several outputs to some followed_uses(). keep: the graph stays for further calls."""
+    given: List[Optional[Tensor]] = []
+    for dout in douts:
+        given.append(dout)
+    leaves = [use.leaf for use in uses] + inputs
+    found: List[Optional[Tensor]] = list(torch.autograd.grad(outs, leaves, given, retain_graph=keep, allow_unused=True))
     for i, use in enumerate(uses):
         dy = found[i]
         if dy is not None:
@@ -167,22 +200,23 @@ def add_weight_gradient(use: Use, dy: Tensor, gradients: Dict[str, Tensor]) -> N
     elif use.kind == "lookup":
         add_rows(total, use.x.flatten(), as_matrix(dy))
     else:
-        x, dy = as_matrix(use.x), as_matrix(dy)
+        x, dy = as_matrix(use.x.detach()), as_matrix(dy)
         if use.kind == "dense":
             add_outer(total, dy.type_as(x), x)
         else:
             add_outer(total, x, dy.type_as(x))
         dbias = gradients.get(sibling(use, "bias"))
         if dbias is not None:
-            dbias.add_(dy.sum(0))
+            add_column_sums(dbias, dy)
 
 
-def add_adapter_gradient(use: Use, dy: Tensor, trained: Trained) -> None:
+def add_adapter_gradient(use: Use, dy: Tensor, trained: Trained) -> Tensor:
+    """Returns scale dy B, as low_rank_backward() does."""
     assert use.kind in ["dense", "transposed"], use.name + " is a LoRA target, so only dense() may use it"
     a, b = sibling(use, "lora_A.weight"), sibling(use, "lora_B.weight")
-    x = as_matrix(use.x)
+    x = as_matrix(use.x.detach())
     factors = Factors(trained.weights[a].type_as(x), (trained.weights[b] * trained.scale).type_as(x))
-    low_rank_backward(
+    return low_rank_backward(
         x, as_matrix(dy).type_as(x), factors, [LowRank(0, trained.gradients[a], trained.gradients[b], trained.scale)]
     )
 
@@ -202,20 +236,20 @@ def weight_indices(weights: Dict[str, Tensor]) -> Dict[str, int]:
 
 def push_graph(saved: List[Tensor], graph: Graph, indices: Dict[str, int]) -> None:
     """Only tensors can pass through Java between the two passes, so kinds and names become indices."""
-    codes: List[int] = []
+    codes: List[float] = []
     for use in graph.tape:
         saved.extend([use.x, use.leaf])
-        codes.extend([use_kinds().index(use.kind), int(use.name) if is_attention(use.kind) else indices[use.name]])
+        codes.extend([float(use_kinds().index(use.kind)), float(indices.get(use.name, -1)), use.number, float(use.version)])
     saved.extend([graph.x, graph.out, torch.tensor(codes)])
 
 
 def pop_graph(saved: List[Tensor], names: List[str]) -> Graph:
     table, out, x = saved.pop(), saved.pop(), saved.pop()
-    codes: List[int] = table.long().tolist()
+    codes: List[float] = table.tolist()
     tape: List[Use] = []
     while len(codes) > 0:
-        index, kind = codes.pop(), use_kinds()[codes.pop()]
+        version, number, index, kind = int(codes.pop()), codes.pop(), int(codes.pop()), use_kinds()[int(codes.pop())]
         leaf = saved.pop()
-        tape.append(Use(kind, str(index) if is_attention(kind) else names[index], saved.pop(), leaf))
+        tape.append(Use(kind, names[index] if index >= 0 else "", saved.pop(), leaf, number, version))
     tape.reverse()
     return Graph(x, out, tape)

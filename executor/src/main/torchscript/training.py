@@ -1,4 +1,4 @@
-"""The gradient pass over a batch of packed tokens: forwards, and backwards by hand but for attention on CPUs (decision 0017).
+"""The gradient pass over a batch of packed tokens: forwards, and backwards by hand but for attend() (decision 0017).
 
 A name that begins with d is the gradient of the loss L by what the rest of it names: dx = dL/dx.
 """
@@ -6,16 +6,17 @@ A name that begins with d is the gradient of the loss L by what the rest of it n
 from typing import List, NamedTuple, Optional, Tuple
 
 import torch
-import torch.nn.functional as F
 from torch import Tensor
 
-from adapters import LowRank, low_rank_backward, no_adapters
+from adapters import LowRank, no_adapters
 from attention import Attention, PackedBatch, attend, layer_attention
-from gpu_attention import attention_type, gpu_attention, gpu_attention_backward
-from head import add_outer, lm_head
-from layers import head_norms, normalized, rms_norm, rotary_angles, rotate_back_into, scaled, weighted
-from matrix import Matrix, expanded, plain, product
-from model import Config, Decoder, Layer, heads_in_float32, in_float32, uploaded_layer
+from head import lm_head
+from layer_gradients import heads_backward_into, linear_backward, norm_backward, norm_input, norm_output, swiglu_backward
+from layers import head_norms, rms_norm, rotary_angles, rotate_back_into, scaled, swiglu
+from matrix import plain, product
+from model import Decoder, Layer, heads_in_float32, in_float32, uploaded_layer
+from packed_attention import has_packed_attention, packed_attention, packed_attention_backward, packed_type
+from products import plus_scaled
 from scoring import Heads, Scored, add_rows, heads_backward, heads_forward
 
 
@@ -23,7 +24,7 @@ class Saved(NamedTuple):
     """What layer_forward() saves for layer_backward()."""
 
     x: Tensor  # [T, H]: the layer's input
-    qkv: Tensor  # [T, Q + 2 K, D]: what attention takes; on a CPU, the leaf of a graph of autograd's
+    qkv: Tensor  # [T, Q + 2 K, D]: what attention takes; for attend(), the leaf of a graph of autograd's
     attended: Tensor  # [T, Q D]: what attention gives, the end of that graph
     log_sums: Tensor  # [Q, T]: FlashAttention's log-sum-exp; anything where that is not used
     middle: Tensor  # [T, H]: the residual stream behind attention
@@ -72,8 +73,7 @@ def forward(model: Decoder, batch: PackedBatch, scored: Scored, saves: bool) -> 
             saved.extend([x, s.qkv, s.attended, s.log_sums, s.middle, s.gate_up, s.qk])
         elif saves:
             saved.append(x.cpu() if model.offload else x)
-        gate, up = gate_up.chunk(2, -1)
-        x = s.middle.add(product(F.silu(gate).mul_(up), w.down, w.down_bias), alpha=model.config.residual_scale)
+        x = plus_scaled(s.middle, product(swiglu(gate_up), w.down, w.down_bias), model.config.residual_scale)
     h = rms_norm(x, model.norm, model.config.eps).index_select(0, scored.rows)
     return saved + [x, h, heads_forward(h, heads_of(model), scored)]
 
@@ -87,10 +87,9 @@ def backward(
     x, h, scores = saved[-3], saved[-2], saved[-1]
     angles = rotary_angles(batch.positions, model.frequencies, config.rotary_scale)
     dh = heads_backward(h, heads_of(model), heads_of(dw), scored, scores, dscores)
-    y, scale = normalized(x, config.eps)
     dy = torch.zeros_like(x)
     add_rows(dy, scored.rows, dh.type_as(x))
-    dx = norm_backward(y, model.norm, dw.norm, dy).mul_(scale)
+    dx = norm_backward(norm_input(x, config.eps), model.norm, dw.norm, dy, None)
     each = (len(saved) - 3) // len(model.layers)
     for i in range(len(model.layers) - 1, -1, -1):
         own, w = saved[i * each : (i + 1) * each], uploaded_layer(model.layers[i])
@@ -119,17 +118,17 @@ def layer_forward(
     The residual stream is float32, and products are in the type of the weights.
     """
     config, like = model.config, model.head.weight
-    how, blocks, rotated = layer_attention(config, index), batch.blocks, config.heads + config.kv_heads
+    how, rotated = layer_attention(config, index), config.heads + config.kv_heads
     heads = torch.unflatten(product(rms_norm(x, w.input_norm, config.eps), w.qkv, w.qkv_bias), 1, [-1, config.head_size])
     qk = heads[:, :rotated]
-    qkv = torch.empty_like(heads, dtype=torch.float32 if blocks is None else attention_type(like, config.head_size, blocks, how))
+    qkv = torch.empty_like(heads, dtype=packed_type(like, config.head_size, batch, how))
     rotate_back_into(qkv[:, :rotated], head_norms(qk, w, config), angles[0], -angles[1], config.rotates[index])
     qkv[:, rotated:].copy_(heads[:, rotated:])
-    if blocks is None:
-        attended, log_sums = attend(qkv.requires_grad_(True), batch, how), x
+    if has_packed_attention(batch):
+        attended, log_sums = packed_attention(qkv, batch, how, True)
     else:
-        attended, log_sums = gpu_attention(qkv, blocks, how, True)
-    middle = x.add(product(attended.detach().type_as(w.output.weight), w.output, w.output_bias), alpha=config.residual_scale)
+        attended, log_sums = attend(qkv.requires_grad_(True), batch, how), x
+    middle = plus_scaled(x, product(attended.detach().type_as(w.output.weight), w.output, w.output_bias), config.residual_scale)
     gate_up = product(rms_norm(middle, w.post_norm, config.eps), w.gate_up, w.gate_up_bias)
     qk = qk.type_as(w.output.weight) if w.q_norm is not None else x
     return Saved(x, qkv, attended, log_sums, middle, gate_up.type_as(like), qk), gate_up
@@ -148,78 +147,28 @@ def layer_backward(
     adapters = gradients.adapters[4 * index : 4 * index + 4]
 
     # Feed-forward: out = middle + down(silu(gate) up), where (gate, up) = gate_up(norm(middle)).
-    gate, up = gate_up.chunk(2, -1)
-    silu = F.silu(gate)
     dy = scaled(dx, config.residual_scale).type_as(w.down.weight)
-    dgated = linear_backward(silu * up, dy, w.down, dw.down, dw.down_bias, adapters[3])
-    dgate_up = torch.empty_like(gate_up)
-    dgate, dup = dgate_up.chunk(2, -1)
-    torch.mul(silu, dgated, out=dup)
-    torch.ops.aten.silu_backward(dgated.mul_(up), gate, grad_input=dgate)
-    y, scale = normalized(middle, config.eps)
-    dh = linear_backward(weighted(y, w.post_norm), dgate_up, w.gate_up, dw.gate_up, dw.gate_up_bias, adapters[2])
-    dx.addcmul_(norm_backward(y, w.post_norm, dw.post_norm, dh), scale)
+    dgate_up = swiglu_backward(gate_up, dy, w, dw, adapters[3])
+    normed = norm_input(middle, config.eps)
+    dh = linear_backward(norm_output(normed, w.post_norm), dgate_up, w.gate_up, dw.gate_up, dw.gate_up_bias, adapters[2])
+    norm_backward(normed, w.post_norm, dw.post_norm, dh, dx)
 
     # Attention: middle = x + output(attended), and attended comes from qkv.
     dy = scaled(dx, config.residual_scale).type_as(w.output.weight)
     dattended = linear_backward(attended.detach().type_as(w.output.weight), dy, w.output, dw.output, dw.output_bias, adapters[1])
     dqkv = attention_backward(saved, dattended, batch, layer_attention(config, index))
     heads_backward_into(dqkv[:, : config.heads + config.kv_heads], qk, w, dw, config, angles, config.rotates[index])
-    y, scale = normalized(x, config.eps)
-    h = weighted(y, w.input_norm)
+    normed = norm_input(x, config.eps)
+    h = norm_output(normed, w.input_norm)
     dh = linear_backward(h, dqkv.type_as(h).flatten(1), w.qkv, dw.qkv, dw.qkv_bias, adapters[0])
-    dx.addcmul_(norm_backward(y, w.input_norm, dw.input_norm, dh), scale)
+    norm_backward(normed, w.input_norm, dw.input_norm, dh, dx)
 
 
 def attention_backward(saved: Saved, dattended: Tensor, batch: PackedBatch, how: Attention) -> Tensor:
-    """Returns dL/dqkv: from recomputed scores on a GPU, from autograd's graph on a CPU."""
-    blocks = batch.blocks
-    if blocks is not None:
-        return gpu_attention_backward(saved.qkv, (saved.attended, saved.log_sums), dattended, blocks, how, True)
+    """Returns dL/dqkv: from recomputed scores, or from the graph of attend()."""
+    if has_packed_attention(batch):
+        return packed_attention_backward(saved.qkv, (saved.attended, saved.log_sums), dattended, batch, how, True)
     by_output: List[Optional[Tensor]] = [dattended.float()]
     dqkv = torch.autograd.grad([saved.attended], [saved.qkv], by_output)[0]
     assert dqkv is not None
     return dqkv
-
-
-def linear_backward(
-    x: Tensor, dy: Tensor, w: Matrix, dw: Matrix, dbias: Optional[Tensor], adapters: List[LowRank]
-) -> Tensor:
-    """For y = product(x, w, bias) [T, N]: adds dL/dw = dyᵀ x, dL/dbias = sum(dy) and the gradients of the adapters, and
-    returns dL/dx = dy W + (dy B) A.
-    """
-    add_outer(dw.weight, dy, x)
-    if dbias is not None:
-        dbias.add_(dy.sum(0, dtype=torch.float32))
-    dx, lora = dy @ expanded(w), w.lora
-    return dx if lora is None else dx.addmm_(low_rank_backward(x, dy, lora, adapters), lora.a)
-
-
-def norm_backward(y: Tensor, w: Tensor, dw: Tensor, dh: Tensor) -> Tensor:
-    """For h = rms_norm(x) = y w, with y = x / rms(x) from normalized():
-
-    adds dL/dw = sum(dh y) to dw, and returns rms(x) dL/dx = dh w - y mean(dh w y) in float32.
-    """
-    size = y.size(-1)
-    w = w.float()
-    dhy = (dh * y).view(-1, size)
-    if dw.numel() > 0:
-        dw.add_(dhy.sum(0))
-    total = torch.mv(dhy, w).view(y.size()[:-1]).unsqueeze(-1)
-    return (dh * w).addcmul_(y, total, value=-1.0 / size)
-
-
-def heads_backward_into(
-    dqk: Tensor, qk: Tensor, w: Layer, dw: Layer, config: Config, angles: Tuple[Tensor, Tensor], rotates: bool
-) -> None:
-    """Turns dqk [T, Q + K, D] from the gradient behind RoPE into that before head_norms().
-
-    A rotation's gradient is the rotation back.
-    """
-    rotate_back_into(dqk, dqk, angles[0], angles[1], rotates)
-    q_norm, k_norm, dq_norm, dk_norm = w.q_norm, w.k_norm, dw.q_norm, dw.k_norm
-    if q_norm is not None and k_norm is not None and dq_norm is not None and dk_norm is not None:
-        split = [config.heads, config.kv_heads]
-        for x, dx, norm, dnorm in zip(qk.split(split, 1), dqk.split(split, 1), [q_norm, k_norm], [dq_norm, dk_norm]):
-            y, scale = normalized(x, config.eps)
-            torch.mul(norm_backward(y, norm, dnorm, dx), scale, out=dx)

@@ -5,8 +5,9 @@ from torch import Tensor
 
 from attention import attention
 from batch import Batch, packed_rows
-from blocks import attend_blocks, attention_of, heads
+from blocks import attend_unpadded, attention_of, heads
 from encoder import after_attention, embeddings, head_rows, padding_mask, unpadded
+from packed_attention import has_packed_attention
 from tape import Net, dense, setting
 
 
@@ -29,10 +30,10 @@ def layer(x: Tensor, net: Net, i: int, batch: Batch) -> Tensor:
 
 def self_attention(x: Tensor, net: Net, i: int, batch: Batch) -> Tensor:
     modules = ["encoder.layer." + str(i) + ".attention.self." + name for name in ["query", "key", "value"]]
-    blocks = packed_rows(batch).blocks
-    if blocks is not None:
+    packed = packed_rows(batch)
+    if has_packed_attention(packed):
         qkv = torch.cat([dense(x, net, module) for module in modules], 1)
-        return attend_blocks(heads(qkv, net, i), net, i, blocks, "bidirectional")
+        return attend_unpadded(heads(qkv, net, i), net, i, packed, "bidirectional")
     q, k, v = [head_rows(x, net, module, i, batch) for module in modules]
     return unpadded(attention(q, k, v, padding_mask(batch), attention_of(net, i)), batch)
 

@@ -6,7 +6,7 @@ import torch
 from torch import Tensor
 
 from batch import Batch
-from blocks import attend, gated_mlp, heads, rms, rope
+from blocks import attend, branches, gated_mlp, heads, rms, rope
 from tape import Net, dense, layer_setting, lookup, setting
 
 
@@ -40,7 +40,7 @@ def mixture(x: Tensor, net: Net, module: str, per_token: int) -> Tensor:
     routed = x.unsqueeze(1).expand(-1, per_token, -1).flatten(0, 1).index_select(0, order)
     counts: List[int] = torch.bincount(chosen.flatten().cpu()).tolist()
     outputs: List[Tensor] = []
-    for expert, rows in enumerate(torch.split(routed, counts)):
+    for expert, rows in enumerate(branches(routed, counts, net)):
         count = rows.size(0)
         if count > 0:
             # Products of fewer than four rows round differently, which would make a token depend on its batch.

@@ -85,7 +85,7 @@ public final class RunPlan {
         return HARDWARE.formatted(
                 runCheck(() -> PrecisionStage.here(engine), type),
                 runCheck(
-                        () -> BatchInvarianceStage.here(model.modality(), model.adapter(), engine),
+                        () -> BatchInvarianceStage.here(model.modality(), engine),
                         model.modality().reproducibility()));
     }
 

@@ -3,8 +3,6 @@ package org.waggle.driver.stage;
 import java.util.List;
 import java.util.Locale;
 import java.util.OptionalInt;
-import org.waggle.common.recipe.AdapterRecipe;
-import org.waggle.common.recipe.DecodingPrecision;
 import org.waggle.common.recipe.EngineRecipe;
 import org.waggle.driver.spark.TaskGpus;
 import org.waggle.executor.engine.ComputeSettings;
@@ -19,8 +17,8 @@ public final class BatchInvarianceStage {
     private BatchInvarianceStage() {}
 
     /** Returns a warning if sampling is not batch-invariant on this machine, or else an empty string. */
-    public static String here(Modality model, AdapterRecipe adapter, EngineRecipe engine) {
-        return message(tried(model, adapter, engine), engine);
+    public static String here(Modality model, EngineRecipe engine) {
+        return message(tried(model, engine), engine);
     }
 
     /**
@@ -29,11 +27,10 @@ public final class BatchInvarianceStage {
     public static String onExecutor(RunContext context) {
         context.describe("sampling self-test");
         Modality model = context.specs().get(0).modality();
-        AdapterRecipe adapter = context.specs().get(0).adapter();
         EngineRecipe engine = context.engine();
         int first = context.spark()
                 .parallelize(List.of(0), 1)
-                .map(any -> TaskGpus.ofTask().isPresent() ? 0 : tried(model, adapter, engine))
+                .map(any -> TaskGpus.ofTask().isPresent() ? 0 : tried(model, engine))
                 .first();
         return message(first, engine);
     }
@@ -42,11 +39,8 @@ public final class BatchInvarianceStage {
      * Returns the smallest tested batch size that changes a sequence's log-probabilities, or 0 if none does or the
      * model generates no text.
      */
-    private static int tried(Modality model, AdapterRecipe adapter, EngineRecipe engine) {
-        DecodingPrecision type = engine.decodingWeights();
-        ComputeSettings settings = ComputeSettings.of(engine, OptionalInt.empty())
-                .with(adapter instanceof AdapterRecipe.Lora ? type.forLora() : type);
-        return model.firstBatchDifference(settings);
+    private static int tried(Modality model, EngineRecipe engine) {
+        return model.firstBatchDifference(ComputeSettings.of(engine, OptionalInt.empty()));
     }
 
     static String message(int first, EngineRecipe engine) {

@@ -4,7 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import org.junit.jupiter.api.Test;
 import org.waggle.common.data.Precision;
-import org.waggle.common.recipe.AdapterRecipe;
 import org.waggle.common.recipe.DecodingPrecision;
 import org.waggle.common.recipe.EngineRecipe;
 import org.waggle.common.recipe.GradientCheckpointing;
@@ -42,8 +41,7 @@ class BatchInvarianceStageTest {
 
     @Test
     void nothingIsToldWhereCompanyDoesNotMatter() {
-        assertThat(BatchInvarianceStage.here(
-                        DummyModel.of(SHAPE).spec().modality(), new AdapterRecipe.None(), engine(Precision.FLOAT32)))
+        assertThat(BatchInvarianceStage.here(DummyModel.of(SHAPE).spec().modality(), engine(Precision.FLOAT32)))
                 .isEmpty();
         assertThat(BatchInvarianceStage.message(0, engine(Precision.BFLOAT16))).isEmpty();
     }

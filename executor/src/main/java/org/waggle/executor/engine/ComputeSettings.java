@@ -4,7 +4,6 @@ import ai.djl.Device;
 import java.util.OptionalInt;
 import org.waggle.common.data.Precision;
 import org.waggle.common.failure.Check;
-import org.waggle.common.recipe.DecodingPrecision;
 import org.waggle.common.recipe.EngineRecipe;
 import org.waggle.common.recipe.Offload;
 
@@ -17,7 +16,6 @@ import org.waggle.common.recipe.Offload;
  * @param headChunkTokens tokens whose logits over the vocabulary are held at once, at least 1
  * @param activations whether activations are kept for the backward pass or recomputed
  * @param precision dtype of weights and activations
- * @param decodingWeights dtype of the weight copy used for decoding, if a CPU computes in float32
  * @param offload what stays in host memory; never {@code AUTO}, and {@code NONE} unless activations are recomputed
  * @param deterministic whether a GPU's backward pass uses libtorch's deterministic algorithms
  */
@@ -28,7 +26,6 @@ public record ComputeSettings(
         int headChunkTokens,
         Activations activations,
         Precision precision,
-        DecodingPrecision decodingWeights,
         Offload offload,
         boolean deterministic) {
     /** Checks every range. */
@@ -39,7 +36,7 @@ public record ComputeSettings(
         offload = offload == Offload.AUTO || activations == Activations.KEPT ? Offload.NONE : offload;
     }
 
-    /** Creates deterministic settings that decode with the exact weights and offload nothing. */
+    /** Creates deterministic settings that offload nothing. */
     public ComputeSettings(
             OptionalInt gpu,
             int threads,
@@ -47,16 +44,7 @@ public record ComputeSettings(
             int headChunkTokens,
             Activations activations,
             Precision precision) {
-        this(
-                gpu,
-                threads,
-                decodingThreads,
-                headChunkTokens,
-                activations,
-                precision,
-                DecodingPrecision.EXACT,
-                Offload.NONE,
-                true);
+        this(gpu, threads, decodingThreads, headChunkTokens, activations, precision, Offload.NONE, true);
     }
 
     /** Returns the settings of a recipe's engine section. */
@@ -68,7 +56,6 @@ public record ComputeSettings(
                 engine.headChunkTokens(),
                 engine.gradientCheckpointing().recomputes() ? Activations.RECOMPUTED : Activations.KEPT,
                 engine.precision(),
-                engine.decodingWeights(),
                 engine.offload(),
                 engine.deterministic());
     }
@@ -76,35 +63,13 @@ public record ComputeSettings(
     /** Returns a copy with another precision, and another thread count for all calls. */
     public ComputeSettings with(int otherThreads, Precision otherPrecision) {
         return new ComputeSettings(
-                gpu,
-                otherThreads,
-                otherThreads,
-                headChunkTokens,
-                activations,
-                otherPrecision,
-                decodingWeights,
-                offload,
-                deterministic);
-    }
-
-    /** Returns a copy with another dtype for the decoding weights. */
-    public ComputeSettings with(DecodingPrecision other) {
-        return new ComputeSettings(
-                gpu, threads, decodingThreads, headChunkTokens, activations, precision, other, offload, deterministic);
+                gpu, otherThreads, otherThreads, headChunkTokens, activations, otherPrecision, offload, deterministic);
     }
 
     /** Returns a copy that keeps something else in host memory. */
     public ComputeSettings with(Offload other) {
         return new ComputeSettings(
-                gpu,
-                threads,
-                decodingThreads,
-                headChunkTokens,
-                activations,
-                precision,
-                decodingWeights,
-                other,
-                deterministic);
+                gpu, threads, decodingThreads, headChunkTokens, activations, precision, other, deterministic);
     }
 
     /** Returns settings for float32 on the CPU, without gradient checkpointing. */

@@ -54,7 +54,6 @@ public record QuantizationProbe(VersionProbe quantized, VersionProbe original) i
                         settings.headChunkTokens(),
                         Activations.RECOMPUTED,
                         Precision.FLOAT32)
-                .with(settings.decodingWeights())
                 .with(Offload.BASE);
         try (OpenPolicy open = OpenPolicy.frozen(original.spec(), streamed, new FrozenWeights(original.base()))) {
             return Optional.of(VersionProbe.of(open.policy(), prompt));

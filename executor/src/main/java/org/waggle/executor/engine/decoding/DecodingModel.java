@@ -4,17 +4,13 @@ import ai.djl.pytorch.engine.PtNDArray;
 import ai.djl.pytorch.jni.IValue;
 import java.util.Map;
 import org.waggle.common.architecture.Weight.Role;
-import org.waggle.common.data.Precision;
-import org.waggle.common.recipe.DecodingPrecision;
-import org.waggle.executor.engine.ComputeSettings;
 import org.waggle.executor.engine.loaded.DecodingWeights;
 import org.waggle.executor.engine.loaded.PolicyTensors;
 import org.waggle.executor.engine.runtime.TorchArguments;
-import org.waggle.executor.engine.runtime.TorchRuntime;
 
 /**
- * The TorchScript model value that a policy's decoding sessions use. On a CPU it includes a second copy of the base
- * model's matrices, in the memory layout that is fastest for small batches.
+ * The TorchScript model value that a policy's decoding sessions use. Where libtorch multiplies on a CPU, it includes a
+ * second copy of the base model's matrices, in the memory layout that is fastest for small batches.
  */
 final class DecodingModel {
 
@@ -27,7 +23,8 @@ final class DecodingModel {
 
     /** Returns the model, which stays in memory until every call of this method has a matching release. */
     IValue acquire() {
-        return model.acquire(() -> policy.settings().gpu().isPresent() ? withoutCopies() : withCopies());
+        boolean needsCopies = policy.settings().gpu().isEmpty() && !policy.usesKernels();
+        return model.acquire(needsCopies ? this::withCopies : this::withoutCopies);
     }
 
     void release() {
@@ -43,7 +40,7 @@ final class DecodingModel {
 
     private IValue withCopies() {
         PolicyTensors tensors = policy.tensors();
-        DecodingWeights shared = tensors.decodingCopies(type());
+        DecodingWeights shared = tensors.decodingCopies();
         IValue copies = shared.acquire(() -> {
             Map<String, PtNDArray> plain = tensors.matrices(Role.LINEAR);
             plain.put("lm_head", tensors.lmHead());
@@ -57,27 +54,12 @@ final class DecodingModel {
         }
     }
 
-    /**
-     * Returns the effective dtype of the decoding copy for this policy and machine. Copies are keyed by it, not by the
-     * requested dtype, so that equal copies are shared.
-     */
-    private DecodingPrecision type() {
-        ComputeSettings settings = policy.settings();
-        DecodingPrecision requested = settings.decodingWeights();
-        TorchRuntime runtime = TorchRuntime.instance();
-        boolean halves = (policy.tensors().isForLora() ? requested.forLora() : requested) == DecodingPrecision.FLOAT16
-                && runtime.packsFloat16()
-                && runtime.computed(settings.precision(), settings.device()) == Precision.FLOAT32;
-        return halves ? DecodingPrecision.FLOAT16 : DecodingPrecision.EXACT;
-    }
-
     private IValue copies(Map<String, PtNDArray> plain, Map<String, PtNDArray> transposed) {
         try (TorchArguments arguments = new TorchArguments()) {
             arguments
                     .dictionary(plain)
                     .dictionary(transposed)
-                    .dictionary(policy.tensors().extras())
-                    .flag(type() == DecodingPrecision.FLOAT16);
+                    .dictionary(policy.tensors().extras());
             return policy.decodedValue("decoding_copies", arguments);
         }
     }

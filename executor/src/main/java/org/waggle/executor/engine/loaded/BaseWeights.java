@@ -1,7 +1,6 @@
 package org.waggle.executor.engine.loaded;
 
 import ai.djl.pytorch.engine.PtNDManager;
-import java.util.EnumMap;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -11,7 +10,6 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 import org.waggle.common.data.Precision;
-import org.waggle.common.recipe.DecodingPrecision;
 import org.waggle.common.recipe.Offload;
 import org.waggle.executor.engine.ComputeSettings;
 import org.waggle.executor.engine.FlatVector;
@@ -42,12 +40,13 @@ final class BaseWeights {
     private final PtNDManager manager;
     private final Loaded loaded;
     private final @Nullable Key key;
-    private final Map<DecodingPrecision, DecodingWeights> decoding = new EnumMap<>(DecodingPrecision.class);
+    private final DecodingWeights decoding;
     private int users = 1;
 
     private BaseWeights(ComputeSettings settings, @Nullable Key key, Function<PtNDManager, Loaded> load) {
         this.manager = TorchRuntime.instance().manager(settings.device());
         this.key = key;
+        this.decoding = new DecodingWeights(key != null);
         try {
             this.loaded = load.apply(manager);
         } catch (RuntimeException | Error e) {
@@ -59,7 +58,8 @@ final class BaseWeights {
     /** Loads one version of a model's weights into a flat vector. */
     static BaseWeights flat(ParameterLayout layout, ComputeSettings settings, WeightSource source) {
         return new BaseWeights(settings, null, manager -> {
-            FlatVector flat = new FlatVector(manager, settings.threads(), settings.precision(), layout.size());
+            Precision held = TorchRuntime.instance().held(settings.precision(), settings.device());
+            FlatVector flat = new FlatVector(manager, settings.threads(), settings.precision(), held, layout.size());
             flat.load(source);
             return new Loaded(
                     flat.views(layout, manager).stream()
@@ -115,8 +115,8 @@ final class BaseWeights {
      * Returns the copy of the weights that is laid out for decoding. A frozen base model keeps this copy between
      * decoding sessions, since its weights never change.
      */
-    synchronized DecodingWeights decoding(DecodingPrecision precision) {
-        return decoding.computeIfAbsent(precision, any -> new DecodingWeights(key != null));
+    DecodingWeights decoding() {
+        return decoding;
     }
 
     BaseWeights retain() {
@@ -130,7 +130,7 @@ final class BaseWeights {
         synchronized (FROZEN) {
             if (--users == 0) {
                 FROZEN.remove(key);
-                decoding.values().forEach(DecodingWeights::free);
+                decoding.free();
                 manager.close();
             }
         }

@@ -23,13 +23,15 @@ import org.waggle.executor.engine.runtime.TorchRuntime;
 
 /**
  * Loads frozen weights in the form that takes the least memory. Linear layers stay in NF4, or in host memory in their
- * file's dtype, and are converted on each use. All other weights are ready to use.
+ * file's dtype, and are converted on each use. All other weights are ready to use, which for the CPU kernels is any
+ * dtype.
  */
 final class FrozenLoader {
 
     private final FrozenSource source;
     private final ComputeSettings settings;
     private final Precision computed;
+    private final boolean kernels;
     private final boolean offloads;
     private final boolean mapsAnyType;
     private final PtNDManager device;
@@ -42,15 +44,16 @@ final class FrozenLoader {
      * Creates a loader.
      *
      * @param expands whether a matrix in another dtype stays memory-mapped and is converted on each use. False on the
-     *     general path, where autograd would keep the converted matrices of every lane.
+     *     general path, where autograd would keep the converted matrices of every lane. The CPU kernels convert none.
      * @param owner takes ownership of the loaded tensors
      */
     FrozenLoader(FrozenSource source, ComputeSettings settings, boolean expands, PtNDManager owner) {
         this.source = source;
         this.settings = settings;
         this.computed = TorchRuntime.instance().computed(settings.precision(), settings.device());
+        this.kernels = TorchRuntime.instance().usesKernels(settings.precision(), settings.device());
         this.offloads = settings.offload() == Offload.BASE;
-        this.mapsAnyType = offloads || (expands && settings.gpu().isEmpty());
+        this.mapsAnyType = offloads || kernels || (expands && settings.gpu().isEmpty());
         this.device = owner;
         this.host = owner.newSubManager(Device.cpu());
         this.regions = source.regions();
@@ -120,9 +123,9 @@ final class FrozenLoader {
         // Products with a vector can round differently at the arbitrary alignment of a file.
         boolean maps = settings.gpu().isEmpty() && group.size() == 1 && first.isMatrix() && !first.isValueHead();
         return exactRegion(first)
-                .filter(region -> maps && region.dtype() == ready)
+                .filter(region -> maps && (kernels || region.dtype() == ready))
                 .flatMap(region -> files.view(first, region))
-                .orElseGet(() -> read(group, device, computed));
+                .orElseGet(() -> read(group, device, kernels ? settings.precision() : computed));
     }
 
     /**

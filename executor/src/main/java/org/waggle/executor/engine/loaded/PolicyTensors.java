@@ -12,7 +12,6 @@ import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 import org.waggle.common.architecture.Weight.Role;
 import org.waggle.common.recipe.AdapterRecipe.Lora;
-import org.waggle.common.recipe.DecodingPrecision;
 import org.waggle.common.recipe.Offload;
 import org.waggle.executor.engine.ComputeSettings;
 import org.waggle.executor.engine.FlatVector;
@@ -198,19 +197,14 @@ public final class PolicyTensors implements AutoCloseable {
         return settings;
     }
 
-    /** Returns whether these tensors belong to a LoRA policy or to its base model. */
-    public boolean isForLora() {
-        return extras.containsKey("lora");
-    }
-
     /** Throws a {@code RunException} if a mapped weight file has changed. */
     public void requireUnchanged() {
         base.requireUnchanged();
     }
 
     /** Returns the copies of the base's matrices for decoding, which the policies of that base share. */
-    public DecodingWeights decodingCopies(DecodingPrecision type) {
-        return base.decoding(type);
+    public DecodingWeights decodingCopies() {
+        return base.decoding();
     }
 
     @Nullable

@@ -160,6 +160,11 @@ public abstract class TorchPolicy implements Policy {
         return settings;
     }
 
+    /** Returns whether this policy computes with the CPU kernels throughout. */
+    public boolean usesKernels() {
+        return TorchRuntime.instance().usesKernels(settings.precision(), settings.device());
+    }
+
     /** Returns the adapter that is trained; null in full fine-tuning. */
     protected @Nullable Adapter adapter() {
         return tensors.adapter();

@@ -22,10 +22,7 @@ import org.waggle.common.failure.RunException;
 final class ScriptLinker {
     private static final Set<String> LIBRARIES = Set.of("torch", "typing");
 
-    /**
-     * Maps PyTorch's names to their spelling in libtorch, where dtypes are integers. {@code torch.ScriptObject} maps to
-     * the packed-weights class of fbgemm.py, the only script object in use.
-     */
+    /** Maps PyTorch's names to their spelling in libtorch, where dtypes are integers. */
     private static final Map<String, String> SPELLINGS = Map.of(
             "F.",
             "torch.",
@@ -33,8 +30,6 @@ final class ScriptLinker {
             "ops.",
             "torch.autograd.grad",
             "torch.grad",
-            "torch.ScriptObject",
-            "__torch__.torch.classes.quantized.LinearPackedParamsBase",
             "torch.dtype",
             "int",
             "torch.float32",

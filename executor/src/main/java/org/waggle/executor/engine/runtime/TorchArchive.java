@@ -56,6 +56,11 @@ public final class TorchArchive {
         return ScriptLinker.link(CLASS, CALLED, file -> text(file, absent));
     }
 
+    /** Returns the linked source of a small script that imports no other. */
+    static Map<String, String> probe(String file) {
+        return ScriptLinker.link(CLASS, CALLED, any -> text(file));
+    }
+
     /**
      * Links the engine's entry-point script {@code api} with a model architecture's script, and returns the sources by
      * file name.

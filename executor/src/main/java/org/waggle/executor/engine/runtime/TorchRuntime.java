@@ -7,6 +7,7 @@ import ai.djl.pytorch.engine.PtEngine;
 import ai.djl.pytorch.engine.PtNDManager;
 import ai.djl.util.Platform;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
@@ -27,6 +28,7 @@ import org.waggle.executor.natives.ProcessEnd;
 public final class TorchRuntime {
     private static final String ONE_DNN = "onednn";
     private static final String RECORDING = "recording";
+    private static final String KERNELS = "cpu_kernels";
 
     private static @Nullable TorchRuntime loaded;
 
@@ -37,22 +39,23 @@ public final class TorchRuntime {
     private final Map<Map.Entry<TorchArchive.Api, Script>, TorchScript> architectures = new ConcurrentHashMap<>();
     private final boolean records;
     private final boolean multipliesBfloat16;
-    private final boolean packsFloat16;
+    private final CpuKernels kernels;
     private final CpuFeatures cpu = CpuFeatures.here();
 
     /** Where libtorch came from, and what the search for a CUDA build found. */
     private record Origin(LibtorchSource source, TorchSearch search) {}
 
-    private TorchRuntime(Origin origin, PtNDManager owner, Set<String> absent) {
+    private TorchRuntime(Origin origin, PtNDManager owner, CpuKernels kernels, String... missing) {
         this.origin = origin;
         this.owner = owner;
-        this.absent = absent;
+        this.kernels = kernels;
+        this.absent = new HashSet<>(Set.of(missing));
+        if (!kernels.isLoaded()) {
+            absent.add(KERNELS);
+        }
         this.script = new TorchScript(TorchScript.load(owner, TorchArchive.script(absent)));
         this.records = !absent.contains(RECORDING);
-        this.multipliesBfloat16 = cpu.multipliesBfloat16()
-                && !absent.contains(ONE_DNN)
-                && succeeds("multiplies", Tensors.dtypeCode(Precision.BFLOAT16));
-        this.packsFloat16 = succeeds("packs_float16", 16);
+        this.multipliesBfloat16 = cpu.multipliesBfloat16() && !absent.contains(ONE_DNN) && reordersBfloat16();
     }
 
     /**
@@ -96,9 +99,22 @@ public final class TorchRuntime {
         }
     }
 
-    /** Returns whether this libtorch and CPU can multiply float32 activations by float16 weights. */
-    public boolean packsFloat16() {
-        return packsFloat16;
+    /** Returns the CPU kernels of this JVM. */
+    public CpuKernels kernels() {
+        return kernels;
+    }
+
+    /**
+     * Returns whether a language model computes with the CPU kernels throughout. They take float32 activations, and
+     * weights of any dtype.
+     */
+    public boolean usesKernels(Precision precision, Device device) {
+        return kernels.isLoaded() && !device.isGpu() && computed(precision, device) == Precision.FLOAT32;
+    }
+
+    /** Returns the dtype in which a language model's weights are held in memory. */
+    public Precision held(Precision precision, Device device) {
+        return usesKernels(precision, device) ? precision : computed(precision, device);
     }
 
     /** Whether this libtorch has the extension that records CUDA graphs. */
@@ -107,8 +123,8 @@ public final class TorchRuntime {
     }
 
     /**
-     * Returns the dtype in which values of a precision are stored and computed. It falls back to float32 if the CPU has
-     * no bfloat16 instructions or libtorch lacks oneDNN, because bfloat16 is then the slower one (decision 0046).
+     * Returns the dtype in which a precision is computed. It falls back to float32 if the CPU has no bfloat16
+     * instructions or libtorch lacks oneDNN, because bfloat16 is then the slower one (decision 0046).
      */
     public Precision computed(Precision precision, Device device) {
         return device.isGpu() || precision == Precision.FLOAT32 || multipliesBfloat16 ? precision : Precision.FLOAT32;
@@ -123,10 +139,10 @@ public final class TorchRuntime {
         return !cpu.hasAmx();
     }
 
-    /** Probes for CPU support: oneDNN and FBGEMM fail to pack a dtype that they cannot multiply here. */
-    private boolean succeeds(String method, int argument) {
+    /** Probes for CPU support: oneDNN fails to pack a dtype that it cannot multiply here. */
+    private boolean reordersBfloat16() {
         try (TorchArguments arguments = new TorchArguments()) {
-            script.run(1, method, arguments.integer(argument));
+            script.run(1, "multiplies", arguments.integer(Tensors.dtypeCode(Precision.BFLOAT16)));
             return true;
         } catch (RunException e) {
             if (e.kind() != FailureKind.INTERNAL) {
@@ -207,18 +223,19 @@ public final class TorchRuntime {
 
     /** Creates the runtime with every optional script file whose operators this libtorch supports. */
     private static TorchRuntime withAllOperators(Origin origin, PtNDManager owner) {
+        CpuKernels kernels = KernelLibrary.open(owner);
         Optional<String> extension = GraphLoader.load(origin.source(), variables());
         if (extension.isPresent()) {
             try {
-                return new TorchRuntime(origin, owner, Set.of());
+                return new TorchRuntime(origin, owner, kernels);
             } catch (EngineException e) {
                 GraphLoader.warn(extension.get() + " lacks this version's operators");
             }
         }
         try {
-            return new TorchRuntime(origin, owner, Set.of(RECORDING));
+            return new TorchRuntime(origin, owner, kernels, RECORDING);
         } catch (EngineException e) {
-            return new TorchRuntime(origin, owner, Set.of(RECORDING, ONE_DNN));
+            return new TorchRuntime(origin, owner, kernels, RECORDING, ONE_DNN);
         }
     }
 

@@ -32,12 +32,12 @@ class DecodingWeightsTest {
     }
 
     @Test
-    void theScriptLoadsWithoutTheOperatorsOfOneDnn() {
+    void theScriptLoadsWithoutTheOperatorsOfOneDnnAndOfTheCpuKernels() {
         assertThat(TorchArchive.script(Set.of("recording")).toString()).contains("ops.mkldnn");
         assertThat(TorchArchive.script(Set.of("recording", "onednn")).toString())
                 .doesNotContain("ops.mkldnn");
         try (PtNDManager scope = TorchRuntime.instance().manager(Device.cpu())) {
-            TorchScript.load(scope, TorchArchive.script(Set.of("recording", "onednn")))
+            TorchScript.load(scope, TorchArchive.script(Set.of("recording", "onednn", "cpu_kernels")))
                     .close();
         }
     }

@@ -1,0 +1,92 @@
+package org.waggle.executor.engine.runtime;
+
+import ai.djl.engine.EngineException;
+import ai.djl.pytorch.engine.PtNDManager;
+import ai.djl.pytorch.engine.PtSymbolBlock;
+import ai.djl.pytorch.jni.IValue;
+import ai.djl.util.Utils;
+import java.io.IOException;
+import java.io.InputStream;
+import java.net.URL;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import org.waggle.common.failure.OneLine;
+import org.waggle.common.failure.RunException;
+
+/** Loads the library of the CPU kernels from the jar. libtorch must be loaded first. */
+final class KernelLibrary {
+    private static final Pattern INVALID_CHOICE =
+            Pattern.compile("(Invalid %s: .*\\(must be one of: [^)]*)\\)".formatted(CpuKernels.VARIABLE));
+
+    private KernelLibrary() {}
+
+    /**
+     * Loads the library if that is possible, and returns which kernels are then in use.
+     *
+     * @throws RunException if {@value CpuKernels#VARIABLE} names an instruction set that this CPU lacks
+     */
+    static CpuKernels open(PtNDManager owner) {
+        return load().map(CpuKernels::absent).orElseGet(() -> registered(owner));
+    }
+
+    private static CpuKernels registered(PtNDManager owner) {
+        try (PtSymbolBlock probe = TorchScript.load(owner, TorchArchive.probe("kernel_probe"));
+                TorchArguments none = new TorchArguments();
+                IValue number = new TorchScript(probe).value(1, "instruction_set", none)) {
+            return CpuKernels.numbered((int) number.toLong());
+        } catch (EngineException e) {
+            return CpuKernels.absent("this libtorch lacks the C interface through which they register");
+        } catch (RunException e) {
+            Matcher invalid = INVALID_CHOICE.matcher(String.valueOf(e.getMessage()));
+            throw invalid.find() ? RunException.input("%s, %s)", invalid.group(1), CpuKernels.NONE) : e;
+        }
+    }
+
+    /** Loads the library for this machine. Returns why that was impossible, with what to do about it. */
+    private static Optional<String> load() {
+        if (CpuKernels.NONE.equals(System.getenv(CpuKernels.VARIABLE))) {
+            return Optional.of("%s is %s".formatted(CpuKernels.VARIABLE, CpuKernels.NONE));
+        }
+        if (!System.getProperty("os.name").equals("Linux")) {
+            return Optional.of("they need Linux");
+        }
+        String architecture = System.getProperty("os.arch");
+        URL library = KernelLibrary.class.getResource("/kernels/%s/libwaggle_cpu.so".formatted(architecture));
+        if (library == null) {
+            return Optional.of(
+                    "this build has none for %s; build Waggle on such a machine, with g++".formatted(architecture));
+        }
+        // The temporary folder may be mounted with noexec, whereas DJL has just loaded libtorch from its cache.
+        return load(library, List.of(Path.of(System.getProperty("java.io.tmpdir")), Utils.getEngineCacheDir()));
+    }
+
+    /** Loads a copy of a library from the first folder that permits it. Returns the reasons if none does. */
+    static Optional<String> load(URL library, List<Path> folders) {
+        List<String> reasons = new ArrayList<>();
+        for (Path folder : folders) {
+            try {
+                loadCopy(library, folder);
+                return Optional.empty();
+            } catch (IOException | UnsatisfiedLinkError e) {
+                reasons.add("%s: %s".formatted(folder, OneLine.of(e.toString())));
+            }
+        }
+        return Optional.of("they cannot be loaded from " + String.join(", or from ", reasons));
+    }
+
+    /** Linux keeps a loaded library after its file is deleted, so nothing is left behind or shared between JVMs. */
+    private static void loadCopy(URL library, Path folder) throws IOException {
+        Path copy = Files.createTempFile(folder, "libwaggle_cpu", ".so");
+        try (InputStream in = library.openStream()) {
+            Files.write(copy, in.readAllBytes());
+            System.load(copy.toAbsolutePath().toString());
+        } finally {
+            Files.delete(copy);
+        }
+    }
+}

@@ -1,0 +1,103 @@
+"""The backward pass of a stage whose graph is interrupted by operators that autograd cannot follow.
+
+These are the CPU kernels, and attention on a GPU. TorchScript has no custom autograd functions, so autograd stops at
+the output of each one, and starts again at its input.
+"""
+
+from typing import List, Optional
+
+import torch
+from torch import Tensor
+
+from batch import Batch, packed_rows
+from blocks import attention_of
+from cpu_kernels import kernel_activate_backward, kernel_norm_backward
+from layers import norm_rows
+from matrix import input_gradient
+from packed_attention import packed_attention_backward
+from products import add_matmul, with_contiguous_rows
+from tape import (
+    Graph,
+    Net,
+    Trained,
+    Use,
+    add_adapter_gradient,
+    add_weight_gradient,
+    as_matrix,
+    followed_uses,
+    interrupts,
+    module_matrix,
+    pull_back_uses,
+    setting,
+    sibling,
+)
+
+
+def stage_backward(graph: Graph, net: Net, batch: Batch, dout: Tensor, trained: Trained) -> Tensor:
+    """Adds a stage's gradients and returns that of its input."""
+    followed = followed_uses(graph.tape, trained)
+    pending: List[Use] = []
+    for use in graph.tape:
+        if interrupts(use):
+            pending.append(use)
+    inputs = [graph.x] + [use.leaf for use in pending]
+    found = pull_back_uses(followed, inputs, [graph.out], [dout], trained, len(pending) > 0)
+    outs: List[Tensor] = []
+    douts: List[Tensor] = []
+    while len(pending) > 0:
+        last, dy = pending.pop(), found.pop()
+        if dy is not None:
+            outs.append(last.x)
+            douts.append(interruption_backward(last, dy, net, batch, trained))
+        if len(outs) > 0 and not (len(pending) > 0 and are_independent(pending[-1], last)):
+            for i, more in enumerate(pull_back_uses(followed, inputs[: len(found)], outs, douts, trained, True)):
+                found[i] = optional_sum(found[i], more)
+            outs.clear()
+            douts.clear()
+    dx = found[0]
+    return dx if dx is not None else torch.zeros_like(graph.x)
+
+
+def are_independent(first: Use, second: Use) -> bool:
+    """Whether the second of two consecutive interruptions is known not to depend on the first, so one pass serves both."""
+    return first.x is second.x or (first.kind == "branch" and second.kind == "branch" and first.number < second.number)
+
+
+def optional_sum(a: Optional[Tensor], b: Optional[Tensor]) -> Optional[Tensor]:
+    if a is None:
+        return b
+    return a if b is None else a + b
+
+
+def interruption_backward(use: Use, dy: Tensor, net: Net, batch: Batch, trained: Trained) -> Tensor:
+    """Adds the gradients of an interruption's weights, and returns dL/dx."""
+    assert torch.ops.aten._version(use.x) == use.version, "the input of " + use.kind + " " + use.name + " was changed in place"
+    x = use.x.detach()
+    if use.kind in ["causal", "bidirectional"]:
+        how = attention_of(net, int(use.number))
+        return packed_attention_backward(x, None, dy, packed_rows(batch), how, use.kind == "causal")
+    if use.kind in ["dense", "transposed"]:
+        return product_backward(use, as_matrix(dy), net, trained).view(x.size())
+    if use.kind == "branch":
+        return dy
+    dx = x.new_empty(x.size())
+    if use.kind == "activation":
+        rows, drows = [with_contiguous_rows(as_matrix(t)) for t in [x, dy]]
+        kernel_activate_backward(as_matrix(dx), None, drows, rows, None, int(use.number))
+        return dx
+    rows, drows = [with_contiguous_rows(norm_rows(t)) for t in [x, dy]]
+    weight, eps, centered = net.weights[use.name], setting(net, "eps"), use.kind == "layer_norm"
+    dweight, dbias = trained.gradients.get(use.name), trained.gradients.get(sibling(use, "bias")) if centered else None
+    kernel_norm_backward(norm_rows(dx), dweight, dbias, drows, rows, weight, eps, use.number, centered, False)
+    return dx
+
+
+def product_backward(use: Use, dy: Tensor, net: Net, trained: Trained) -> Tensor:
+    """Returns dy W + (dy B) A for dy [R, N]."""
+    w = module_matrix(net, use.name[: -len(".weight")], use.kind)
+    dx, lora = input_gradient(dy, w), w.lora
+    if use.name in trained.gradients:
+        add_weight_gradient(use, dy, trained.gradients)
+    if lora is not None:
+        add_matmul(dx, add_adapter_gradient(use, dy, trained), lora.a)
+    return dx
