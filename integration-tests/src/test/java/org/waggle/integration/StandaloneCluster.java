@@ -56,10 +56,10 @@ final class StandaloneCluster implements AutoCloseable {
         Files.createDirectories(Path.of(Objects.requireNonNull(System.getenv("SPARK_HOME")), "jars"));
         StandaloneCluster cluster = new StandaloneCluster(folder, Program.freePort(), cores);
         try {
-            cluster.launch("master", "org.apache.spark.deploy.master.Master", cluster.masterArguments());
+            cluster.launch("master", "org.apache.spark.deploy.master.Master", Map.of(), cluster.masterArguments());
             cluster.awaitLine("master", "New state: ALIVE");
             for (int worker = 0; worker < workers; worker++) {
-                cluster.launchWorker();
+                cluster.launchWorker(Map.of());
             }
             for (int worker = 0; worker < workers; worker++) {
                 cluster.awaitWorker(worker);
@@ -71,9 +71,9 @@ final class StandaloneCluster implements AutoCloseable {
         }
     }
 
-    private void launchWorker() throws IOException {
+    private void launchWorker(Map<String, String> variables) throws IOException {
         int number = workers();
-        launch("worker-" + number, "org.apache.spark.deploy.worker.Worker", workerArguments(number));
+        launch("worker-" + number, "org.apache.spark.deploy.worker.Worker", variables, workerArguments(number));
     }
 
     private void awaitWorker(int worker) throws IOException, InterruptedException {
@@ -87,7 +87,12 @@ final class StandaloneCluster implements AutoCloseable {
 
     /** One worker more. */
     void join() throws IOException, InterruptedException {
-        launchWorker();
+        join(Map.of());
+    }
+
+    /** Adds a worker whose executors have these environment variables. */
+    void join(Map<String, String> variables) throws IOException, InterruptedException {
+        launchWorker(variables);
         awaitWorker(workers() - 1);
     }
 
@@ -180,13 +185,12 @@ final class StandaloneCluster implements AutoCloseable {
         };
     }
 
-    private void launch(String name, String type, String... arguments) throws IOException {
+    private void launch(String name, String type, Map<String, String> variables, String... arguments) throws IOException {
         List<String> command = Program.java(List.of("-Xmx256m", "-Dlog4j2.level=INFO"), type);
         command.addAll(List.of(arguments));
-        processes.add(new ProcessBuilder(command)
-                .redirectErrorStream(true)
-                .redirectOutput(log(name).toFile())
-                .start());
+        ProcessBuilder process = new ProcessBuilder(command).redirectErrorStream(true).redirectOutput(log(name).toFile());
+        process.environment().putAll(variables);
+        processes.add(process.start());
     }
 
     private Path log(String name) {

@@ -1,5 +1,7 @@
 package org.waggle.executor.engine.general;
 
+import org.waggle.common.architecture.Script;
+import java.util.Map;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.within;
@@ -115,6 +117,16 @@ class NetworkPolicyTest {
                 assertAgree(pass(recomputed), pass(kept), 0);
                 assertAgree(pass(recomputed, lora), pass(kept, lora), 0);
             }
+        }
+    }
+
+    @Test
+    void aScriptThatOverwritesTheInputOfANormFailsInsteadOfGettingAWrongGradient() {
+        String source = Networks.LLAMA.source().replaceFirst("return x \\+ (gated_mlp.*)", "return x.add_($1)");
+        assertThat(source).isNotEqualTo(Networks.LLAMA.source());
+        TextShape shape = Networks.llama(TestPolicies.EVERYTHING, new Script("in_place.py", source, Map.of()));
+        try (Policy policy = open(shape, TestPolicies.ONE_THREAD)) {
+            assertThatThrownBy(() -> pass(policy)).message().containsPattern("in ?place");
         }
     }
 
