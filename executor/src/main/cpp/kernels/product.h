@@ -44,6 +44,12 @@ INLINE void multiply_add(Floats* sums, const float& x, Floats left, Floats right
   } else {
     asm("vfmadd231ps %4, %2, %0; vfmadd231ps %4, %3, %1" : "+&v"(sums[0]), "+v"(sums[1]) : "v"(left), "v"(right), "v"(all(x)));
   }
+#elif defined(WAGGLE_AVX2)
+  // With 15 of 16 registers in use, g++ would move the sums around and spill some.
+  Floats spread;
+  asm("vbroadcastss %5, %2; vfmadd231ps %2, %3, %0; vfmadd231ps %2, %4, %1"
+      : "+x"(sums[0]), "+x"(sums[1]), "=&x"(spread)
+      : "x"(left), "x"(right), "m"(x));
 #else
   sums[0] = fma(all(x), left, sums[0]);
   sums[1] = fma(all(x), right, sums[1]);
