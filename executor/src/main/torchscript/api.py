@@ -11,10 +11,11 @@ from torch import Tensor
 
 from adapters import add_adapter, by_matrix, joined_factors, replace_whole, values_gradient
 from attention import unpack, unpack_runs
-from decoding import append_tokens, feed_tokens, next_tokens, prefill_prompts
+from decoding import append_tokens, feed_tokens, next_tokens, prefill_pools, prefill_prompts
 from fixed_cache import like_cache
 from guidance import list_candidates, sample_biased
 from head import gradient_norms, head_logits, lm_head
+from key_pool import copy_ranges, empty_pool, is_pool
 from matrix import Matrix, product
 from model import Decoder, decoder
 from onednn import reordered
@@ -260,9 +261,12 @@ def products(weights: List[Matrix], rows: int, scored: int) -> Tensor:
 def prefill(
     ids: Tensor,  # [B, T]: prompts, padded on the right
     lengths: Tensor,  # [B]
+    pooled: bool,
     model: Decoder,
 ) -> List[Tensor]:
-    """The prompts' cache [2 layers, B, K, T, D] and last hidden states [B, H]."""
+    """The prompts' cache [2 layers, B, K, T, D] or their pools, and last hidden states [B, H]."""
+    if pooled:
+        return prefill_pools(ids, lengths, model)
     cache, last = prefill_prompts(ids, lengths, model)
     return [cache, last]
 
@@ -271,10 +275,11 @@ def append(
     cache: List[Tensor],  # a session's; must have room for the tokens
     tokens: Tensor,  # [2, T]: ids and positions, packed
     spans: Tensor,  # [n, 4]: see Span; tokens outside them are padding
+    table: Tensor,  # see PoolKeys; empty unless the cache has pools
     model: Decoder,
 ) -> None:
     """Prefills at an offset: adds tokens to slots, and replaces their last hidden states. No other slot changes."""
-    append_tokens(tokens, unpack_spans(spans), cache[0], cache[1], model)
+    append_tokens(tokens, unpack_spans(spans), table, cache, model)
 
 
 def empty_cache(prompts: List[Tensor], slots: int, tokens: int, fixed: bool) -> List[Tensor]:
@@ -300,7 +305,7 @@ def slots_from(cache: List[Tensor], first: int) -> List[Tensor]:
     """Views of the cache without its first slots."""
     rest: List[Tensor] = []
     for entry in cache:
-        rest.append(entry[first:] if entry.dim() == 2 else entry[:, first:])
+        rest.append(entry if is_pool(entry) else entry[first:] if entry.dim() == 2 else entry[:, first:])
     return rest
 
 
@@ -313,13 +318,26 @@ def grow(entry: Tensor, tokens: int) -> Tensor:
     return out
 
 
+def copy_places(cache: List[Tensor], sources: List[Tensor], copies: Tensor) -> None:
+    """copy_ranges() to each pool of a cache, from that of a prefill or from itself."""
+    for source, target in zip(sources, cache):
+        if is_pool(target):
+            copy_ranges(source, target, copies)
+
+
+def repack(pool: Tensor, places: int, copies: Tensor) -> Tensor:
+    """A pool of another size, with the ranges that are still in use."""
+    out = empty_pool(pool, places)
+    copy_ranges(pool, out, copies)
+    return out
+
+
 def step(
-    cache: Tensor,  # [2 layers, S, K, M, D], or of fixed length
-    last: Tensor,  # [S, H]: the hidden state that a slot's next token is drawn from
+    cache: List[Tensor],  # see slots.py
     model: Decoder,
-    advance: bool,  # feed the tokens first, but leave the last hidden state where keep is positive
-    used: int,  # no position from there on is read
-    runs: Tensor,  # [2, n]: see Runs; a cache of fixed length ignores them
+    used: int,  # no position from there on is read; unless it is 0, the slots whose keep is 0 are fed first
+    runs: Tensor,  # [2, n]: see Runs; only a cache that grows needs them
+    table: Tensor,  # see PoolKeys; empty unless the cache has pools
     flash: bool,  # see decode_into()
     ends: Tensor,  # see Sampling, as the next four
     filters: Tensor,
@@ -334,12 +352,12 @@ def step(
     how = Sampling(ends, filters, temperature, greedy, filtered)
     if recorded.size(0) == 0:
         # The one transfer each way; float32 has all tokens and positions exactly.
-        fed = feed.to(device=cache.device, non_blocking=True)
-        out.copy_(next_tokens(fed, cache, last, advance, used, unpack_runs(runs), flash, model, how))
+        fed = feed.to(device=cache[0].device, non_blocking=True)
+        out.copy_(next_tokens(fed, cache, used, unpack_runs(runs), table, flash, model, how))
         return -1
     fed, drawn = recorded.split([5, 4])
-    recording = begin_recording(cache)
-    drawn.copy_(next_tokens(fed, cache, last, advance, used, unpack_runs(runs), flash, model, how))
+    recording = begin_recording(cache[0])
+    drawn.copy_(next_tokens(fed, cache, used, unpack_runs(runs), table, flash, model, how))
     end_recording(recording)
     replay_step(recording, feed, out, recorded)
     return recording
@@ -360,18 +378,17 @@ def forget_step(recording: int) -> None:
 
 
 def next_logits(
-    cache: Tensor,
-    last: Tensor,
+    cache: List[Tensor],
     model: Decoder,
-    advance: bool,
     used: int,
     runs: Tensor,
+    table: Tensor,
     flash: bool,
     feed: Tensor,
 ) -> Tensor:
     """Feeds as step() does, and returns float32 logits [R, V] instead of sampling."""
-    fed = feed.to(device=cache.device, non_blocking=True)
-    return head_logits(feed_tokens(fed, cache, last, advance, used, unpack_runs(runs), flash, model), lm_head(model))
+    fed = feed.to(device=cache[0].device, non_blocking=True)
+    return head_logits(feed_tokens(fed, cache, used, unpack_runs(runs), table, flash, model), lm_head(model))
 
 
 def peek(logits: Tensor, temperature: float, named: Tensor, top: Tensor, named_logp: Tensor, entropy: Tensor) -> None:

@@ -4,7 +4,7 @@ In training, tokens are packed one after the other without padding (decision 001
 First come R roots (prompts, or whole sequences), then C branches, each of which goes on where a root ends: the
 completions of a group share their prompt. A token attends to what precedes it in its own row and, in a branch, to the
 whole root. attend() sees rows of one length: P for roots, L for branches. GPUs and the CPU kernels, which need no padding,
-use packed_attention.py instead.
+use packed_attention.py instead. The CPU kernels decode through key_pool.py.
 """
 
 from typing import Dict, List, NamedTuple, Optional, Tuple
@@ -13,10 +13,8 @@ import torch
 import torch.nn.functional as F
 from torch import Tensor
 
-from cpu_kernels import has_kernels, kernel_attention, kernel_cached_attention
 from layers import repeat_heads, soft_cap
 from model import Config
-from products import with_contiguous_rows
 from query_blocks import QueryBlocks, query_blocks
 
 
@@ -142,13 +140,6 @@ def attention(q: Tensor, k: Tensor, v: Tensor, mask: Optional[Tensor], how: Atte
 def prompt_attention(q: Tensor, k: Tensor, v: Tensor, how: Attention) -> Tensor:
     """Prefill: q [B, Q, T, D], k and v [B, K, T, D] of right-padded prompts -> [B, T, Q D]."""
     B, T = q.size(0), q.size(2)
-    if has_kernels(q):
-        starts = torch.arange(B) * T
-        table = torch.stack([starts, torch.full_like(starts, T), torch.full_like(starts, -1)], 1)
-        q, k, v = [with_contiguous_rows(x.transpose(1, 2).flatten(0, 1)) for x in [q, k, v]]
-        out = q.new_empty(q.size())
-        kernel_attention(out, q, k, v, table, how.scale, how.window, how.cap, True)
-        return out.view(B, T, -1)
     if how.window == 0 and how.cap == 0:
         return fused_attention(q, k, v, None, how).transpose(1, 2).reshape(B, T, -1)
     # Blocks of queries keep masks and scores linear in T.
@@ -167,25 +158,8 @@ def prompt_attention(q: Tensor, k: Tensor, v: Tensor, how: Attention) -> Tensor:
     return torch.cat(parts, 2).transpose(1, 2).reshape(B, T, -1)
 
 
-def key_table(slots: Tensor, positions: Tensor) -> Tensor:
-    """What the CPU kernels take instead of a mask [R, 5], for queries at positions [R] of slots [R]."""
-    none = torch.zeros_like(slots)
-    return torch.stack([slots, none, positions + 1, none, none], 1)
-
-
-def table_attention(q: Tensor, k: Tensor, v: Tensor, table: Tensor, how: Attention) -> Tensor:
-    """With the CPU kernels: q [R, Q, D], cached k and v [S, K, N, D] and a key_table() -> [R, Q, D]."""
-    out = q.new_empty(q.size())
-    kernel_cached_attention(out, with_contiguous_rows(q), k, v, k, v, table, how.scale, how.window, how.cap)
-    return out
-
-
 def cache_mask(positions: Tensor, used: int, window: int, cache: Tensor) -> Tensor:
-    """The additive mask [R, 1, 1, used] of one query per slot at positions [R], in the type of the cache; or with the CPU
-    kernels its key_table().
-    """
-    if has_kernels(cache):
-        return key_table(torch.arange(positions.size(0)), positions)
+    """The additive mask [R, 1, 1, used] of one query per slot at positions [R], in the type of the cache."""
     # An idle slot's window may be past the keys in use, and an empty softmax would write NaN to its cache.
     queries = positions.clamp(max=used - 1) if window > 0 else positions
     return position_mask(queries.view(-1, 1, 1), torch.arange(used, device=cache.device), window, cache)
@@ -202,8 +176,6 @@ def cache_masks(positions: Tensor, used: int, windows: List[int], cache: Tensor)
 
 def cache_attention(q: Tensor, k: Tensor, v: Tensor, mask: Tensor, how: Attention) -> Tensor:
     """Decoding: q [R, Q, D], cached k and v [R, K, N, D] and their cache_mask() -> [R, Q D]."""
-    if has_kernels(q):
-        return table_attention(q, k, v, mask, how).flatten(1)
     R, K, N, D = k.size()
     if how.cap > 0:
         return eager_attention(q.unsqueeze(2), k, v, mask, how).view(R, -1)
@@ -215,7 +187,7 @@ def cache_attention(q: Tensor, k: Tensor, v: Tensor, mask: Tensor, how: Attentio
 
 def runs_attention(q: Tensor, k: Tensor, v: Tensor, mask: Tensor, runs: Runs, how: Attention) -> Tensor:
     """cache_attention() of one run at a time. The mask must allow each slot, also an idle one, a key that its run reads."""
-    if len(runs.slots) == 0 or has_kernels(q):
+    if len(runs.slots) == 0:
         return cache_attention(q, k, v, mask, how)
     # Products of fewer than four rows round by their address, which depends on the thread that gets the slot.
     K, group = how.kv_heads, how.heads // how.kv_heads

@@ -6,12 +6,13 @@ the entries, and the other calls visit them in the same order, so an architectur
 describes the entries' shapes.
 """
 
-from typing import Dict, List, NamedTuple
+from typing import Dict, List, NamedTuple, Optional
 
 import torch
 from torch import Tensor
 
 from attention import Attention, Runs, cache_mask, prompt_attention, runs_attention
+from key_pool import PoolKeys, attend_pool, attend_prompts, unpack_keys
 from spans import Span, attend_spans
 
 
@@ -28,6 +29,9 @@ class Cache(NamedTuple):
     masks: Dict[int, Tensor]  # by window, shared by the layers
     spans: List[Span]  # empty except in an append
     runs: Runs  # empty except in a step
+    prompts: Optional[Tensor]  # in a prefill that returns pools: see prompt_table()
+    keys: Optional[PoolKeys]  # in a step or an append on pools
+    fed: Tensor  # [n]: the tokens that keys describes; the others are padding or idle
 
 
 def no_runs() -> Runs:
@@ -35,23 +39,30 @@ def no_runs() -> Runs:
     return Runs(none, none)
 
 
-def prefill_cache(valid: Tensor, to_rows: Tensor, from_rows: Tensor) -> Cache:
+def pool_keys(table: Tensor) -> Optional[PoolKeys]:
+    return unpack_keys(table) if table.size(0) > 0 else None
+
+
+def prefill_cache(valid: Tensor, to_rows: Tensor, from_rows: Tensor, prompts: Optional[Tensor]) -> Cache:
     entries: List[Tensor] = []
     masks: Dict[int, Tensor] = {}
     spans: List[Span] = []
-    return Cache(True, valid, entries, to_rows, from_rows, to_rows[:0], valid.size(1), masks, spans, no_runs())
+    none = to_rows[:0]
+    return Cache(True, valid, entries, to_rows, from_rows, none, valid.size(1), masks, spans, no_runs(), prompts, None, none)
 
 
-def append_cache(entries: List[Tensor], spans: List[Span], positions: Tensor) -> Cache:
+def append_cache(entries: List[Tensor], spans: List[Span], positions: Tensor, table: Tensor) -> Cache:
     masks: Dict[int, Tensor] = {}
-    none = positions[:0]
-    return Cache(False, positions.unsqueeze(0) >= 0, entries, none, none, none, 0, masks, spans, no_runs())
+    valid, none, fed = positions.unsqueeze(0) >= 0, positions[:0], torch.arange(table.size(0))
+    return Cache(False, valid, entries, none, none, none, 0, masks, spans, no_runs(), None, pool_keys(table), fed)
 
 
-def step_cache(entries: List[Tensor], positions: Tensor, advancing: Tensor, length: int, runs: Runs) -> Cache:
+def step_cache(entries: List[Tensor], positions: Tensor, advancing: Tensor, length: int, runs: Runs, table: Tensor) -> Cache:
     masks: Dict[int, Tensor] = {}
     spans: List[Span] = []
-    return Cache(False, advancing.unsqueeze(1), entries, positions[:0], positions[:0], positions, length, masks, spans, runs)
+    keys, none = pool_keys(table), positions[:0]
+    fed = none if keys is None else advancing.nonzero().squeeze(1)
+    return Cache(False, advancing.unsqueeze(1), entries, none, none, positions, length, masks, spans, runs, None, keys, fed)
 
 
 def as_rows(x: Tensor, cache: Cache) -> Tensor:
@@ -81,8 +92,21 @@ def slot_state(cache: Cache, shape: List[int], like: Tensor) -> Tensor:
     return state
 
 
+def attend_fed(q: Tensor, k: Tensor, v: Tensor, pool: Tensor, keys: PoolKeys, fed: Tensor, how: Attention) -> Tensor:
+    """attend_pool() of the tokens that are fed. The others get zeros."""
+    if fed.size(0) == q.size(0):
+        return attend_pool(q, k, v, pool, keys, how)
+    out = attend_pool(q.index_select(0, fed), k.index_select(0, fed), v.index_select(0, fed), pool, keys, how)
+    return out.new_zeros([q.size(0), out.size(1)]).index_copy_(0, fed, out)
+
+
 def attend_cached(q: Tensor, k: Tensor, v: Tensor, cache: Cache, how: Attention) -> Tensor:
     """Stores keys and values [T, K, D], and returns the causal attention [T, Q D] of the queries [T, Q, D]."""
+    prompts, pooled = cache.prompts, cache.keys
+    if prompts is not None:
+        return attend_prompts(q, k, v, cache.entries, prompts, how)
+    if pooled is not None:
+        return attend_fed(q, k, v, cache.entries.pop(0), pooled, cache.fed, how)
     if cache.prefill:
         q, k, v = [as_rows(x, cache).transpose(1, 2) for x in [q, k, v]]
         cache.entries.append(torch.stack([k, v]))

@@ -1,4 +1,7 @@
-"""Generation with a cache of keys and values [2 layers, S slots, K, M places, D]: keys of layer i at 2 i, values at 2 i + 1."""
+"""Generation with a cache of keys and values [2 layers, S slots, K, M places, D]: keys of layer i at 2 i, values at 2 i + 1.
+
+The CPU kernels use a pool for each layer instead (key_pool.py).
+"""
 
 from typing import List, Tuple
 
@@ -9,6 +12,7 @@ from attention import Runs, cache_masks, layer_attention, prompt_attention, runs
 from cpu_kernels import has_kernels, kernel_rotate
 from fixed_cache import decode_into, layer_cache
 from head import lm_head
+from key_pool import attend_pool, attend_prompts, is_pool, prompt_table, unpack_keys
 from layers import feed_forward, head_norms, rms_norm, rotary_angles, rotate, scaled
 from matrix import product
 from model import Config, Decoder, Layer
@@ -57,10 +61,38 @@ def prefill_prompts(ids: Tensor, lengths: Tensor, model: Decoder) -> Tuple[Tenso
     return cache, rms_norm(x, model.norm, config.eps).index_select(0, last)
 
 
-def append_tokens(tokens: Tensor, spans: List[Span], cache: Tensor, last: Tensor, model: Decoder) -> None:
-    """Feeds packed tokens to the slots of a cache of either layout: see append() of api.py."""
+def prefill_pools(ids: Tensor, lengths: Tensor, model: Decoder) -> List[Tensor]:
+    """prefill_prompts() that computes no padding, and returns a pool for each layer before the hidden states."""
     config = model.config
+    tokens = (torch.arange(ids.size(1)) < lengths.unsqueeze(1)).nonzero()
+    x = scaled(torch.embedding(model.embeddings, ids[tokens[:, 0], tokens[:, 1]]).float(), config.embedding_scale)
+    cos, sin = rotary_angles(tokens[:, 1].contiguous(), model.frequencies, config.rotary_scale)
+    table = prompt_table(lengths)
+    pools: List[Tensor] = []
+    for i, w in enumerate(model.layers):
+        q, k, v = layer_heads(x, w, config, i, cos, sin)
+        x = layer_output(x, attend_prompts(q, k, v, pools, table, layer_attention(config, i)), w, config)
+    return pools + [rms_norm(x.index_select(0, lengths.cumsum(0) - 1), model.norm, config.eps)]
+
+
+def feed_pools(ids: Tensor, positions: Tensor, pools: List[Tensor], table: Tensor, model: Decoder) -> Tensor:
+    """Feeds the tokens [n] of a step or an append, with their table of PoolKeys. Returns their hidden states [n, H]."""
+    config, keys = model.config, unpack_keys(table)
+    x = scaled(torch.embedding(model.embeddings, ids).float(), config.embedding_scale)
+    cos, sin = rotary_angles(positions, model.frequencies, config.rotary_scale)
+    for i, w in enumerate(model.layers):
+        q, k, v = layer_heads(x, w, config, i, cos, sin)
+        x = layer_output(x, attend_pool(q, k, v, pools[i], keys, layer_attention(config, i)), w, config)
+    return rms_norm(x, model.norm, config.eps)
+
+
+def append_tokens(tokens: Tensor, spans: List[Span], table: Tensor, entries: List[Tensor], model: Decoder) -> None:
+    """Feeds packed tokens to the slots of a cache of any layout: see append() of api.py."""
+    config, cache, last = model.config, entries[0], entries[-1]
     ids, positions = tokens.to(device=cache.device, non_blocking=True).unbind(0)
+    if is_pool(cache):
+        store_last(last, feed_pools(ids, positions, entries, table, model), spans)
+        return
     x = scaled(torch.embedding(model.embeddings, ids).float(), config.embedding_scale)
     cos, sin = rotary_angles(positions, model.frequencies, config.rotary_scale)
     for i, w in enumerate(model.layers):
@@ -98,12 +130,15 @@ def decode_tokens(
 
 
 def feed_tokens(
-    feed: Tensor, cache: Tensor, last: Tensor, advance: bool, used: int, runs: Runs, flash: bool, model: Decoder
+    feed: Tensor, entries: List[Tensor], used: int, runs: Runs, table: Tensor, flash: bool, model: Decoder
 ) -> Tensor:
     """Feeds the first R slots, and returns the hidden states [R, H] that predict their next tokens. See step()."""
     ids, positions, keep = feed[:3].long().unbind(0)
-    now = last[: feed.size(1)]
-    if advance:
+    cache, now = entries[0], entries[-1][: feed.size(1)]
+    if used > 0 and is_pool(cache):
+        fed = (keep == 0).nonzero().squeeze(1)
+        now.index_copy_(0, fed, feed_pools(ids.index_select(0, fed), positions.index_select(0, fed), entries, table, model))
+    elif used > 0:
         if cache.dim() == 5:
             hidden = decode_tokens(ids, positions, keep == 0, cache, used, runs, model)
         else:
@@ -113,8 +148,8 @@ def feed_tokens(
 
 
 def next_tokens(
-    feed: Tensor, cache: Tensor, last: Tensor, advance: bool, used: int, runs: Runs, flash: bool, model: Decoder, how: Sampling
+    feed: Tensor, entries: List[Tensor], used: int, runs: Runs, table: Tensor, flash: bool, model: Decoder, how: Sampling
 ) -> Tensor:
     """A step of the first R slots, without a wait for a GPU: see step()."""
-    now = feed_tokens(feed, cache, last, advance, used, runs, flash, model)
+    now = feed_tokens(feed, entries, used, runs, table, flash, model)
     return sample_next(now, lm_head(model), feed[4], feed[3].long(), how)

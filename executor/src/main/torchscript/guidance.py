@@ -3,6 +3,7 @@
 import torch
 from torch import Tensor
 
+from cpu_kernels import has_kernels, kernel_score
 from sampling import Sampling, sample_rows
 
 
@@ -18,7 +19,13 @@ def list_candidates(logits: Tensor, temperature: float, named: Tensor, top: Tens
     top[1].copy_(values)
     rows, columns = named.to(device=logits.device).unbind(0)
     named_logp.copy_(logp[rows, columns])
-    entropy.copy_(-(logp.exp() * logp).sum(-1))
+    if has_kernels(logits):
+        # libtorch splits the sum of a lone row among its threads, which rounds differently.
+        scores = logits.new_empty([3, logits.size(0)])
+        kernel_score(scores, logits, rows.new_zeros([logits.size(0)]), 1.0, 0.0, temperature)
+        entropy.copy_(scores[1])
+    else:
+        entropy.copy_(-(logp.exp() * logp).sum(-1))
 
 
 def sample_biased(

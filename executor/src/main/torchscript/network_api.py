@@ -127,20 +127,21 @@ def matrices(net: Net, frequencies: Tensor) -> List[Matrix]:
     return token_matrices(net, frequencies)
 
 
-def prefill(ids: Tensor, lengths: Tensor, net: Net, frequencies: Tensor) -> List[Tensor]:
+def prefill(ids: Tensor, lengths: Tensor, pooled: bool, net: Net, frequencies: Tensor) -> List[Tensor]:
     """Returns the prompts' cache; see slots.py."""
-    return prefill_prompts(ids, lengths, net, frequencies)
+    return prefill_prompts(ids, lengths, pooled, net, frequencies)
 
 
 def append(
     cache: List[Tensor],
     tokens: Tensor,
     spans: Tensor,
+    table: Tensor,
     net: Net,
     frequencies: Tensor,
 ) -> None:
     """Adds tokens to slots, and replaces their last hidden states."""
-    append_tokens(tokens, unpack_spans(spans), cache, net, frequencies)
+    append_tokens(tokens, unpack_spans(spans), table, cache, net, frequencies)
 
 
 def step(
@@ -149,6 +150,7 @@ def step(
     frequencies: Tensor,
     used: int,  # 0 to sample without feeding
     runs: Tensor,
+    table: Tensor,
     ends: Tensor,
     filters: Tensor,
     temperature: float,
@@ -160,7 +162,7 @@ def step(
     """Feeds and samples a token for each slot."""
     fed = feed.to(device=frequencies.device, non_blocking=True)
     how = Sampling(ends, filters, temperature, greedy, filtered)
-    out.copy_(next_tokens(fed, cache, used, unpack_runs(runs), net, frequencies, how))
+    out.copy_(next_tokens(fed, cache, used, unpack_runs(runs), table, net, frequencies, how))
 
 
 def next_logits(
@@ -169,8 +171,9 @@ def next_logits(
     frequencies: Tensor,
     used: int,
     runs: Tensor,
+    table: Tensor,
     feed: Tensor,
 ) -> Tensor:
     """Feeds as step() does, and returns float32 logits [R, V] instead of sampling."""
     fed = feed.to(device=frequencies.device, non_blocking=True)
-    return head_logits(feed_tokens(fed, cache, used, unpack_runs(runs), net, frequencies), lm_head(net))
+    return head_logits(feed_tokens(fed, cache, used, unpack_runs(runs), table, net, frequencies), lm_head(net))

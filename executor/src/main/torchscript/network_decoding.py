@@ -8,6 +8,7 @@ from torch import Tensor
 from attention import Runs
 from batch import cached_batch
 from cached import append_cache, prefill_cache, step_cache
+from key_pool import prompt_table
 from matrix import Matrix
 from network_heads import lm_head
 from sampling import Sampling, sample_next
@@ -16,7 +17,7 @@ from stages import infer
 from tape import Net, Use, module_matrix, with_tape
 
 
-def prefill_prompts(ids: Tensor, lengths: Tensor, net: Net, frequencies: Tensor) -> List[Tensor]:
+def prefill_prompts(ids: Tensor, lengths: Tensor, pooled: bool, net: Net, frequencies: Tensor) -> List[Tensor]:
     """Returns the cache (slots.py) of right-padded prompts [B, L] with lengths [B], both on the CPU.
 
     Only attention computes the padding, so no position exceeds a prompt's length.
@@ -30,26 +31,28 @@ def prefill_prompts(ids: Tensor, lengths: Tensor, net: Net, frequencies: Tensor)
     ids, valid, to_rows, from_rows = [
         x.to(device=frequencies.device, non_blocking=True) for x in [ids, valid, to_rows, from_rows]
     ]
-    cache = prefill_cache(valid, to_rows, from_rows)
+    cache = prefill_cache(valid, to_rows, from_rows, prompt_table(lengths) if pooled else None)
     hidden = infer(net, cached_batch(net, frequencies, ids.flatten().index_select(0, from_rows), from_rows % L, cache))
     cache.entries.append(hidden.index_select(0, to_rows[L - 1 :: L]).to(net.dtype))
     return cache.entries
 
 
-def append_tokens(tokens: Tensor, spans: List[Span], entries: List[Tensor], net: Net, frequencies: Tensor) -> None:
+def append_tokens(tokens: Tensor, spans: List[Span], table: Tensor, entries: List[Tensor], net: Net, frequencies: Tensor) -> None:
     """Feeds packed tokens to slots, as append() of api.py does."""
     ids, positions = tokens.to(device=frequencies.device, non_blocking=True).unbind(0)
-    hidden = infer(net, cached_batch(net, frequencies, ids, positions, append_cache(entries[:-1], spans, positions)))
+    hidden = infer(net, cached_batch(net, frequencies, ids, positions, append_cache(entries[:-1], spans, positions, table)))
     store_last(entries[-1], hidden, spans)
 
 
-def feed_tokens(feed: Tensor, entries: List[Tensor], used: int, runs: Runs, net: Net, frequencies: Tensor) -> Tensor:
+def feed_tokens(
+    feed: Tensor, entries: List[Tensor], used: int, runs: Runs, table: Tensor, net: Net, frequencies: Tensor
+) -> Tensor:
     """Feeds the first R slots unless used is 0, and returns the hidden states [R, H] that predict their next tokens."""
     ids, positions, keep = feed[:3].long().unbind(0)
     last = entries[-1][: feed.size(1)]
     if used > 0:
         advancing = keep == 0
-        cache = step_cache(entries[:-1], positions, advancing, used, runs)
+        cache = step_cache(entries[:-1], positions, advancing, used, runs, table)
         # An idle slot may be full, and learned embeddings have no row for its next position.
         hidden = infer(net, cached_batch(net, frequencies, ids, positions * advancing, cache))
         assert len(cache.entries) == 0, "an architecture must use the same cache entries in every call"
@@ -58,10 +61,10 @@ def feed_tokens(feed: Tensor, entries: List[Tensor], used: int, runs: Runs, net:
 
 
 def next_tokens(
-    feed: Tensor, entries: List[Tensor], used: int, runs: Runs, net: Net, frequencies: Tensor, how: Sampling
+    feed: Tensor, entries: List[Tensor], used: int, runs: Runs, table: Tensor, net: Net, frequencies: Tensor, how: Sampling
 ) -> Tensor:
     """One step of the first R slots, from feed [5, R] to out [4, R] as in step() of api.py."""
-    last = feed_tokens(feed, entries, used, runs, net, frequencies)
+    last = feed_tokens(feed, entries, used, runs, table, net, frequencies)
     return sample_next(last, lm_head(net), feed[4], feed[3].long(), how)
 
 
@@ -69,7 +72,7 @@ def token_matrices(net: Net, frequencies: Tensor) -> List[Matrix]:
     """The matrices [outputs, inputs] that one token is multiplied by: only its own experts', and the LM head last."""
     tape: List[Use] = []
     one = torch.ones([1]).long()
-    prefill_prompts(torch.zeros_like(one).unsqueeze(0), one, with_tape(net, tape), frequencies)
+    prefill_prompts(torch.zeros_like(one).unsqueeze(0), one, False, with_tape(net, tape), frequencies)
     found: List[Matrix] = []
     for use in tape:
         if use.kind in ["dense", "transposed"] and use.x.numel() > 0:

@@ -2,6 +2,7 @@
 
 The new tokens of all slots are packed [T, ...], so each matrix is read once. Attention and recurrent layers take one span
 at a time, in order: their shapes, and so their rounding, depend on no other slot. A slot may have several spans.
+On a pool (key_pool.py), attention takes all spans at once.
 """
 
 from typing import List, NamedTuple
@@ -10,8 +11,7 @@ import torch
 import torch.nn.functional as F
 from torch import Tensor
 
-from attention import Attention, eager_attention, key_table, position_mask, table_attention
-from cpu_kernels import has_kernels
+from attention import Attention, eager_attention, position_mask
 
 
 class Span(NamedTuple):
@@ -46,10 +46,6 @@ def suffix_attention(q: Tensor, k: Tensor, v: Tensor, how: Attention) -> Tensor:
     """Causal attention [Q, L, D] of the queries [Q, L, D] of the last L among the tokens with k and v [K, N, D]."""
     K, N, D = k.size()
     positions = torch.arange(N, device=q.device)
-    if has_kernels(q):
-        own = positions[N - q.size(1) :]
-        table = key_table(torch.zeros_like(own), own)
-        return table_attention(q.transpose(0, 1), k.unsqueeze(0), v.unsqueeze(0), table, how).transpose(0, 1)
     mask = position_mask(positions[N - q.size(1) :], positions, how.window, q)
     if how.cap > 0:
         return eager_attention(q.unsqueeze(0), k.unsqueeze(0), v.unsqueeze(0), mask, how)[0]

@@ -10,6 +10,7 @@ package org.waggle.executor.engine;
 public record DecodingMemory(long bytesPerToken, long bytesPerSlot, long reorderedWeights) {
     /**
      * Returns the size of the KV cache and recurrent state. The KV cache needs up to half as much again while it grows.
+     * With the CPU kernels this is an upper bound, which only slots with distinct prompts can reach.
      *
      * @param slots sequences decoded at once
      * @param tokens longest prompt plus completion

@@ -5,6 +5,7 @@ import ai.djl.pytorch.jni.IValue;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import java.util.stream.IntStream;
 import org.waggle.executor.engine.Padding;
 import org.waggle.executor.engine.PrefillLimits;
 import org.waggle.executor.engine.runtime.Tensors;
@@ -55,11 +56,12 @@ final class AppendPass {
     }
 
     /** Feeds the tokens to a cache that has room for them. */
-    void run(GeneratingPolicy policy, IValue weights, SlotCache cache) {
-        int padded = Padding.prompt(tokens);
+    void run(GeneratingPolicy policy, IValue weights, SlotCache cache, Batching batching) {
+        int padded = batching.tokens(tokens);
         int[] ids = new int[padded];
         int[] positions = new int[padded];
         int[] table = new int[4 * spans.size()];
+        IntStream.Builder keys = IntStream.builder();
         int start = 0;
         for (int i = 0; i < spans.size(); i++) {
             Span span = spans.get(i);
@@ -69,6 +71,8 @@ final class AppendPass {
                 ids[token] = span.tokens()[token - start];
                 positions[token] = span.offset() + token - start;
             }
+            IntStream.of(cache.feed(span.row(), span.offset(), span.offset() + end - start))
+                    .forEach(keys);
             start = end;
         }
         try (PtNDManager scope = policy.scope()) {
@@ -77,7 +81,8 @@ final class AppendPass {
                             weights,
                             cache,
                             Tensors.longs(scope, Padding.pairs(ids, positions), 2, padded),
-                            Tensors.longs(scope, table, spans.size(), 4));
+                            Tensors.longs(scope, table, spans.size(), 4),
+                            SlotCache.keyTable(keys.build().toArray(), scope));
         }
     }
 

@@ -20,16 +20,17 @@ import org.waggle.executor.engine.runtime.Tensors;
 import org.waggle.executor.tokenizer.Tokenizer;
 
 /**
- * A decoding session with a preallocated KV cache, which has one position for each token of each slot.
+ * A decoding session with a KV cache in one of the {@link DecodingForm}s.
  *
- * <p>Rows and lengths are padded ({@link Padding}) and each slot has its own positions, so other slots can affect only
- * the rounding of a slot's logits. On a CPU, {@link #isolate} removes that effect too. Not thread-safe.
+ * <p>Each slot has its own positions, so other slots can affect only the rounding of a slot's logits. {@link Batching}
+ * makes that rare or impossible, and on a CPU {@link #isolate} removes what remains. Not thread-safe.
  */
 final class CachedDecoding implements DecodingSession {
     private final GeneratingPolicy policy;
     private final IValue weights;
     private final Tokenizer tokenizer;
     private final DecodingForm form;
+    private final Batching batching;
     private final int slots;
     private final int maxLength;
     private final SlotCache cache;
@@ -39,17 +40,16 @@ final class CachedDecoding implements DecodingSession {
     private boolean isIsolated;
 
     private CachedDecoding(GeneratingPolicy policy, Tokenizer tokenizer, DecodingForm form, int slots, int maxLength) {
-        int rows = Padding.rows(slots);
         this.policy = policy;
         this.weights = policy.decodingModel().acquire();
         this.tokenizer = tokenizer;
         this.form = form;
+        this.batching = policy.decoding().batching(form);
         this.slots = slots;
         this.maxLength = maxLength;
         this.fewRows = Padding.fewRows(policy.shape().layout());
-        this.table = new SlotTable(rows);
-        // One spare position: a full slot still writes there when other slots are stepped.
-        this.cache = new SlotCache(policy, form, rows, maxLength + 1);
+        this.table = new SlotTable(batching.rows(slots));
+        this.cache = SlotCache.of(policy, form, table, maxLength);
         this.step = new DecodingStep(policy, weights, cache, tokenizer.ends());
     }
 
@@ -98,11 +98,11 @@ final class CachedDecoding implements DecodingSession {
 
     /**
      * Makes each slot's rounding independent of the other slots. Does nothing on a GPU, whose matrix multiplications
-     * depend on the batch anyway, so the extra calls would only cost time.
+     * depend on the batch anyway, so the extra calls would only cost time. Nor does it split exact batches.
      */
     @Override
     public void isolate() {
-        isIsolated = policy.settings().gpu().isEmpty();
+        isIsolated = policy.settings().gpu().isEmpty() && batching == Batching.PADDED;
     }
 
     @Override
@@ -114,18 +114,16 @@ final class CachedDecoding implements DecodingSession {
                         prompt.length, maxLength);
             }
         }
-        return new ComputedPrompts(policy, weights, prompts, isIsolated);
+        return new ComputedPrompts(policy, weights, form, prompts, isIsolated);
     }
 
     @Override
     public void seat(Prefix prefix, int[] rows, int[] slots) {
         ComputedPrompts prompts = (ComputedPrompts) prefix;
-        int[] indices = new int[slots.length];
         for (int i = 0; i < slots.length; i++) {
-            indices[i] = table.row(slots[i]);
             table.seat(slots[i], prompts.length(rows[i]));
         }
-        prompts.seat(cache, rows, indices);
+        prompts.seat(cache, rows, slots);
     }
 
     @Override
@@ -138,9 +136,9 @@ final class CachedDecoding implements DecodingSession {
             }
             table.extend(slots[i], tokens[i].length);
         }
-        cache.reserve(table.longest());
+        cache.reserve(slots);
         AppendPass.of(spans, isIsolated ? fewRows : PrefillLimits.CHUNK_TOKENS)
-                .forEach(pass -> pass.run(policy, weights, cache));
+                .forEach(pass -> pass.run(policy, weights, cache, batching));
     }
 
     private AppendPass.Span withPending(int slot, int[] tokens) {
@@ -187,10 +185,9 @@ final class CachedDecoding implements DecodingSession {
         int[] copied =
                 IntStream.range(0, from.length).filter(i -> from[i] != to[i]).toArray();
         if (copied.length > 0) {
-            cache.move(
-                    Padding.pairs(
-                            Arrays.stream(copied).map(i -> table.row(from[i])).toArray(),
-                            Arrays.stream(copied).map(i -> table.row(to[i])).toArray()),
+            cache.fork(
+                    Arrays.stream(copied).map(i -> from[i]).toArray(),
+                    Arrays.stream(copied).map(i -> to[i]).toArray(),
                     Arrays.stream(from).map(table::length).max().orElseThrow());
             table.copy(from, to);
         }
@@ -243,7 +240,7 @@ final class CachedDecoding implements DecodingSession {
             return;
         }
         int rows = gather(slots);
-        cache.reserve(table.longest() + 1);
+        cache.reserve(slots);
         int atOnce = isIsolated ? fewRows : rows;
         for (int first = 0; first < rows; first += atOnce) {
             StepRows part = new StepRows(table, first, Math.min(atOnce, rows - first), slots);
@@ -264,25 +261,29 @@ final class CachedDecoding implements DecodingSession {
 
     /** Returns the padded row count: on a GPU a power of two, so that a session needs few CUDA graphs. */
     private int rows(int used) {
-        return form == DecodingForm.GROWING
-                ? Padding.rows(used)
-                : Math.min(Padding.rows(slots), Padding.rows(Integer.highestOneBit(2 * used - 1)));
+        return switch (form) {
+            case POOLED, GROWING -> batching.rows(used);
+            case FIXED, RECORDED -> Math.min(table.rows(), batching.rows(Integer.highestOneBit(2 * used - 1)));
+        };
     }
 
     /**
-     * Moves the given slots to the first rows of the KV cache if that saves enough rows. Returns the padded number of
-     * rows to compute.
+     * Moves the given slots to the first rows of the KV cache if that saves enough rows, or if the cache prefers
+     * another order. Returns the number of rows to compute.
      */
     int gather(int[] slots) {
         for (int slot : slots) {
-            if (table.length(slot) < 1 || table.length(slot) >= maxLength) {
+            requireOccupied(slot);
+            if (table.length(slot) >= maxLength) {
                 throw new IllegalStateException(
                         "Invalid slot: %d (must be occupied and hold fewer than %d tokens, holds %d)"
                                 .formatted(slot, maxLength, table.length(slot)));
             }
         }
-        if (isWorthGathering(Padding.rows(slots.length), Padding.rows(table.rowsUsed(slots)))) {
-            int[] moves = table.gather(slots);
+        int[] moves = cache.order(slots)
+                .map(table::arrange)
+                .orElseGet(() -> isWorthGathering(slots) ? table.gather(slots) : new int[0]);
+        if (moves.length > 0) {
             int longest = Arrays.stream(moves)
                     .map(row -> table.length(table.slot(row)))
                     .max()
@@ -296,7 +297,9 @@ final class CachedDecoding implements DecodingSession {
      * A CPU pays for every idle row in every step, but for a move only once. On a GPU, idle rows add no kernel
      * launches, whereas a move does.
      */
-    private boolean isWorthGathering(int needed, int spanned) {
+    private boolean isWorthGathering(int[] slots) {
+        int needed = batching.rows(slots.length);
+        int spanned = batching.rows(table.rowsUsed(slots));
         return policy.settings().gpu().isEmpty() ? needed < spanned : 2 * needed <= spanned;
     }
 }

@@ -23,9 +23,10 @@ final class ComputedPrompts implements DecodingSession.Prefix {
 
     private final GeneratingPolicy policy;
     private final IValue weights;
+    private final DecodingForm form;
     private final List<int[]> prompts;
     private final PtNDManager manager;
-    private final List<Part> parts = new ArrayList<>();
+    private final List<Part> parts;
     private final Map<Part, List<PtNDArray>> computed = new HashMap<>();
     private boolean keepsParts;
 
@@ -41,39 +42,62 @@ final class ComputedPrompts implements DecodingSession.Prefix {
      * Prepares the prompts for prefill. If {@code isolated}, each prompt gets its own forward pass, whose shapes depend
      * on no other prompt.
      */
-    ComputedPrompts(GeneratingPolicy policy, IValue weights, List<int[]> prompts, boolean isolated) {
+    ComputedPrompts(GeneratingPolicy policy, IValue weights, DecodingForm form, List<int[]> prompts, boolean isolated) {
         prompts.forEach(prompt -> policy.requireKnown(Arrays.stream(prompt).asLongStream()));
         this.policy = policy;
         this.weights = weights;
+        this.form = form;
         this.prompts = prompts.stream().map(int[]::clone).toList();
         this.manager = policy.scope();
+        this.parts = policy.decoding().batching(form) == Batching.EXACT ? packedParts() : paddedParts(isolated);
+    }
+
+    /** Fills each pass with prompts of any lengths. The script computes none of the padding of its input. */
+    private List<Part> packedParts() {
+        List<Part> packed = new ArrayList<>();
+        int from = 0;
+        while (from < prompts.size()) {
+            int to = from + 1;
+            int tokens = length(from);
+            while (to < prompts.size() && tokens + length(to) <= PrefillLimits.CHUNK_TOKENS) {
+                tokens += length(to++);
+            }
+            packed.add(new Part(
+                    from,
+                    to,
+                    to - from,
+                    IntStream.range(from, to).map(this::length).max().orElseThrow()));
+            from = to;
+        }
+        return packed;
+    }
+
+    private List<Part> paddedParts(boolean isolated) {
+        List<Part> padded = new ArrayList<>();
         int longest = prompts.stream().mapToInt(prompt -> prompt.length).max().orElse(1);
         int size = isolated ? 1 : PrefillLimits.rowsPerPart(Padding.prompt(longest));
         for (int from = 0; from < prompts.size(); from += size) {
             int count = Math.min(size, prompts.size() - from);
             int length = Padding.prompt(isolated ? length(from) : longest);
-            parts.add(new Part(from, from + count, isolated ? 1 : Padding.prompts(count, length), length));
+            padded.add(new Part(from, from + count, isolated ? 1 : Padding.prompts(count, length), length));
         }
+        return padded;
     }
 
     int length(int row) {
         return prompts.get(row).length;
     }
 
-    /**
-     * Copies the prefilled entries of prompt {@code rows[i]} into row {@code to[i]} of a decoding session's KV cache.
-     */
-    void seat(SlotCache cache, int[] rows, int[] to) {
+    /** Copies the prefilled entries of prompt {@code rows[i]} to slot {@code slots[i]} of a session's cache. */
+    void seat(SlotCache cache, int[] rows, int[] slots) {
         for (Part part : parts) {
             int[] here = IntStream.range(0, rows.length)
                     .filter(i -> rows[i] >= part.from() && rows[i] < part.to())
                     .toArray();
             if (here.length > 0) {
                 int[] from = Arrays.stream(here).map(i -> rows[i] - part.from()).toArray();
-                int[] into = Arrays.stream(here).map(i -> to[i]).toArray();
-                int longest =
-                        Arrays.stream(here).map(i -> length(rows[i])).max().orElseThrow();
-                cache.seat(entries(part), Padding.pairs(from, into), longest);
+                int[] into = Arrays.stream(here).map(i -> slots[i]).toArray();
+                cache.seat(entries(part), prompts.subList(part.from(), part.to()), from, into);
             }
         }
         keepsParts = true;
@@ -116,6 +140,7 @@ final class ComputedPrompts implements DecodingSession.Prefix {
                             weights,
                             Tensors.longs(scope, ids, rows, length),
                             Tensors.longs(scope, counts, rows),
+                            form,
                             manager);
         }
     }

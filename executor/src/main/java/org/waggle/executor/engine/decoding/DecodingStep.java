@@ -4,9 +4,11 @@ import ai.djl.ndarray.types.DataType;
 import ai.djl.pytorch.engine.PtNDArray;
 import ai.djl.pytorch.engine.PtNDManager;
 import ai.djl.pytorch.jni.IValue;
+import java.util.Arrays;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.IntStream;
 import org.waggle.common.data.SamplingSettings;
 import org.waggle.common.spi.DecodingSession.Bias;
 import org.waggle.executor.engine.Padding;
@@ -40,13 +42,18 @@ final class DecodingStep implements AutoCloseable {
      * @param feed [5, rows]: token, position, whether to keep the last hidden state, whether EOS is suppressed, uniform
      *     random number
      * @param firstRow the row of the cache that the feed starts at
-     * @param used cache positions in use; 0 if there is nothing to feed
+     * @param keys the keys that each row attends to, including that of its fed token; 0 if it has none to feed
      * @param runs see {@link KeyRuns}; empty unless the session is isolated
      * @param early whether any completion is still too short to end
      */
-    record Order(PtNDArray feed, int firstRow, int used, int[] runs, boolean early, SamplingSettings settings) {
+    record Order(PtNDArray feed, int firstRow, int[] keys, int[] runs, boolean early, SamplingSettings settings) {
         private int rows() {
             return (int) feed.getShape().get(1);
+        }
+
+        /** Returns the cache positions in use; 0 if there is nothing to feed. */
+        private int used() {
+            return Arrays.stream(keys).max().orElse(0);
         }
     }
 
@@ -78,8 +85,9 @@ final class DecodingStep implements AutoCloseable {
             call(order, out, none, scope);
             return out;
         }
-        Order whole = new Order(
-                order.feed(), order.firstRow(), cache.capacity(), order.runs(), order.early(), order.settings());
+        int[] all = new int[rows];
+        Arrays.fill(all, cache.capacity());
+        Order whole = new Order(order.feed(), order.firstRow(), all, order.runs(), order.early(), order.settings());
         Kind kind = new Kind(rows, order.early(), order.settings());
         Recording recording = recordings.get(kind);
         if (recording != null && recording.number() != DecodingPath.NO_GRAPH) {
@@ -146,7 +154,13 @@ final class DecodingStep implements AutoCloseable {
         int used = order.used() > 0 ? Padding.cache(order.used()) : 0;
         PtNDArray runs = Tensors.longs(scope, order.runs(), 2, order.runs().length / 2);
         List<PtNDArray> entries = cache.entriesFrom(order.firstRow(), scope);
-        return policy.decoding().stepArguments(weights, entries, cache.form(), used, runs);
+        int[] keys = order.keys();
+        int[] table = IntStream.range(0, keys.length)
+                .filter(row -> keys[row] > 0)
+                .flatMap(row -> IntStream.of(cache.feed(order.firstRow() + row, keys[row] - 1, keys[row])))
+                .toArray();
+        return policy.decoding()
+                .stepArguments(weights, entries, cache.form(), used, runs, SlotCache.keyTable(table, scope));
     }
 
     private TorchArguments sampling(Order order, TorchArguments arguments, PtNDArray out, PtNDManager scope) {

@@ -3,7 +3,9 @@ package org.waggle.executor.engine.decoding;
 import ai.djl.pytorch.engine.PtNDArray;
 import ai.djl.pytorch.engine.PtNDManager;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
+import java.util.Optional;
 import org.waggle.executor.engine.Padding;
 import org.waggle.executor.engine.runtime.Tensors;
 import org.waggle.executor.engine.runtime.TorchArguments;
@@ -12,23 +14,30 @@ import org.waggle.executor.engine.runtime.TorchArguments;
  * The KV cache, recurrent state and last hidden states of a session: tensors with a row for each slot (slots.py). They
  * take their shapes from the first prompts that are copied in.
  */
-public final class SlotCache implements AutoCloseable {
+public sealed class SlotCache implements AutoCloseable permits PooledCache {
     private final GeneratingPolicy policy;
     private final PtNDManager manager;
     private final DecodingForm form;
-    private final int rows;
+    private final SlotTable table;
     private final int maxTokens;
     private final List<PtNDArray> entries = new ArrayList<>();
     private int capacity;
 
-    /** Creates a cache for rows of at most {@code maxTokens} each. */
-    SlotCache(GeneratingPolicy policy, DecodingForm form, int rows, int maxTokens) {
+    SlotCache(GeneratingPolicy policy, DecodingForm form, SlotTable table, int maxLength) {
         this.policy = policy;
         this.manager = policy.scope();
         this.form = form;
-        this.rows = rows;
-        this.maxTokens = maxTokens;
+        this.table = table;
+        // One spare position: a full slot still writes there when other slots are stepped.
+        this.maxTokens = maxLength + 1;
         this.capacity = Padding.cache(form == DecodingForm.GROWING ? 1 : maxTokens);
+    }
+
+    /** Creates a cache for the slots of a table, each of at most {@code maxLength} tokens. */
+    static SlotCache of(GeneratingPolicy policy, DecodingForm form, SlotTable table, int maxLength) {
+        return form == DecodingForm.POOLED
+                ? new PooledCache(policy, table, maxLength)
+                : new SlotCache(policy, form, table, maxLength);
     }
 
     /** Returns the tensors in the order of slots.py; the cache owns them. */
@@ -58,32 +67,52 @@ public final class SlotCache implements AutoCloseable {
         return capacity;
     }
 
-    /** Makes room for this many tokens in each row. */
-    void reserve(int tokens) {
-        if (tokens > capacity) {
-            capacity = Padding.cache(Math.max(tokens, Math.min(2 * capacity, maxTokens)));
-            entries.replaceAll(this::grown);
-        }
+    /** Makes room to feed these slots up to their lengths in the table. */
+    void reserve(int[] slots) {
+        grow(table.longest() + 1);
     }
 
     /**
-     * Copies the cache entries of prefilled prompts into rows of this cache.
+     * Copies the cache entries of prompt {@code rows[i]} to slot {@code slots[i]}.
      *
-     * @param prompts the entries that a prefill returned
-     * @param seats [2, n]: source row in {@code prompts}, destination row in this cache
-     * @param length length of the longest of the prompts
+     * @param prefilled the entries that a prefill of the prompts returned
      */
-    void seat(List<PtNDArray> prompts, int[] seats, int length) {
-        reserve(length);
+    void seat(List<PtNDArray> prefilled, List<int[]> prompts, int[] rows, int[] slots) {
+        int length =
+                Arrays.stream(rows).map(row -> prompts.get(row).length).max().orElseThrow();
+        grow(length);
         if (entries.isEmpty()) {
-            allocate(prompts);
+            allocate(prefilled);
         }
         try (PtNDManager scope = policy.scope();
                 TorchArguments arguments = new TorchArguments()) {
-            arguments.list(entries).list(prompts);
-            arguments.tensor(Tensors.longs(scope, seats, 2, seats.length / 2)).integer(length);
-            policy.decode("seat", arguments);
+            arguments.list(entries).list(prefilled);
+            arguments.tensor(Tensors.longs(scope, Padding.pairs(rows, rowsOf(slots)), 2, slots.length));
+            policy.decode("seat", arguments.integer(length));
         }
+    }
+
+    /** Copies slot {@code from[i]}, of at most {@code length} tokens, to slot {@code to[i]}, for all i at once. */
+    void fork(int[] from, int[] to, int length) {
+        move(Padding.pairs(rowsOf(from), rowsOf(to)), length);
+    }
+
+    /**
+     * Prepares to feed the positions in {@code [from, to)} of a row. Returns their part of the script's table of keys,
+     * which is empty where keys are found by their row and position.
+     */
+    int[] feed(int row, int from, int to) {
+        return new int[0];
+    }
+
+    /** Returns the script's table of keys, given the results of {@link #feed} for all tokens of a call. */
+    static PtNDArray keyTable(int[] values, PtNDManager scope) {
+        return Tensors.longs(scope, values, values.length / KeyPool.COLUMNS, KeyPool.COLUMNS);
+    }
+
+    /** Returns the order in which a step's slots should fill the first rows, if that is worth moving them. */
+    Optional<int[]> order(int[] slots) {
+        return Optional.empty();
     }
 
     /**
@@ -108,18 +137,34 @@ public final class SlotCache implements AutoCloseable {
         manager.close();
     }
 
+    /** Returns the tensor that a method of the script makes to replace an entry, and frees that entry. */
+    PtNDArray replaced(PtNDArray entry, String method, TorchArguments arguments) {
+        try (entry) {
+            return policy.decoded(method, arguments, manager).get(0);
+        }
+    }
+
+    private int[] rowsOf(int[] slots) {
+        return Arrays.stream(slots).map(table::row).toArray();
+    }
+
+    private void grow(int tokens) {
+        if (tokens > capacity) {
+            capacity = Padding.cache(Math.max(tokens, Math.min(2 * capacity, maxTokens)));
+            entries.replaceAll(this::grown);
+        }
+    }
+
     private void allocate(List<PtNDArray> prompts) {
         try (TorchArguments arguments = new TorchArguments()) {
-            arguments.list(prompts).integer(rows).integer(capacity).flag(form != DecodingForm.GROWING);
+            arguments.list(prompts).integer(table.rows()).integer(capacity).flag(form != DecodingForm.GROWING);
             entries.addAll(policy.decoded("empty_cache", arguments, manager));
         }
     }
 
     private PtNDArray grown(PtNDArray entry) {
-        try (TorchArguments arguments = new TorchArguments();
-                entry) {
-            return policy.decoded("grow", arguments.tensor(entry).integer(capacity), manager)
-                    .get(0);
+        try (TorchArguments arguments = new TorchArguments()) {
+            return replaced(entry, "grow", arguments.tensor(entry).integer(capacity));
         }
     }
 }

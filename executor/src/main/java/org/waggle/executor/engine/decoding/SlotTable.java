@@ -1,6 +1,5 @@
 package org.waggle.executor.engine.decoding;
 
-import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.stream.IntStream;
@@ -28,6 +27,10 @@ final class SlotTable {
         pending = new int[rows];
         Arrays.setAll(rowOf, i -> i);
         Arrays.setAll(slotOf, i -> i);
+    }
+
+    int rows() {
+        return rowOf.length;
     }
 
     int row(int slot) {
@@ -108,25 +111,35 @@ final class SlotTable {
         for (int slot : slots) {
             wanted[slot] = true;
         }
-        List<Integer> moved = new ArrayList<>();
+        int[] before = rowOf.clone();
         int hole = 0;
         for (int slot : slots) {
             if (rowOf[slot] >= slots.length) {
                 while (wanted[slotOf[hole]]) {
                     hole++;
                 }
-                moved.add(slot);
-                moved.add(slotOf[hole]);
                 exchange(slot, slotOf[hole]);
             }
         }
-        int[] from = new int[moved.size()];
-        int[] to = new int[moved.size()];
-        for (int i = 0; i < moved.size(); i++) {
-            to[i] = rowOf[moved.get(i)];
-            from[i] = rowOf[moved.get(i ^ 1)];
+        return movesSince(before);
+    }
+
+    /** Like {@link #gather}, but puts distinct slots in the given order. */
+    int[] arrange(int[] slots) {
+        int[] before = rowOf.clone();
+        for (int row = 0; row < slots.length; row++) {
+            exchange(slots[row], slotOf[row]);
         }
-        return Padding.pairs(from, to);
+        return movesSince(before);
+    }
+
+    private int[] movesSince(int[] before) {
+        int[] moved = IntStream.range(0, rowOf.length)
+                .filter(slot -> rowOf[slot] != before[slot])
+                .toArray();
+        return Padding.pairs(
+                Arrays.stream(moved).map(slot -> before[slot]).toArray(),
+                Arrays.stream(moved).map(this::row).toArray());
     }
 
     private void exchange(int one, int other) {

@@ -4,7 +4,6 @@ import ai.djl.pytorch.engine.PtNDArray;
 import ai.djl.pytorch.engine.PtNDManager;
 import java.nio.FloatBuffer;
 import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.Collections;
 import java.util.List;
 import java.util.stream.IntStream;
@@ -69,8 +68,7 @@ final class StepRows {
                 feed.put(2 * rows + row, 0);
             }
         }
-        int used = Arrays.stream(keys).max().orElse(0);
-        return new DecodingStep.Order(tensor, first, used, isolated ? KeyRuns.of(keys) : new int[0], early, settings);
+        return new DecodingStep.Order(tensor, first, keys, isolated ? KeyRuns.of(keys) : new int[0], early, settings);
     }
 
     /**

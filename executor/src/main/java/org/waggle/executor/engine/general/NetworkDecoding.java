@@ -4,6 +4,7 @@ import ai.djl.pytorch.engine.PtNDArray;
 import ai.djl.pytorch.engine.PtNDManager;
 import ai.djl.pytorch.jni.IValue;
 import java.util.List;
+import org.waggle.executor.engine.decoding.Batching;
 import org.waggle.executor.engine.decoding.DecodingForm;
 import org.waggle.executor.engine.decoding.DecodingPath;
 import org.waggle.executor.engine.decoding.SlotCache;
@@ -14,13 +15,16 @@ import org.waggle.executor.engine.runtime.TorchArguments;
  * script.
  */
 record NetworkDecoding(NetworkPolicy policy) implements DecodingPath {
-    /**
-     * Returns {@code GROWING}, even on GPUs: a CUDA graph cannot capture data-dependent shapes, such as those in a
-     * mixture of experts.
-     */
+    /** A CUDA graph cannot capture data-dependent shapes, as in a mixture of experts, so a GPU's cache grows too. */
     @Override
     public DecodingForm form() {
-        return DecodingForm.GROWING;
+        return policy.usesKernels() ? DecodingForm.POOLED : DecodingForm.GROWING;
+    }
+
+    /** An architecture's script may call any of libtorch's operators. */
+    @Override
+    public Batching batching(DecodingForm form) {
+        return Batching.PADDED;
     }
 
     @Override
@@ -42,25 +46,29 @@ record NetworkDecoding(NetworkPolicy policy) implements DecodingPath {
     }
 
     @Override
-    public List<PtNDArray> prefill(IValue model, PtNDArray ids, PtNDArray lengths, PtNDManager owner) {
+    public List<PtNDArray> prefill(
+            IValue model, PtNDArray ids, PtNDArray lengths, DecodingForm form, PtNDManager owner) {
         try (TorchArguments arguments = new TorchArguments()) {
-            return policy.script()
-                    .tensors(threads(), "prefill", model(arguments.tensor(ids).tensor(lengths), model), owner);
+            arguments.tensor(ids).tensor(lengths).flag(form == DecodingForm.POOLED);
+            return policy.script().tensors(threads(), "prefill", model(arguments, model), owner);
         }
     }
 
     @Override
-    public void append(IValue model, SlotCache cache, PtNDArray tokens, PtNDArray spans) {
+    public void append(IValue model, SlotCache cache, PtNDArray tokens, PtNDArray spans, PtNDArray table) {
         try (TorchArguments arguments = new TorchArguments()) {
-            arguments.list(cache.entries()).tensor(tokens).tensor(spans);
+            arguments.list(cache.entries()).tensor(tokens).tensor(spans).tensor(table);
             policy.script().run(threads(), "append", model(arguments, model));
         }
     }
 
     @Override
     public TorchArguments stepArguments(
-            IValue model, List<PtNDArray> cache, DecodingForm form, int used, PtNDArray runs) {
-        return model(new TorchArguments().list(cache), model).integer(used).tensor(runs);
+            IValue model, List<PtNDArray> cache, DecodingForm form, int used, PtNDArray runs, PtNDArray table) {
+        return model(new TorchArguments().list(cache), model)
+                .integer(used)
+                .tensor(runs)
+                .tensor(table);
     }
 
     @Override

@@ -5,23 +5,26 @@ import ai.djl.pytorch.engine.PtNDManager;
 import ai.djl.pytorch.jni.IValue;
 import java.util.List;
 import org.waggle.common.data.Precision;
+import org.waggle.executor.engine.decoding.Batching;
 import org.waggle.executor.engine.decoding.DecodingForm;
 import org.waggle.executor.engine.decoding.DecodingPath;
 import org.waggle.executor.engine.decoding.SlotCache;
 import org.waggle.executor.engine.runtime.TorchArguments;
 import org.waggle.executor.engine.runtime.TorchRuntime;
 
-/**
- * Decodes Llama-like models through api.py. The cache consists of one KV tensor for all layers, and the last hidden
- * states.
- */
+/** Decodes Llama-like models through api.py. */
 record TunedDecoding(DecoderPolicy policy) implements DecodingPath {
     @Override
     public DecodingForm form() {
         if (policy.settings().gpu().isEmpty()) {
-            return DecodingForm.GROWING;
+            return policy.usesKernels() ? DecodingForm.POOLED : DecodingForm.GROWING;
         }
         return TorchRuntime.instance().records() ? DecodingForm.RECORDED : DecodingForm.FIXED;
+    }
+
+    @Override
+    public Batching batching(DecodingForm form) {
+        return form == DecodingForm.POOLED ? Batching.EXACT : Batching.PADDED;
     }
 
     @Override
@@ -40,28 +43,28 @@ record TunedDecoding(DecoderPolicy policy) implements DecodingPath {
     }
 
     @Override
-    public List<PtNDArray> prefill(IValue model, PtNDArray ids, PtNDArray lengths, PtNDManager owner) {
+    public List<PtNDArray> prefill(
+            IValue model, PtNDArray ids, PtNDArray lengths, DecodingForm form, PtNDManager owner) {
         try (TorchArguments arguments = new TorchArguments()) {
-            return policy.decoded(
-                    "prefill", arguments.tensor(ids).tensor(lengths).shared(model), owner);
+            arguments.tensor(ids).tensor(lengths).flag(form == DecodingForm.POOLED);
+            return policy.decoded("prefill", arguments.shared(model), owner);
         }
     }
 
     @Override
-    public void append(IValue model, SlotCache cache, PtNDArray tokens, PtNDArray spans) {
+    public void append(IValue model, SlotCache cache, PtNDArray tokens, PtNDArray spans, PtNDArray table) {
         try (TorchArguments arguments = new TorchArguments()) {
-            arguments.list(cache.entries()).tensor(tokens).tensor(spans);
+            arguments.list(cache.entries()).tensor(tokens).tensor(spans).tensor(table);
             policy.decode("append", arguments.shared(model));
         }
     }
 
     @Override
     public TorchArguments stepArguments(
-            IValue model, List<PtNDArray> cache, DecodingForm form, int used, PtNDArray runs) {
-        TorchArguments arguments = new TorchArguments();
-        cache.forEach(arguments::tensor);
+            IValue model, List<PtNDArray> cache, DecodingForm form, int used, PtNDArray runs, PtNDArray table) {
+        TorchArguments arguments = new TorchArguments().list(cache);
         boolean flash = form == DecodingForm.RECORDED && policy.settings().precision() == Precision.BFLOAT16;
-        return arguments.shared(model).flag(used > 0).integer(used).tensor(runs).flag(flash);
+        return arguments.shared(model).integer(used).tensor(runs).tensor(table).flag(flash);
     }
 
     @Override

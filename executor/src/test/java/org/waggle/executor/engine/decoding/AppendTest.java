@@ -9,6 +9,7 @@ import java.util.Arrays;
 import java.util.Collections;
 import java.util.List;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.Named;
 import org.junit.jupiter.api.Test;
@@ -29,11 +30,12 @@ import org.waggle.executor.engine.TokenBatch;
 import org.waggle.executor.engine.WeightSource;
 import org.waggle.executor.engine.decoding.RandomSchedule.Play;
 import org.waggle.executor.engine.general.Networks;
+import org.waggle.executor.engine.runtime.TorchRuntime;
 import org.waggle.executor.engine.tuned.DecoderShape;
 import org.waggle.executor.engine.tuned.TestPolicies;
 import org.waggle.executor.tokenizer.Tokenizer;
 
-/** Prefill at an offset, on both paths and in both cache layouts. */
+/** Prefill at an offset, on both paths and in each cache layout. */
 class AppendTest {
     private static final Tokenizer TOKENIZER = TestPolicies.goldenTokenizer();
 
@@ -54,11 +56,15 @@ class AppendTest {
 
     static List<Arguments> models() {
         List<Arguments> models = new ArrayList<>();
-        for (DecodingForm form : List.of(DecodingForm.GROWING, DecodingForm.FIXED)) {
+        List<DecodingForm> onCpus = TorchRuntime.instance().kernels().isLoaded()
+                ? List.of(DecodingForm.POOLED, DecodingForm.GROWING)
+                : List.of(DecodingForm.GROWING);
+        for (DecodingForm form :
+                Stream.concat(onCpus.stream(), Stream.of(DecodingForm.FIXED)).toList()) {
             models.add(Arguments.of(Named.of("biases and head norms", TestPolicies.EVERYTHING), form));
             models.add(Arguments.of(Named.of("windows and multipliers", TestPolicies.VARIANT), form));
         }
-        NetworkDecodingTest.shapes().forEach(shape -> models.add(Arguments.of(shape, DecodingForm.GROWING)));
+        NetworkDecodingTest.shapes().forEach(shape -> onCpus.forEach(form -> models.add(Arguments.of(shape, form))));
         return models;
     }
 
@@ -79,7 +85,9 @@ class AppendTest {
     @MethodSource("models")
     void bfloat16StaysCloseToFloat32(TextShape shape, DecodingForm form) {
         try (GeneratingPolicy policy = open(shape, Precision.BFLOAT16)) {
-            assertMatchesScoring(policy, play(policy, form, 4, 0, new int[][] {{5, 20, 3}, {9, 2}}), 0.15f);
+            // A CPU with bfloat16 instructions does not decode with the kernels in this precision.
+            DecodingForm own = form == DecodingForm.POOLED ? policy.decoding().form() : form;
+            assertMatchesScoring(policy, play(policy, own, 4, 0, new int[][] {{5, 20, 3}, {9, 2}}), 0.15f);
         }
     }
 
@@ -102,6 +110,9 @@ class AppendTest {
                 TestPolicies.source(Networks.values(shape.layout().parameters()));
         try (GeneratingPolicy policy = GeneratingPolicy.of(shape.open(ComputeSettings.cpu(2, 512), weights))) {
             assertMatchesScoring(policy, invariantPlays(policy, DecodingForm.GROWING, lengths), 2e-5f);
+            if (policy.usesKernels()) {
+                assertMatchesScoring(policy, invariantPlays(policy, DecodingForm.POOLED, lengths), 0);
+            }
         }
     }
 

@@ -142,7 +142,7 @@ class DecodingTest {
 
     @Test
     void promptsOfSeveralPartsCanBeSeatedRepeatedly() {
-        // Three parts of at most 12 prompts.
+        // Three parts, padded or packed.
         List<int[]> prompts = IntStream.range(0, 30)
                 .mapToObj(i -> IntStream.range(0, 200).map(j -> (i + j) % 37).toArray())
                 .toList();
@@ -272,7 +272,7 @@ class DecodingTest {
     /** Steps all sequences; the i-th stops after 6 + 5 i mod 30 tokens, so that slots are gathered on the way. */
     private static List<Text> complete(
             GeneratingPolicy policy, Tokenizer tokenizer, List<int[]> prompts, SamplingSettings settings) {
-        return complete(policy, tokenizer, DecodingForm.GROWING, prompts, settings);
+        return complete(policy, tokenizer, policy.decoding().form(), prompts, settings);
     }
 
     private static List<Text> complete(

@@ -38,9 +38,12 @@ class FinishedSlotsTest {
                             .isEqualTo(expected[live[i]]);
                 }
             }
+            // libtorch's operators need a multiple of four rows.
+            int multiple = policy.usesKernels() ? 1 : 4;
             assertThat(rows)
-                    .containsExactly(
-                            24, 24, 24, 24, 20, 20, 20, 20, 16, 16, 16, 16, 12, 12, 12, 12, 8, 8, 8, 8, 4, 4, 4, 4);
+                    .containsExactlyElementsOf(IntStream.range(0, SLOTS)
+                            .mapToObj(finished -> SLOTS - finished / multiple * multiple)
+                            .toList());
         }
     }
 

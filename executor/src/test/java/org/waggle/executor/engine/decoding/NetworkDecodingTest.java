@@ -107,12 +107,15 @@ class NetworkDecodingTest {
     @ParameterizedTest
     @MethodSource("shapes")
     void theMemoryEstimateIsTheSizeOfTheCache(TextShape shape) {
+        SlotTable table = new SlotTable(8);
         try (GeneratingPolicy policy = GeneratingPolicy.of(open(shape, Precision.FLOAT32));
                 IValue weights = policy.decodingModel().withoutCopies();
-                ComputedPrompts prompts = new ComputedPrompts(policy, weights, List.of(prompt(3)), false);
-                SlotCache cache = new SlotCache(policy, policy.decoding().form(), 8, 71)) {
+                ComputedPrompts prompts =
+                        new ComputedPrompts(policy, weights, DecodingForm.GROWING, List.of(prompt(3)), false);
+                SlotCache cache = SlotCache.of(policy, DecodingForm.GROWING, table, 70)) {
             prompts.seat(cache, new int[] {0}, new int[] {0});
-            cache.reserve(71);
+            table.seat(0, 70);
+            cache.reserve(new int[] {0});
             long values =
                     cache.entries().stream().mapToLong(entry -> entry.size()).sum();
             long lastHiddenStates = 8L * shape.hidden();

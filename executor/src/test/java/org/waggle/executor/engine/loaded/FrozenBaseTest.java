@@ -155,6 +155,32 @@ class FrozenBaseTest {
         }
     }
 
+    @ParameterizedTest
+    @MethodSource("smoothShapes")
+    void theKernelsSampleFromAnAdaptedQuantizedBaseWithTheBitsOfScoring(TextShape shape) {
+        FrozenSource source = saved(shape, Dtype.BF16, name -> !name.contains("1.self_attn.k_proj"));
+        int[] slots = {0, 1, 2};
+        int[][] sequences = {IDS.clone(), IDS.clone(), IDS.clone()};
+        float[] sampled = new float[3 * 30];
+        try (Policy base = shape.openFrozen(settings(Precision.FLOAT32, Offload.NONE), source, true);
+                Policy policy = adapted(base, 0.5f);
+                DecodingSession session = policy.session(new DecodingSpec(TOKENIZER, 3, IDS.length));
+                DecodingSession.Prefix prefix = session.prefill(List.of(Arrays.copyOf(IDS, 10)))) {
+            session.seat(prefix, new int[3], slots);
+            for (int token = 0; token < 30; token++) {
+                DecodingSession.Draw draw =
+                        session.step(slots, new float[] {0.1f, 0.5f, 0.9f}, new SamplingSettings(1, 0, 1, 0, 30));
+                for (int slot : slots) {
+                    sequences[slot][10 + token] = draw.tokens()[slot];
+                    sampled[30 * slot + token] = draw.logpPolicy()[slot];
+                }
+            }
+            float[] scored = policy.score(TokenBatch.of(List.of(sequences), new int[] {10, 10, 10}), 1)
+                    .logp();
+            assertThat(sampled).containsExactly(scored, within(((TorchPolicy) policy).usesKernels() ? 0 : 2e-4f));
+        }
+    }
+
     /** Adding to rounded weights, or to a rounded product, would lose nearly all of an update of this size. */
     @ParameterizedTest
     @MethodSource("smoothShapes")
