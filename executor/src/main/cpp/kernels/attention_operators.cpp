@@ -1,4 +1,4 @@
-// The operators behind attention.py, cached.py and spans.py.
+// The operators behind packed_attention.py and key_pool.py.
 #include "operators.h"
 
 namespace waggle {

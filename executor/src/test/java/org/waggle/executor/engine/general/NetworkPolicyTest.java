@@ -126,7 +126,7 @@ class NetworkPolicyTest {
         assertThat(source).isNotEqualTo(Networks.LLAMA.source());
         TextShape shape = Networks.llama(TestPolicies.EVERYTHING, new Script("in_place.py", source, Map.of()));
         try (Policy policy = open(shape, TestPolicies.ONE_THREAD)) {
-            assertThatThrownBy(() -> pass(policy)).message().containsPattern("in ?place");
+            assertThatThrownBy(() -> pass(policy)).hasMessageFindingMatch("in ?place");
         }
     }
 
