@@ -4,7 +4,8 @@
 #   ./waggle train recipes/bench-against-trl.yaml --set models.policy.path=DIR
 #
 # DIR is the folder of SmolLM2-135M-Instruct. Read time/step (seconds) and memory/peak_rss (bytes) in metrics.jsonl. The
-# first step includes startup costs. integration-tests/benchmarks/against_trl.py runs this recipe beside TRL.
+# first step includes startup costs. integration-tests/benchmarks/against_trl.py runs this recipe beside TRL,
+# with the default engine settings. Those below are for `waggle bench`.
 models: SmolLM2-135M-Instruct
 task: {type: addition, min-operand: 10, max-operand: 99, max-sum: 198, held-out: 64}
 rewards: {correct: exact-match}

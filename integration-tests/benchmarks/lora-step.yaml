@@ -4,10 +4,9 @@ models:
 task: {type: addition, prompt: "The sum of {a} and {b} is"}
 rewards: random
 evaluators: {}
-engine: {lanes: 1, threads-per-lane: 1, rollout-lanes: 1, threads-per-rollout-lane: 1, slots: 4, gradient-checkpointing: false}
 phases:
   - type: grpo
-    steps: 2
+    steps: 4
     problems: 1
     allocator: 4
     selector: all

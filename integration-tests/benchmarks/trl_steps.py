@@ -1,22 +1,23 @@
-"""TRL's side of against_trl.py: trl_steps.py RECIPE SETTINGS OUT
+"""TRL's side of against_trl.py: trl_steps.py RUN PRECISION SETTINGS OUT
 
-Trains the GRPO steps of a run's resolved recipe on the CPU, and writes one JSON line per step to OUT, with Waggle's metric
-names. SETTINGS is a YAML map of GRPOConfig arguments.
+Repeats the steps of a run of GRPO, SFT or DPO on the CPU, and writes one JSON line per step to OUT, with Waggle's metric names.
+SETTINGS is a YAML map of arguments of the trainer's config.
 """
 
 import json
-import random
 import sys
 import time
+from collections.abc import Iterable
 from pathlib import Path
 from typing import Any
 
+import pyarrow.parquet as pq
 import torch
 import yaml
 from datasets import Dataset
 from peft import LoraConfig
-from transformers import BitsAndBytesConfig, TrainerCallback
-from trl import GRPOConfig, GRPOTrainer
+from transformers import BitsAndBytesConfig, LogitsProcessor, LogitsProcessorList, Trainer, TrainerCallback
+from trl import DPOConfig, DPOTrainer, GRPOConfig, GRPOTrainer, SFTConfig, SFTTrainer
 
 Keys = dict[str, Any]
 
@@ -35,17 +36,42 @@ class StepTimer(TrainerCallback):
         self.seconds.append(time.perf_counter() - self._start)
 
 
+class FixedLengths(LogitsProcessor):
+    """Ends each completion of one call of `generate` at a given length, which counts its end-of-sequence token."""
+
+    def __init__(self, lengths: list[int], prompt_length: int, ends: list[int]) -> None:
+        self._last_places = torch.tensor(lengths) + prompt_length - 1
+        self._ends = ends
+
+    def __call__(self, input_ids: torch.Tensor, scores: torch.Tensor) -> torch.Tensor:
+        ending = self._last_places == input_ids.size(1)
+        scores[:, self._ends] = -torch.inf
+        scores[ending] = -torch.inf
+        scores[ending, self._ends[0]] = 0
+        return scores
+
+
+def fix_lengths(trainer: GRPOTrainer, steps: Iterable[list[int]]) -> None:
+    """Makes each step's completions as long as given. The sides sample different texts, and a step's cost follows the lengths."""
+    generate, remaining = trainer.model.generate, iter(steps)
+
+    def generate_fixed(input_ids: torch.Tensor, **arguments: object) -> torch.Tensor:
+        lengths = FixedLengths(next(remaining), input_ids.size(1), trainer.eos_token_ids)
+        return generate(input_ids=input_ids, logits_processor=LogitsProcessorList([lengths]), **arguments)
+
+    trainer.model.generate = generate_fixed
+
+
+def rollouts(run: Path) -> list[list[Keys]]:
+    """Returns each step's completions, group by group."""
+    columns = ["group_id", "sample", "prompt", "completion_tokens"]
+    tables = [pq.read_table(step, columns=columns) for step in sorted(run.glob("rollouts/step=*"))]
+    return [table.sort_by([("group_id", "ascending"), ("sample", "ascending")]).to_pylist() for table in tables]
+
+
 def type_of(component: str | Keys) -> str:
     """A recipe writes a component without keys as its name."""
     return component if isinstance(component, str) else str(component["type"])
-
-
-def prompts(task: Keys, policy: Keys, count: int) -> list[Keys]:
-    """Returns rows of the addition task."""
-    operands = random.Random(0).choices(range(task["min-operand"], task["max-operand"] + 1), k=2 * count)
-    texts = [task["prompt"].format(a=a, b=b) for a, b in zip(operands[:count], operands[count:], strict=True)]
-    plain = type_of(policy["prompts"]) == "plain"
-    return [{"prompt": text if plain else [{"role": "user", "content": text}]} for text in texts]
 
 
 def position(completions: list[object], **_: object) -> list[float]:
@@ -66,51 +92,71 @@ def lora(adapter: Keys) -> LoraConfig:
     return LoraConfig(r=adapter["rank"], lora_alpha=adapter["alpha"], target_modules="all-linear", task_type="CAUSAL_LM")
 
 
-def config(recipe: Keys, settings: Keys, folder: Path) -> GRPOConfig:
-    """Returns the recipe's work as TRL's arguments. A micro-batch is one group unless the settings say otherwise."""
+def micro_batches(rows: int, default: int, settings: Keys) -> Keys:
+    """Divides a step's rows into micro-batches of the default size, unless the settings give another."""
+    size = settings.get("per_device_train_batch_size", default)
+    if rows % size:
+        sys.exit(f"Invalid per_device_train_batch_size: {size} (must divide the {rows} rows of a step)")
+    return {"per_device_train_batch_size": size, "gradient_accumulation_steps": rows // size}
+
+
+def grpo_trainer(run: Path, recipe: Keys, settings: Keys, **arguments: object) -> GRPOTrainer:
+    """Returns a trainer on the run's prompts and completion lengths, in its order."""
+    (phase,), steps = recipe["phases"], rollouts(run)
+    group, plain = phase["allocator"]["group-size"], type_of(recipe["models"]["policy"]["prompts"]) == "plain"
+    texts = [completion["prompt"] for step in steps for completion in step[::group]]
+    rows = [{"prompt": text if plain else [{"role": "user", "content": text}]} for text in texts]
+    config = GRPOConfig(
+        num_generations=group,
+        max_completion_length=phase["sampler"]["settings"]["max-tokens"],
+        shuffle_dataset=False,
+        **micro_batches(phase["problems"] * group, group, settings) | {"beta": 0.0} | settings,
+    )
+    trainer = GRPOTrainer(reward_funcs=position, args=config, train_dataset=Dataset.from_list(rows), **arguments)
+    fix_lengths(trainer, [[len(completion["completion_tokens"]) for completion in step] for step in steps])
+    return trainer
+
+
+def offline_trainer(recipe: Keys, settings: Keys, **arguments: object) -> Trainer:
+    """Returns a trainer for SFT or DPO on the recipe's file, which is one batch."""
     (phase,) = recipe["phases"]
-    group, sampling = phase["allocator"]["group-size"], phase["sampler"]["settings"]
-    micro_batch = settings.get("per_device_train_batch_size", group)
-    passes, rest = divmod(phase["problems"] * group, micro_batch)
-    if rest:
-        sys.exit(f"Invalid per_device_train_batch_size: {micro_batch} (must divide {phase['problems'] * group} completions)")
-    model = model_arguments(recipe["models"]["policy"], recipe["engine"]["precision"])
-    arguments = {
+    trainer, config = {"sft": (SFTTrainer, SFTConfig), "pairs": (DPOTrainer, DPOConfig)}[phase["type"]]
+    rows = [json.loads(line) for line in Path(recipe["task"]["path"].removeprefix("file:")).read_text().splitlines()]
+    batches = micro_batches(phase["batch-size"], phase["batch-size"], settings)
+    return trainer(args=config(**batches | settings), train_dataset=Dataset.from_list(rows), **arguments)
+
+
+def common_settings(recipe: Keys, precision: str, settings: Keys, folder: Path) -> Keys:
+    """Returns the arguments that all of TRL's configs take."""
+    (phase,) = recipe["phases"]
+    return {
+        "output_dir": str(folder),
+        "use_cpu": True,
+        "save_strategy": "no",
+        "report_to": [],
+        "logging_steps": 1,
         "max_steps": phase["steps"],
-        "num_generations": group,
-        "per_device_train_batch_size": micro_batch,
-        "gradient_accumulation_steps": passes,
-        "max_completion_length": sampling["max-tokens"],
-        "generation_kwargs": {"min_new_tokens": sampling["min-tokens"]},
         "learning_rate": phase["optimizer"]["learning-rate"],
-        "beta": 0.0,
         "activation_checkpointing": False,
         "optim": "adamw_torch_fused",
         "bf16": False,
         **settings,
-        "model_init_kwargs": model | settings.get("model_init_kwargs", {}),
+        "model_init_kwargs": model_arguments(recipe["models"]["policy"], precision) | settings.get("model_init_kwargs", {}),
     }
-    return GRPOConfig(str(folder), use_cpu=True, save_strategy="no", report_to=[], logging_steps=1, **arguments)
 
 
-def train(recipe: Keys, settings: Keys, out: Path) -> GRPOTrainer:
-    policy, (phase,), timer = recipe["models"]["policy"], recipe["phases"], StepTimer()
-    trainer = GRPOTrainer(
-        model=policy["path"],
-        reward_funcs=position,
-        args=config(recipe, settings, out.parent / "trl"),
-        train_dataset=Dataset.from_list(prompts(recipe["task"], policy, phase["steps"] * phase["problems"])),
-        peft_config=lora(policy["adapter"]) if type_of(policy["adapter"]) == "lora" else None,
-        callbacks=[timer],
-    )
+def train(run: Path, precision: str, settings: Keys, out: Path) -> Trainer:
+    recipe, timer = yaml.safe_load((run / "recipe.yaml").read_text()), StepTimer()
+    policy, settings = recipe["models"]["policy"], common_settings(recipe, precision, settings, out.parent / "trl")
+    adapter = lora(policy["adapter"]) if type_of(policy["adapter"]) == "lora" else None
+    arguments = {"model": policy["path"], "peft_config": adapter, "callbacks": [timer]}
+    generates = recipe["phases"][0]["type"] == "rl"
+    trainer = grpo_trainer(run, recipe, settings, **arguments) if generates else offline_trainer(recipe, settings, **arguments)
     trainer.train()
-    lengths = [step["completions/mean_length"] for step in trainer.state.log_history[:-1]]
-    steps = [
-        {"time/step": seconds, "completions/mean_length": length} for seconds, length in zip(timer.seconds, lengths, strict=True)
-    ]
-    out.write_text("".join(json.dumps(step) + "\n" for step in steps))
+    steps = zip(trainer.state.log_history[:-1], timer.seconds, strict=True)
+    out.write_text("".join(json.dumps(step | {"time/step": seconds}) + "\n" for step, seconds in steps))
     return trainer
 
 
 if __name__ == "__main__":
-    train(yaml.safe_load(Path(sys.argv[1]).read_text()), yaml.safe_load(sys.argv[2]), Path(sys.argv[3]))
+    train(Path(sys.argv[1]), sys.argv[2], yaml.safe_load(sys.argv[3]), Path(sys.argv[4]))

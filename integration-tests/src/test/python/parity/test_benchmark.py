@@ -12,6 +12,7 @@ from support.chat_models import QWEN3
 from support.cli import ROOT, SPARK, from_jsonl, run
 
 BENCHMARKS = ROOT / "integration-tests/benchmarks"
+WORKLOADS = runpy.run_path(str(BENCHMARKS / "workloads.py"))["WORKLOADS"]
 
 
 @pytest.fixture(scope="module")
@@ -19,32 +20,82 @@ def model(tmp_path_factory):
     return QWEN3.save_policy(tmp_path_factory.mktemp("benchmark"), CORPUS)
 
 
+@pytest.fixture
+def repeat_in_trl(waggle, model, tmp_path):
+    """Returns a function that trains a workload on both sides, and returns TRL's trainer and each side's steps."""
+
+    def repeat(name, *overrides, batch_size=1):
+        workload, folder, out = WORKLOADS[name]._replace(batch_size=batch_size), tmp_path / "run", tmp_path / "trl.jsonl"
+        options = [f"--set={key}" for key in (*workload.prepare(model, tmp_path), "engine.precision=float32", *overrides)]
+        waggle("train", workload.recipe, "--run", folder, *options, *SPARK)
+        train = runpy.run_path(str(BENCHMARKS / "trl_steps.py"))["train"]
+        trainer = train(folder, "float32", yaml.safe_load(workload.trl), out)
+        ours = [step for step in from_jsonl((folder / "metrics.jsonl").read_text()) if "num_tokens" in step]
+        return trainer, ours, from_jsonl(out.read_text())
+
+    return repeat
+
+
+def against_trl(*arguments, cwd):
+    return json.loads(run(sys.executable, BENCHMARKS / "against_trl.py", *arguments, cwd=cwd, OMP_WAIT_POLICY="passive"))
+
+
+def column(steps, name):
+    return [step[name] for step in steps]
+
+
 def test_the_script_measures_both_sides(model, tmp_path):
     shorter = ["steps=2", "problems=1", "sampler.settings={min-tokens: 3, max-tokens: 3}"]
     options = ["--model", model, "--set=engine.shards=1", *(f"--set=phases.grpo.{key}" for key in shorter)]
 
-    report = json.loads(
-        run(sys.executable, BENCHMARKS / "against_trl.py", "full", *options, cwd=tmp_path, OMP_WAIT_POLICY="passive")
-    )
+    report = against_trl("full", *options, cwd=tmp_path)
 
     ours, theirs = report["waggle"], report["trl"]["{}"]
     for side in (ours, theirs):
         assert side["step_seconds"][1:] == [side["seconds"]]
         assert side["completion_tokens"] == 3
         assert 0.1 < side["peak_gib"] < 4
+    assert ours["step_tokens"] == theirs["step_tokens"]
     assert report["speedup"] == round(theirs["seconds"] / ours["seconds"], 2)
+    assert report["waggle_precision"] == "bfloat16"
+    assert report["trl_precision"] == ("bfloat16" if report["bfloat16_instructions"] else "float32")
+    assert report["sampling/logp_difference/max"] >= 0
+
+
+def test_the_script_can_measure_one_step_of_waggle_alone(model, tmp_path):
+    report = against_trl("sft", "--without-trl", "--model", model, "--batch-size=1", "--set=phases.sft.steps=1", cwd=tmp_path)
+
+    assert report["waggle"]["step_seconds"] == [report["waggle"]["seconds"]]
+    assert report["waggle"]["completion_tokens"] is None
+    assert "trl" not in report
 
 
 @pytest.mark.parametrize(("name", "layer"), [("lora", "Linear"), ("qlora", "Linear4bit")])
-def test_trl_follows_the_lora_recipes(waggle, model, tmp_path, name, layer):
-    workload = runpy.run_path(str(BENCHMARKS / "against_trl.py"))["WORKLOADS"][name]
-    options = [f"--set={key}" for key in (f"models.policy.path={model}", "phases.grpo.steps=1", *workload.overrides)]
-    waggle("train", workload.recipe, "--run", tmp_path / "run", *options, *SPARK)
-    recipe, out = yaml.safe_load((tmp_path / "run/recipe.yaml").read_text()), tmp_path / "trl.jsonl"
-
-    trainer = runpy.run_path(str(BENCHMARKS / "trl_steps.py"))["train"](recipe, {}, out)
+def test_trl_follows_the_lora_recipes(repeat_in_trl, name, layer):
+    trainer, _, theirs = repeat_in_trl(name, "phases.grpo.steps=1")
 
     projection = trainer.model.get_base_model().model.layers[0].mlp.down_proj
     assert (type(projection.base_layer).__name__, projection.r["default"]) == (layer, 16)
     assert trainer.args.generation_batch_size == 4
-    assert [step["completions/mean_length"] for step in from_jsonl(out.read_text())] == [8]
+    assert column(theirs, "completions/mean_length") == [8]
+
+
+def test_trl_samples_completions_as_long_as_waggles(repeat_in_trl):
+    # A stop string makes the random model's lengths vary. TRL does not get it.
+    sampling = "phases.grpo.sampler.settings={max-tokens: 12, stop: [e]}"
+
+    _, ours, theirs = repeat_in_trl("gsm8k", "phases.grpo.steps=2", sampling, batch_size=2)
+
+    assert all(step["completions/min_length"] < step["completions/max_length"] for step in theirs)
+    for name in ("completions/mean_length", "num_tokens"):
+        assert column(theirs, name) == column(ours, name)
+
+
+# In SFT, TRL also trains on the newline after each of the two turns (docs/reference/differences.md).
+@pytest.mark.parametrize(("name", "newlines"), [("sft", 2), ("dpo", 0)])
+def test_trl_trains_on_the_same_rows(repeat_in_trl, name, newlines):
+    _, ours, theirs = repeat_in_trl(name, f"phases.{name}.steps=2", batch_size=2)
+
+    tokens = ours[0]["num_tokens"]
+    assert column(ours, "num_tokens") == [tokens, 2 * tokens]
+    assert column(theirs, "num_tokens") == [tokens + newlines, 2 * (tokens + newlines)]
