@@ -177,6 +177,13 @@ def test_bench_generation(launch, trained):
     assert re.findall(r"generation, 32 sequences of 16 \+ 48 tokens +[\d.]+ (s|CPU s)", output) == ["s", "CPU s"]
 
 
+def test_bench_decoding(launch, trained):
+    output = launch("bench", "--decoding", "--model", trained / POLICY)
+
+    assert re.findall(r"decoding, batch of (\d+), 112 \+ 16 tokens +[\d,.]+ tokens/s", output) == ["1", "4", "16", "32"]
+    assert "all-gather" not in output
+
+
 def test_bench_needs_no_model(tmp_path):
     # The default model takes minutes to measure. It has been loaded by the time the first row is printed.
     command = [LAUNCHER, "bench", "--gpu", "none"]

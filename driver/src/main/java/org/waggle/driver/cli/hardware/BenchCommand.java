@@ -21,6 +21,7 @@ import org.waggle.common.recipe.Recipe;
 import org.waggle.common.storage.Storage;
 import org.waggle.driver.bench.BenchRow;
 import org.waggle.driver.bench.BenchWork;
+import org.waggle.driver.bench.DecodingBench;
 import org.waggle.driver.bench.DeviceReport;
 import org.waggle.driver.bench.GenerationBench;
 import org.waggle.driver.bench.ReduceBench;
@@ -98,6 +99,11 @@ public final class BenchCommand implements Callable<Integer> {
     private boolean generation;
 
     @Option(
+            names = "--decoding",
+            description = "Only time decoding steps for batches of 1 to 32 sequences, with bfloat16 weights.")
+    private boolean decoding;
+
+    @Option(
             names = "--aggregation",
             description =
                     "Only time gradient aggregation: reduce and update with two state replicas and with the default, and the all-gather.")
@@ -115,9 +121,10 @@ public final class BenchCommand implements Callable<Integer> {
 
     @Override
     public Integer call() throws IOException {
-        if (report != null && (generation || aggregation || !spark.isLocal())) {
-            throw RunException.input(
-                    "Invalid --report: it measures this machine's device (omit --generation, --aggregation and --master)");
+        boolean isWhole = !generation && !decoding && !aggregation;
+        if (report != null && (!isWhole || !spark.isLocal())) {
+            throw RunException.input("Invalid --report: it measures this machine's device"
+                    + " (omit --generation, --decoding, --aggregation and --master)");
         }
         Recipe recipe = recipe(NO_FILES);
         Model model = source == null
@@ -133,25 +140,26 @@ public final class BenchCommand implements Callable<Integer> {
             return report(recipe, model, report);
         }
         if (generation) {
-            generate(recipe, model, spark.gpu());
-        } else if (!aggregation) {
-            OptionalInt gpu = spark.gpu();
-            printDevice(gpu);
-            for (Precision precision : Precision.values()) {
-                compute(recipe, model, gpu, precision, BenchCommand::print);
-            }
+            onOneLane(recipe, model, Precision.FLOAT32, open -> new GenerationBench(open).run().forEach(BenchCommand::print));
         }
-        if (aggregation || !generation) {
+        if (decoding) {
+            onOneLane(recipe, model, Precision.BFLOAT16, open -> new DecodingBench(open).run(BenchCommand::print));
+        }
+        if (isWhole) {
+            compute(recipe, model, spark.gpu());
+        }
+        if (isWhole || aggregation) {
             reduce(recipe, model);
         }
         return 0;
     }
 
-    private static void generate(Recipe recipe, Model model, OptionalInt gpu) {
+    /** Runs a benchmark on the GPU if there is one, or else on all cores. */
+    private void onOneLane(Recipe recipe, Model model, Precision precision, Consumer<OpenPolicy> benchmark) {
+        OptionalInt gpu = spark.gpu();
         int threads = gpu.isPresent() ? 1 : Runtime.getRuntime().availableProcessors();
-        try (OpenPolicy open =
-                model.open(ComputeSettings.of(recipe.engine(), gpu).with(threads, Precision.FLOAT32))) {
-            new GenerationBench(open).run().forEach(BenchCommand::print);
+        try (OpenPolicy open = model.open(ComputeSettings.of(recipe.engine(), gpu).with(threads, precision))) {
+            benchmark.accept(open);
         }
     }
 
@@ -195,6 +203,13 @@ public final class BenchCommand implements Callable<Integer> {
 
     private static void printDevice(OptionalInt gpu) {
         gpu.ifPresent(index -> System.out.println(CudaDriver.gpus().get(index).describe()));
+    }
+
+    private static void compute(Recipe recipe, Model model, OptionalInt gpu) {
+        printDevice(gpu);
+        for (Precision precision : Precision.values()) {
+            compute(recipe, model, gpu, precision, BenchCommand::print);
+        }
     }
 
     /**
