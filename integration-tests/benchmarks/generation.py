@@ -69,6 +69,7 @@ def main() -> int:
     theirs = time_transformers(model, work)
     speedup = theirs.seconds / ours.seconds
     result = {
+        "workload": "generation",
         **work._asdict(),
         "threads": torch.get_num_threads(),
         "versions": {"transformers": transformers.__version__, "torch": torch.__version__},

@@ -3,6 +3,7 @@
 import json
 import runpy
 import sys
+from xml.etree import ElementTree
 
 import pytest
 import yaml
@@ -99,3 +100,26 @@ def test_trl_trains_on_the_same_rows(repeat_in_trl, name, newlines):
     tokens = ours[0]["num_tokens"]
     assert column(ours, "num_tokens") == [tokens, 2 * tokens]
     assert column(theirs, "num_tokens") == [tokens + newlines, 2 * (tokens + newlines)]
+
+
+def test_the_table_and_the_chart_compare_with_the_peers_fastest_settings(tmp_path):
+    trl = {"slow": {"seconds": 9, "peak_gib": 1}, "fast": {"seconds": 6, "peak_gib": 3}}
+    batch = {"sequences": 4, "waggle": 200, "llama_cpp": {"F16": 160, "BF16": 100}, "speedup": 1.25}
+    generation = {"sequences": 32, "waggle": {"seconds": 2}, "transformers": {"seconds": 5}, "speedup": 2.5}
+    reports = {
+        "generation.json": {"workload": "generation", **generation},
+        "decoding.json": {"workload": "decoding", "batches": [batch]},
+        "sft.json": {"workload": "sft", "waggle": {"seconds": 4, "peak_gib": 2}, "trl": trl, "speedup": 1.5},
+    }
+    for name, report in reports.items():
+        (tmp_path / name).write_text(json.dumps(report))
+
+    table = run(sys.executable, BENCHMARKS / "comparisons.py", *reports, "--chart", "chart.svg", cwd=tmp_path)
+
+    assert table.splitlines()[2:] == [
+        "| SFT | TRL | 4.0 s | 6.0 s | **1.50** | 2.00 | 3.00 |",
+        "| Decoding, batch of 4 | llama.cpp | 20 ms | 25 ms | **1.25** |  |  |",
+        "| Generation for 32 prompts | transformers | 2.0 s | 5.0 s | **2.50** |  |  |",
+    ]
+    texts = {text.text for text in ElementTree.parse(tmp_path / "chart.svg").iterfind(".//{*}text")}
+    assert {"SFT", "1.50", "Decoding, batch of 4", "1.25"} <= texts
