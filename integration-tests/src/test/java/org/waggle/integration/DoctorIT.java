@@ -13,6 +13,7 @@ import java.util.Objects;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.waggle.executor.engine.runtime.Libtorch;
 
 /** What {@code waggle doctor} says of one process and of executors in JVMs of their own. */
 @Tag("faults")
@@ -58,6 +59,10 @@ class DoctorIT {
         assertThat(of(findings, "libtorch"))
                 .hasSize(2)
                 .allSatisfy(it -> assertThat(it.path("found").asText()).startsWith("2.7.1 cpu, from "));
+        assertThat(of(findings, "kernels"))
+                .hasSize(2)
+                .allSatisfy(it -> assertThat(it.path("found").asText())
+                        .startsWith(Libtorch.loaded().kernels().instructionSet()));
         assertThat(of(findings, "self-test"))
                 .hasSize(4)
                 .allSatisfy(it -> assertThat(it.path("found").asText()).contains("matches the CPU reference"));

@@ -5,6 +5,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Locale;
 import java.util.Set;
+import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import org.apache.spark.SparkConf;
@@ -21,7 +22,7 @@ import org.waggle.driver.memory.MemoryReport;
 import org.waggle.driver.memory.PlacedRun;
 import org.waggle.driver.spark.GpuSize;
 import org.waggle.driver.stage.BatchInvarianceStage;
-import org.waggle.driver.stage.PrecisionStage;
+import org.waggle.driver.stage.CpuStage;
 import org.waggle.executor.model.Model;
 import org.waggle.executor.model.Models;
 import org.waggle.executor.policy.ModelSpec;
@@ -74,16 +75,20 @@ public final class RunPlan {
         new JudgePlan(recipe, storage).hints().forEach(log::warn);
     }
 
-    /** Returns a line each for the compute precision and batch invariance, which it tests if the run is for CPUs. */
-    public static String hardwareChecks(Recipe recipe, Storage storage, SparkConf conf) {
+    /**
+     * Returns a line each for the compute precision and batch invariance, which it tests if the run is for CPUs. It
+     * then also notes if this machine lacks the CPU kernels.
+     */
+    public static String hardwareChecks(Recipe recipe, Storage storage, SparkConf conf, Log log) {
         ModelSpec model = Models.ofNodes(recipe, storage).get(0).spec();
         EngineRecipe engine = recipe.engine();
         String type = engine.precision().name().toLowerCase(Locale.ROOT);
         if (GpuSize.fromSettings(conf) > 0) {
             return HARDWARE.formatted(type, model.isEncoder() ? model.modality().reproducibility() : ON_A_GPU);
         }
+        log.note(tryHere(() -> CpuStage.kernels(model.modality()), e -> ""));
         return HARDWARE.formatted(
-                runCheck(() -> PrecisionStage.here(engine), type),
+                runCheck(() -> CpuStage.precision(engine), type),
                 runCheck(
                         () -> BatchInvarianceStage.here(model.modality(), engine),
                         model.modality().reproducibility()));
@@ -103,14 +108,18 @@ public final class RunPlan {
      * returns a note instead of failing, since a recipe may be checked on a machine that cannot run it.
      */
     private static String runCheck(Supplier<String> test, String good) {
+        String warning = tryHere(test, e -> "not tested here: " + e.getMessage());
+        return warning.isEmpty() ? good : warning;
+    }
+
+    private static String tryHere(Supplier<String> test, Function<RunException, String> untested) {
         try {
-            String warning = test.get();
-            return warning.isEmpty() ? good : warning;
+            return test.get();
         } catch (RunException e) {
             if (e.kind() != FailureKind.RESOURCE) {
                 throw e;
             }
-            return "not tested here: " + e.getMessage();
+            return untested.apply(e);
         }
     }
 

@@ -8,6 +8,7 @@ import java.util.List;
 import org.waggle.common.storage.ExclusiveCreate;
 import org.waggle.driver.spark.ConfiguredCluster;
 import org.waggle.driver.spark.TaskGpus;
+import org.waggle.executor.engine.runtime.CpuKernels;
 import org.waggle.executor.engine.runtime.Libtorch;
 import org.waggle.executor.natives.CudaDriver;
 
@@ -21,6 +22,7 @@ interface ClusterCheck {
             ClusterCheck::spark,
             ClusterCheck::arrow,
             ClusterCheck::libtorch,
+            ClusterCheck::kernels,
             ClusterCheck::gpus,
             ClusterCheck::folder,
             ClusterCheck::lease,
@@ -94,6 +96,15 @@ interface ClusterCheck {
         return cluster.each((location, machine) -> machine.torchFailure().isEmpty()
                 ? ok("libtorch", location, machine.torch())
                 : failed("libtorch", location, machine.torchFailure(), "fix the reported error"));
+    }
+
+    private static List<Finding> kernels(Cluster cluster) {
+        return cluster.each((location, machine) -> {
+            CpuKernels kernels = machine.kernels();
+            return kernels.isLoaded()
+                    ? ok("kernels", location, kernels.instructionSet())
+                    : warning("kernels", location, "none, so the CPU takes more time and memory", kernels.reason());
+        });
     }
 
     private static List<Finding> gpus(Cluster cluster) {

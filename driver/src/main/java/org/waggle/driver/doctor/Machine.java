@@ -18,6 +18,7 @@ import org.waggle.common.storage.Storage;
 import org.waggle.driver.memory.Hardware;
 import org.waggle.driver.spark.TaskGpus;
 import org.waggle.driver.spark.Versions;
+import org.waggle.executor.engine.runtime.CpuKernels;
 import org.waggle.executor.engine.runtime.Libtorch;
 import org.waggle.executor.engine.runtime.UnusedGpu;
 import org.waggle.executor.natives.CudaDriver;
@@ -30,6 +31,7 @@ import org.waggle.executor.natives.CudaDriver;
  * @param arrow the Arrow version
  * @param torch a description of the loaded libtorch; empty if loading failed
  * @param torchFailure why loading failed; empty on success
+ * @param kernels the CPU kernels in use
  * @param torchGpus the number of GPUs that libtorch can use
  * @param gpuRemedy what would let libtorch use the machine's GPUs
  * @param driverGpus the GPUs that the NVIDIA driver reports
@@ -44,6 +46,7 @@ record Machine(
         String arrow,
         String torch,
         String torchFailure,
+        CpuKernels kernels,
         int torchGpus,
         String gpuRemedy,
         List<CudaDriver.Gpu> driverGpus,
@@ -58,6 +61,7 @@ record Machine(
     static Machine here(Round round) {
         String torch = "";
         String failure = "";
+        CpuKernels kernels = new CpuKernels(CpuKernels.NONE, "they need libtorch");
         int gpus = 0;
         try {
             Libtorch loaded = Libtorch.loaded();
@@ -67,6 +71,7 @@ record Machine(
                             loaded.flavor(),
                             loaded.place(),
                             loaded.bfloat16() ? "" : ", bfloat16 computed in float32");
+            kernels = loaded.kernels();
             gpus = loaded.gpus();
         } catch (RunException | LinkageError e) {
             failure = Probe.reason(e);
@@ -77,6 +82,7 @@ record Machine(
                 jarVersion(VectorSchemaRoot.class),
                 torch,
                 failure,
+                kernels,
                 gpus,
                 UnusedGpu.remedy(),
                 CudaDriver.gpus(),

@@ -7,10 +7,11 @@ import org.waggle.common.recipe.GradientCheckpointing;
  * Chooses the fastest settings that fit a CPU executor's memory. Like {@link GpuFit}, it ignores what happens to be
  * free.
  *
+ * @param cpu how the executor computes
  * @param bytes the off-heap memory that the executor has for tensors
  * @param lanes the most lanes that it runs at once
  */
-record CpuFit(double bytes, int lanes) {
+record CpuFit(Device cpu, double bytes, int lanes) {
     /** The rest is for what the plan omits: fragmentation, a heap that grows, Python workers and other programs. */
     private static final double USABLE = 0.75;
 
@@ -24,7 +25,7 @@ record CpuFit(double bytes, int lanes) {
         // An item that exceeds the limit gets a micro-batch of its own.
         RunMemory largest =
                 run.withEngine("micro-batch-tokens", Math.max(engine.microBatchTokens(), run.longestItem()));
-        return keeping(largest).need(Device.CPU).offHeapGradientBytes(lanes) <= USABLE * bytes ? keeping(run) : run;
+        return keeping(largest).need(cpu).offHeapGradientBytes(lanes) <= USABLE * bytes ? keeping(run) : run;
     }
 
     private static RunMemory keeping(RunMemory run) {

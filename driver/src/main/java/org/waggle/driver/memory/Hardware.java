@@ -10,6 +10,7 @@ import org.waggle.driver.spark.GpuSize;
 import org.waggle.driver.spark.LocalDisk;
 import org.waggle.driver.spark.TaskGpus;
 import org.waggle.driver.spark.Transfers;
+import org.waggle.executor.engine.runtime.CpuArithmetic;
 
 /**
  * The resources of a process that computes. Sizes are in bytes.
@@ -19,8 +20,10 @@ import org.waggle.driver.spark.Transfers;
  * @param gpu total memory of its smallest GPU; 0 if it computes on the CPU
  * @param cores processors of its machine or container
  * @param disk free space in Spark's local folders
+ * @param cpu how it would compute on its CPU
  */
-public record Hardware(long heap, long machine, long gpu, int cores, long disk) implements Serializable {
+public record Hardware(long heap, long machine, long gpu, int cores, long disk, CpuArithmetic cpu)
+        implements Serializable {
     /** Returns this process's hardware, with {@code gpu} bytes of GPU memory. */
     public static Hardware here(long gpu) {
         return new Hardware(
@@ -28,17 +31,18 @@ public record Hardware(long heap, long machine, long gpu, int cores, long disk) 
                 ManagementFactory.getPlatformMXBean(OperatingSystemMXBean.class).getTotalMemorySize(),
                 gpu,
                 Runtime.getRuntime().availableProcessors(),
-                LocalDisk.freeBytes());
+                LocalDisk.freeBytes(),
+                CpuArithmetic.expected());
     }
 
     /** Returns this hardware with so many bytes of GPU memory. */
     public Hardware withGpu(long bytes) {
-        return new Hardware(heap, machine, bytes, cores, disk);
+        return new Hardware(heap, machine, bytes, cores, disk, cpu);
     }
 
     /** Returns the hardware of one of so many executors on a machine, which share its disks. */
     public Hardware sharedBy(long executors) {
-        return new Hardware(heap, machine, gpu, cores, disk / Math.max(1, executors));
+        return new Hardware(heap, machine, gpu, cores, disk / Math.max(1, executors), cpu);
     }
 
     /** Returns the hardware of one executor. */

@@ -9,7 +9,6 @@ import java.util.Optional;
 import java.util.function.Function;
 import org.waggle.common.data.Precision;
 import org.waggle.common.data.Records;
-import org.waggle.common.recipe.DecodingPrecision;
 import org.waggle.common.recipe.Offload;
 import org.waggle.common.recipe.Quantization;
 import org.waggle.driver.memory.MemoryPart.Owner;
@@ -78,14 +77,14 @@ record JudgeFootprint(JudgeModel judge, BaseModel base, int scoredTokens, List<J
         WeightMemory weights = weights(device);
         List<MemoryPart> parts = new ArrayList<>(weights.forInference());
         if (generates()) {
-            parts.add(weights.decodingCopy(When.ALWAYS, DecodingPrecision.EXACT));
+            parts.add(weights.decodingCopy(When.ALWAYS));
         }
         parts.add(new MemoryPart(When.GENERATION, Owner.ROLLOUT_LANE, "scoring", working(device), "").on(device));
         return parts;
     }
 
     private double working(Device device) {
-        return (device.isGpu() ? gpuLane() : lane()) + weights(device).expanded(Activations.RECOMPUTED);
+        return (device.isGpu() ? gpuLane() : lane(device)) + weights(device).expanded(Activations.RECOMPUTED);
     }
 
     private WeightMemory weights(Device device) {
@@ -98,15 +97,15 @@ record JudgeFootprint(JudgeModel judge, BaseModel base, int scoredTokens, List<J
     }
 
     /** Returns the bytes per lane: an LLM judge's KV cache, or the activations of a reward model's forward pass. */
-    private double lane() {
+    private double lane(Device device) {
         int tokens = Math.min(spec().text().maxPositions(), scoredTokens);
         return generates()
                 ? callers.stream()
-                        .mapToLong(reward -> cache(reward, Device.CPU))
+                        .mapToLong(reward -> cache(reward, device))
                         .max()
                         .orElse(0)
                 : spec().shape()
-                        .activationMemory(judge.precision())
+                        .activationMemory(judge.precision(), device.cpu().orElseThrow())
                         .layers(Activations.RECOMPUTED, Math.max(tokens, JudgeModel.MICRO_BATCH_TOKENS));
     }
 
@@ -134,7 +133,7 @@ record JudgeFootprint(JudgeModel judge, BaseModel base, int scoredTokens, List<J
     }
 
     private long cache(JudgeReward reward, Device device) {
-        return base.sizes().decoding(judge.precision()).cache(slots(reward, device), tokens(reward));
+        return base.sizes().decoding(device.computed(judge.precision())).cache(slots(reward, device), tokens(reward));
     }
 
     private static int slots(JudgeReward reward, Device device) {
@@ -172,7 +171,7 @@ record JudgeFootprint(JudgeModel judge, BaseModel base, int scoredTokens, List<J
                 "              and %s %s of %s per lane"
                         .formatted(
                                 generates() && device.isGpu() ? "at least" : "at most",
-                                mebibytes(device.isGpu() ? gpuLane() : lane()),
+                                mebibytes(device.isGpu() ? gpuLane() : lane(device)),
                                 generates() ? "KV cache" : "activations"));
     }
 

@@ -2,6 +2,7 @@ package org.waggle.driver.memory;
 
 import java.util.List;
 import java.util.Optional;
+import org.waggle.common.data.Precision;
 import org.waggle.common.recipe.Offload;
 import org.waggle.executor.engine.Activations;
 import org.waggle.executor.policy.MediaShape;
@@ -16,19 +17,24 @@ record MediaMemoryRules(MediaShape shape) implements MemoryRules {
     }
 
     @Override
+    public boolean usesKernels(Device device, Precision precision) {
+        return false;
+    }
+
+    @Override
     public double expanded(WeightMemory weights, Activations activations) {
         return 0;
     }
 
     @Override
     public List<MemoryPart> generation(MemoryPlan plan, int slots, int tokens) {
-        double bytes = plan.sizes().decoding(plan.precision()).cache(slots, tokens);
+        double bytes = plan.sizes().decoding(plan.computed()).cache(slots, tokens);
         return List.of(plan.ofRolloutLane("activations", bytes, "at most: %d slots".formatted(slots)));
     }
 
     @Override
     public List<MemoryPart> cpuMicroBatch(MemoryPlan plan) {
-        return List.of(plan.layerActivations(shape.activationMemory(plan.precision()), "of all layers"));
+        return List.of(plan.layerActivations("of all layers"));
     }
 
     @Override

@@ -65,7 +65,7 @@ record MemoryPlan(Recipe recipe, PlannedModel planned, Device device, ProcessGpu
 
     List<MemoryPart> parts() {
         return Stream.of(
-                        device == Device.GPU_WITH_STATE ? stateOnGpu() : state(),
+                        device.holdsState() ? stateOnGpu() : state(),
                         weights().trained(gpus.count()),
                         otherVersions(),
                         decodes() ? generation() : List.<MemoryPart>of(),
@@ -236,14 +236,26 @@ record MemoryPlan(Recipe recipe, PlannedModel planned, Device device, ProcessGpu
         return engine().precision();
     }
 
+    /** Returns the dtype of activations and caches. */
+    Precision computed() {
+        return device.computed(precision());
+    }
+
+    /** Estimates a gradient pass on the CPU, which must be this plan's device. */
+    ActivationMemory activationMemory() {
+        return model().shape().activationMemory(precision(), device.cpu().orElseThrow());
+    }
+
     EngineRecipe engine() {
         return recipe.engine();
     }
 
-    MemoryPart layerActivations(ActivationMemory memory, String kept) {
+    MemoryPart layerActivations(String kept) {
         int tokens = engine().microBatchTokens();
         return ofLane(
-                "activations", (double) memory.layers(activations(), tokens), "%,d tokens, %s".formatted(tokens, kept));
+                "activations",
+                (double) activationMemory().layers(activations(), tokens),
+                "%,d tokens, %s".formatted(tokens, kept));
     }
 
     private MemoryRules rules() {

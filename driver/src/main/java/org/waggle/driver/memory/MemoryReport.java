@@ -96,7 +96,7 @@ public record MemoryReport(PlacedRun run) {
     }
 
     private String stateLocation() {
-        if (run.device() != Device.GPU_WITH_STATE) {
+        if (!run.device().holdsState()) {
             return "in host memory";
         }
         int shards = run.recipe().engine().shards() * run.recipe().allNodes().size();

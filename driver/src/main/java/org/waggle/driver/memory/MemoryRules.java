@@ -2,6 +2,7 @@ package org.waggle.driver.memory;
 
 import java.util.List;
 import java.util.Optional;
+import org.waggle.common.data.Precision;
 import org.waggle.common.recipe.Offload;
 import org.waggle.executor.engine.Activations;
 import org.waggle.executor.policy.ModelSpec;
@@ -17,6 +18,9 @@ sealed interface MemoryRules permits TextMemoryRules, MediaMemoryRules {
      * weights.
      */
     WeightMemory.Version version(WeightMemory weights);
+
+    /** Returns whether the CPU kernels multiply the model's weights, which are then never converted or copied. */
+    boolean usesKernels(Device device, Precision precision);
 
     /**
      * Returns an upper bound on the bytes of frozen weight matrices that one lane has dequantized, converted or

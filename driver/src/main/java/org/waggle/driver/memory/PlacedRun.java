@@ -31,12 +31,16 @@ public final class PlacedRun {
         this.executors = Math.max(1, executors);
         this.hardware = hardware;
         this.resolved = hardware.gpu() > 0 ? offloadedOnAllGpus() : checkpointedOnCpus();
-        this.device = hardware.gpu() == 0 ? Device.CPU : holdsState(resolved) ? Device.GPU_WITH_STATE : Device.GPU;
+        this.device = hardware.gpu() == 0
+                ? Device.cpu(hardware.cpu())
+                : holdsState(resolved) ? Device.GPU_WITH_STATE : Device.GPU;
     }
 
     private RunMemory checkpointedOnCpus() {
-        double heap = onExecutor(given.need(Device.CPU)).heapBytes();
-        return new CpuFit(new HostRoom(conf, hardware).assured(heap), lanes()).checkpointed(given);
+        // The choice holds for all executors of a cluster, and only one of them was asked about its CPU and kernels.
+        Device cpu = SparkSessions.isOneProcess(conf) ? Device.cpu(hardware.cpu()) : Device.CPU;
+        double heap = onExecutor(given.need(cpu)).heapBytes();
+        return new CpuFit(cpu, new HostRoom(conf, hardware).assured(heap), lanes()).checkpointed(given);
     }
 
     /** With more GPUs, less is offloaded, but never so little that a state which fits one GPU would have to leave. */
@@ -77,7 +81,7 @@ public final class PlacedRun {
 
     /** Returns the storage for the training state. {@code spark} must be the session that the run was placed on. */
     public StateStorage holding(JavaSparkContext spark) {
-        return device == Device.GPU_WITH_STATE
+        return device.holdsState()
                 ? new StateStorage.OnDevice(new DeviceShard.Place(
                         DeviceValues.newOwner(),
                         TaskGpus.usable(),

@@ -2,8 +2,8 @@ package org.waggle.driver.memory;
 
 import java.util.List;
 import java.util.Optional;
+import org.waggle.common.data.Precision;
 import org.waggle.common.recipe.AdapterRecipe;
-import org.waggle.common.recipe.DecodingPrecision;
 import org.waggle.common.recipe.Offload;
 import org.waggle.driver.memory.MemoryPart.When;
 import org.waggle.executor.engine.ActivationMemory;
@@ -21,24 +21,28 @@ record TextMemoryRules(TextShape shape) implements MemoryRules {
     }
 
     @Override
+    public boolean usesKernels(Device device, Precision precision) {
+        return device.usesKernels(precision);
+    }
+
+    @Override
     public double expanded(WeightMemory weights, Activations activations) {
         return weights.isAdapted() ? weights.expanded(activations) : 0;
     }
 
     @Override
     public List<MemoryPart> generation(MemoryPlan plan, int slots, int tokens) {
-        GpuMemory memory = plan.sizes().gpu(plan.precision());
+        GpuMemory memory = plan.sizes().gpu(plan.computed());
         double cache = memory.cache().cache(slots, tokens);
         double working = SlotPlanner.workingBytes(
                 shape,
                 memory,
                 new SlotPlanner.Demand(slots, Math.min(tokens, plan.planned().longestPrompt()), tokens));
         WeightMemory weights = plan.weights();
-        DecodingPrecision type = plan.engine().decodingWeights();
         return List.of(
                 weights.isAdapted()
-                        ? weights.decodingCopy(When.ALWAYS, type)
-                        : weights.decodingCopy(When.GENERATION, type).sharedAs(""),
+                        ? weights.decodingCopy(When.ALWAYS)
+                        : weights.decodingCopy(When.GENERATION).sharedAs(""),
                 plan.ofRolloutLane("KV cache", cache, "at most: %d slots of %,d tokens".formatted(slots, tokens)),
                 plan.ofRolloutLane("prefill and sampling", plan.device().isGpu() ? working : 0, "at most"),
                 plan.ofRolloutLane("expanded base weights", expanded(weights, Activations.RECOMPUTED), "at most"));
@@ -46,11 +50,12 @@ record TextMemoryRules(TextShape shape) implements MemoryRules {
 
     @Override
     public List<MemoryPart> cpuMicroBatch(MemoryPlan plan) {
-        ActivationMemory memory = shape.activationMemory(plan.precision());
-        int chunk = plan.engine().headChunkTokens();
+        ActivationMemory memory = plan.activationMemory();
+        int chunk = usesKernels(plan.device(), plan.precision())
+                ? Math.min(plan.engine().headChunkTokens(), ActivationMemory.KERNEL_HEAD_TOKENS)
+                : plan.engine().headChunkTokens();
         return List.of(
                 plan.layerActivations(
-                        memory,
                         plan.activations() == Activations.KEPT ? "of all layers" : "layer inputs, plus one full layer"),
                 plan.ofLane("outer layer's weights", (double) memory.widened(), "float32, one at a time"),
                 plan.ofLane("head", (double) memory.head(chunk), "%,d tokens at once".formatted(chunk)));

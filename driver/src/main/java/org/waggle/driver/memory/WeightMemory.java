@@ -5,7 +5,6 @@ import java.util.List;
 import org.waggle.common.data.Precision;
 import org.waggle.common.data.Records;
 import org.waggle.common.recipe.AdapterRecipe.Lora;
-import org.waggle.common.recipe.DecodingPrecision;
 import org.waggle.common.recipe.Offload;
 import org.waggle.driver.memory.MemoryPart.Owner;
 import org.waggle.driver.memory.MemoryPart.When;
@@ -23,6 +22,8 @@ record WeightMemory(BaseModel base, Precision precision, Offload offload, Device
      * {@code block_rows} in stored.py).
      */
     private static final double NF4_GPU_TEMPORARY_BYTES = 8.0 * (1 << 24);
+
+    private static final String MAPPED = "memory-mapped";
 
     boolean isAdapted() {
         return spec().adapter() instanceof Lora;
@@ -63,12 +64,13 @@ record WeightMemory(BaseModel base, Precision precision, Offload offload, Device
     record Version(String name, double bytes, String type) {}
 
     Version allWeights() {
-        return new Version("weights", (double) sizes().values() * precision.bytes(), type());
+        return new Version("weights", (double) sizes().values() * held().bytes(), type());
     }
 
     Version adapter() {
         // Joining the adapters of fused projections pads their copy with zeros.
-        double bytes = (double) sizes().trained() * (Float.BYTES + 2 * precision.bytes());
+        double bytes =
+                (double) sizes().trained() * (Float.BYTES + 2 * computed().bytes());
         return new Version("adapter", bytes, "float32, and a copy to compute with");
     }
 
@@ -79,36 +81,40 @@ record WeightMemory(BaseModel base, Precision precision, Offload offload, Device
 
     /** Returns the memory plan entries for the frozen base weights, of which a process holds one copy. */
     private List<MemoryPart> frozen() {
-        String format = sizes().quantized().values() > 0 ? "NF4" : isMapped() ? "memory-mapped" : type();
+        String format = sizes().quantized().values() > 0 ? "NF4" : isMapped() ? MAPPED : type();
+        boolean mapsAll = usesKernels() && isMapped();
         return List.of(
                 shared(When.ALWAYS, "base model, linear layers", linearBytes(), format)
                         .on(offload == Offload.BASE ? Device.CPU : device),
                 shared(
                                 When.ALWAYS,
                                 "base model, other weights",
-                                (double) (sizes().values() - sizes().linear().values()) * precision.bytes(),
-                                type())
+                                (double) (sizes().values() - sizes().linear().values())
+                                        * (mapsAll ? base.mappedBytes().orElseThrow() : held().bytes()),
+                                mapsAll ? MAPPED : type())
                         .on(device));
     }
 
     /**
-     * Returns the memory of the weight copy used for CPU decoding. A frozen base's copy is kept after generation, and
-     * omits NF4 matrices.
+     * Returns the memory of the weight copy with which libtorch decodes on a CPU. A frozen base's copy is kept after
+     * generation, and omits NF4 matrices.
      */
-    MemoryPart decodingCopy(When when, DecodingPrecision type) {
+    MemoryPart decodingCopy(When when) {
         double values = (double) sizes().decoding(precision).reorderedWeights() / precision.bytes()
                 - sizes().quantized().values();
-        int bytes =
-                (isAdapted() ? type.forLora() : type) == DecodingPrecision.FLOAT16 ? Short.BYTES : precision.bytes();
+        int bytes = computed().bytes();
         return shared(
                 when,
                 "weights packed for decoding, %d bits".formatted(Byte.SIZE * bytes),
-                device.isGpu() ? 0 : Math.max(0, values) * bytes,
+                device.isGpu() || usesKernels() ? 0 : Math.max(0, values) * bytes,
                 "");
     }
 
     /** Bounds the bytes of the frozen matrices that a lane has dequantized, converted or uploaded at once. */
     double expanded(Activations activations) {
+        if (usesKernels()) {
+            return 0;
+        }
         boolean isUploaded = device.isGpu() && offload == Offload.BASE;
         ModelSizes.Matrices matrices = isUploaded || isMapped() ? sizes().linear() : sizes().quantized();
         // On the general path, autograd keeps each matrix that it has multiplied with.
@@ -116,12 +122,12 @@ record WeightMemory(BaseModel base, Precision precision, Offload offload, Device
         // A layer is uploaded before the previous one is released.
         double uploaded = isUploaded ? 2 * linearBytes() * matrices.layer() / matrices.values() : 0;
         double temporary = device.isGpu() && sizes().quantized().values() > 0 ? NF4_GPU_TEMPORARY_BYTES : 0;
-        return values * precision.bytes() + uploaded + temporary;
+        return values * computed().bytes() + uploaded + temporary;
     }
 
     private double linearBytes() {
         double quantized = sizes().quantized().values();
-        int width = isMapped() ? base.mappedBytes().orElseThrow() : precision.bytes();
+        int width = isMapped() ? base.mappedBytes().orElseThrow() : held().bytes();
         return quantized * NF4_BYTES + (sizes().linear().values() - quantized) * width;
     }
 
@@ -130,8 +136,21 @@ record WeightMemory(BaseModel base, Precision precision, Offload offload, Device
      * FrozenLoader.
      */
     private boolean isMapped() {
-        return (offload == Offload.BASE || (isTuned() && !device.isGpu()))
+        return (offload == Offload.BASE || usesKernels() || (isTuned() && !device.isGpu()))
                 && base.mappedBytes().orElse(Integer.MAX_VALUE) <= precision.bytes();
+    }
+
+    private boolean usesKernels() {
+        return MemoryRules.of(spec()).usesKernels(device, precision);
+    }
+
+    private Precision computed() {
+        return device.computed(precision);
+    }
+
+    /** Returns the dtype of the weights that are read into memory. */
+    private Precision held() {
+        return usesKernels() ? precision : computed();
     }
 
     private boolean isTuned() {
@@ -149,8 +168,7 @@ record WeightMemory(BaseModel base, Precision precision, Offload offload, Device
     }
 
     private String type() {
-        boolean mayWiden = precision == Precision.BFLOAT16 && !device.isGpu();
-        return Records.kebab(precision.name()) + (mayWiden ? ", or float32 on CPUs without support for it" : "");
+        return Records.kebab(precision.name()) + (held() == precision ? "" : ", held as float32 on this CPU");
     }
 
     private ModelSpec spec() {

@@ -25,10 +25,9 @@ import org.waggle.driver.spark.LaneSpread;
 import org.waggle.driver.spark.OnExecutor;
 import org.waggle.driver.spark.RunningCluster;
 import org.waggle.driver.spark.SparkSessions;
-import org.waggle.driver.stage.BatchInvarianceStage;
+import org.waggle.driver.stage.CpuStage;
 import org.waggle.driver.stage.DeterminismStage;
 import org.waggle.driver.stage.GpuStage;
-import org.waggle.driver.stage.PrecisionStage;
 import org.waggle.driver.stage.RunContext;
 import org.waggle.executor.model.Model;
 import org.waggle.executor.policy.ModelSpec;
@@ -52,7 +51,9 @@ record StartupSummary(JavaSparkContext spark, Recipe recipe, RunFolder folder, S
         if (finished == 0) {
             new JudgePlan(recipe, storage).hints().forEach(console::warn);
         }
-        noteBatchInvariance(session, finished);
+        if (finished < recipe.totalSteps()) {
+            CpuStage.report(session.context(), sampling(session), console);
+        }
         warn(SetupWarning.NONDETERMINISTIC_GPU, DeterminismStage.onExecutor(session.context()));
     }
 
@@ -100,17 +101,14 @@ record StartupSummary(JavaSparkContext spark, Recipe recipe, RunFolder folder, S
                         .map(weakness -> weakness + "; " + ExclusiveCreate.REMEDY)
                         .orElse(""));
         GpuStage.report(session.context(), console);
-        console.note(PrecisionStage.onExecutor(session.context()));
     }
 
-    private void noteBatchInvariance(Session session, int finished) {
+    private CpuStage.Sampling sampling(Session session) {
         boolean samples = !recipe.evaluators().isEmpty()
                 || recipe.phases().stream().anyMatch(phase -> phase.sampling().isPresent());
-        if (samples
-                && finished < recipe.totalSteps()
-                && new AuxiliaryGeneration(session.context().recipe()).evaluatesOnExecutors()) {
-            console.note(BatchInvarianceStage.onExecutor(session.context()));
-        }
+        return samples && new AuxiliaryGeneration(session.context().recipe()).evaluatesOnExecutors()
+                ? CpuStage.Sampling.TESTED
+                : CpuStage.Sampling.SKIPPED;
     }
 
     private void warn(WarningKind kind, String message) {

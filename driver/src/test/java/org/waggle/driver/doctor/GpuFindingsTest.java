@@ -18,6 +18,8 @@ import org.waggle.driver.recipe.ShippedRecipe;
 import org.waggle.driver.spark.EveryExecutor.Answer;
 import org.waggle.driver.spark.TaskGpus;
 import org.waggle.driver.spark.Versions;
+import org.waggle.executor.engine.runtime.CpuArithmetic;
+import org.waggle.executor.engine.runtime.CpuKernels;
 import org.waggle.executor.natives.CudaDriver.Gpu;
 import org.waggle.executor.selftest.SelfTest;
 
@@ -101,13 +103,14 @@ class GpuFindingsTest {
                 "",
                 "",
                 "",
+                new CpuKernels("avx2", ""),
                 1,
                 "",
                 List.of(new Gpu("L4", bytes, 89)),
                 List.of(assigned),
                 0,
                 "",
-                new Hardware(0, 0, 0, 1, 0));
+                new Hardware(0, 0, 0, 1, 0, CpuArithmetic.FALLBACK));
         return new Cluster(
                 yarn,
                 false,

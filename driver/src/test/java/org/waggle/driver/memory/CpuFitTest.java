@@ -15,8 +15,9 @@ import org.junit.jupiter.api.io.TempDir;
 import org.waggle.common.recipe.GradientCheckpointing;
 import org.waggle.common.recipe.Recipe;
 import org.waggle.driver.check.RunPlan;
+import org.waggle.executor.engine.runtime.CpuArithmetic;
 
-/** Qwen3-0.6B with LoRA has 2.2 GiB of float32 weights, and keeps about 1.7 GiB of activations per 1,024 tokens. */
+/** Without kernels, Qwen3-0.6B with LoRA has 3.6 GiB of weights, and keeps 3.3 GiB of activations per 1,024 tokens. */
 class CpuFitTest {
     private static final long GIB = 1L << 30;
     private static final String SFT = "phases=[{type: sft}]";
@@ -86,6 +87,15 @@ class CpuFitTest {
     }
 
     @Test
+    void oneProcessCountsOnItsKernelsButAClusterAllowsForExecutorsWithoutThem() throws IOException {
+        CpuArithmetic kernels = new CpuArithmetic(true, false);
+        SparkConf standalone = new SparkConf(false).setMaster("spark://master:7077");
+
+        assertThat(recomputes(placed(kernels, local(0), 8))).isFalse();
+        assertThat(recomputes(placed(kernels, standalone, 8))).isTrue();
+    }
+
+    @Test
     void aGpuRecomputesThem() throws IOException {
         assertThat(models.placed("qwen3-0.6b", local(79), LORA)
                         .recipe()
@@ -110,19 +120,23 @@ class CpuFitTest {
     }
 
     private boolean recomputes(SparkConf conf, int gibibytes, String... settings) throws IOException {
-        return placed(conf, gibibytes, settings)
-                .recipe()
-                .engine()
-                .gradientCheckpointing()
-                .recomputes();
+        return recomputes(placed(conf, gibibytes, settings));
+    }
+
+    private static boolean recomputes(PlacedRun run) {
+        return run.recipe().engine().gradientCheckpointing().recomputes();
     }
 
     private PlacedRun placed(SparkConf conf, int gibibytes, String... settings) throws IOException {
+        return placed(CpuArithmetic.FALLBACK, conf, gibibytes, settings);
+    }
+
+    private PlacedRun placed(CpuArithmetic cpu, SparkConf conf, int gibibytes, String... settings) throws IOException {
         String[] all = Stream.concat(
                         Stream.of(LORA, "evaluators={}", "engine={lanes: 1, precision: float32}"), Stream.of(settings))
                 .toArray(String[]::new);
         Recipe recipe = models.recipe("qwen3-0.6b", conf, all);
-        Hardware hardware = new Hardware(2 * GIB, gibibytes * GIB, 0, 8, 999 * GIB);
+        Hardware hardware = new Hardware(2 * GIB, gibibytes * GIB, 0, 8, 999 * GIB, cpu);
         return new PlacedRun(RunMemory.of(recipe, STORAGE), conf, 1, hardware);
     }
 }

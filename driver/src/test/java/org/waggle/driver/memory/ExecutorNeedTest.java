@@ -19,6 +19,7 @@ import org.waggle.common.recipe.Recipe;
 import org.waggle.driver.check.RunPlan;
 import org.waggle.driver.resolve.RunResolutionContext;
 import org.waggle.driver.spark.TaskGpus;
+import org.waggle.executor.engine.runtime.CpuArithmetic;
 
 /** The heap and the disk of the executors in docs/deploy/capacity-planning.md, which train Qwen2.5-7B. */
 class ExecutorNeedTest {
@@ -124,7 +125,8 @@ class ExecutorNeedTest {
     }
 
     private PlacedRun placed(int heapGibibytes, int diskGibibytes, String... settings) throws IOException {
-        Hardware hardware = new Hardware(heapGibibytes * GIB, 999 * GIB, 79 * GIB, 8, diskGibibytes * GIB);
+        Hardware hardware =
+                new Hardware(heapGibibytes * GIB, 999 * GIB, 79 * GIB, 8, diskGibibytes * GIB, CpuArithmetic.FALLBACK);
         return new PlacedRun(RunMemory.of(models.recipe("qwen2.5-7b", conf, settings), STORAGE), conf, 64, hardware);
     }
 }

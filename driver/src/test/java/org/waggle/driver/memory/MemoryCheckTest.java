@@ -24,6 +24,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.waggle.common.data.Seed;
 import org.waggle.common.recipe.Recipe;
 import org.waggle.driver.check.RunPlan;
+import org.waggle.executor.engine.runtime.CpuArithmetic;
 
 class MemoryCheckTest {
     private static final long GIB = 1L << 30;
@@ -65,7 +66,9 @@ class MemoryCheckTest {
     void aRunWarnsOfHeapOverheadAndGpuMemory() throws IOException {
         SparkConf conf = cluster(8).set("spark.executor.memoryOverhead", "256m");
         MemoryCheck check = check(
-                models.recipe("qwen2.5-7b", conf), conf, new Hardware(16 * GIB, 999 * GIB, 44 * GIB, 8, 999 * GIB));
+                models.recipe("qwen2.5-7b", conf),
+                conf,
+                new Hardware(16 * GIB, 999 * GIB, 44 * GIB, 8, 999 * GIB, CpuArithmetic.FALLBACK));
         check.requireGpu();
         List<String> printed = new ArrayList<>();
 
@@ -111,7 +114,10 @@ class MemoryCheckTest {
                 settings.add("rewards=math");
             }
             Recipe recipe = models.recipe("qwen3-0.6b", cluster(8), settings.toArray(String[]::new));
-            String advice = check(recipe, cluster(8), new Hardware(1, 1, trial % 3 == 0 ? 0 : GIB, 8, 999 * GIB))
+            String advice = check(
+                            recipe,
+                            cluster(8),
+                            new Hardware(1, 1, trial % 3 == 0 ? 0 : GIB, 8, 999 * GIB, CpuArithmetic.FALLBACK))
                     .results()
                     .toString();
 

@@ -2,6 +2,9 @@ package org.waggle.executor.engine;
 
 /** Estimates the bytes that a forward and backward pass needs beyond weights and gradients on a CPU. */
 public interface ActivationMemory {
+    /** The most tokens whose logits the CPU kernels hold at once; see {@code chunk_buffer} in head.py. */
+    int KERNEL_HEAD_TOKENS = 384;
+
     /** Returns the bytes of activations saved for the backward pass of a micro-batch. */
     long layers(Activations activations, long tokens);
 

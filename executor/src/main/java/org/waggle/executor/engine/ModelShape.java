@@ -3,6 +3,7 @@ package org.waggle.executor.engine;
 import java.io.Serializable;
 import java.util.List;
 import org.waggle.common.data.Precision;
+import org.waggle.executor.engine.runtime.CpuArithmetic;
 
 /**
  * A model's architecture and sizes, without weights. Sent to executors, and used to plan a run before libtorch is
@@ -22,7 +23,7 @@ public interface ModelShape extends Serializable {
     }
 
     /** Estimates the memory of a forward and backward pass on a CPU. */
-    ActivationMemory activationMemory(Precision precision);
+    ActivationMemory activationMemory(Precision precision, CpuArithmetic cpu);
 
     /** Bounds the memory of training and sampling on a GPU. */
     GpuMemory gpuMemory(Precision precision);

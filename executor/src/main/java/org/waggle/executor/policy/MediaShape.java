@@ -17,6 +17,7 @@ import org.waggle.executor.engine.GpuMemory;
 import org.waggle.executor.engine.ModelShape;
 import org.waggle.executor.engine.ParameterLayout.Parameter;
 import org.waggle.executor.engine.TextShape;
+import org.waggle.executor.engine.runtime.CpuArithmetic;
 
 /**
  * A model whose output is an {@link Attachment} instead of text, such as a diffusion model. One step of its generation
@@ -105,7 +106,7 @@ public interface MediaShape extends ModelShape {
     }
 
     @Override
-    default ActivationMemory activationMemory(Precision precision) {
+    default ActivationMemory activationMemory(Precision precision, CpuArithmetic cpu) {
         return new ActivationMemory() {
             @Override
             public long layers(Activations activations, long tokens) {

@@ -3,7 +3,6 @@ package org.waggle.executor.engine;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.withinPercentage;
 
-import ai.djl.Device;
 import java.io.IOException;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
@@ -11,22 +10,38 @@ import org.waggle.common.data.Precision;
 import org.waggle.executor.engine.GradientPassProcess.Case;
 import org.waggle.executor.engine.config.ModelConfig;
 import org.waggle.executor.engine.general.Networks;
+import org.waggle.executor.engine.runtime.CpuArithmetic;
 import org.waggle.executor.engine.runtime.TorchRuntime;
 import org.waggle.executor.engine.tuned.DecoderShape;
 
 /** What a gradient pass is said to hold, and what it holds. */
 class ActivationMemoryTest {
+    private static final CpuArithmetic KERNELS = new CpuArithmetic(true, false);
+
     @Test
     void everyTensorThatALayerKeepsIsCounted() {
         DecoderShape shape = new DecoderShape(100, 8, 16, 1, 2, 1, 4, 32, 10000, 1e-5, true);
         // Twice the stream of 8; twice queries, keys, values of 16, the outcome of 8, four times as many scores; feed 2
         // · 16.
-        assertThat(shape.activationMemory(Precision.FLOAT32).layers(Activations.KEPT, 10))
+        assertThat(shape.activationMemory(Precision.FLOAT32, CpuArithmetic.FALLBACK)
+                        .layers(Activations.KEPT, 10))
                 .isEqualTo(10 * 4 * (2 * 8 + 2 * 16 + 8 + 4 * 8 + 32));
         // The streams before and after the layer, and one layer.
-        assertThat(shape.activationMemory(Precision.FLOAT32).layers(Activations.RECOMPUTED, 10))
+        assertThat(shape.activationMemory(Precision.FLOAT32, CpuArithmetic.FALLBACK)
+                        .layers(Activations.RECOMPUTED, 10))
                 .isEqualTo(10 * 4 * (2 * 8 + 120));
-        assertThat(shape.activationMemory(Precision.FLOAT32).head(7)).isEqualTo(7 * 100 * 4);
+        assertThat(shape.activationMemory(Precision.FLOAT32, CpuArithmetic.FALLBACK)
+                        .head(7))
+                .isEqualTo(7 * 100 * 4);
+    }
+
+    @Test
+    void theKernelsKeepOnlyTheInputAndOutputOfAttention() {
+        DecoderShape shape = new DecoderShape(100, 8, 16, 1, 2, 1, 4, 32, 10000, 1e-5, true);
+
+        // Without bfloat16 instructions, the activations are float32 in either precision.
+        assertThat(shape.activationMemory(Precision.BFLOAT16, KERNELS).layers(Activations.KEPT, 10))
+                .isEqualTo(10 * 4 * (2 * 8 + 16 + 8 + 32));
     }
 
     /** What more sequences add to a process between the two passes, when all that is kept is there. */
@@ -66,16 +81,23 @@ class ActivationMemoryTest {
     }
 
     @Test
-    void softCappedAttentionCountsAllItsScores() {
+    void softCappedAttentionCountsAllItsScoresOnlyWithoutKernels() {
         String config = "{\"model_type\": \"gemma2\", \"num_hidden_layers\": 2, \"num_attention_heads\": 8}";
-        ActivationMemory memory = ModelConfig.read(config, "config.json").activationMemory(Precision.FLOAT32);
-        long quadratic = memory.layers(Activations.KEPT, 2000) - 2 * memory.layers(Activations.KEPT, 1000);
+        ModelShape shape = ModelConfig.read(config, "config.json");
         // Two layers and half a layer of gradients; 8 heads with two tensors of 1,000 more keys for each token.
-        assertThat(quadratic).isEqualTo((long) (2.5 * 8 * 2 * 1000 * 2000 * Float.BYTES));
+        assertThat(quadratic(shape.activationMemory(Precision.FLOAT32, CpuArithmetic.FALLBACK)))
+                .isEqualTo((long) (2.5 * 8 * 2 * 1000 * 2000 * Float.BYTES));
+        assertThat(quadratic(shape.activationMemory(Precision.FLOAT32, KERNELS)))
+                .isZero();
+    }
+
+    private static long quadratic(ActivationMemory memory) {
+        return memory.layers(Activations.KEPT, 2000) - 2 * memory.layers(Activations.KEPT, 1000);
     }
 
     private static long estimate(Case measured) {
-        Precision computed = TorchRuntime.instance().computed(measured.precision(), Device.cpu());
-        return measured.shape().activationMemory(computed).layers(measured.activations(), GradientPassProcess.TOKENS);
+        return measured.shape()
+                .activationMemory(measured.precision(), TorchRuntime.instance().arithmetic())
+                .layers(measured.activations(), GradientPassProcess.TOKENS);
     }
 }

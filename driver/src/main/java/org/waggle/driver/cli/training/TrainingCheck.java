@@ -45,7 +45,7 @@ record TrainingCheck(RecipeOptions recipes, SparkOptions spark, Launcher.CheckOp
             placed = PlacedRun.fromSettings(RunMemory.of(read, storage), spark.conf());
             resolution.warnings().forEach(log::warn);
             RunPlan.warnOfModels(read, storage, log);
-            machines = RunPlan.hardwareChecks(read, storage, spark.conf()) + RunPlan.servers(read, log);
+            machines = RunPlan.hardwareChecks(read, storage, spark.conf(), log) + RunPlan.servers(read, log);
             if (!spark.isLocal() && ConfiguredCluster.statesExecutors(spark.conf())) {
                 new LaneSpread(read, spark.conf(), resolution.cluster().executors())
                         .hint()

@@ -15,8 +15,11 @@ import org.waggle.executor.engine.ParameterLayout.Parameter;
 /**
  * Estimates what autograd keeps on the general path, from the modules that an architecture declares. Activations count
  * as float32 in any precision, since only the inputs of matrix multiplications are narrower.
+ *
+ * @param precision the dtype that is computed in
+ * @param kernels whether the CPU kernels compute attention, which they do in either precision
  */
-record NetworkActivationMemory(NetworkShape shape, Precision precision) implements ActivationMemory {
+record NetworkActivationMemory(NetworkShape shape, Precision precision, boolean kernels) implements ActivationMemory {
     /**
      * Maximum attention scores saved per query, in multiples of the head size. With more keys, fused attention is used
      * and saves none.
@@ -86,10 +89,10 @@ record NetworkActivationMemory(NetworkShape shape, Precision precision) implemen
         return Float.BYTES * (block.activations() + qkv);
     }
 
-    /** Returns the attention scores that a layer keeps per token. */
+    /** Returns the attention scores that a layer keeps per token. The CPU kernels compute them again. */
     private long scores(Block layer, long tokens) {
         Attention attention = layer.attention();
-        if (attention == null) {
+        if (attention == null || kernels) {
             return 0;
         }
         // A soft cap rules out fused attention, and keeps the scores both after tanh and after softmax.

@@ -25,6 +25,7 @@ import org.waggle.executor.engine.TextShape;
 import org.waggle.executor.engine.WeightSource;
 import org.waggle.executor.engine.loaded.PolicyTensors;
 import org.waggle.executor.engine.loaded.WeightConvention;
+import org.waggle.executor.engine.runtime.CpuArithmetic;
 
 /**
  * A model on the general path: an architecture's network with the heads that a run needs.
@@ -116,13 +117,13 @@ public record NetworkShape(Network network, boolean hasLmHead, int values, boole
     }
 
     @Override
-    public ActivationMemory activationMemory(Precision precision) {
-        return new NetworkActivationMemory(this, precision);
+    public ActivationMemory activationMemory(Precision precision, CpuArithmetic cpu) {
+        return new NetworkActivationMemory(this, cpu.computed(precision), cpu.kernels());
     }
 
     @Override
     public GpuMemory gpuMemory(Precision precision) {
-        return new GpuMemory(this, precision, new NetworkActivationMemory(this, precision).onGpu());
+        return new GpuMemory(this, precision, new NetworkActivationMemory(this, precision, false).onGpu());
     }
 
     @Override

@@ -40,29 +40,38 @@ final class KernelLibrary {
                 IValue number = new TorchScript(probe).value(1, "instruction_set", none)) {
             return CpuKernels.numbered((int) number.toLong());
         } catch (EngineException e) {
-            return CpuKernels.absent("this libtorch lacks the C interface through which they register");
+            return CpuKernels.absent(
+                    "this libtorch lacks the C interface through which they register; use an official build");
         } catch (RunException e) {
             Matcher invalid = INVALID_CHOICE.matcher(String.valueOf(e.getMessage()));
             throw invalid.find() ? RunException.input("%s, %s)", invalid.group(1), CpuKernels.NONE) : e;
         }
     }
 
-    /** Loads the library for this machine. Returns why that was impossible, with what to do about it. */
-    private static Optional<String> load() {
+    /** Returns why there is no library to load on this machine, with what to do about it. Loads nothing. */
+    static Optional<String> whyUnavailable() {
         if (CpuKernels.NONE.equals(System.getenv(CpuKernels.VARIABLE))) {
-            return Optional.of("%s is %s".formatted(CpuKernels.VARIABLE, CpuKernels.NONE));
+            return Optional.of("%s is %s; unset it".formatted(CpuKernels.VARIABLE, CpuKernels.NONE));
         }
         if (!System.getProperty("os.name").equals("Linux")) {
             return Optional.of("they need Linux");
         }
-        String architecture = System.getProperty("os.arch");
-        URL library = KernelLibrary.class.getResource("/kernels/%s/libwaggle_cpu.so".formatted(architecture));
-        if (library == null) {
-            return Optional.of(
-                    "this build has none for %s; build Waggle on such a machine, with g++".formatted(architecture));
-        }
+        return packaged().isPresent()
+                ? Optional.empty()
+                : Optional.of("this build has none for %s; install g++ on such a machine, and build Waggle again there"
+                        .formatted(System.getProperty("os.arch")));
+    }
+
+    private static Optional<URL> packaged() {
+        return Optional.ofNullable(KernelLibrary.class.getResource(
+                "/kernels/%s/libwaggle_cpu.so".formatted(System.getProperty("os.arch"))));
+    }
+
+    /** Loads the library for this machine. Returns why that was impossible, with what to do about it. */
+    private static Optional<String> load() {
         // The temporary folder may be mounted with noexec, whereas DJL has just loaded libtorch from its cache.
-        return load(library, List.of(Path.of(System.getProperty("java.io.tmpdir")), Utils.getEngineCacheDir()));
+        List<Path> folders = List.of(Path.of(System.getProperty("java.io.tmpdir")), Utils.getEngineCacheDir());
+        return whyUnavailable().or(() -> load(packaged().orElseThrow(), folders));
     }
 
     /** Loads a copy of a library from the first folder that permits it. Returns the reasons if none does. */
@@ -76,7 +85,9 @@ final class KernelLibrary {
                 reasons.add("%s: %s".formatted(folder, OneLine.of(e.toString())));
             }
         }
-        return Optional.of("they cannot be loaded from " + String.join(", or from ", reasons));
+        return Optional.of(
+                "they cannot be loaded from %s; set java.io.tmpdir to a writable folder without noexec, or build Waggle on this system"
+                        .formatted(String.join(", or from ", reasons)));
     }
 
     /** Linux keeps a loaded library after its file is deleted, so nothing is left behind or shared between JVMs. */

@@ -1,6 +1,5 @@
 package org.waggle.executor.engine.runtime;
 
-import ai.djl.Device;
 import ai.djl.pytorch.jni.JniUtils;
 import java.nio.file.Path;
 import java.util.Collections;
@@ -10,7 +9,6 @@ import java.util.OptionalInt;
 import java.util.Set;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
-import org.waggle.common.data.Precision;
 import org.waggle.common.failure.FailureKind;
 import org.waggle.common.failure.RunException;
 import org.waggle.executor.cuda.TorchPackage;
@@ -24,8 +22,9 @@ import org.waggle.executor.natives.CudaDriver;
  * @param place jar or folder that it came from
  * @param gpus number of GPUs that it can use
  * @param bfloat16 whether it computes in bfloat16 on this CPU; otherwise it uses float32 with the rounded weights
+ * @param kernels the CPU kernels that are registered with it
  */
-public record Libtorch(String version, String flavor, String place, int gpus, boolean bfloat16) {
+public record Libtorch(String version, String flavor, String place, int gpus, boolean bfloat16, CpuKernels kernels) {
     /** The value of {@code --gpu} that selects the CPU. */
     public static final String NO_GPU = "none";
 
@@ -130,6 +129,7 @@ public record Libtorch(String version, String flavor, String place, int gpus, bo
                 source.flavor(),
                 source.place(),
                 cuda ? CudaDriver.gpus().size() : 0,
-                runtime.computed(Precision.BFLOAT16, Device.cpu()) == Precision.BFLOAT16);
+                runtime.arithmetic().bfloat16(),
+                runtime.kernels());
     }
 }

@@ -38,8 +38,8 @@ public final class TorchRuntime {
     private final TorchScript script;
     private final Map<Map.Entry<TorchArchive.Api, Script>, TorchScript> architectures = new ConcurrentHashMap<>();
     private final boolean records;
-    private final boolean multipliesBfloat16;
     private final CpuKernels kernels;
+    private final CpuArithmetic arithmetic;
     private final CpuFeatures cpu = CpuFeatures.here();
 
     /** Where libtorch came from, and what the search for a CUDA build found. */
@@ -55,7 +55,8 @@ public final class TorchRuntime {
         }
         this.script = new TorchScript(TorchScript.load(owner, TorchArchive.script(absent)));
         this.records = !absent.contains(RECORDING);
-        this.multipliesBfloat16 = cpu.multipliesBfloat16() && !absent.contains(ONE_DNN) && reordersBfloat16();
+        this.arithmetic = new CpuArithmetic(
+                kernels.isLoaded(), cpu.multipliesBfloat16() && !absent.contains(ONE_DNN) && reordersBfloat16());
     }
 
     /**
@@ -104,17 +105,19 @@ public final class TorchRuntime {
         return kernels;
     }
 
-    /**
-     * Returns whether a language model computes with the CPU kernels throughout. They take float32 activations, and
-     * weights of any dtype.
-     */
+    /** Returns how this JVM computes on the CPU. */
+    public CpuArithmetic arithmetic() {
+        return arithmetic;
+    }
+
+    /** Returns whether a language model computes with the CPU kernels throughout. */
     public boolean usesKernels(Precision precision, Device device) {
-        return kernels.isLoaded() && !device.isGpu() && computed(precision, device) == Precision.FLOAT32;
+        return !device.isGpu() && arithmetic.usesKernels(precision);
     }
 
     /** Returns the dtype in which a language model's weights are held in memory. */
     public Precision held(Precision precision, Device device) {
-        return usesKernels(precision, device) ? precision : computed(precision, device);
+        return device.isGpu() ? precision : arithmetic.held(precision);
     }
 
     /** Whether this libtorch has the extension that records CUDA graphs. */
@@ -127,7 +130,7 @@ public final class TorchRuntime {
      * instructions or libtorch lacks oneDNN, because bfloat16 is then the slower one (decision 0046).
      */
     public Precision computed(Precision precision, Device device) {
-        return device.isGpu() || precision == Precision.FLOAT32 || multipliesBfloat16 ? precision : Precision.FLOAT32;
+        return device.isGpu() ? precision : arithmetic.computed(precision);
     }
 
     /**

@@ -7,10 +7,13 @@ import org.waggle.executor.engine.GpuMemory;
 
 /**
  * Estimates the bytes that a gradient pass needs besides weights and accumulated gradient. It mirrors {@code Saved} in
- * training.py: each term is a tensor with one row per token. The copies of a shared prompt's keys and values, one per
- * completion, are not counted.
+ * training.py: each term is a tensor with one row per token. The copies of a shared prompt's keys and values, which
+ * libtorch's attention makes for each completion, are not counted.
+ *
+ * @param precision the dtype that is computed in
+ * @param kernels whether the CPU kernels compute attention, which they do in either precision
  */
-record DecoderActivationMemory(DecoderShape shape, Precision precision) implements ActivationMemory {
+record DecoderActivationMemory(DecoderShape shape, Precision precision, boolean kernels) implements ActivationMemory {
     private static final long FLOAT = Float.BYTES;
 
     /** Maximum attention scores saved per query, in head sizes. Beyond that, fused attention is used and saves none. */
@@ -74,11 +77,12 @@ record DecoderActivationMemory(DecoderShape shape, Precision precision) implemen
     }
 
     /**
-     * Returns the elements that attention saves per token: queries, keys and values, their copies for the matrix
-     * multiplications, the output, and at most {@value #SCORES} scores per query element.
+     * Returns the elements that attention saves per token: queries, keys, values and the output. libtorch adds copies
+     * for its matrix multiplications, and at most {@value #SCORES} scores per query element.
      */
     private long attention() {
-        return 2 * (queries() + 2 * keys()) + queries() + SCORES * queries();
+        long qkv = queries() + 2 * keys();
+        return qkv + queries() + (kernels ? 0 : qkv + SCORES * queries());
     }
 
     /** Returns the output elements per token of the MLP's gate and up projections. */

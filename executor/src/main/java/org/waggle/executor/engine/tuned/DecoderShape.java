@@ -15,6 +15,7 @@ import org.waggle.executor.engine.Policy;
 import org.waggle.executor.engine.TextShape;
 import org.waggle.executor.engine.WeightSource;
 import org.waggle.executor.engine.loaded.PolicyTensors;
+import org.waggle.executor.engine.runtime.CpuArithmetic;
 
 /**
  * The hyperparameters of a decoder with RMSNorm, rotary embeddings, grouped-query attention (arXiv:2305.13245) and
@@ -158,13 +159,13 @@ public record DecoderShape(
     }
 
     @Override
-    public ActivationMemory activationMemory(Precision precision) {
-        return new DecoderActivationMemory(this, precision);
+    public ActivationMemory activationMemory(Precision precision, CpuArithmetic cpu) {
+        return new DecoderActivationMemory(this, cpu.computed(precision), cpu.kernels());
     }
 
     @Override
     public GpuMemory gpuMemory(Precision precision) {
-        return new GpuMemory(this, precision, new DecoderActivationMemory(this, precision).onGpu());
+        return new GpuMemory(this, precision, new DecoderActivationMemory(this, precision, false).onGpu());
     }
 
     @Override

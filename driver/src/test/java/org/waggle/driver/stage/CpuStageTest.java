@@ -10,10 +10,10 @@ import org.waggle.common.recipe.GradientCheckpointing;
 import org.waggle.common.recipe.GradientTransport;
 import org.waggle.common.recipe.Offload;
 import org.waggle.common.recipe.PlacementRecipe;
+import org.waggle.executor.engine.runtime.CpuKernels;
 import org.waggle.executor.engine.runtime.Libtorch;
 
-/** What a person is told of the precision. */
-class PrecisionStageTest {
+class CpuStageTest {
     private static EngineRecipe engine(Precision precision) {
         return new EngineRecipe(
                 1,
@@ -38,14 +38,21 @@ class PrecisionStageTest {
 
     @Test
     void nothingIsToldOfFloat32() {
-        assertThat(PrecisionStage.here(engine(Precision.FLOAT32))).isEmpty();
+        assertThat(CpuStage.precision(engine(Precision.FLOAT32))).isEmpty();
     }
 
     @Test
     void aProcessorWithoutBfloat16IsTold() {
-        String told = PrecisionStage.here(engine(Precision.BFLOAT16));
+        String told = CpuStage.precision(engine(Precision.BFLOAT16));
         assertThat(told.isEmpty()).isEqualTo(Libtorch.loaded().bfloat16());
         assertThat(told)
                 .matches("|this CPU .or its libtorch. does not support bfloat16 arithmetic: falling back to float32.*");
+    }
+
+    @Test
+    void missingKernelsGetANoteWithTheReason() {
+        assertThat(CpuStage.note(new CpuKernels("portable", ""))).isEmpty();
+        assertThat(CpuStage.note(new CpuKernels(CpuKernels.NONE, "they need Linux")))
+                .isEqualTo("the CPU kernels are not in use, so computing takes more time and memory (they need Linux)");
     }
 }
