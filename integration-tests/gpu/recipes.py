@@ -13,7 +13,7 @@ KL: Row = {"objective": {"kl-coefficient": 0.1}}
 SHORT: Row = {"max-tokens": 4}
 FILTERS: Row = {"settings": SHORT | {"top-k": 50, "top-p": 0.9, "min-p": 0.01, "min-tokens": 3}}
 SUMS: Row = {"type": "addition", "min-operand": 1, "max-operand": 30, "max-sum": 60, "prompt": "{a}+{b}="}
-ENGINE: Row = {"precision": "float32", "decoding-weights": "exact", "component-timeout-seconds": 300}
+ENGINE: Row = {"precision": "float32", "component-timeout-seconds": 300}
 ENGINE |= {"lanes": 1, "rollout-lanes": 1, "threads-per-lane": 1, "threads-per-rollout-lane": 1, "shards": 1}
 # Large enough for a wrong update to show in the second step.
 OPTIMIZER: Row = {"learning-rate": 1e-3, "schedule": {"warm-up": 0}}

@@ -83,9 +83,7 @@ public record EngineRecipe(
 
         @Later("exact")
         @Default("auto")
-        @Doc("Weights for generation on x86 CPUs that compute in float32. float16 rounds the large matrices, which"
-                + " halves their copy and decodes faster, but is slow to prepare. auto uses float16 with LoRA, and"
-                + " exact otherwise. Gradients always use the exact weights.")
+        @Doc("Has no effect, and is accepted for older recipes: generation always uses the exact weights.")
         DecodingPrecision decodingWeights,
 
         @Default("30")
