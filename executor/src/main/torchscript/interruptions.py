@@ -50,7 +50,7 @@ def stage_backward(graph: Graph, net: Net, batch: Batch, dout: Tensor, trained: 
             outs.append(last.x)
             douts.append(interruption_backward(last, dy, net, batch, trained))
         if len(outs) > 0 and not (len(pending) > 0 and are_independent(pending[-1], last)):
-            for i, more in enumerate(pull_back_uses(followed, inputs[: len(found)], outs, douts, trained, True)):
+            for i, more in enumerate(pull_back_uses(followed, inputs[: len(found)], outs, douts, trained, len(pending) > 0)):
                 found[i] = optional_sum(found[i], more)
             outs.clear()
             douts.clear()
