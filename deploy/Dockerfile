@@ -1,5 +1,6 @@
 # One image for driver and executors: Spark, Java, Python, the application jar, libtorch, DuckDB; user 185, root file system read-only at run time.
 #   mvn -B -ntp -Pimage -DskipTests package && docker build -f deploy/Dockerfile -t waggle:0.1.0 .
+# Run Maven on the image's CPU architecture and with g++, or the jar lacks the CPU kernels; doctor, below, then warns.
 # To add packages for Python rewards: --build-arg PIP_PACKAGES='numpy math-verify==0.8.0'.
 # For Spark 3.5: docs/deploy/platforms.md. For GPUs: docs/deploy/gpu.md.
 # To build a base image without a JDK or without a registry: deploy/base.sh.

@@ -18,7 +18,7 @@ for profiles in quick quick,spark-3.5; do
 done
 """
 
-# The oldest systems that DJL's libraries of each platform load on: glibc 2.34, macOS 15.
+# The oldest systems that DJL's libraries of each platform load on: glibc 2.34, macOS 15. The CPU kernels need no newer.
 TAGS = {
     "linux-x86_64": "manylinux_2_34_x86_64",
     "linux-aarch64": "manylinux_2_34_aarch64",

@@ -2,6 +2,7 @@
 
 import json
 import os
+import re
 import shutil
 import subprocess
 import sys
@@ -72,6 +73,14 @@ def test_the_library_needs_only_the_c_library_and_loads_without_libtorch(library
     assert "libc" in needed
     assert not needed & {"libstdc++", "libgomp", "libtorch_cpu", "libc10"}
     assert python("-c", "import ctypes, sys; ctypes.CDLL(sys.argv[1])", library).returncode == 0
+
+
+@pytest.mark.slice
+def test_the_library_needs_no_newer_glibc_than_the_wheel_declares(library):
+    versions = subprocess.run(["readelf", "--version-info", library], capture_output=True, text=True, check=True).stdout
+
+    assert max(int(minor) for minor in re.findall(r"GLIBC_2\.(\d+)", versions)) <= 34
+    assert "GLIBC_ABI" not in versions
 
 
 RELOAD = """

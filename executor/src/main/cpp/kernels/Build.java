@@ -52,6 +52,7 @@ public final class Build {
         }
         Optional<Compiler> compiler = findCompiler();
         if (compiler.isEmpty()) {
+            // The launcher looks for this text in its log, to build again once there is a compiler.
             System.err.println("Building without the CPU kernels: there is no C++ compiler (install g++ or set CXX)");
             return;
         }

@@ -5,6 +5,7 @@ import os
 import shutil
 import subprocess
 import sys
+import zipfile
 from concurrent.futures import ThreadPoolExecutor
 from pathlib import Path
 
@@ -87,6 +88,17 @@ def test_the_example_trains_the_same_weights(venvs, hub_cache, tmp_path):
     adapters = [tmp_path / venv.name / name / "adapter_model.safetensors" for venv in venvs for name in ("out", "models/adapter")]
     assert len({adapter.read_bytes() for adapter in adapters}) == 1
     assert all(tensor.any() for tensor in load_file(adapters[0]).values())
+
+
+@pytest.mark.slice
+def test_both_jars_have_the_cpu_kernels_if_there_is_a_compiler(venvs):
+    jars = list(venvs[0].glob("lib/*/site-packages/waggle/jars/waggle-*.jar"))
+    has_compiler = sys.platform == "linux" and any(map(shutil.which, ("g++", "c++", "clang++")))
+
+    assert len(jars) == 2
+    for jar in jars:
+        with zipfile.ZipFile(jar) as opened:
+            assert any(name.endswith("/libwaggle_cpu.so") for name in opened.namelist()) == has_compiler, jar
 
 
 def test_the_command_follows_spark_home_and_trains_the_same_weights(venvs, tmp_path):

@@ -90,6 +90,17 @@ class ApplicationJarIT {
         }
     }
 
+    @Test
+    void itHasTheCpuKernelsIfTheyWereBuiltButNotTheirSources() throws IOException {
+        String library = "kernels/%s/libwaggle_cpu.so".formatted(System.getProperty("os.arch"));
+        try (ZipFile zip = new ZipFile(jar().toFile())) {
+            assertThat(zip.getEntry(library) != null)
+                    .isEqualTo(Files.exists(Path.of("../executor/target/classes", library)));
+            assertThat(zip.stream().map(ZipEntry::getName).filter(name -> name.matches("cpp/.+")))
+                    .containsExactly("cpp/graph.cpp");
+        }
+    }
+
     private static Path jar() throws IOException {
         try (Stream<Path> files = Files.list(Path.of("../application/target"))) {
             return files.filter(file -> file.getFileName().toString().matches("waggle-[0-9.]+\\.jar"))
