@@ -118,5 +118,19 @@
         </plugins>
       </build>
     </profile>
+    <!-- Runs this module's unit tests on libtorch's operators, also with -Pbuilt. Their reports get other names. -->
+    <profile>
+      <id>without-kernels</id>
+      <build>
+        <plugins>
+          <plugin><groupId>org.apache.maven.plugins</groupId><artifactId>maven-surefire-plugin</artifactId>
+            <configuration>
+              <skipTests>false</skipTests>
+              <reportNameSuffix>without-kernels</reportNameSuffix>
+              <environmentVariables><WAGGLE_CPU_KERNELS>none</WAGGLE_CPU_KERNELS></environmentVariables>
+            </configuration></plugin>
+        </plugins>
+      </build>
+    </profile>
   </profiles>
 </project>

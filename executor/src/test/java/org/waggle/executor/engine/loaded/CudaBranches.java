@@ -25,7 +25,7 @@ import org.waggle.executor.engine.runtime.TorchScript;
 
 /** A policy that scores and trains on the CPU by the scripts' CUDA branches in float32, in blocks of a few tokens. */
 final class CudaBranches extends TorchPolicy {
-    private static final Set<String> ABSENT = Set.of("recording", "onednn");
+    private static final Set<String> ABSENT = Set.of("recording", "onednn", "cpu_kernels");
     private static final Map<TorchScript, TorchScript> SCRIPTS = new ConcurrentHashMap<>();
 
     private final TorchPolicy policy;
