@@ -29,10 +29,14 @@ class MixedCpusIT {
 
     /** Limits libtorch too, so that any of its operators whose rounding depends on the CPU would show. */
     private static final Map<String, String> OLDEST_CPU = Map.of(
-            CpuKernels.VARIABLE, "portable",
-            "ATEN_CPU_CAPABILITY", "default",
-            "MKL_ENABLE_INSTRUCTIONS", "SSE4_2",
-            "ONEDNN_MAX_CPU_ISA", "SSE41");
+            CpuKernels.VARIABLE,
+            "portable",
+            "ATEN_CPU_CAPABILITY",
+            "default",
+            "MKL_ENABLE_INSTRUCTIONS",
+            "SSE4_2",
+            "ONEDNN_MAX_CPU_ISA",
+            "SSE41");
 
     @TempDir
     Path folder;

@@ -185,10 +185,13 @@ final class StandaloneCluster implements AutoCloseable {
         };
     }
 
-    private void launch(String name, String type, Map<String, String> variables, String... arguments) throws IOException {
+    private void launch(String name, String type, Map<String, String> variables, String... arguments)
+            throws IOException {
         List<String> command = Program.java(List.of("-Xmx256m", "-Dlog4j2.level=INFO"), type);
         command.addAll(List.of(arguments));
-        ProcessBuilder process = new ProcessBuilder(command).redirectErrorStream(true).redirectOutput(log(name).toFile());
+        ProcessBuilder process = new ProcessBuilder(command)
+                .redirectErrorStream(true)
+                .redirectOutput(log(name).toFile());
         process.environment().putAll(variables);
         processes.add(process.start());
     }

@@ -1,11 +1,5 @@
 package org.waggle.executor.engine;
 
-import org.waggle.executor.tokenizer.Tokenizer;
-import org.waggle.executor.model.lora.LoraTargets;
-import org.waggle.executor.engine.tuned.TestPolicies;
-import org.waggle.common.spi.DecodingSession;
-import org.waggle.common.recipe.AdapterRecipe.Lora;
-import org.waggle.common.data.SamplingSettings;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.io.BufferedReader;
@@ -18,20 +12,30 @@ import java.util.Map;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledIf;
+import org.waggle.common.data.SamplingSettings;
+import org.waggle.common.recipe.AdapterRecipe.Lora;
+import org.waggle.common.spi.DecodingSession;
 import org.waggle.executor.engine.config.ModelConfig;
 import org.waggle.executor.engine.general.Networks;
 import org.waggle.executor.engine.runtime.CpuKernels;
 import org.waggle.executor.engine.runtime.TorchRuntime;
+import org.waggle.executor.engine.tuned.TestPolicies;
+import org.waggle.executor.model.lora.LoraTargets;
+import org.waggle.executor.tokenizer.Tokenizer;
 
 /** With the CPU kernels, the families that the manual names compute the same on any instruction set. */
 @EnabledIf("hasKernels")
 class InstructionSetsTest {
     /** Limits libtorch too, so that any of its operators whose rounding depends on the CPU would show. */
     private static final Map<String, String> OLDEST_CPU = Map.of(
-            CpuKernels.VARIABLE, "portable",
-            "ATEN_CPU_CAPABILITY", "default",
-            "MKL_ENABLE_INSTRUCTIONS", "SSE4_2",
-            "ONEDNN_MAX_CPU_ISA", "SSE41");
+            CpuKernels.VARIABLE,
+            "portable",
+            "ATEN_CPU_CAPABILITY",
+            "default",
+            "MKL_ENABLE_INSTRUCTIONS",
+            "SSE4_2",
+            "ONEDNN_MAX_CPU_ISA",
+            "SSE41");
 
     private static final String SIZES = """
             'vocab_size': 37, 'hidden_size': 40, 'intermediate_size': 56, 'num_hidden_layers': 2,
@@ -92,7 +96,8 @@ class InstructionSetsTest {
         TextShape shape = model.withValues(1);
         Lora lora = new Lora(3, 7, LoraTargets.of(shape).allLinear());
         float[] adapter = Networks.values(AdapterLayout.of(shape, lora).parameters());
-        WeightSource weights = TestPolicies.source(Networks.values(shape.layout().parameters()));
+        WeightSource weights =
+                TestPolicies.source(Networks.values(shape.layout().parameters()));
         try (Policy full = shape.open(ComputeSettings.cpu(threads, 16), weights);
                 Policy adapted = full.adapted(lora, TestPolicies.source(adapter))) {
             return List.of(trained(full), sampled(full), trained(adapted), sampled(adapted));

@@ -140,7 +140,11 @@ public final class BenchCommand implements Callable<Integer> {
             return report(recipe, model, report);
         }
         if (generation) {
-            onOneLane(recipe, model, Precision.FLOAT32, open -> new GenerationBench(open).run().forEach(BenchCommand::print));
+            onOneLane(
+                    recipe,
+                    model,
+                    Precision.FLOAT32,
+                    open -> new GenerationBench(open).run().forEach(BenchCommand::print));
         }
         if (decoding) {
             onOneLane(recipe, model, Precision.BFLOAT16, open -> new DecodingBench(open).run(BenchCommand::print));
@@ -158,7 +162,8 @@ public final class BenchCommand implements Callable<Integer> {
     private void onOneLane(Recipe recipe, Model model, Precision precision, Consumer<OpenPolicy> benchmark) {
         OptionalInt gpu = spark.gpu();
         int threads = gpu.isPresent() ? 1 : Runtime.getRuntime().availableProcessors();
-        try (OpenPolicy open = model.open(ComputeSettings.of(recipe.engine(), gpu).with(threads, precision))) {
+        try (OpenPolicy open =
+                model.open(ComputeSettings.of(recipe.engine(), gpu).with(threads, precision))) {
             benchmark.accept(open);
         }
     }

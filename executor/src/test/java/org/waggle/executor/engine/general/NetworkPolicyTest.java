@@ -1,13 +1,12 @@
 package org.waggle.executor.engine.general;
 
-import org.waggle.common.architecture.Script;
-import java.util.Map;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.within;
 
 import java.util.Arrays;
 import java.util.List;
+import java.util.Map;
 import java.util.OptionalInt;
 import java.util.function.Function;
 import java.util.function.UnaryOperator;
@@ -17,6 +16,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.MethodSource;
+import org.waggle.common.architecture.Script;
 import org.waggle.common.data.Precision;
 import org.waggle.common.data.Seed;
 import org.waggle.common.recipe.AdapterRecipe.Lora;
