@@ -35,25 +35,25 @@ def norm_output(x: NormInput, w: Tensor) -> Tensor:
     return rms_norm(x.y, w, x.eps) if x.scale is None else weighted(x.y, w)
 
 
-def norm_backward(x: NormInput, w: Tensor, dw: Tensor, dh: Tensor, total: Optional[Tensor]) -> Tensor:
-    """For h = y w: adds dL/dw = sum(dh y) to dw unless that is empty, and returns dL/dx = (dh w - y mean(dh w y)) / rms(x).
-
-    The result is float32. It is added to the total in place, if there is one.
+def norm_backward(x: NormInput, w: Tensor, dw: Tensor, dh: Tensor, dx: Tensor, add: bool) -> None:
+    """For h = y w: adds dL/dw = sum(dh y) to dw unless that is empty, and writes or adds
+    dL/dx = (dh w - y mean(dh w y)) / rms(x) to dx. Unless it adds, dx may be dh.
     """
     y, scale, size = x.y, x.scale, x.y.size(-1)
     if scale is None:
-        dx = y.new_empty(y.size()) if total is None else total
-        kernel_norm_backward(
-            norm_rows(dx), dw, None, norm_rows(dh.float()), norm_rows(y), w, x.eps, 0.0, False, total is not None
-        )
-        return dx
+        separate = dh.float() if add else dh.clone()
+        kernel_norm_backward(norm_rows(dx), dw, None, norm_rows(separate), norm_rows(y), w, x.eps, 0.0, False, add)
+        return
     w = w.float()
     dhy = (dh * y).view(-1, size)
     if dw.numel() > 0:
         dw.add_(dhy.sum(0))
     along = torch.mv(dhy, w).view(y.size()[:-1]).unsqueeze(-1)
     unscaled = (dh * w).addcmul_(y, along, value=-1.0 / size)
-    return unscaled.mul_(scale) if total is None else total.addcmul_(unscaled, scale)
+    if add:
+        dx.addcmul_(unscaled, scale)
+    else:
+        torch.mul(unscaled, scale, out=dx)
 
 
 def linear_backward(x: Tensor, dy: Tensor, w: Matrix, dw: Matrix, dbias: Optional[Tensor], adapters: List[LowRank]) -> Tensor:
@@ -95,5 +95,5 @@ def heads_backward_into(
         split = [config.heads, config.kv_heads]
         q, k = qk.split(split, 1)
         dq, dk = dqk.split(split, 1)
-        dq.copy_(norm_backward(norm_input(q, config.eps), q_norm, dq_norm, dq, None))
-        dk.copy_(norm_backward(norm_input(k, config.eps), k_norm, dk_norm, dk, None))
+        norm_backward(norm_input(q, config.eps), q_norm, dq_norm, dq, dq, False)
+        norm_backward(norm_input(k, config.eps), k_norm, dk_norm, dk, dk, False)

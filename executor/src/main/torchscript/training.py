@@ -87,9 +87,9 @@ def backward(
     x, h, scores = saved[-3], saved[-2], saved[-1]
     angles = rotary_angles(batch.positions, model.frequencies, config.rotary_scale)
     dh = heads_backward(h, heads_of(model), heads_of(dw), scored, scores, dscores)
-    dy = torch.zeros_like(x)
-    add_rows(dy, scored.rows, dh.type_as(x))
-    dx = norm_backward(norm_input(x, config.eps), model.norm, dw.norm, dy, None)
+    dx = torch.zeros_like(x)
+    add_rows(dx, scored.rows, dh.type_as(x))
+    norm_backward(norm_input(x, config.eps), model.norm, dw.norm, dx, dx, False)
     each = (len(saved) - 3) // len(model.layers)
     for i in range(len(model.layers) - 1, -1, -1):
         own, w = saved[i * each : (i + 1) * each], uploaded_layer(model.layers[i])
@@ -151,7 +151,7 @@ def layer_backward(
     dgate_up = swiglu_backward(gate_up, dy, w, dw, adapters[3])
     normed = norm_input(middle, config.eps)
     dh = linear_backward(norm_output(normed, w.post_norm), dgate_up, w.gate_up, dw.gate_up, dw.gate_up_bias, adapters[2])
-    norm_backward(normed, w.post_norm, dw.post_norm, dh, dx)
+    norm_backward(normed, w.post_norm, dw.post_norm, dh, dx, True)
 
     # Attention: middle = x + output(attended), and attended comes from qkv.
     dy = scaled(dx, config.residual_scale).type_as(w.output.weight)
@@ -161,7 +161,7 @@ def layer_backward(
     normed = norm_input(x, config.eps)
     h = norm_output(normed, w.input_norm)
     dh = linear_backward(h, dqkv.type_as(h).flatten(1), w.qkv, dw.qkv, dw.qkv_bias, adapters[0])
-    norm_backward(normed, w.input_norm, dw.input_norm, dh, dx)
+    norm_backward(normed, w.input_norm, dw.input_norm, dh, dx, True)
 
 
 def attention_backward(saved: Saved, dattended: Tensor, batch: PackedBatch, how: Attention) -> Tensor:
