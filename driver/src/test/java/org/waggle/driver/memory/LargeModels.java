@@ -16,12 +16,14 @@ import org.waggle.common.spi.ComponentRegistry;
 import org.waggle.common.storage.Storage;
 import org.waggle.driver.phase.PhasePlugin;
 import org.waggle.driver.resolve.RunResolutionContext;
+import org.waggle.driver.spark.ConfiguredCluster;
 import org.waggle.driver.spark.GpuSize;
 import org.waggle.driver.spark.TaskGpus;
 import org.waggle.executor.BuiltinPlugin;
 import org.waggle.executor.engine.ParameterLayout;
 import org.waggle.executor.engine.ParameterLayout.Parameter;
 import org.waggle.executor.engine.config.ModelConfig;
+import org.waggle.executor.engine.runtime.CpuArithmetic;
 
 /** Recipes for models of published sizes. Their weights are sparse files, which take no disk space. */
 record LargeModels(Path root) {
@@ -60,8 +62,13 @@ record LargeModels(Path root) {
         return new RecipeReader(REGISTRY, context).read("large", yaml, List.of(overrides));
     }
 
+    /** Plans for a CPU with the kernels and bfloat16 instructions, so that no test depends on this machine's. */
     PlacedRun placed(String shape, SparkConf conf, String... overrides) throws IOException {
-        return PlacedRun.fromSettings(RunMemory.of(recipe(shape, conf, overrides), STORAGE), conf);
+        Hardware here = Hardware.here(GpuSize.fromSettings(conf));
+        Hardware hardware = new Hardware(
+                here.heap(), here.machine(), here.gpu(), here.cores(), here.disk(), new CpuArithmetic(true, true));
+        RunMemory run = RunMemory.of(recipe(shape, conf, overrides), STORAGE);
+        return new PlacedRun(run, conf, ConfiguredCluster.of(conf).executors(), hardware);
     }
 
     static boolean fits(PlacedRun run) {
