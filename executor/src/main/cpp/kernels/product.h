@@ -174,49 +174,57 @@ void multiply_panels(const Part& part, Scratch& scratch) {
   }
 }
 
-// The same sums for WIDTH outputs of up to R rows, whose inputs are packed [blocks, R, BLOCK]. The weights go from memory to
-// registers without a panel, which is faster when each is used only a few times.
-template <Dtype T, int R>
+// The same sums for G vectors of outputs of up to R rows, whose inputs are packed [blocks, R, BLOCK]. The weights go from
+// memory to registers without a panel, which is faster when each is used only a few times.
+template <Dtype T, int R, int G>
 NOINLINE void multiply_in_registers(const Part& part, const float* packed) {
   constexpr int CHUNK = WIDTH * PER_WORD<T>, VECTOR_BYTES = CHUNK * element_bytes(T);
-  const char *weights = part.w.address(), *next = part.w.at(WIDTH, 0).address();
+  const char *weights = part.w.address(), *next = part.w.at(G * WIDTH, 0).address();
   long stride = part.w.bytes(part.w.stride);
   for (long block = 0; block < part.depth; block += BLOCK, packed += R * BLOCK) {
-    Floats sums[R] = {}, v[WIDTH];
-    for (long k = 0, end = min(BLOCK, part.depth - block); k < end; k += CHUNK) {
-      load_transposed<T>(v, weights, stride);
-      UNROLL for (int i = 0; i < WIDTH; i++) {
-        __builtin_prefetch(next + i * VECTOR_BYTES, 0, 2);
-        UNROLL for (int j = 0; j < PER_WORD<T>; j++) {
-          Floats weight = unpack<T>(v[i], j);
-          UNROLL for (int r = 0; r < R; r++) sums[r] = fma(all(packed[r * BLOCK + k + i * PER_WORD<T> + j]), weight, sums[r]);
+    Floats sums[G][R] = {}, v[WIDTH];
+    for (long k = 0, end = min(BLOCK, part.depth - block); k < end; k += CHUNK, weights += VECTOR_BYTES) {
+      UNROLL for (int g = 0; g < G; g++, next += WIDTH * VECTOR_BYTES) {
+        load_transposed<T>(v, weights + g * WIDTH * stride, stride);
+        UNROLL for (int i = 0; i < WIDTH; i++) {
+          if (i * VECTOR_BYTES % 64 == 0) __builtin_prefetch(next + i * VECTOR_BYTES, 0, 2);
+          UNROLL for (int j = 0; j < PER_WORD<T>; j++) {
+            Floats weight = unpack<T>(v[i], j);
+            const float* x = packed + k + i * PER_WORD<T> + j;
+            UNROLL for (int r = 0; r < R; r++) sums[g][r] = fma(all(x[r * BLOCK]), weight, sums[g][r]);
+          }
         }
       }
-      weights += VECTOR_BYTES;
-      next += WIDTH * VECTOR_BYTES;
     }
     UNROLL for (int r = 0; r < R; r++) {
-      if (r < part.rows) store(part.out.row(r), part.add || block > 0 ? sums[r] + load(part.out.row(r)) : sums[r]);
+      UNROLL for (int g = 0; g < G; g++) {
+        float* out = part.out.row(r) + g * WIDTH;
+        if (r < part.rows) store(out, part.add || block > 0 ? sums[g][r] + load(out) : sums[g][r]);
+      }
     }
   }
 }
 
-// For a part that fits_registers(), with a multiple of WIDTH columns. Missing rows repeat the last one.
+// For a part that fits_registers(). Missing rows repeat the last one. Returns how many of the first columns it has computed.
 template <int R>
-void multiply_few_rows(const Part& part, Scratch& scratch) {
+long multiply_few_rows(const Part& part, Scratch& scratch) {
+  // A single chain of multiply-adds waits for each of its results, and is then slower than memory.
+  constexpr int G = R == 1 ? 2 : 1;
   float* packed = scratch.floats(R * round_up(part.depth, BLOCK));
-  if (scratch.failed()) return;
+  if (scratch.failed()) return 0;
   for (long k = 0; k < part.depth; k += BLOCK) {
     for (long r = 0; r < R; r++) {
       memcpy(packed + k * R + r * BLOCK, part.x.at(min(r, part.rows - 1), k).data, sizeof(float) * min(BLOCK, part.depth - k));
     }
   }
-  for (long n = 0; n < part.columns; n += WIDTH) {
-    Part own = part.some_columns(n, WIDTH);
-    if (part.w.dtype == BFLOAT16) multiply_in_registers<BFLOAT16, R>(own, packed);
-    if (part.w.dtype == FLOAT16) multiply_in_registers<FLOAT16, R>(own, packed);
-    if (part.w.dtype == FLOAT32) multiply_in_registers<FLOAT32, R>(own, packed);
+  long n = 0;
+  for (; n + G * WIDTH <= part.columns; n += G * WIDTH) {
+    Part own = part.some_columns(n, G * WIDTH);
+    if (part.w.dtype == BFLOAT16) multiply_in_registers<BFLOAT16, R, G>(own, packed);
+    if (part.w.dtype == FLOAT16) multiply_in_registers<FLOAT16, R, G>(own, packed);
+    if (part.w.dtype == FLOAT32) multiply_in_registers<FLOAT32, R, G>(own, packed);
   }
+  return n;
 }
 
 bool fits_registers(const Part& part) {
@@ -260,11 +268,8 @@ void product(const Product& p, Thread thread) {
     if (!part.add) zero_rows(part.out, part.rows, part.columns);
     return;
   }
-  long done = fits_registers(part) ? part.columns / WIDTH * WIDTH : 0;
-  if (done > 0) {
-    auto multiply = part.rows == 1 ? multiply_few_rows<1> : part.rows <= 4 ? multiply_few_rows<4> : multiply_few_rows<8>;
-    multiply(part.some_columns(0, done), thread.scratch);
-  }
+  auto multiply = part.rows == 1 ? multiply_few_rows<1> : part.rows <= 4 ? multiply_few_rows<4> : multiply_few_rows<8>;
+  long done = fits_registers(part) ? multiply(part, thread.scratch) : 0;
   if (done < part.columns) multiply_panels(part.some_columns(done, part.columns - done), thread.scratch);
 }
 
