@@ -13,8 +13,8 @@ from cached import attend_cached
 from cpu_kernels import kernel_activate, kernel_norm
 from layers import norm_rows, rotate
 from packed_attention import has_packed_attention, packed_attention, packed_type
-from products import with_contiguous_rows
-from tape import Net, as_matrix, dense, has, interrupt, layer_setting, param, setting
+from products import as_matrix, with_contiguous_rows
+from tape import Net, dense, has, interrupt, layer_setting, param, setting
 
 
 def rms(x: Tensor, net: Net, module: str, offset: float = 0.0) -> Tensor:

@@ -89,7 +89,7 @@ def head_backward(
 
 def chunk_buffer(h: Tensor, head: Head, chunk: int) -> Tensor:
     """Room for the products [rows, V] of each chunk in turn. The CPU kernels are no faster with more than 384 rows."""
-    return h.new_empty([max(1, min([h.size(0), chunk, 384])), output_count(head.matrix)])
+    return h.new_empty([max(1, min([h.size(0), chunk, 384])), output_count(head.matrix.parts)])
 
 
 def kernel_head_backward(

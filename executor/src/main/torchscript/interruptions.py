@@ -15,7 +15,7 @@ from cpu_kernels import kernel_activate_backward, kernel_norm_backward
 from layers import norm_rows
 from matrix import input_gradient
 from packed_attention import packed_attention_backward
-from products import add_matmul, with_contiguous_rows
+from products import add_matmul, as_matrix, with_contiguous_rows
 from tape import (
     Graph,
     Net,
@@ -23,7 +23,6 @@ from tape import (
     Use,
     add_adapter_gradient,
     add_weight_gradient,
-    as_matrix,
     followed_uses,
     interrupts,
     module_matrix,

@@ -8,7 +8,7 @@ from torch import Tensor
 
 from cpu_kernels import has_kernels, kernel_product
 from onednn import reordered, reordered_linear, reordered_linear_add
-from products import add_matmul, matmul, with_contiguous_axis
+from products import add_matmul, as_matrix, matmul, with_contiguous_axis
 from stored import Stored, block_rows, expand_into, read_rows, scales_of, stored, upload
 
 
@@ -50,9 +50,12 @@ def as_float32(w: Matrix) -> Matrix:
     return Matrix(w.weight.float(), w.parts, lora, False, w.blockwise, False, None)
 
 
-def output_count(w: Matrix) -> int:
+def output_count(parts: List[Stored]) -> int:
     """N."""
-    return sum([part.rows for part in w.parts]) if len(w.parts) > 0 else w.weight.size(0)
+    count = 0
+    for part in parts:
+        count += part.rows
+    return count
 
 
 def expanded(w: Matrix) -> Tensor:
@@ -85,6 +88,9 @@ def linear_add(x: Tensor, w: Tensor, other: Tensor) -> Tensor:
 
 def multiply_parts(out: Tensor, x: Tensor, parts: List[Stored], bias: Optional[Tensor]) -> Tensor:
     """Writes x Wᵀ + bias to out [R, N] with the CPU kernels, and returns that."""
+    if len(parts) == 1:
+        kernel_product(out, x, parts[0].values, scales_of(parts[0]), bias, True, False)
+        return out
     first = 0
     for part in parts:
         own = None if bias is None else bias.narrow(0, first, part.rows)
@@ -94,10 +100,10 @@ def multiply_parts(out: Tensor, x: Tensor, parts: List[Stored], bias: Optional[T
 
 
 def kernel_linear(x: Tensor, w: Matrix, bias: Optional[Tensor]) -> Tensor:
-    """product() with the CPU kernels."""
-    rows, outputs = with_contiguous_axis(x.reshape(-1, x.size(-1))), output_count(w)
-    out = x.new_empty(list(x.size()[:-1]) + [outputs])
-    y, lora = multiply_parts(out.view(-1, outputs), rows, w.parts, bias), w.lora
+    """product() with the CPU kernels. The result is no view, since autograd may record changes to it."""
+    out = x.new_empty(list(x.size()[:-1]) + [output_count(w.parts)])
+    rows, y, lora = with_contiguous_axis(as_matrix(x)), as_matrix(out), w.lora
+    multiply_parts(y, rows, w.parts, bias)
     if lora is not None:
         add_matmul(y, matmul(rows, lora.a.t()), lora.b.t())
     return out
@@ -105,9 +111,9 @@ def kernel_linear(x: Tensor, w: Matrix, bias: Optional[Tensor]) -> Tensor:
 
 def blockwise_linear(x: Tensor, parts: List[Stored], update: Optional[Tensor]) -> Tensor:
     """x Wᵀ + update, rounded once."""
-    wide = x.reshape(-1, x.size(-1)).float()
+    wide = as_matrix(x).float()
     if has_kernels(wide):
-        y = multiply_parts(wide.new_empty([wide.size(0), sum([part.rows for part in parts])]), wide, parts, None)
+        y = multiply_parts(wide.new_empty([wide.size(0), output_count(parts)]), wide, parts, None)
         return plus(y.view(list(x.size()[:-1]) + [y.size(1)]), update).type_as(x)
     outputs: List[Tensor] = []
     done = 0

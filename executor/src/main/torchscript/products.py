@@ -6,6 +6,11 @@ from torch import Tensor
 from cpu_kernels import has_kernels, kernel_product
 
 
+def as_matrix(x: Tensor) -> Tensor:
+    """[..., N] -> [R, N]. A decoding step would spend as long on needless views as on its attention."""
+    return x if x.dim() == 2 else x.reshape(-1, x.size(-1))
+
+
 def with_contiguous_axis(x: Tensor) -> Tensor:
     """A matrix as the kernels' products take it. Autograd may return a broadcast one."""
     return x if x.stride(1) == 1 or x.stride(0) == 1 else x.contiguous()

@@ -14,7 +14,7 @@ from adapters import LowRank, low_rank_backward
 from head import add_outer
 from matrix import Factors, Matrix, product
 from operands import Operands, matrix_of, no_operands
-from products import add_column_sums
+from products import add_column_sums, as_matrix
 from scoring import add_rows
 
 
@@ -224,10 +224,6 @@ def add_adapter_gradient(use: Use, dy: Tensor, trained: Trained) -> Tensor:
 def sibling(use: Use, suffix: str) -> str:
     """The name of another tensor of the weight's module."""
     return use.name[: use.name.rfind(".") + 1] + suffix
-
-
-def as_matrix(x: Tensor) -> Tensor:
-    return x.reshape(-1, x.size(-1))
 
 
 def weight_indices(weights: Dict[str, Tensor]) -> Dict[str, int]:
