@@ -82,23 +82,27 @@ def attention_backward(draw: Draw):
 
 
 def cached_attention(draw: Draw):
-    (Q, K, D), settings, S, M = heads(draw), attention_settings(draw), draw.randint(1, 4), draw.size(100)
-    cache = draw.floats(2, S, K, M, D)
-    prefixes = cache if draw.flag() else draw.floats(2, 2, K, draw.size(100), D)
-    table = []
+    (Q, K, D), settings = heads(draw), attention_settings(draw)
+    table, places = [], draw.size(100)
+    prompt_places = places
     for _ in range(draw.randint(1, 3)):
-        prefix = [draw.randrange(prefixes.size(1)), draw.choice([0, draw.size(prefixes.size(3))])]
+        first = draw.choice([0, draw.randrange(prompt_places)])
+        prefix = [first, draw.choice([0, draw.size(prompt_places - first)])]
         for _ in range(draw.randint(1, 4)):
-            slot, start = draw.randrange(S), draw.choice([0, draw.randrange(M)])
-            table += [[slot, start, draw.randint(start + 1, M), *prefix] for _ in range(draw.choice([1, 1, 9]))]
-    q, out = draw.floats(len(table), Q, D), draw.output(len(table), Q, D)
-    ops.cached_attention(out, q, *cache, *prefixes, draw.spaced(torch.tensor(table)), *settings)
+            start, cached, fed = places, draw.choice([0, draw.size(100)]), draw.choice([1, 1, 9])
+            table += [[*prefix, start, start + cached + token + 1] for token in range(fed)]
+            places += cached + fed
+    pool, out = draw.floats(2, K, places, D), draw.output(len(table), Q, D)
+    q, k, v = [draw.floats(len(table), count, D) for count in (Q, K, K)]
+    filled = pool.double()
+    filled[:, :, [end - 1 for *_, end in table]] = torch.stack([k, v]).transpose(1, 2).double()
+    ops.cached_attention(out, pool, q, k, v, draw.spaced(torch.tensor(table)), *settings)
 
-    def expected(query, slot, start, end, prefix, length):
-        kv = torch.cat([prefixes[:, prefix, :, :length], cache[:, slot, :, start:end]], 2).transpose(1, 2)
-        return references.last_queries(query.double(), *kv.double(), *settings)
+    def expected(query, prefix, length, start, end):
+        kv = torch.cat([filled[:, :, prefix : prefix + length], filled[:, :, start:end]], 2).transpose(1, 2)
+        return references.last_queries(query.double(), *kv, *settings)
 
-    return [out], lambda: [torch.cat([expected(query, *row) for query, row in zip(q.split(1), table, strict=True)])]
+    return [out, pool], lambda: [torch.cat([expected(query, *row) for query, row in zip(q.split(1), table, strict=True)]), filled]
 
 
 def norm_arguments(draw: Draw):

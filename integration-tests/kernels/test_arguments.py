@@ -21,7 +21,7 @@ def valid_arguments(operator: str) -> dict:
 
     settings = {"scale": 1.0, "window": 0, "cap": 0.0}
     packed = {"q": ones(heads), "k": ones(keys), "v": ones(keys), "table": torch.tensor([[0, 2, -1], [2, 4, 0]]), "causal": True}
-    caches = {name: ones(3, 2, 5, 8) for name in ("keys", "values", "prefix_keys", "prefix_values")}
+    fed = {"q": ones(heads), "k": ones(keys), "v": ones(keys), "table": torch.tensor([[0, 2, 3, 5]] * 6)}
     norm = {"x": ones(heads), "weight": ones(8), "eps": 1e-5, "offset": 0.0, "centered": True}
     activation = {"gate": ones(rows), "up": ones(rows), "function": 0}
     logits, targets = {"products": ones(rows), "scale": 1.0, "cap": 0.0, "temperature": 1.0}, torch.tensor([0, 9, 4])
@@ -31,10 +31,7 @@ def valid_arguments(operator: str) -> dict:
         "product": outputs(out=rows) | product,
         "attention": outputs(out=heads) | packed | settings,
         "attention_backward": outputs(dq=heads, dk=keys, dv=keys) | {"dout": ones(heads)} | packed | settings,
-        "cached_attention": outputs(out=heads)
-        | {"q": ones(heads), "table": torch.tensor([[2, 1, 5, 2, 5]] * 6)}
-        | caches
-        | settings,
+        "cached_attention": outputs(out=heads) | {"pool": ones(2, 2, 5, 8)} | fed | settings,
         "norm": outputs(out=heads) | {"bias": ones(8)} | norm,
         "norm_backward": outputs(dx=heads, dweight=[8], dbias=[8]) | {"dout": ones(heads), "add": False} | norm,
         "rotary_angles": outputs(cos=rows, sin=rows) | {"positions": targets, "frequencies": ones(5), "factor": 1.0},
@@ -135,7 +132,7 @@ def table(*rows):
 
 
 def cached(*row):
-    return table(*[[0, 0, 1, 0, 0]] * 5, row)
+    return table(*[[0, 0, 0, 1]] * 5, row)
 
 
 CODES = torch.zeros(10, 32, dtype=torch.uint8)
@@ -177,13 +174,13 @@ NOT_A_ROOT = "(must be -1, or an earlier row without a root)"
         ("attention", dict.fromkeys("kv", torch.ones(6, 3, 8)), "k", "3 heads (must divide the 4 heads of q)"),
         ("attention", dict.fromkeys("kv", torch.ones(6, 0, 8)), "k", "0 heads (must divide the 4 heads of q)"),
         ("attention_backward", dict.fromkeys("kv", torch.ones(6, 1, 8)), "dk", "2 heads (must be the 1 heads of k)"),
-        ("cached_attention", cached(3, 0, 1, 0, 0), "table", "slot 3 in row 5 (must be in [0, 3))"),
-        ("cached_attention", cached(-1, 0, 1, 0, 0), "table", "slot -1 in row 5 (must be in [0, 3))"),
-        ("cached_attention", cached(0, 0, 6, 0, 0), "table", "keys [0, 6) in row 5 (must be at least one, within [0, 5))"),
-        ("cached_attention", cached(0, 2, 2, 0, 0), "table", "keys [2, 2) in row 5 (must be at least one, within [0, 5))"),
-        ("cached_attention", cached(0, -1, 2, 0, 0), "table", "keys [-1, 2) in row 5 (must be at least one, within [0, 5))"),
-        ("cached_attention", cached(0, 0, 1, 3, 1), "table", "prefix 3 in row 5 (must be in [0, 3))"),
-        ("cached_attention", cached(0, 0, 1, 0, 6), "table", "prefix length 6 in row 5 (must be in [0, 5])"),
+        ("cached_attention", cached(0, 0, 0, 6), "table", "keys [0, 6) in row 5 (must be at least one, within [0, 5))"),
+        ("cached_attention", cached(0, 0, 2, 2), "table", "keys [2, 2) in row 5 (must be at least one, within [0, 5))"),
+        ("cached_attention", cached(0, 0, -1, 2), "table", "keys [-1, 2) in row 5 (must be at least one, within [0, 5))"),
+        ("cached_attention", cached(3, 3, 0, 1), "table", "a prefix of 3 keys from 3 in row 5 (must be within [0, 5))"),
+        ("cached_attention", cached(-1, 1, 0, 1), "table", "a prefix of 1 keys from -1 in row 5 (must be within [0, 5))"),
+        ("cached_attention", cached(0, -1, 0, 1), "table", "a prefix of -1 keys from 0 in row 5 (must be within [0, 5))"),
+        ("cached_attention", cached(1, HUGE, 0, 1), "table", f"a prefix of {HUGE} keys from 1 in row 5 (must be within [0, 5))"),
         ("norm", {"eps": -1.0}, "eps", "-1 (must not be negative)"),
         (
             "rotate",

@@ -19,7 +19,7 @@ DIGESTS = {
     "deep_product": "ff66c4da3f362777",
     "attention": "a6cbb03eb070083d",
     "attention_backward": "922c3108620b1928",
-    "cached_attention": "76e59a96a1d3d152",
+    "cached_attention": "3d0f4588bdc1f56b",
     "norm": "e77098386717d480",
     "norm_backward": "e763e9ceecccf4ac",
     "rotary_angles": "bc5cb2d32b0d7e8d",

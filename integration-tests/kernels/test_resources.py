@@ -98,9 +98,9 @@ def allocated_bytes() -> int:
 
 
 def attend_to(places: int, out: torch.Tensor) -> None:
-    """48 query heads attend to one key that is repeated, so the scores are the only large memory."""
-    keys = torch.ones(1, 1, 1, 1).expand(1, 1, places, 1)
-    ops.cached_attention(out, torch.ones(1, 48, 1), keys, keys, keys, keys, torch.tensor([[0, 0, places, 0, 0]]), 1.0, 0, 0.0)
+    """48 query heads attend to keys of one number, so the scores take 24 times the memory of the pool."""
+    pool, one = torch.ones(2, 1, places, 1), torch.ones(1, 1, 1)
+    ops.cached_attention(out, pool, torch.ones(1, 48, 1), one, one, torch.tensor([[0, 0, 0, places]]), 1.0, 0, 0.0)
 
 
 def test_scratch_memory_is_freed_after_each_call():
@@ -131,6 +131,6 @@ def test_a_lack_of_memory_is_an_ordinary_error():
         with pytest.raises(
             RuntimeError, match="Cannot run waggle_cpu::cached_attention: out of memory for its temporary buffers"
         ):
-            attend_to(1 << 26, out)
+            attend_to(1 << 24, out)
     finally:
         resource.setrlimit(resource.RLIMIT_AS, limits)

@@ -51,26 +51,27 @@ def test_training_prefill_appending_and_decoding_attend_alike(seed):
     (Q, K, D), settings, P, L = cases.heads(draw), cases.attention_settings(draw), draw.size(70), draw.size(30)
     q, k, v = draw.values(P + L, Q + 2 * K, D).split([Q, K, K], 1)
     whole = attended(q, k, v, [[0, P + L, -1]], settings)
-    cache = [x.transpose(0, 1).unsqueeze(0).contiguous() for x in (k, v)]
 
     assert same_bits(attended(q, k, v, [[0, P, -1], [P, L, 0]], settings), whole)
     assert same_bits(attended(q[:P], k[:P], v[:P], [[0, P, -1]], settings), whole[:P])
     for shared in (0, P):
-        table = torch.tensor([[0, shared, end + 1, 0, shared] for end in range(P, P + L)])
+        table = torch.tensor([[0, shared, shared, end + 1] for end in range(P, P + L)])
         for rows in (1, L):
-            out = torch.full([L, Q, D], NAN)
-            for own, queries, keys in zip(out.split(rows), q[P:].split(rows), table.split(rows), strict=True):
-                ops.cached_attention(own, queries, *cache, *cache, keys, *settings)
+            out, pool = torch.full([L, Q, D], NAN), torch.full([2, K, P + L, D], NAN)
+            pool[:, :, :P] = torch.stack([k[:P], v[:P]]).transpose(1, 2)
+            for own, *fed in zip(*(x.split(rows) for x in (out, q[P:], k[P:], v[P:], table)), strict=True):
+                ops.cached_attention(own, pool, *fed, *settings)
             assert same_bits(out, whole[P:]), f"{rows} rows a call, {shared} shared keys"
 
 
 def test_decoding_reads_no_place_outside_its_table():
     draw = Draw(0)
-    cache, q, out = torch.full([2, 3, 2, 50, 24], NAN), draw.values(2, 4, 24), torch.empty(2, 4, 24)
-    for slot, start, end in [(0, 0, 19), (1, 19, 22), (2, 19, 41)]:
-        cache[:, slot, :, start:end] = draw.values(2, 2, end - start, 24)
+    pool, out = torch.full([2, 2, 90, 24], NAN), torch.empty(2, 4, 24)
+    for start, end in [(2, 21), (30, 32), (50, 71)]:
+        pool[:, :, start:end] = draw.values(2, 2, end - start, 24)
+    table = torch.tensor([[2, 19, 30, 33], [2, 19, 50, 72]])
 
-    ops.cached_attention(out, q, *cache, *cache, torch.tensor([[1, 19, 22, 0, 19], [2, 19, 41, 0, 19]]), 0.2, 0, 0.0)
+    ops.cached_attention(out, pool, *draw.values(2, 8, 24).split([4, 2, 2], 1), table, 0.2, 0, 0.0)
 
     assert out.isfinite().all()
 

@@ -275,7 +275,7 @@ def append(
     cache: List[Tensor],  # a session's; must have room for the tokens
     tokens: Tensor,  # [2, T]: ids and positions, packed
     spans: Tensor,  # [n, 4]: see Span; tokens outside them are padding
-    table: Tensor,  # see PoolKeys; empty unless the cache has pools
+    table: Tensor,  # see attend_pool(); empty unless the cache has pools
     model: Decoder,
 ) -> None:
     """Prefills at an offset: adds tokens to slots, and replaces their last hidden states. No other slot changes."""
@@ -337,7 +337,7 @@ def step(
     model: Decoder,
     used: int,  # no position from there on is read; unless it is 0, the slots whose keep is 0 are fed first
     runs: Tensor,  # [2, n]: see Runs; only a cache that grows needs them
-    table: Tensor,  # see PoolKeys; empty unless the cache has pools
+    table: Tensor,  # see attend_pool(); empty unless the cache has pools
     flash: bool,  # see decode_into()
     ends: Tensor,  # see Sampling, as the next four
     filters: Tensor,

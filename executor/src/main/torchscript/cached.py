@@ -12,7 +12,7 @@ import torch
 from torch import Tensor
 
 from attention import Attention, Runs, cache_mask, prompt_attention, runs_attention
-from key_pool import PoolKeys, attend_pool, attend_prompts, unpack_keys
+from key_pool import attend_pool, attend_prompts
 from spans import Span, attend_spans
 
 
@@ -30,7 +30,7 @@ class Cache(NamedTuple):
     spans: List[Span]  # empty except in an append
     runs: Runs  # empty except in a step
     prompts: Optional[Tensor]  # in a prefill that returns pools: see prompt_table()
-    keys: Optional[PoolKeys]  # in a step or an append on pools
+    keys: Optional[Tensor]  # the table of attend_pool(), in a step or an append on pools
     fed: Tensor  # [n]: the tokens that keys describes; the others are padding or idle
 
 
@@ -39,8 +39,8 @@ def no_runs() -> Runs:
     return Runs(none, none)
 
 
-def pool_keys(table: Tensor) -> Optional[PoolKeys]:
-    return unpack_keys(table) if table.size(0) > 0 else None
+def pool_keys(table: Tensor) -> Optional[Tensor]:
+    return table if table.size(0) > 0 else None
 
 
 def prefill_cache(valid: Tensor, to_rows: Tensor, from_rows: Tensor, prompts: Optional[Tensor]) -> Cache:
@@ -92,7 +92,7 @@ def slot_state(cache: Cache, shape: List[int], like: Tensor) -> Tensor:
     return state
 
 
-def attend_fed(q: Tensor, k: Tensor, v: Tensor, pool: Tensor, keys: PoolKeys, fed: Tensor, how: Attention) -> Tensor:
+def attend_fed(q: Tensor, k: Tensor, v: Tensor, pool: Tensor, keys: Tensor, fed: Tensor, how: Attention) -> Tensor:
     """attend_pool() of the tokens that are fed. The others get zeros."""
     if fed.size(0) == q.size(0):
         return attend_pool(q, k, v, pool, keys, how)

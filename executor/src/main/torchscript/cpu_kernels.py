@@ -39,10 +39,9 @@ def kernel_attention_backward(
 
 
 def kernel_cached_attention(
-    out: Tensor, q: Tensor, keys: Tensor, values: Tensor, prefix_keys: Tensor, prefix_values: Tensor, table: Tensor,
-    scale: float, window: int, cap: float,
-) -> None:  # fmt: skip
-    torch.ops.waggle_cpu.cached_attention(out, q, keys, values, prefix_keys, prefix_values, table, scale, window, cap)
+    out: Tensor, pool: Tensor, q: Tensor, k: Tensor, v: Tensor, table: Tensor, scale: float, window: int, cap: float
+) -> None:
+    torch.ops.waggle_cpu.cached_attention(out, pool, q, k, v, table, scale, window, cap)
 
 
 def kernel_norm(

@@ -12,7 +12,7 @@ from attention import Runs, cache_masks, layer_attention, prompt_attention, runs
 from cpu_kernels import has_kernels, kernel_rotate
 from fixed_cache import decode_into, layer_cache
 from head import lm_head
-from key_pool import attend_pool, attend_prompts, is_pool, prompt_table, unpack_keys
+from key_pool import attend_pool, attend_prompts, is_pool, prompt_table
 from layers import feed_forward, head_norms, rms_norm, rotary_angles, rotate, scaled
 from matrix import product
 from model import Config, Decoder, Layer
@@ -76,13 +76,13 @@ def prefill_pools(ids: Tensor, lengths: Tensor, model: Decoder) -> List[Tensor]:
 
 
 def feed_pools(ids: Tensor, positions: Tensor, pools: List[Tensor], table: Tensor, model: Decoder) -> Tensor:
-    """Feeds the tokens [n] of a step or an append, with their table of PoolKeys. Returns their hidden states [n, H]."""
-    config, keys = model.config, unpack_keys(table)
+    """Feeds the tokens [n] of a step or an append, with their table for attend_pool(). Returns their hidden states [n, H]."""
+    config = model.config
     x = scaled(torch.embedding(model.embeddings, ids).float(), config.embedding_scale)
     cos, sin = rotary_angles(positions, model.frequencies, config.rotary_scale)
     for i, w in enumerate(model.layers):
         q, k, v = layer_heads(x, w, config, i, cos, sin)
-        x = layer_output(x, attend_pool(q, k, v, pools[i], keys, layer_attention(config, i)), w, config)
+        x = layer_output(x, attend_pool(q, k, v, pools[i], table, layer_attention(config, i)), w, config)
     return rms_norm(x, model.norm, config.eps)
 
 

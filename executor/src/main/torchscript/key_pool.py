@@ -4,7 +4,7 @@ Each layer has a pool [2, K, N, D] of N places: keys, then values. A prompt has 
 each slot has another for its own tokens. KeyPool.java assigns the ranges. A prefill returns pools too, of packed prompts.
 """
 
-from typing import List, NamedTuple
+from typing import List
 
 import torch
 from torch import Tensor
@@ -12,18 +12,6 @@ from torch import Tensor
 from attention import Attention
 from cpu_kernels import kernel_attention, kernel_cached_attention
 from products import with_contiguous_rows
-
-
-class PoolKeys(NamedTuple):
-    """Where the n tokens that a step or an append feeds find their keys, in every layer."""
-
-    table: Tensor  # [n, 5]: 0, the slot's first place, the end of its places up to the token, the prompt's place and length
-    places: Tensor  # [n]: where the tokens' own keys go
-    longest_prompt: int
-
-
-def unpack_keys(table: Tensor) -> PoolKeys:
-    return PoolKeys(table, table[:, 2] - 1, int(table[:, 4].max()))
 
 
 def is_pool(entry: Tensor) -> bool:
@@ -56,14 +44,21 @@ def attend_prompts(q: Tensor, k: Tensor, v: Tensor, pools: List[Tensor], table: 
     return out.flatten(1)
 
 
-def attend_pool(q: Tensor, k: Tensor, v: Tensor, pool: Tensor, keys: PoolKeys, how: Attention) -> Tensor:
-    """Writes k and v [n, K, D] to a pool, and returns the attention [n, Q D] of q [n, Q, D]."""
-    pool.index_copy_(2, keys.places, torch.stack([k, v]).transpose(1, 2))
-    own_k, own_v = pool.unsqueeze(1).unbind(0)
-    # The kernel takes a prefix from the start of a row, so this view has a row that starts at each place.
-    prompt_k, prompt_v = pool.unfold(2, keys.longest_prompt, 1).permute(0, 2, 1, 4, 3).unbind(0)
+def attend_pool(q: Tensor, k: Tensor, v: Tensor, pool: Tensor, table: Tensor, how: Attention) -> Tensor:
+    """Writes k and v [n, K, D] to a pool, and returns the attention [n, Q D] of q [n, Q, D].
+
+    table [n, 4]: the first place of each token's prompt and its length, then the range of its slot's places up to the token.
+    """
     out = q.new_empty(q.size())
     kernel_cached_attention(
-        out, with_contiguous_rows(q), own_k, own_v, prompt_k, prompt_v, keys.table, how.scale, how.window, how.cap
+        out,
+        pool,
+        with_contiguous_rows(q),
+        with_contiguous_rows(k),
+        with_contiguous_rows(v),
+        table,
+        how.scale,
+        how.window,
+        how.cap,
     )
     return out.flatten(1)

@@ -29,9 +29,8 @@ def kernel_attention_backward(
 
 
 def kernel_cached_attention(
-    out: Tensor, q: Tensor, keys: Tensor, values: Tensor, prefix_keys: Tensor, prefix_values: Tensor, table: Tensor,
-    scale: float, window: int, cap: float,
-) -> None:  # fmt: skip
+    out: Tensor, pool: Tensor, q: Tensor, k: Tensor, v: Tensor, table: Tensor, scale: float, window: int, cap: float
+) -> None:
     pass
 
 

@@ -104,7 +104,7 @@ void attention(const PackedAttention& a, Thread thread) {
 }
 
 void cached_attention(const CachedAttention& a, Thread thread) {
-  long R = a.q.size[0], K = a.keys.size[1], group = a.q.size[1] / K, number = 0;
+  long R = a.q.size[0], K = a.pool.size[1], group = a.q.size[1] / K, number = 0;
   Workspace w(thread.scratch, a.q, group, a.longest);
   if (thread.scratch.failed()) return;
   // Smaller tiles read a prefix more often, but leave no thread idle.

@@ -108,17 +108,14 @@ void attention_backward(Call& call, const Kernels& kernels) {
 
 // Checks the table, and sets `longest`. Returns the work.
 double check_cached_keys(Call& call, CachedAttention& a) {
-  long S = a.keys.size[0], M = a.keys.size[2], prefixes = a.prefix_keys.size[0], places = a.prefix_keys.size[2];
+  long N = a.pool.size[2];
   double work = 0;
   for (long r = 0; call.ok() && r < a.table.size[0]; r++) {
     CachedKeys own = CachedKeys::of(a.table, r);
-    call.require(own.slot >= 0 && own.slot < S, "table", "slot %ld in row %ld (must be in [0, %ld))", own.slot, r, S);
-    call.require(own.start >= 0 && own.start < own.end && own.end <= M, "table",
-                 "keys [%ld, %ld) in row %ld (must be at least one, within [0, %ld))", own.start, own.end, r, M);
-    call.require(own.prefix_length >= 0 && own.prefix_length <= places, "table",
-                 "prefix length %ld in row %ld (must be in [0, %ld])", own.prefix_length, r, places);
-    call.require(own.prefix_length == 0 || (own.prefix >= 0 && own.prefix < prefixes), "table",
-                 "prefix %ld in row %ld (must be in [0, %ld))", own.prefix, r, prefixes);
+    call.require(own.prefix >= 0 && own.prefix_length >= 0 && own.prefix_length <= N - own.prefix, "table",
+                 "a prefix of %ld keys from %ld in row %ld (must be within [0, %ld))", own.prefix_length, own.prefix, r, N);
+    call.require(own.start >= 0 && own.start < own.end && own.end <= N, "table",
+                 "keys [%ld, %ld) in row %ld (must be at least one, within [0, %ld))", own.start, own.end, r, N);
     if (!call.ok()) break;
     long keys = own.prefix_length + own.end - own.start;
     a.longest = max(a.longest, keys);
@@ -127,22 +124,33 @@ double check_cached_keys(Call& call, CachedAttention& a) {
   return work;
 }
 
+// Copies each token's heads [R, K, D] to its last place, in one half of the pool.
+void store_heads(const CachedAttention& a, long half, const Tensor& heads) {
+  for (long r = 0; r < heads.size[0]; r++) {
+    long offset = (CachedKeys::of(a.table, r).end - 1) * a.pool.stride[2];
+    for (long head = 0; head < heads.size[1]; head++) {
+      memcpy(a.pool.floats(half, head) + offset, heads.floats(r, head), sizeof(float) * heads.size[2]);
+    }
+  }
+}
+
 void cached_attention(Call& call, const Kernels& kernels) {
   CachedAttention a = {};
   a.out = call.rows(FLOATS, {ANY, ANY, ANY});
   long R = a.out.size[0], D = a.out.size[2];
+  a.pool = call.rows(FLOATS, {2, ANY, ANY, D});
+  long K = a.pool.size[1];
   a.q = call.rows(FLOATS, {R, a.out.size[1], D});
-  a.keys = call.rows(FLOATS, {ANY, ANY, ANY, D});
-  long K = a.keys.size[1];
-  a.values = call.rows(FLOATS, {a.keys.size[0], K, a.keys.size[2], D});
-  a.prefix_keys = call.rows(FLOATS, {ANY, K, ANY, D});
-  a.prefix_values = call.rows(FLOATS, {a.prefix_keys.size[0], K, a.prefix_keys.size[2], D});
-  a.table = call.strided(INTEGERS, {R, 5});
+  Tensor k = call.rows(FLOATS, {R, K, D}), v = call.rows(FLOATS, {R, K, D});
+  a.table = call.strided(INTEGERS, {R, 4});
   a.settings = read_settings(call);
-  require_groups(call, a.q, K, "keys");
+  require_groups(call, a.q, K, "k");
   // Few queries share a key, so reading it from memory costs more than the arithmetic.
   double work = 4 * check_cached_keys(call, a);
-  if (call.ready(SEPARATE) && !a.out.empty()) call.run(kernels.cached_attention, a, threads_for(work));
+  if (!call.ready(SEPARATE) || a.out.empty()) return;
+  store_heads(a, 0, k);
+  store_heads(a, 1, v);
+  call.run(kernels.cached_attention, a, threads_for(work));
 }
 
 }  // namespace
@@ -158,8 +166,8 @@ const Operator ATTENTION_BACKWARD = {
     attention_backward};
 
 const Operator CACHED_ATTENTION = {
-    "cached_attention(Tensor(a!) out, Tensor q, Tensor keys, Tensor values, Tensor prefix_keys, Tensor prefix_values, "
-    "Tensor table, float scale, int window, float cap) -> ()",
+    "cached_attention(Tensor(a!) out, Tensor(b!) pool, Tensor q, Tensor k, Tensor v, Tensor table, float scale, int window, "
+    "float cap) -> ()",
     cached_attention};
 
 }  // namespace waggle

@@ -134,22 +134,20 @@ INLINE void for_packed_tiles(const PackedAttention& a, Takes takes, Visit visit)
 
 // Sets a tile to up to `most` queries of a cache from row r on, as far as they have keys in common.
 void cached_tile(Tile& tile, const CachedAttention& a, long r, long most, long head) {
-  auto rows = [&](const Tensor& cache, long slot, long start) {
-    return Rows{cache.floats(slot, head), cache.stride[2]}.at(start);
+  auto segment = [&](long place, long first, long end) {
+    Rows keys = {a.pool.floats(0, head), a.pool.stride[2]}, values = {a.pool.floats(1, head), a.pool.stride[2]};
+    return Segment{keys.at(place), values.at(place), first, end, 0};
   };
   CachedKeys lead = CachedKeys::of(a.table, r);
   long shared = lead.prefix_length;
   tile.head = head;
-  tile.group = a.q.size[1] / a.keys.size[1];
+  tile.group = a.q.size[1] / a.pool.size[1];
   tile.token = r;
-  tile.prefix = {};
-  if (shared > 0) tile.prefix = {rows(a.prefix_keys, lead.prefix, 0), rows(a.prefix_values, lead.prefix, 0), 0, shared, 0};
+  tile.prefix = segment(lead.prefix, 0, shared);
   for (tile.tokens = 0; tile.tokens < min(most, a.q.size[0] - r); tile.tokens++) {
     CachedKeys own = CachedKeys::of(a.table, r + tile.tokens);
-    if (own.prefix_length != shared || (shared > 0 ? own.prefix != lead.prefix : own.slot != lead.slot)) break;
-    Segment segment = {rows(a.keys, own.slot, own.start), rows(a.values, own.slot, own.start), shared,
-                       shared + own.end - own.start, 0};
-    tile.queries[tile.tokens] = query_of(segment, a.settings.window);
+    if (own.prefix_length != shared || (shared > 0 ? own.prefix != lead.prefix : own.start != lead.start)) break;
+    tile.queries[tile.tokens] = query_of(segment(own.start, shared, shared + own.end - own.start), a.settings.window);
   }
   tile.span_queries();
 }

@@ -48,21 +48,20 @@ struct AttentionGradient {
   float* statistics;  // [T, Q, 3] from the pass over queries to the pass over keys; null if one pass does both
 };
 
-// A row of the table of CachedAttention. The query's own key is the last of [start, end).
+// A row of the table of CachedAttention: two ranges of places in the pool. The query's own key is the last of [start, end).
 struct CachedKeys {
-  long slot, start, end;
-  long prefix, prefix_length;  // the slot of the prefixes whose first keys come before those
+  long prefix, prefix_length;
+  long start, end;
 
   static INLINE CachedKeys of(const Tensor& table, long i) {
-    return {table.integer(i, 0), table.integer(i, 1), table.integer(i, 2), table.integer(i, 3), table.integer(i, 4)};
+    return {table.integer(i, 0), table.integer(i, 1), table.integer(i, 2), table.integer(i, 3)};
   }
 };
 
 struct CachedAttention {
-  Tensor out, q;                      // [R, Q, D]
-  Tensor keys, values;                // [S, K, M, D]
-  Tensor prefix_keys, prefix_values;  // [S', K, M', D]
-  Tensor table;                       // int64 [R, 5]
+  Tensor out, q;  // [R, Q, D]
+  Tensor pool;    // [2, K, N, D]: keys, then values
+  Tensor table;   // int64 [R, 4]
   AttentionSettings settings;
   long longest;  // the most keys of a query
 };

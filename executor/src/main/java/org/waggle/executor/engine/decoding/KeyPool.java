@@ -24,7 +24,7 @@ import java.util.stream.Stream;
  */
 final class KeyPool {
     /** The values for each token in the result of {@link #feed}. */
-    static final int COLUMNS = 5;
+    static final int COLUMNS = 4;
 
     private static final int FIRST_CAPACITY = 32;
 
@@ -122,34 +122,28 @@ final class KeyPool {
     /** Finds places for the ranges that have been added or have grown. */
     Moves place() {
         List<Range> waiting = ranges().filter(range -> !range.isPlaced).toList();
-        // The script views the pool as rows as long as the longest prompt, and needs one that starts at each prompt.
-        int longest = bySlot.values().stream()
-                .mapToInt(sequence -> sequence.prompt().capacity)
-                .max()
-                .orElse(0);
         long needed = waiting.stream().mapToLong(range -> range.capacity).sum();
-        if (waiting.isEmpty() || end + needed + longest <= size) {
+        if (waiting.isEmpty() || end + needed <= size) {
             return new Moves(append(waiting), false);
         }
         end = 0;
         List<Range> used = ranges().toList();
         promptsByTokens.values().retainAll(new HashSet<>(used));
         List<Copy> copies = append(used);
-        // The limit leaves room for those rows too, since each prompt precedes the tokens of its first slot.
-        size = Math.toIntExact(Math.min(limit, end * 3L / 2 + longest));
+        size = Math.toIntExact(Math.min(limit, end * 3L / 2));
         return new Moves(copies, true);
     }
 
     /**
      * Records that a slot's positions in {@code [from, to)} are about to be fed, and returns their rows of the table of
-     * {@code PoolKeys}, [to - from, 5].
+     * {@code attend_pool}, [to - from, 4].
      */
     int[] feed(int slot, int from, int to) {
         Range prompt = sequence(slot).prompt();
         Range own = sequence(slot).own();
         own.filled = to - prompt.capacity;
         return IntStream.range(from - prompt.capacity, own.filled)
-                .flatMap(index -> IntStream.of(0, own.start, own.start + index + 1, prompt.start, prompt.capacity))
+                .flatMap(index -> IntStream.of(prompt.start, prompt.capacity, own.start, own.start + index + 1))
                 .toArray();
     }
 

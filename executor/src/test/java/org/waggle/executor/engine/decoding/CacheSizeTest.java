@@ -27,8 +27,8 @@ class CacheSizeTest {
     void theKernelsCacheThePromptOfAGroupOnce(TextShape shape) {
         DecodingMemory memory = shape.decodingMemory(Precision.FLOAT32);
         try (GeneratingPolicy policy = GeneratingPolicy.of(NetworkDecodingTest.open(shape, Precision.FLOAT32))) {
-            // A pool has 32 places for each slot, half as many to spare, and room for the longest prompt.
-            int places = policy.usesKernels() ? (2 * 200 + SLOTS * 32) * 3 / 2 + 200 : SLOTS * 224;
+            // A pool has 32 places for each slot, and half as many to spare.
+            int places = policy.usesKernels() ? (2 * 200 + SLOTS * 32) * 3 / 2 : SLOTS * 224;
             assertThat(bytes(policy, List.of(prompt(0, 200), prompt(1, 200)), 220))
                     .isEqualTo(places * memory.bytesPerToken() + SLOTS * memory.bytesPerSlot());
         }

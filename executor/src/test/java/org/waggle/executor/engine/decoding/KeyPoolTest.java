@@ -27,8 +27,8 @@ class KeyPoolTest {
             int[] prompt = new int[400];
             prompt[0] = group;
             IntStream.range(0, 8).forEach(slot -> seat(pool, slot, prompt));
-            // Two prompts while one replaces the other, 32 places a slot, the spare half and the longest prompt.
-            assertThat(pool.size()).isLessThanOrEqualTo((2 * 400 + 8 * 32) * 3 / 2 + 400);
+            // Two prompts while one replaces the other, 32 places a slot, and the spare half.
+            assertThat(pool.size()).isLessThanOrEqualTo((2 * 400 + 8 * 32) * 3 / 2);
         }
     }
 
@@ -97,14 +97,10 @@ class KeyPoolTest {
             int[] tokens = bySlot.get(slot);
             int[] keys = pool.feed(slot, tokens.length - 1, tokens.length);
             assertThat(IntStream.concat(
-                                    Arrays.stream(places, keys[3], keys[3] + keys[4]),
-                                    Arrays.stream(places, keys[1], keys[2]))
+                                    Arrays.stream(places, keys[0], keys[0] + keys[1]),
+                                    Arrays.stream(places, keys[2], keys[3]))
                             .toArray())
                     .isEqualTo(tokens);
-            for (int other = 0; other < bySlot.size(); other++) {
-                int end = bySlot.get(other).length;
-                assertThat(keys[3] + pool.feed(other, end - 1, end)[4]).isLessThanOrEqualTo(pool.size());
-            }
             assertThat(pool.size()).isLessThanOrEqualTo(bySlot.size() * maxLength);
         }
 
@@ -124,7 +120,7 @@ class KeyPoolTest {
             int[] keys = pool.feed(slot, from, tokens.length);
             for (int i = 0; i < count; i++) {
                 tokens[from + i] = (int) seed.at(i).below(1_000_000);
-                places[keys[KeyPool.COLUMNS * i + 2] - 1] = tokens[from + i];
+                places[keys[KeyPool.COLUMNS * i + 3] - 1] = tokens[from + i];
             }
             bySlot.set(slot, tokens);
         }
