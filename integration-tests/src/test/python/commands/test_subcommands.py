@@ -67,6 +67,16 @@ def test_doctor(launch):
     assert "libtorch" in launch("doctor", *SPARK)
 
 
+def test_doctor_reports_an_invalid_choice_of_kernels_without_a_trace(tmp_path):
+    variables = environment(WAGGLE_CPU_KERNELS="avx3")
+
+    result = subprocess.run([LAUNCHER, "doctor", *SPARK], cwd=tmp_path, env=variables, capture_output=True, text=True)
+
+    assert result.returncode != 0
+    assert "Invalid WAGGLE_CPU_KERNELS: avx3" in result.stdout
+    assert "waggle_cpu" not in result.stderr
+
+
 @pytest.mark.slice
 def test_evaluate(launch, trained):
     assert re.search(r"pass@1\s+[01]\.\d+", launch("evaluate", trained))

@@ -61,7 +61,7 @@ record Machine(
     static Machine here(Round round) {
         String torch = "";
         String failure = "";
-        CpuKernels kernels = new CpuKernels(CpuKernels.NONE, "they need libtorch");
+        CpuKernels kernels = new CpuKernels(CpuKernels.NONE, "fix the error of the libtorch check");
         int gpus = 0;
         try {
             Libtorch loaded = Libtorch.loaded();

@@ -23,6 +23,11 @@ final class KernelLibrary {
     private static final Pattern INVALID_CHOICE =
             Pattern.compile("(Invalid %s: .*\\(must be one of: [^)]*)\\)".formatted(CpuKernels.VARIABLE));
 
+    /**
+     * Guarded by the class. Starting the runtime may fail and be repeated, but operators can be registered only once.
+     */
+    private static boolean isLoaded;
+
     private KernelLibrary() {}
 
     /**
@@ -30,8 +35,10 @@ final class KernelLibrary {
      *
      * @throws RunException if {@value CpuKernels#VARIABLE} names an instruction set that this CPU lacks
      */
-    static CpuKernels open(PtNDManager owner) {
-        return load().map(CpuKernels::absent).orElseGet(() -> registered(owner));
+    static synchronized CpuKernels open(PtNDManager owner) {
+        Optional<String> failure = isLoaded ? Optional.empty() : load();
+        isLoaded = failure.isEmpty();
+        return failure.map(CpuKernels::absent).orElseGet(() -> registered(owner));
     }
 
     private static CpuKernels registered(PtNDManager owner) {
