@@ -2,6 +2,7 @@ package org.waggle.common.data;
 
 import java.io.Serializable;
 import java.util.Arrays;
+import java.util.DoubleSummaryStatistics;
 import java.util.List;
 
 /**
@@ -15,9 +16,10 @@ public record Moments(double count, double mean, double squares) implements Seri
     /** The moments of an empty sample. */
     public static final Moments NONE = new Moments(0, 0, 0);
 
-    /** Returns the moments of the given values. */
+    /** Returns the moments of the given values. If all are equal, none deviates from the mean by rounding. */
     public static Moments of(double... numbers) {
-        double mean = Arrays.stream(numbers).average().orElse(0);
+        DoubleSummaryStatistics summary = Arrays.stream(numbers).summaryStatistics();
+        double mean = summary.getMin() == summary.getMax() ? summary.getMin() : summary.getAverage();
         double squares = Arrays.stream(numbers)
                 .map(number -> (number - mean) * (number - mean))
                 .sum();

@@ -67,7 +67,7 @@ public record GroupMean(
 
     @Override
     public double[] advantages(double[] rewards) {
-        double mean = Arrays.stream(rewards).average().orElse(0);
+        double mean = Moments.of(rewards).mean();
         double[] centred = Arrays.stream(rewards).map(reward -> reward - mean).toArray();
         double divisor = divisor(centred);
         return Arrays.stream(centred).map(distance -> distance / divisor).toArray();

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.within;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import java.util.Arrays;
 import java.util.List;
 import java.util.stream.Stream;
 import java.util.stream.StreamSupport;
@@ -44,6 +45,21 @@ class AdvantagesTest {
                 .forEach(row -> assertThat(estimator.advantages(Golden.numbers(row.get("rewards"))))
                         .as("%s of %s", convention, row.get("rewards"))
                         .containsExactly(Golden.numbers(row.get(convention)), within(1e-9)));
+    }
+
+    /** The backward pass is skipped only for advantages that are exactly 0. */
+    @ParameterizedTest
+    @MethodSource("conventions")
+    void equalRewardsLeaveNoRoundingResidue(String convention, SequenceAdvantage estimator) {
+        for (int size = 1; size <= 16; size++) {
+            for (double reward : new double[] {0.1, 0.7, -1.3}) {
+                double[] rewards = new double[size];
+                Arrays.fill(rewards, reward);
+                assertThat(estimator.advantages(rewards))
+                        .as("%s of %d rewards of %s", convention, size, reward)
+                        .containsOnly(0);
+            }
+        }
     }
 
     @Test
