@@ -70,11 +70,19 @@ public final class StepMetrics {
         metrics.put(
                 "completions/clipped_ratio",
                 mean(samples.stream().mapToDouble(sample -> sample.stop() == StopReason.LENGTH ? 1 : 0)));
-        metrics.put("entropy", mean(samples.stream().mapToDouble(SampleSummary::meanEntropy)));
+        metrics.put("entropy", entropyPerToken(samples));
         // Inference servers return no entropies; the objective's metric of this name is logged instead.
         metrics.remove("entropy", Double.NaN);
         addSpreads(samples, metrics);
         return metrics;
+    }
+
+    private static double entropyPerToken(List<SampleSummary> samples) {
+        long tokens = samples.stream().mapToLong(SampleSummary::trainedTokens).sum();
+        double total = samples.stream()
+                .mapToDouble(sample -> sample.meanEntropy() * sample.trainedTokens())
+                .sum();
+        return total / Math.max(1, tokens);
     }
 
     /**

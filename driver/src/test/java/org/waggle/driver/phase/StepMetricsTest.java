@@ -22,6 +22,14 @@ class StepMetricsTest {
     }
 
     @Test
+    void everyTrainedTokenCountsAlikeInTheEntropy() {
+        SampleSummary brief = new SampleSummary(0, 0, new TreeMap<>(), 9, 1, 4, 0, StopReason.END_OF_SEQUENCE, 0);
+        SampleSummary lengthy = new SampleSummary(1, 0, new TreeMap<>(), 9, 3, 2, 0, StopReason.END_OF_SEQUENCE, 0);
+
+        assertThat(StepMetrics.of(List.of(group(0, brief, lengthy)))).containsEntry("entropy", 2.5);
+    }
+
+    @Test
     void tiesAndFailuresCountAsErrors() {
         List<GroupSummary> pairs = List.of(
                 group(0, sample(0, 2), sample(1, 1)),
