@@ -1,8 +1,8 @@
 """Runs the same training steps in Waggle and then in TRL, on the CPU, and prints their time and peak memory as JSON.
 
 Each side is a process of its own, on the workload's number of cores, with the same allocator settings. Time is the median of
-the steps after the first, without saving; a single step counts itself, with its startup costs. Memory is the peak resident
-size of the process, mapped files included. In GRPO, TRL gets the prompts and the completion lengths of Waggle's run.
+the steps after the first, without saving and evaluation; a single step counts itself, with its startup costs. Memory is the
+peak resident size of the process, mapped files included. In GRPO, TRL gets the prompts and the completion lengths of Waggle's.
 Needs Linux and an idle machine, so check other_load. WAGGLE_LAUNCHER names another build of Waggle.
 """
 
@@ -53,7 +53,7 @@ def measure(command: list[str | Path], metrics: Path, environment: dict[str, str
     if status:
         sys.exit(f"Cannot compare: {command[0]} exited with {os.waitstatus_to_exitcode(status)}")
     steps = read_steps(metrics)
-    seconds = [round(step["time/step"] - step.get("time/checkpoint", 0), 3) for step in steps]
+    seconds = [round(step["time/step"] - step.get("time/checkpoint", 0) - step.get("time/evaluate", 0), 3) for step in steps]
     lengths = [step["completions/mean_length"] for step in steps if "completions/mean_length" in step]
     return Result(
         seconds=round(statistics.median(seconds[1:] or seconds), 3),
