@@ -130,7 +130,8 @@ def test_grpo_by_spark_submit_makes_updates_on_two_gpu_executors_and_survives_a_
     assert [(step["step"], step["grad_norm"] > 0) for step in metrics] == [(1, True), (2, True)]
     before, after = (load_file(file) for file in sorted(tmp_path.glob("run/checkpoints/*/policy/adapter_model.safetensors")))
     assert [name for name in before if (before[name] == after[name]).all()] == []
-    trainers = {pid for pid, counts in user.log.by_process().items() if counts.of("forward_pass").launches > 0}
+    # A lane whose group has equal rewards only scores it.
+    trainers = {pid for pid, counts in user.log.by_process().items() if counts.of("forward_pass", "score").launches > 0}
     assert int((tmp_path / "killed").read_text()) in trainers
     assert len(trainers) >= 2
 
