@@ -93,14 +93,14 @@ class AutoResumeIT {
         byte[] unchanged = run.model(LAST);
         run.deleteCheckpoint(LAST);
         RunFiles named = RunFiles.copyOf(run.root(), folder.resolve("named"));
-        String smaller = "--set=engine.micro-batch-tokens=16";
+        String smaller = "--set=engine.micro-batch-tokens=10";
 
         Waggle.Outcome auto =
                 Waggle.spark("local[2]", "train", recipe, "--resume=auto", "--run=" + run.root(), smaller);
         Waggle.spark("local[2]", "train", "--resume=" + named.root(), smaller);
 
         assertThat(auto.code()).as(auto.err()).isZero();
-        // Other micro-batches round differently, which shows that the setting was applied.
+        // Micro-batches that split a group round differently, which shows that the setting was applied.
         assertThat(run.model(LAST)).isEqualTo(named.model(LAST)).isNotEqualTo(unchanged);
     }
 
