@@ -34,7 +34,8 @@ def letters(completions, **columns):
     metrics = folder / "run/metrics.jsonl"
     if metrics.exists() and metrics.read_text():
         kill_executor_once(folder / "killed")
-    return [sum(map(str.isalpha, str(completion))) / 100 for completion in completions]
+    # The index breaks ties, for which a lane would compute no gradient.
+    return [index + sum(map(str.isalpha, str(completion))) / 100 for index, completion in enumerate(completions)]
 
 
 def kill_executor_once(record):
@@ -130,8 +131,7 @@ def test_grpo_by_spark_submit_makes_updates_on_two_gpu_executors_and_survives_a_
     assert [(step["step"], step["grad_norm"] > 0) for step in metrics] == [(1, True), (2, True)]
     before, after = (load_file(file) for file in sorted(tmp_path.glob("run/checkpoints/*/policy/adapter_model.safetensors")))
     assert [name for name in before if (before[name] == after[name]).all()] == []
-    # A lane whose group has equal rewards only scores it.
-    trainers = {pid for pid, counts in user.log.by_process().items() if counts.of("forward_pass", "score").launches > 0}
+    trainers = {pid for pid, counts in user.log.by_process().items() if counts.of("forward_pass").launches > 0}
     assert int((tmp_path / "killed").read_text()) in trainers
     assert len(trainers) >= 2
 
