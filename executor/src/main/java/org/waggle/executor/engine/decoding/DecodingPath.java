@@ -43,7 +43,7 @@ public interface DecodingPath {
      *
      * @param tokens [2, T]: ids and positions
      * @param spans [n, 4]; see spans.py
-     * @param table [n, 5], where the tokens' keys are in a pool (key_pool.py); empty for other caches
+     * @param table [n, 4], where the tokens' keys are in a pool (key_pool.py); empty for other caches
      */
     void append(IValue model, SlotCache cache, PtNDArray tokens, PtNDArray spans, PtNDArray table);
 
