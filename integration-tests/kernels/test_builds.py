@@ -169,6 +169,13 @@ def test_a_build_without_a_compiler_succeeds_and_leaves_no_old_library(sources):
     assert not (sources / "library.so").exists()
 
 
+def test_a_missing_source_folder_gets_one_message(tmp_path):
+    result = run_build(tmp_path / "missing", tmp_path / "objects", tmp_path / "library.so")
+
+    assert result.returncode == 1
+    assert result.stderr.endswith(f"Invalid SOURCES: {tmp_path / 'missing'} (must be the folder of kernels.cpp)\n")
+
+
 def test_a_wrong_compiler_or_source_fails_the_build(sources):
     (sources / "other.cpp").write_text("#error The source is wrong.\n")
 

@@ -44,6 +44,10 @@ public final class Build {
         if (arguments.length < 3) {
             fail("Missing value: the usage is java Build.java SOURCES OBJECTS LIBRARY [FLAG...]");
         }
+        Path sources = Path.of(arguments[0]);
+        if (!Files.isDirectory(sources)) {
+            fail("Invalid SOURCES: %s (must be the folder of kernels.cpp)".formatted(sources));
+        }
         Path library = Path.of(arguments[2]).toAbsolutePath();
         Files.deleteIfExists(library);
         if (!System.getProperty("os.name").equals("Linux")) {
@@ -57,7 +61,7 @@ public final class Build {
             return;
         }
         List<String> extra = List.of(arguments).subList(3, arguments.length);
-        build(compiler.get(), Path.of(arguments[0]), Path.of(arguments[1]), library, extra);
+        build(compiler.get(), sources, Path.of(arguments[1]), library, extra);
     }
 
     /** Looks where {@code waggle install-gpu} does. */
