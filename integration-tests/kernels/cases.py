@@ -115,14 +115,14 @@ def norm_arguments(draw: Draw):
 def norm(draw: Draw):
     x, weight, settings = norm_arguments(draw)
     bias = draw.floats(x.size(2), dtype=draw.choice(FLOAT_TYPES)) if draw.flag() else NONE
-    out, given = x if draw.flag() else draw.output(*x.shape), x.double()
+    out, given = x if draw.in_place() else draw.output(*x.shape, dtype=draw.stored), x.double()
     ops.norm(out, x, weight, bias, *settings)
     return [out], lambda: [references.norm(given, weight.double(), bias if len(bias) else 0, *settings)]
 
 
 def norm_backward(draw: Draw):
     (x, weight, settings), add = norm_arguments(draw), draw.flag()
-    dout, dx = draw.floats(*x.shape), draw.floats(*x.shape) if add else draw.output(*x.shape)
+    dout, dx = draw.activations(*x.shape), draw.floats(*x.shape) if add else draw.output(*x.shape)
     outputs = [dx, *(draw.floats(x.size(2)) if draw.random() < 0.7 else NONE for _ in range(2))]
     olds = [out.double().nan_to_num() for out in outputs]
     ops.norm_backward(*outputs, dout, x, weight, *settings, add)
@@ -145,9 +145,9 @@ def rotary_angles(draw: Draw):
 
 def rotate(draw: Draw):
     (T, n), back = draw.matrix(100, 70), draw.flag()
-    x = draw.floats(T, draw.size(3), 2 * n + draw.choice([0, draw.size(30)]))
+    x = draw.activations(T, draw.size(3), 2 * n + draw.choice([0, draw.size(30)]))
     cos, sin = draw.floats(T, 2 * n), draw.floats(T, 2 * n)
-    out, given = x if draw.flag() else draw.output(*x.shape), x.double()
+    out, given = x if draw.in_place() else draw.output(*x.shape), x.double()
     ops.rotate(out, x, cos, sin, back)
     return [out], lambda: [references.rotate(given, cos.double(), -sin.double() if back else sin.double())]
 
@@ -155,29 +155,29 @@ def rotate(draw: Draw):
 def activation_arguments(draw: Draw):
     """The gate, up, the function's number, and the formula."""
     R, N = draw.matrix(100, 500)
-    gate, up = draw.floats(R, 2 * N, scale=draw.choice([1.0, 8.0, 128.0])).chunk(2, 1)
+    gate, up = draw.activations(R, 2 * N, scale=draw.choice([1.0, 8.0, 128.0])).chunk(2, 1)
     number, gated = draw.randrange(4), draw.random() < 0.7
     return gate, up if gated else NONE, number, lambda x, y: references.ACTIVATIONS[number](x) * (y if gated else 1)
 
 
 def activate(draw: Draw):
     gate, up, number, formula = activation_arguments(draw)
-    out, given = gate if draw.flag() else draw.output(*gate.shape), [gate.double(), up.double()]
+    out, given = gate if draw.flag() else draw.output(*gate.shape, dtype=draw.stored), [gate.double(), up.double()]
     ops.activate(out, gate, up, number)
     return [out], lambda: [formula(*given)]
 
 
 def activate_backward(draw: Draw):
     gate, up, number, formula = activation_arguments(draw)
-    dout, given = draw.floats(*gate.shape), [gate.double(), up.double()]
-    outputs = [gate, up] if draw.flag() else [draw.output(*x.shape) for x in (gate, up)]
+    dout, given = draw.activations(*gate.shape), [gate.double(), up.double()]
+    outputs = [gate, up] if draw.flag() else [draw.output(*x.shape, dtype=draw.stored) for x in (gate, up)]
     ops.activate_backward(*outputs, dout, gate, up, number)
     return outputs, lambda: references.gradients(formula, given, dout)
 
 
 def logits(draw: Draw):
     """Products [R, V], and the scale, soft cap and temperature."""
-    products = draw.floats(*draw.matrix(24, draw.choice([200, 3000])), scale=draw.choice([2.0, 8.0]))
+    products = draw.activations(*draw.matrix(24, draw.choice([200, 3000])), scale=draw.choice([2.0, 8.0]))
     return products, (draw.choice([1.0, 0.125]), draw.choice([0.0, 0.0, 5.0]), draw.choice([1.0, 0.7, 2.0]))
 
 
@@ -198,7 +198,7 @@ def score(draw: Draw):
 def score_backward(draw: Draw):
     scores, products, targets, settings, formula = scored(draw)
     dscores, given = draw.floats(*scores.shape), products.double()
-    out = products if draw.flag() else draw.output(*products.shape)
+    out = products if draw.flag() else draw.output(*products.shape, dtype=draw.stored)
     ops.score_backward(out, dscores, scores, products, targets, *settings)
     return [out], lambda: references.gradients(formula, [given], dscores)
 
@@ -231,12 +231,18 @@ def sample(draw: Draw):
 
 CASES = [product, deep_product, attention, attention_backward, cached_attention, norm, norm_backward, rotary_angles, rotate]
 CASES += [activate, activate_backward, score, score_backward, sample]
+BFLOAT16_CASES = [norm, norm_backward, rotate, activate, activate_backward, score, score_backward]
 
 
-def digest(case) -> str:
+def digest(case, dtype: torch.dtype = torch.float32) -> str:
     """A hash of a case's outputs for all seeds."""
     result = hashlib.sha256()
     for seed in SEEDS:
-        for out in case(Draw(seed))[0]:
-            result.update(out.numpy().tobytes())
+        for out in case(Draw(seed, dtype, dtype))[0]:
+            result.update(out.float().numpy().tobytes())
     return result.hexdigest()[:16]
+
+
+def digests() -> dict[str, str]:
+    in_bfloat16 = {f"{case.__name__} in bfloat16": digest(case, torch.bfloat16) for case in BFLOAT16_CASES}
+    return {case.__name__: digest(case) for case in CASES} | in_bfloat16

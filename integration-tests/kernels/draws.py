@@ -11,8 +11,15 @@ FLOAT_TYPES = [torch.float32, torch.bfloat16, torch.float16]
 
 
 class Draw(random.Random):
-    def __init__(self, seed: int):
+    """Activations have the values of the dtype `rounded`, in tensors of the dtype `stored`."""
+
+    def __new__(cls, seed: int, *dtypes: torch.dtype):
+        # Before Python 3.11, Random takes only a seed here.
+        return super().__new__(cls, seed)
+
+    def __init__(self, seed: int, rounded: torch.dtype = torch.float32, stored: torch.dtype = torch.float32):
         super().__init__(seed)
+        self.rounded, self.stored = rounded, stored
         self.generator = torch.Generator().manual_seed(seed)
         self.placed: list[tuple[Tensor, Tensor]] = []
 
@@ -41,9 +48,17 @@ class Draw(random.Random):
     def floats(self, *shape: int, scale: float = 1.0, dtype: torch.dtype = torch.float32) -> Tensor:
         return self.place(self.values(*shape, scale=scale).to(dtype))
 
-    def output(self, *shape: int) -> Tensor:
+    def activations(self, *shape: int, scale: float = 1.0) -> Tensor:
+        """For an argument that may be bfloat16."""
+        return self.place(self.values(*shape, scale=scale).to(self.rounded).to(self.stored))
+
+    def output(self, *shape: int, dtype: torch.dtype = torch.float32) -> Tensor:
         """NaN shows where an operator has not written."""
-        return self.place(torch.full(shape, NAN))
+        return self.place(torch.full(shape, NAN, dtype=dtype))
+
+    def in_place(self) -> bool:
+        """For an operator whose input or output is always float32."""
+        return self.flag() and self.rounded == torch.float32
 
     def place(self, values: Tensor) -> Tensor:
         """A copy that fills its allocation, as AddressSanitizer needs, or else is a slice of a larger tensor of NaN."""
@@ -70,4 +85,4 @@ class Draw(random.Random):
 
 
 def same_bits(a: Tensor, b: Tensor) -> bool:
-    return not a.isnan().any() and torch.equal(a.contiguous().view(torch.int32), b.contiguous().view(torch.int32))
+    return not a.isnan().any() and torch.equal(a.float().contiguous().view(torch.int32), b.float().contiguous().view(torch.int32))

@@ -4,8 +4,8 @@ import pytest
 import torch
 
 import references
-from cases import CASES, SEEDS
-from draws import NAN, NONE, Draw
+from cases import BFLOAT16_CASES, CASES, SEEDS
+from draws import NAN, NONE, Draw, same_bits
 from library import ops, threads
 
 pytestmark = pytest.mark.slice
@@ -26,6 +26,29 @@ def test_an_operator_agrees_with_float64_and_writes_only_its_outputs(case):
         for actual, exact in zip(outputs, expected(), strict=True):
             bound = TOLERANCE * max(1.0, float(exact.abs().max()) if exact.numel() else 0)
             torch.testing.assert_close(actual.double(), exact, rtol=0, atol=bound, msg=lambda text, s=seed: f"seed {s}: {text}")
+
+
+@pytest.mark.parametrize("case", BFLOAT16_CASES)
+def test_a_result_in_bfloat16_is_the_rounded_result_in_float32(case):
+    for seed in SEEDS:
+        draw = Draw(seed, torch.bfloat16, torch.bfloat16)
+        with threads(1 + seed % 4):
+            outputs = case(draw)[0]
+
+        draw.assert_nothing_written_outside()
+        for actual, wide in zip(outputs, case(Draw(seed, torch.bfloat16, torch.float32))[0], strict=True):
+            assert same_bits(actual, wide.to(actual.dtype)), f"seed {seed}"
+
+
+def test_rounding_to_bfloat16_breaks_ties_to_even_and_keeps_nan():
+    uppers, lowers = torch.arange(-(1 << 15), 1 << 15) << 16, torch.tensor([0, 1, 0x7FFF, 0x8000, 0x8001, 0xFFFF])
+    values = (uppers.unsqueeze(1) + lowers).int().view(torch.float32).flatten()
+    out = torch.empty(1, 1, len(values), dtype=torch.bfloat16)
+
+    # The norm of a row of ones is its weight.
+    ops.norm(out, torch.ones(out.shape), values, NONE, 0.0, 0.0, False)
+
+    torch.testing.assert_close(out[0, 0], values.bfloat16(), rtol=0, atol=0, equal_nan=True)
 
 
 @pytest.mark.parametrize("dtype", [torch.bfloat16, torch.float16])

@@ -127,6 +127,34 @@ def test_a_stride_is_followed_or_refused(operator):
             assert all(torch.equal(arguments[key], value) for key, value in tensors_of(expected).items())
 
 
+@pytest.mark.parametrize(
+    ("operator", "output", "others"),
+    [
+        ("activate", "out", ["gate", "up"]),
+        ("activate_backward", "dgate", ["dup", "dout", "gate", "up"]),
+        ("score_backward", "dproducts", ["products"]),
+    ],
+)
+def test_the_activations_of_a_call_have_one_dtype(operator, output, others):
+    wide = valid_arguments(operator)
+    narrow = {name: wide[name].bfloat16() for name in [output, *others]}
+
+    for name in others:
+        invalid = f"Invalid {name} of waggle_cpu::{operator}: "
+        assert error_of(operator, **{name: narrow[name]}) == invalid + "bfloat16 (must be float32)"
+        assert error_of(operator, **(narrow | {name: wide[name]})) == invalid + "float32 (must be bfloat16)"
+
+
+@pytest.mark.parametrize(
+    ("operator", "name"),
+    [("norm", "x"), ("norm_backward", "dx"), ("norm_backward", "x"), ("rotate", "out"), ("sample", "products")],
+)
+def test_bfloat16_is_refused_where_the_kernel_takes_only_float32(operator, name):
+    error = error_of(operator, **{name: valid_arguments(operator)[name].bfloat16()})
+
+    assert error == f"Invalid {name} of waggle_cpu::{operator}: bfloat16 (must be float32)"
+
+
 def table(*rows):
     return {"table": torch.tensor(rows)}
 
@@ -195,6 +223,7 @@ NOT_A_ROOT = "(must be -1, or an earlier row without a root)"
             "3 columns (must be even, and at most the head size 8)",
         ),
         ("rotary_angles", {"cos": torch.ones(3, 11), "sin": torch.ones(3, 11)}, "cos", "11 columns (must be even)"),
+        ("activate", {"out": torch.ones(3, 10).half()}, "out", "float16 (must be float32 or bfloat16)"),
         ("activate", {"function": 4}, "function", "4 (must be in [0, 3])"),
         ("activate_backward", {"dup": NONE}, "dup", "empty (must be empty exactly if up is)"),
         ("score", {"targets": torch.tensor([0, 10, 0])}, "targets", "10 at index 1 (must be in [0, 10))"),

@@ -29,13 +29,20 @@ DIGESTS = {
     "score": "944a1c6d361a04e7",
     "score_backward": "38eb3a783ec7391e",
     "sample": "d87fa15c8ea09d11",
+    "norm in bfloat16": "4850d96a9dd37fa9",
+    "norm_backward in bfloat16": "fbfd0ae2682cbc17",
+    "rotate in bfloat16": "d4fe46645b13ff4c",
+    "activate in bfloat16": "0c46bc78c5f10085",
+    "activate_backward in bfloat16": "70f09208fd7b337e",
+    "score in bfloat16": "51c4f7ff5c8c1580",
+    "score_backward in bfloat16": "12791c735a532d17",
 }
 
 REPORT = """
 import json, sys, torch, cases, library
 torch.ops.load_library(sys.argv[1])
 torch.set_num_threads(2)
-print(json.dumps([library.SETS[library.ops.instruction_set()], {case.__name__: cases.digest(case) for case in cases.CASES}]))
+print(json.dumps([library.SETS[library.ops.instruction_set()], cases.digests()]))
 """
 
 

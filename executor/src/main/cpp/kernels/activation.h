@@ -42,10 +42,11 @@ INLINE Share share_of(Floats x, Function function) {
   return {x > 0.f ? all(1) : Floats{}, Floats{}};
 }
 
+template <class T>
 void activate(const Activation& a, Thread thread) {
   long R = a.gate.size[0];
   for (long r = thread.first(R), end = thread.end(R); r < end; r++) {
-    float *out = a.out.floats(r), *gate = a.gate.floats(r), *up = a.up.empty() ? nullptr : a.up.floats(r);
+    T *out = a.out.elements<T>(r), *gate = a.gate.elements<T>(r), *up = a.up.empty() ? nullptr : a.up.elements<T>(r);
     for_lanes(a.gate.size[1], [&](Lanes lanes) INLINE_LAMBDA {
       Floats x = lanes.of(gate), y = x * share_of(x, a.function).value;
       lanes.set(out, up == nullptr ? y : y * lanes.of(up));
@@ -54,12 +55,13 @@ void activate(const Activation& a, Thread thread) {
 }
 
 // It reads all inputs of a column before it writes, so each output may replace any input.
+template <class T>
 void activate_backward(const ActivationGradient& g, Thread thread) {
   const Activation& a = g.activation;
   long R = a.gate.size[0];
   for (long r = thread.first(R), end = thread.end(R); r < end; r++) {
-    float *dgate = a.out.floats(r), *gate = a.gate.floats(r), *dout = g.dout.floats(r);
-    float *up = a.up.empty() ? nullptr : a.up.floats(r), *dup = a.up.empty() ? nullptr : g.dup.floats(r);
+    T *dgate = a.out.elements<T>(r), *gate = a.gate.elements<T>(r), *dout = g.dout.elements<T>(r);
+    T *up = a.up.empty() ? nullptr : a.up.elements<T>(r), *dup = a.up.empty() ? nullptr : g.dup.elements<T>(r);
     for_lanes(a.gate.size[1], [&](Lanes lanes) INLINE_LAMBDA {
       Floats x = lanes.of(gate), dy = lanes.of(dout);
       Share share = share_of(x, a.function);

@@ -19,7 +19,11 @@ struct Dtypes {
 };
 
 constexpr Dtypes FLOATS = {1u << FLOAT32, "float32"}, INTEGERS = {1u << INT64, "int64"};
+constexpr Dtypes ACTIVATIONS = {1u << FLOAT32 | 1u << BFLOAT16, "float32 or bfloat16"};
 constexpr Dtypes WEIGHTS = {1u << FLOAT32 | 1u << BFLOAT16 | 1u << FLOAT16, "float32, bfloat16 or float16"};
+
+// Only the dtype that an earlier argument, one of ACTIVATIONS, has.
+inline Dtypes dtype_of(const Tensor& t) { return t.dtype == BFLOAT16 ? Dtypes{1u << BFLOAT16, "bfloat16"} : FLOATS; }
 
 enum Aliasing { SEPARATE, IN_PLACE };  // whether an output may be the very same view as an input
 

@@ -21,8 +21,9 @@ struct Distribution {
 
   Distribution(Scratch& scratch, long size) : size(size), y(scratch.floats(size)), sums(scratch.floats(pieces(size, PIECE))) {}
 
+  template <class T>
   void read(const Logits& logits, long row) {
-    const float* products = logits.products.floats(row);
+    const T* products = logits.products.elements<T>(row);
     float *z = y, scale = logits.scale, cap = logits.cap;
     float top = largest(size, [&](Lanes lanes) INLINE_LAMBDA {
       Floats own = soft_cap(lanes.of(products) * scale, cap);

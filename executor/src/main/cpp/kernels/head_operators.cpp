@@ -7,8 +7,8 @@ namespace {
 // sample() returns tokens in float32, which holds every integer up to this.
 constexpr long MAX_TOKENS = 1 << 24;
 
-Tensor read_products(Call& call, long R, long V) {
-  Tensor products = call.rows(FLOATS, {R, V});
+Tensor read_products(Call& call, Dtypes dtypes, long R, long V) {
+  Tensor products = call.rows(dtypes, {R, V});
   V = products.size[1];
   call.require(V > 0 && V <= MAX_TOKENS, "products", "%ld tokens (must be in [1, %ld])", V, MAX_TOKENS);
   return products;
@@ -21,8 +21,8 @@ void read_settings(Call& call, Logits& logits) {
 }
 
 // Reads the arguments from the products on.
-void read_scoring(Call& call, Scoring& a, long R, long V) {
-  a.logits.products = read_products(call, R, V);
+void read_scoring(Call& call, Scoring& a, Dtypes dtypes, long R, long V) {
+  a.logits.products = read_products(call, dtypes, R, V);
   a.targets = call.strided(INTEGERS, {R});
   read_settings(call, a.logits);
   call.require_indices(a.targets, "targets", a.logits.products.size[1]);
@@ -36,25 +36,25 @@ long threads_for_rows(const Logits& logits) {
 void score(Call& call, const Kernels& kernels) {
   Scoring a = {};
   a.scores = call.strided(FLOATS, {3, ANY});
-  read_scoring(call, a, a.scores.size[1], ANY);
-  if (call.ready(SEPARATE) && !a.scores.empty()) call.run(kernels.score, a, threads_for_rows(a.logits));
+  read_scoring(call, a, ACTIVATIONS, a.scores.size[1], ANY);
+  if (call.ready(SEPARATE) && !a.scores.empty()) call.run(kernels.score.of(a.logits.products), a, threads_for_rows(a.logits));
 }
 
 void score_backward(Call& call, const Kernels& kernels) {
   ScoringGradient g = {};
-  g.dproducts = call.rows(FLOATS, {ANY, ANY});
+  g.dproducts = call.rows(ACTIVATIONS, {ANY, ANY});
   long R = g.dproducts.size[0];
   g.dscores = call.strided(FLOATS, {3, R});
   g.scoring.scores = call.strided(FLOATS, {3, R});
-  read_scoring(call, g.scoring, R, g.dproducts.size[1]);
-  if (call.ready(IN_PLACE) && R > 0) call.run(kernels.score_backward, g, threads_for_rows(g.scoring.logits));
+  read_scoring(call, g.scoring, dtype_of(g.dproducts), R, g.dproducts.size[1]);
+  if (call.ready(IN_PLACE) && R > 0) call.run(kernels.score_backward.of(g.dproducts), g, threads_for_rows(g.scoring.logits));
 }
 
 void sample(Call& call, const Kernels& kernels) {
   Sampling a = {};
   a.out = call.strided(FLOATS, {4, ANY});
   long R = a.out.size[1];
-  a.logits.products = read_products(call, R, ANY);
+  a.logits.products = read_products(call, FLOATS, R, ANY);
   long V = a.logits.products.size[1];
   a.bias = call.optional_rows(FLOATS, {R, V});
   a.uniforms = call.strided(FLOATS, {R});

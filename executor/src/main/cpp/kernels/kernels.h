@@ -1,5 +1,6 @@
 // What the operators ask of the kernels, which are compiled once for each instruction set. The operators have checked all
-// shapes and indices. Tensors are float32, with a contiguous last axis, unless a comment says otherwise.
+// shapes and indices. Tensors are float32, with a contiguous last axis, unless a comment says otherwise. Those
+// marked "or bfloat16" have one dtype in a call, which chooses the kernel.
 #pragma once
 
 #include "threads.h"
@@ -67,7 +68,7 @@ struct CachedAttention {
 };
 
 struct Norm {
-  Tensor out;           // [T, H, N]: the result, or dL/dx in the backward pass
+  Tensor out;           // [T, H, N]: the result (or bfloat16), or dL/dx in the backward pass
   Tensor x;             // [T, H, N]
   Tensor weight, bias;  // [N] in any float dtype; the bias may be empty
   float eps;
@@ -78,7 +79,7 @@ struct Norm {
 struct NormGradient {
   Norm norm;
   Tensor dweight, dbias;  // [N] or empty; both are added to
-  Tensor dout;            // [T, H, N]
+  Tensor dout;            // [T, H, N], or bfloat16
   bool add;               // adds to dL/dx
   float* statistics;      // [T H, 2] from the pass over rows to the pass over columns
 };
@@ -91,7 +92,8 @@ struct RotaryAngles {
 };
 
 struct Rotation {
-  Tensor out, x;    // [T, H, D]
+  Tensor out;       // [T, H, D]
+  Tensor x;         // [T, H, D], or bfloat16
   Tensor cos, sin;  // [T, 2 n]
   bool back;
 };
@@ -99,6 +101,7 @@ struct Rotation {
 // The numbers are those of activate() in blocks.py.
 enum Function { SILU, GELU, GELU_TANH, RELU };
 
+// All tensors here and in the gradient are float32, or bfloat16.
 struct Activation {
   Tensor out;       // [R, N]: the result, or dL/dgate in the backward pass
   Tensor gate, up;  // [R, N]; up is empty in a layer without a gate
@@ -112,7 +115,7 @@ struct ActivationGradient {
 
 // The distribution softmax(soft_cap(scale products, cap) / temperature) of each row.
 struct Logits {
-  Tensor products;  // [R, V]
+  Tensor products;  // [R, V], or bfloat16 except in sampling
   float scale, cap, temperature;
 };
 
@@ -124,7 +127,7 @@ struct Scoring {
 
 struct ScoringGradient {
   Scoring scoring;
-  Tensor dproducts;  // [R, V]
+  Tensor dproducts;  // [R, V], or bfloat16
   Tensor dscores;    // [3, R]
 };
 
@@ -141,19 +144,26 @@ struct Sampling {
 template <class Arguments>
 using Kernel = void (*)(const Arguments&, Thread);
 
+template <class Arguments>
+struct ByDtype {
+  Kernel<Arguments> float32, bfloat16;
+
+  INLINE Kernel<Arguments> of(const Tensor& t) const { return t.dtype == BFLOAT16 ? bfloat16 : float32; }
+};
+
 struct Kernels {
   Kernel<Product> product;
   Kernel<PackedAttention> attention;
   Kernel<AttentionGradient> query_gradients, key_gradients;
   Kernel<CachedAttention> cached_attention;
-  Kernel<Norm> norm;
-  Kernel<NormGradient> norm_input_gradient, norm_weight_gradients;
+  ByDtype<Norm> norm;
+  ByDtype<NormGradient> norm_input_gradient, norm_weight_gradients;
   Kernel<RotaryAngles> rotary_angles;
-  Kernel<Rotation> rotate;
-  Kernel<Activation> activate;
-  Kernel<ActivationGradient> activate_backward;
-  Kernel<Scoring> score;
-  Kernel<ScoringGradient> score_backward;
+  ByDtype<Rotation> rotate;
+  ByDtype<Activation> activate;
+  ByDtype<ActivationGradient> activate_backward;
+  ByDtype<Scoring> score;
+  ByDtype<ScoringGradient> score_backward;
   Kernel<Sampling> sample;
 };
 

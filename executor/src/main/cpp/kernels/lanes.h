@@ -17,12 +17,24 @@ NOINLINE Floats load_bytes(const void* p, long bytes) {
 
 NOINLINE void store_first(float* p, Floats v, long count) { memcpy(p, &v, sizeof(float) * count); }
 
+NOINLINE Floats load_first(const Bfloat16* p, long count) {
+  Floats bytes = load_bytes(p, sizeof *p * count);
+  return load_bfloat16((const char*)&bytes);
+}
+
+NOINLINE void store_first(Bfloat16* p, Floats v, long count) {
+  Bfloat16 rounded[WIDTH];
+  store_bfloat16((char*)rounded, v);
+  memcpy(p, rounded, sizeof *p * count);
+}
+
 NOINLINE Floats fill_from(Floats v, long count, float fill) {
   for (long i = count; i < WIDTH; i++) v[i] = fill;
   return v;
 }
 
-// The columns [first, first + count) of a row: a whole vector, except at the row's end.
+// The columns [first, first + count) of a row: a whole vector, except at the row's end. A row in bfloat16 is widened
+// when it is read and rounded when it is written, so all arithmetic is that of float32.
 struct Lanes {
   long first, count;
 
@@ -30,7 +42,15 @@ struct Lanes {
     return count == WIDTH ? load(row + first) : load_bytes(row + first, sizeof(float) * count);
   }
 
+  INLINE Floats of(const Bfloat16* row) const {
+    return count == WIDTH ? load_bfloat16((const char*)(row + first)) : load_first(row + first, count);
+  }
+
   INLINE void set(float* row, Floats v) const { count == WIDTH ? store(row + first, v) : store_first(row + first, v, count); }
+
+  INLINE void set(Bfloat16* row, Floats v) const {
+    count == WIDTH ? store_bfloat16((char*)(row + first), v) : store_first(row + first, v, count);
+  }
 
   // Replaces the lanes after the row's end.
   INLINE Floats padded(Floats v, float fill) const { return count == WIDTH ? v : fill_from(v, count, fill); }

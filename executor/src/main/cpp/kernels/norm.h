@@ -16,7 +16,10 @@ struct Moments {
   INLINE Floats normalized(Floats x) const { return (x - mean) * scale; }
 };
 
-INLINE float* row_of(const Tensor& x, long row) { return x.floats(row / x.size[1], row % x.size[1]); }
+template <class T = float>
+INLINE T* row_of(const Tensor& x, long row) {
+  return x.elements<T>(row / x.size[1], row % x.size[1]);
+}
 
 Moments moments_of(const float* x, const Norm& a) {
   long n = a.x.size[2];
@@ -36,12 +39,14 @@ float* widened(const Tensor& vector, float offset, Scratch& scratch) {
   return out;
 }
 
+template <class T>
 void norm(const Norm& a, Thread thread) {
   const float *weight = widened(a.weight, a.offset, thread.scratch), *bias = widened(a.bias, 0, thread.scratch);
   if (thread.scratch.failed()) return;
   long rows = a.x.size[0] * a.x.size[1];
   for (long r = thread.first(rows), end = thread.end(rows); r < end; r++) {
-    float *out = row_of(a.out, r), *x = row_of(a.x, r);
+    T* out = row_of<T>(a.out, r);
+    const float* x = row_of(a.x, r);
     Moments moments = moments_of(x, a);
     for_lanes(a.x.size[2], [&](Lanes lanes) INLINE_LAMBDA {
       Floats y = moments.normalized(lanes.of(x)) * lanes.of(weight);
@@ -51,13 +56,15 @@ void norm(const Norm& a, Thread thread) {
 }
 
 // With h = (x - mean) scale and dh = dout (weight + offset): dx = (dh - mean(dh) - h mean(dh h)) scale. RMSNorm has no mean(dh).
+template <class T>
 void norm_input_gradient(const NormGradient& g, Thread thread) {
   const Norm& a = g.norm;
   const float* weight = widened(a.weight, a.offset, thread.scratch);
   if (thread.scratch.failed()) return;
   long rows = a.x.size[0] * a.x.size[1], n = a.x.size[2];
   for (long r = thread.first(rows), end = thread.end(rows); r < end; r++) {
-    float *dx = row_of(a.out, r), *x = row_of(a.x, r), *dout = row_of(g.dout, r);
+    float *dx = row_of(a.out, r), *x = row_of(a.x, r);
+    const T* dout = row_of<T>(g.dout, r);
     Moments moments = moments_of(x, a);
     reinterpret_cast<Moments*>(g.statistics)[r] = moments;
     auto dh = [&](Lanes lanes) INLINE_LAMBDA { return lanes.of(dout) * lanes.of(weight); };
@@ -71,11 +78,13 @@ void norm_input_gradient(const NormGradient& g, Thread thread) {
 }
 
 // Threads divide the columns, in whole cache lines.
+template <class T>
 void norm_weight_gradients(const NormGradient& g, Thread thread) {
   const Tensor& inputs = g.norm.x;
   long n = inputs.size[2], first = thread.first(pieces(n, 16)) * 16, count = min(n, thread.end(pieces(n, 16)) * 16) - first;
   for (long r = 0; r < inputs.size[0] * inputs.size[1]; r++) {
-    const float *x = row_of(inputs, r), *dout = row_of(g.dout, r);
+    const float* x = row_of(inputs, r);
+    const T* dout = row_of<T>(g.dout, r);
     float *dweight = g.dweight.floats(), *dbias = g.dbias.floats();
     Moments moments = reinterpret_cast<const Moments*>(g.statistics)[r];
     for_lanes(count, [&](Lanes own) INLINE_LAMBDA {

@@ -42,19 +42,22 @@ void rotary_angles(const RotaryAngles& a, Thread thread) {
 }
 
 // Features i and i + n of a head are a pair. Both products are rounded before they are added.
+template <class T>
 void rotate(const Rotation& a, Thread thread) {
-  long T = a.x.size[0], n = a.cos.size[1] / 2, rest = a.x.size[2] - 2 * n;
+  long tokens = a.x.size[0], n = a.cos.size[1] / 2, rest = a.x.size[2] - 2 * n;
   float sign = a.back ? -1 : 1;
-  for (long t = thread.first(T), end = thread.end(T); t < end; t++) {
+  for (long t = thread.first(tokens), end = thread.end(tokens); t < end; t++) {
     const float *cos = a.cos.floats(t), *sin = a.sin.floats(t);
     for (long head = 0; head < a.x.size[1]; head++) {
-      float *out = a.out.floats(t, head), *x = a.x.floats(t, head);
+      float* out = a.out.floats(t, head);
+      const T* x = a.x.elements<T>(t, head);
       for_lanes(n, [&](Lanes lanes) INLINE_LAMBDA {
         Floats first = lanes.of(x), second = lanes.of(x + n);
         lanes.set(out, first * lanes.of(cos) + second * (lanes.of(sin) * sign));
         lanes.set(out + n, second * lanes.of(cos + n) + first * (lanes.of(sin + n) * sign));
       });
-      if (out != x) memcpy(out + 2 * n, x + 2 * n, sizeof(float) * rest);
+      if (a.out.data != a.x.data)
+        for_lanes(rest, [&](Lanes lanes) INLINE_LAMBDA { lanes.set(out + 2 * n, lanes.of(x + 2 * n)); });
     }
   }
 }

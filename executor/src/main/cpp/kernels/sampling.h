@@ -45,7 +45,7 @@ void sample(const Sampling& a, Thread thread) {
   Distribution p(thread.scratch, V), kept(thread.scratch, V);
   if (thread.scratch.failed()) return;
   for (long r = thread.first(R), end = thread.end(R); r < end; r++) {
-    p.read(a.logits, r);
+    p.read<float>(a.logits, r);
     bool restricted = !a.bias.empty() || (!a.ends.empty() && a.too_short.integer(r) > 0);
     if (restricted) restrict_to(kept, p, a, r);
     const Distribution& drawn = restricted ? kept : p;

@@ -20,6 +20,9 @@ INLINE constexpr long round_up(long n, long size) { return pieces(n, size) * siz
 
 INLINE constexpr long element_bytes(Dtype type) { return type == INT64 ? 8 : type == FLOAT32 ? 4 : type == UINT8 ? 1 : 2; }
 
+// The upper half of a float32. Kernels that also take such activations are templates of the element type T: see Lanes.
+enum class Bfloat16 : uint16_t {};
+
 struct Tensor {
   static constexpr int MAX_RANK = 4;
 
@@ -30,7 +33,11 @@ struct Tensor {
   long stride[MAX_RANK];  // in elements; 1 for an axis with one element
 
   INLINE bool empty() const { return data == nullptr; }
-  INLINE float* floats(long i = 0, long j = 0) const { return (float*)data + i * stride[0] + j * stride[1]; }
+  template <class T>
+  INLINE T* elements(long i, long j = 0) const {
+    return (T*)data + i * stride[0] + j * stride[1];
+  }
+  INLINE float* floats(long i = 0, long j = 0) const { return elements<float>(i, j); }
   INLINE long integer(long i, long j = 0) const { return ((const int64_t*)data)[i * stride[0] + j * stride[1]]; }
 };
 

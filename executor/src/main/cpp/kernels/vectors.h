@@ -6,6 +6,7 @@
 //   nf4_levels(codes)       the level of the low four bits of each lane
 //   nf4_codes(p)            WIDTH consecutive codes, each in the low four bits of a lane
 //   load_bfloat16(p), load_float16(p)
+//   store_halves(p, words)  WIDTH numbers below 2^16, in 16 bits each
 //   interleave_low(a, b), interleave_high(a, b)   within each group of four lanes
 //   transpose_groups(v)     transposes those groups among v[0], v[4], ...
 #pragma once
@@ -74,6 +75,12 @@ INLINE Floats all(float x) { return x - Floats{}; }
 
 namespace waggle {
 namespace {
+
+// Rounds to the nearest, with ties to even. The CPUs' own instructions for this differ on subnormal numbers and NaN.
+INLINE void store_bfloat16(char* p, Floats v) {
+  Words bits = (Words)v, rounded = (bits + 0x7fff + (bits >> 16 & 1)) >> 16;
+  store_halves(p, v == v ? rounded : 0x7fc0 + Words{});
+}
 
 // Transposes WIDTH vectors.
 INLINE void transpose(Floats* v) {

@@ -26,6 +26,11 @@ INLINE Floats load_bfloat16(const char* p) {
 
 INLINE Floats load_float16(const char* p) { return _mm256_cvtph_ps(_mm_loadu_si128((const __m128i*)p)); }
 
+INLINE void store_halves(char* p, Words words) {
+  __m128i low = _mm256_castsi256_si128((__m256i)words), high = _mm256_extracti128_si256((__m256i)words, 1);
+  _mm_storeu_si128((__m128i*)p, _mm_packus_epi32(low, high));
+}
+
 INLINE Floats interleave_low(Floats a, Floats b) { return _mm256_unpacklo_ps(a, b); }
 INLINE Floats interleave_high(Floats a, Floats b) { return _mm256_unpackhi_ps(a, b); }
 

@@ -21,6 +21,8 @@ INLINE Floats load_bfloat16(const char* p) {
 
 INLINE Floats load_float16(const char* p) { return _mm512_cvtph_ps(_mm256_loadu_si256((const __m256i*)p)); }
 
+INLINE void store_halves(char* p, Words words) { _mm256_storeu_si256((__m256i*)p, _mm512_cvtepi32_epi16((__m512i)words)); }
+
 INLINE Floats interleave_low(Floats a, Floats b) { return _mm512_unpacklo_ps(a, b); }
 INLINE Floats interleave_high(Floats a, Floats b) { return _mm512_unpackhi_ps(a, b); }
 

@@ -25,6 +25,8 @@ INLINE Floats load_bfloat16(const char* p) { return (Floats)vshll_n_u16(vreinter
 
 INLINE Floats load_float16(const char* p) { return (Floats)vcvt_f32_f16(vreinterpret_f16_u8(vld1_u8((const uint8_t*)p))); }
 
+INLINE void store_halves(char* p, Words words) { vst1_u8((uint8_t*)p, vreinterpret_u8_u16(vmovn_u32((uint32x4_t)words))); }
+
 INLINE Floats interleave_low(Floats a, Floats b) { return (Floats)vzip1q_f32((float32x4_t)a, (float32x4_t)b); }
 INLINE Floats interleave_high(Floats a, Floats b) { return (Floats)vzip2q_f32((float32x4_t)a, (float32x4_t)b); }
 

@@ -41,6 +41,12 @@ INLINE Floats load_float16(const char* p) {
   return (Floats)(finite | infinite | (halves & 0x8000) << 16);
 }
 
+INLINE void store_halves(char* p, Words words) {
+  uint16_t halves[WIDTH];
+  for (int i = 0; i < WIDTH; i++) halves[i] = words[i];
+  memcpy(p, halves, sizeof halves);
+}
+
 INLINE Floats interleave_low(Floats a, Floats b) { return Floats{a[0], b[0], a[1], b[1]}; }
 INLINE Floats interleave_high(Floats a, Floats b) { return Floats{a[2], b[2], a[3], b[3]}; }
 
