@@ -15,6 +15,11 @@ def has_kernels(x: Tensor) -> bool:
     return x.dtype == torch.float32 and not x.is_cuda
 
 
+def has_row_kernels(x: Tensor) -> bool:
+    """has_kernels() for the arguments that may also be bfloat16: those of activations, scores, norms and rotations."""
+    return (x.dtype == torch.float32 or x.dtype == torch.bfloat16) and not x.is_cuda
+
+
 def or_empty(x: Optional[Tensor]) -> Tensor:
     return x if x is not None else torch.empty([0])
 

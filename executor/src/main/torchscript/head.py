@@ -9,7 +9,7 @@ from typing import List, NamedTuple, Tuple
 import torch
 from torch import Tensor
 
-from cpu_kernels import kernel_score, kernel_score_backward
+from cpu_kernels import has_row_kernels, kernel_score, kernel_score_backward
 from layers import scaled, soft_cap, temporary_values
 from matrix import Matrix, input_gradient, multiply_parts, output_count, product
 from model import Decoder
@@ -47,6 +47,9 @@ def head_forward(h: Tensor, head: Head, targets: Tensor, temperature: float, chu
     rows = rows_at_once(head.matrix.weight.size(0), h)
     for own_h, own_targets, own_scores in zip(h.split(chunk), targets.split(chunk), scores.split(chunk, 1)):
         products, shifts = shifted_products(own_h, head.matrix.weight, own_targets)
+        if kernels_score_shifted(products, head):
+            kernel_score(own_scores, products, own_targets, head.scale, 0.0, temperature)
+            continue
         for product, shift, target, out in zip(
             products.split(rows), shifts.split(rows), own_targets.split(rows), own_scores.split(rows, 1)
         ):
@@ -71,17 +74,20 @@ def head_backward(
         h.split(chunk), dh.split(chunk), targets.split(chunk), scores.split(chunk, 1), dscores.split(chunk, 1)
     ):
         products, shifts = shifted_products(own_h, head.matrix.weight, own_targets)
-        for product, shift, target, score, dscore in zip(
-            products.split(rows),
-            shifts.split(rows),
-            own_targets.split(rows),
-            own_scores.split(rows, 1),
-            own_dscores.split(rows, 1),
-        ):
-            z = to_logits(product, shift, head)
-            slope = cap_slope(z, head.cap) if head.cap > 0 else None
-            dz, factor = logits_backward(z, target, score, dscore, with_entropy, temperature)
-            torch.mul(dz if slope is None else dz.mul_(slope), scaled(factor, head.scale), out=product)
+        if kernels_score_shifted(products, head):
+            kernel_score_backward(products, own_dscores[:3], own_scores[:3], products, own_targets, head.scale, 0.0, temperature)
+        else:
+            for product, shift, target, score, dscore in zip(
+                products.split(rows),
+                shifts.split(rows),
+                own_targets.split(rows),
+                own_scores.split(rows, 1),
+                own_dscores.split(rows, 1),
+            ):
+                z = to_logits(product, shift, head)
+                slope = cap_slope(z, head.cap) if head.cap > 0 else None
+                dz, factor = logits_backward(z, target, score, dscore, with_entropy, temperature)
+                torch.mul(dz if slope is None else dz.mul_(slope), scaled(factor, head.scale), out=product)
         torch.mm(products, head.matrix.weight, out=own_dh)
         add_outer(dw, products, own_h)
     return dh
@@ -115,6 +121,11 @@ def shifted_products(h: Tensor, w: Tensor, targets: Tensor) -> Tuple[Tensor, Ten
     """
     shift = (-(h.float() * torch.embedding(w, targets).float()).sum(-1, keepdim=True)).type_as(h)
     return torch.addmm(shift, h, w.t()), shift
+
+
+def kernels_score_shifted(products: Tensor, head: Head) -> bool:
+    """Whether the CPU kernels can score shifted_products(). A soft cap would need the shift, which they do not take."""
+    return has_row_kernels(products) and head.cap == 0
 
 
 def to_logits(products: Tensor, shift: Tensor, head: Head) -> Tensor:

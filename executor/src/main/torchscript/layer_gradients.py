@@ -7,7 +7,7 @@ import torch.nn.functional as F
 from torch import Tensor
 
 from adapters import LowRank, low_rank_backward
-from cpu_kernels import has_kernels, kernel_activate_backward, kernel_norm_backward
+from cpu_kernels import has_kernels, has_row_kernels, kernel_activate_backward, kernel_norm_backward
 from head import add_outer
 from layers import norm_rows, normalized, rms_norm, rotate_back_into, swiglu, weighted
 from matrix import Matrix, input_gradient
@@ -41,7 +41,7 @@ def norm_backward(x: NormInput, w: Tensor, dw: Tensor, dh: Tensor, dx: Tensor, a
     """
     y, scale, size = x.y, x.scale, x.y.size(-1)
     if scale is None:
-        separate = dh.float() if add else dh.clone()
+        separate = dh if add else dh.clone()
         kernel_norm_backward(norm_rows(dx), dw, None, norm_rows(separate), norm_rows(y), w, x.eps, 0.0, False, add)
         return
     w = w.float()
@@ -70,7 +70,7 @@ def linear_backward(x: Tensor, dy: Tensor, w: Matrix, dw: Matrix, dbias: Optiona
 def swiglu_backward(gate_up: Tensor, dy: Tensor, w: Layer, dw: Layer, adapters: List[LowRank]) -> Tensor:
     """For y = product(swiglu(gate_up), w.down): adds the gradients of that product, and returns dL/d(gate_up) [T, 2 I]."""
     gate, up = gate_up.chunk(2, -1)
-    silu = None if has_kernels(gate_up) else F.silu(gate)
+    silu = None if has_row_kernels(gate_up) else F.silu(gate)
     dgated = linear_backward(swiglu(gate_up) if silu is None else silu * up, dy, w.down, dw.down, dw.down_bias, adapters)
     dgate_up = torch.empty_like(gate_up)
     dgate, dup = dgate_up.chunk(2, -1)

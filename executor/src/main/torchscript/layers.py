@@ -6,7 +6,7 @@ import torch
 import torch.nn.functional as F
 from torch import Tensor
 
-from cpu_kernels import has_kernels, kernel_activate, kernel_norm, kernel_rotary_angles, kernel_rotate
+from cpu_kernels import has_kernels, has_row_kernels, kernel_activate, kernel_norm, kernel_rotary_angles, kernel_rotate
 from matrix import product
 from model import Config, Layer
 
@@ -32,9 +32,9 @@ def normalized(x: Tensor, eps: float) -> Tuple[Tensor, Tensor]:
 def rms_norm(x: Tensor, weight: Tensor, eps: float) -> Tensor:
     """RMSNorm (arXiv:1910.07467), rounded once, to the type of the weight."""
     if has_kernels(x):
-        out = x.new_empty(x.size())
+        out = weight.new_empty(x.size())
         kernel_norm(norm_rows(out), norm_rows(x), weight, None, eps, 0.0, False)
-        return out.type_as(weight)
+        return out
     y, _ = normalized(x, eps)
     return y.mul_(weight) if y.dtype == weight.dtype else weighted(y, weight)
 
@@ -96,7 +96,7 @@ def rotate_back_into(out: Tensor, x: Tensor, cos: Tensor, sin: Tensor, rotates: 
 
     Unlike rotate(), it copies nothing, and autograd cannot follow it.
     """
-    if rotates and has_kernels(x) and has_kernels(out):
+    if rotates and has_row_kernels(x) and has_kernels(out):
         kernel_rotate(out, x, cos.squeeze(1), sin.squeeze(1), True)
         return
     size = cos.size(-1) if rotates else 0
@@ -127,7 +127,7 @@ def head_norms(qk: Tensor, w: Layer, config: Config) -> Tensor:
 def swiglu(gate_up: Tensor) -> Tensor:
     """silu(gate) up (arXiv:2002.05202): [..., 2 I] -> [..., I]."""
     gate, up = gate_up.chunk(2, -1)
-    if not has_kernels(gate_up):
+    if not has_row_kernels(gate_up):
         return F.silu(gate).mul_(up)
     out = gate.new_empty(gate.size())
     kernel_activate(out.flatten(0, -2), gate.flatten(0, -2), up.flatten(0, -2), 0)

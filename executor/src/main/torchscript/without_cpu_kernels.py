@@ -1,4 +1,4 @@
-"""Takes the place of cpu_kernels.py where the library is not loaded. No kernel is called unless has_kernels() holds."""
+"""Takes the place of cpu_kernels.py where the library is not loaded. No kernel is called, since both checks fail."""
 
 from typing import Optional
 
@@ -6,6 +6,10 @@ from torch import Tensor
 
 
 def has_kernels(x: Tensor) -> bool:
+    return False
+
+
+def has_row_kernels(x: Tensor) -> bool:
     return False
 
 
