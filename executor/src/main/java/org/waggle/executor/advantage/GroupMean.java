@@ -61,25 +61,23 @@ public record GroupMean(
         if (divideByStd != Deviation.BATCH) {
             return this;
         }
-        Moments rewards = Moments.ofRewards(batch.groups());
-        return new Scaled(Math.sqrt(rewards.squares() / Math.max(1, rewards.count() - 1)) + epsilon);
+        return new Scaled(divisor(Moments.ofRewards(batch.groups())));
     }
 
     @Override
     public double[] advantages(double[] rewards) {
-        double mean = Moments.of(rewards).mean();
-        double[] centred = Arrays.stream(rewards).map(reward -> reward - mean).toArray();
-        double divisor = divisor(centred);
-        return Arrays.stream(centred).map(distance -> distance / divisor).toArray();
+        Moments moments = Moments.of(rewards);
+        double divisor = divisor(moments);
+        return Arrays.stream(rewards)
+                .map(reward -> (reward - moments.mean()) / divisor)
+                .toArray();
     }
 
-    private double divisor(double[] centred) {
-        double squares =
-                Arrays.stream(centred).map(distance -> distance * distance).sum();
+    private double divisor(Moments moments) {
         return switch (divideByStd) {
             case NONE -> 1;
-            case SAMPLE, BATCH -> Math.sqrt(squares / Math.max(1, centred.length - 1)) + epsilon;
-            case POPULATION -> Math.sqrt(squares / centred.length) + epsilon;
+            case SAMPLE, BATCH -> Math.sqrt(moments.squares() / Math.max(1, moments.count() - 1)) + epsilon;
+            case POPULATION -> moments.deviation() + epsilon;
         };
     }
 
