@@ -22,6 +22,7 @@ from onednn import reordered
 from operands import add_copies, for_decoding, no_operands, with_scratch
 from optimizer import add_gradient, measure_gradient, update_shard
 from recording import begin_recording, end_recording, forget, replay
+from reuse import keeping
 from sampling import Sampling, filter_scores, sample
 from scoring import scored, write_scores
 from slots import copy_slots, empty_slots
@@ -228,6 +229,11 @@ def decoding_model(
 ) -> Decoder:
     """What the functions below take as model."""
     return decoder(weights, for_decoding(extras, copies), frequencies, numbers, eps)
+
+
+def keeping_model(model: Decoder, activations: Tensor, first: int, count: int) -> Decoder:
+    """The model for one call that feeds count tokens, and keeps their activations from row first on; see reuse.py."""
+    return keeping(model, activations.narrow(0, first, count))
 
 
 def multiplies(number: int) -> None:

@@ -3,7 +3,7 @@
 The CPU kernels use a pool for each layer instead (key_pool.py).
 """
 
-from typing import List, Tuple
+from typing import List, Optional, Tuple
 
 import torch
 from torch import Tensor
@@ -13,31 +13,41 @@ from cpu_kernels import has_kernels, kernel_rotate
 from fixed_cache import decode_into, layer_cache
 from head import lm_head
 from key_pool import attend_pool, attend_prompts, is_pool, prompt_table
-from layers import feed_forward, head_norms, rms_norm, rotary_angles, rotate, scaled
+from layers import head_norms, rms_norm, rotary_angles, rotate, scaled, swiglu
 from matrix import product
 from model import Config, Decoder, Layer
 from products import plus_scaled
+from reuse import keep_input, keep_row
 from sampling import Sampling, sample_next
 from spans import Span, attend_spans, store_last
 
 
-def layer_heads(x: Tensor, w: Layer, config: Config, i: int, cos: Tensor, sin: Tensor) -> Tuple[Tensor, Tensor, Tensor]:
-    """The stream x [T, H] -> queries [T, Q, D], keys and values [T, K, D] of layer i."""
+def layer_heads(
+    x: Tensor, w: Layer, config: Config, i: int, cos: Tensor, sin: Tensor, row: Optional[List[Tensor]] = None
+) -> Tuple[Tensor, Tensor, Tensor]:
+    """The stream x [T, H] -> queries [T, Q, D], keys and values [T, K, D] of layer i. row: see keep_input()."""
     qkv = torch.unflatten(product(rms_norm(x, w.input_norm, config.eps), w.qkv, w.qkv_bias), -1, [-1, config.head_size])
     qk, v = qkv.split([config.heads + config.kv_heads, config.kv_heads], -2)
+    if row is not None and w.q_norm is not None:
+        row.append(qk.flatten(1))
     qk = head_norms(qk, w, config)
     if config.rotates[i] and has_kernels(qk):
         kernel_rotate(qk, qk, cos.squeeze(1), sin.squeeze(1), False)
     elif config.rotates[i]:
         qk = rotate(qk, cos, sin)
+    if row is not None:
+        row.extend([qk.flatten(1), v.flatten(1)])
     q, k = qk.type_as(v).split([config.heads, config.kv_heads], -2)
     return q, k, v
 
 
-def layer_output(x: Tensor, attended: Tensor, w: Layer, config: Config) -> Tensor:
-    """The stream [T, H] after a layer, given the stream x before it and its attention [T, Q D]."""
+def layer_output(x: Tensor, attended: Tensor, w: Layer, config: Config, row: Optional[List[Tensor]] = None) -> Tensor:
+    """The stream [T, H] after a layer, given the stream x before it and its attention [T, Q D]. row: see keep_input()."""
     x = plus_scaled(x, product(attended, w.output, w.output_bias), config.residual_scale)
-    return plus_scaled(x, feed_forward(rms_norm(x, w.post_norm, config.eps), w), config.residual_scale)
+    gate_up = product(rms_norm(x, w.post_norm, config.eps), w.gate_up, w.gate_up_bias)
+    if row is not None:
+        row.extend([attended, x, gate_up])
+    return plus_scaled(x, product(swiglu(gate_up), w.down, w.down_bias), config.residual_scale)
 
 
 def prefill_prompts(ids: Tensor, lengths: Tensor, model: Decoder) -> Tuple[Tensor, Tensor]:
@@ -70,8 +80,11 @@ def prefill_pools(ids: Tensor, lengths: Tensor, model: Decoder) -> List[Tensor]:
     table = prompt_table(lengths)
     pools: List[Tensor] = []
     for i, w in enumerate(model.layers):
-        q, k, v = layer_heads(x, w, config, i, cos, sin)
-        x = layer_output(x, attend_prompts(q, k, v, pools, table, layer_attention(config, i)), w, config)
+        row = keep_input(model, i, x)
+        q, k, v = layer_heads(x, w, config, i, cos, sin, row)
+        x = layer_output(x, attend_prompts(q, k, v, pools, table, layer_attention(config, i)), w, config, row)
+        keep_row(model, i, row)
+    keep_input(model, len(model.layers), x)
     return pools + [rms_norm(x.index_select(0, lengths.cumsum(0) - 1), model.norm, config.eps)]
 
 
@@ -81,8 +94,11 @@ def feed_pools(ids: Tensor, positions: Tensor, pools: List[Tensor], table: Tenso
     x = scaled(torch.embedding(model.embeddings, ids).float(), config.embedding_scale)
     cos, sin = rotary_angles(positions, model.frequencies, config.rotary_scale)
     for i, w in enumerate(model.layers):
-        q, k, v = layer_heads(x, w, config, i, cos, sin)
-        x = layer_output(x, attend_pool(q, k, v, pools[i], table, layer_attention(config, i)), w, config)
+        row = keep_input(model, i, x)
+        q, k, v = layer_heads(x, w, config, i, cos, sin, row)
+        x = layer_output(x, attend_pool(q, k, v, pools[i], table, layer_attention(config, i)), w, config, row)
+        keep_row(model, i, row)
+    keep_input(model, len(model.layers), x)
     return rms_norm(x, model.norm, config.eps)
 
 

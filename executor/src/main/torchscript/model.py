@@ -75,6 +75,13 @@ class Layer(NamedTuple):
     k_norm: Optional[Tensor]  # [D]
 
 
+class Reused(NamedTuple):
+    """The activations that generation kept of a batch's tokens; see reuse.py."""
+
+    values: Tensor  # [N, layers + 1, W]
+    rows: Tensor  # [T]: the row of each token
+
+
 class Decoder(NamedTuple):
     embeddings: Tensor  # [V, H]; with the CPU kernels, in any dtype
     layers: List[Layer]
@@ -85,6 +92,8 @@ class Decoder(NamedTuple):
     frequencies: Tensor  # of the rotary embedding: [D / 2], or fewer if only part of a head rotates
     config: Config
     offload: bool  # checkpointed layer inputs move to the host
+    keeps: Optional[Tensor]  # in decoding: see keeping()
+    reuses: Optional[Reused]  # in training and scoring
 
 
 def unpack_numbers(numbers: Tensor) -> Numbers:
@@ -136,7 +145,9 @@ def decoder(weights: List[Tensor], operands: Operands, frequencies: Tensor, numb
     bias = weights[-1] if n.value_bias > 0 else None
     config = unpack_config(n, numbers, eps)
     last = weights[norm].float() if operands.kernels else weights[norm]
-    return Decoder(weights[0], layers, last, head, values, bias, frequencies, config, "offload" in operands.extras)
+    extras = operands.extras
+    reuses = Reused(extras["reused"], extras["reused_rows"]) if "reused" in extras else None
+    return Decoder(weights[0], layers, last, head, values, bias, frequencies, config, "offload" in extras, None, reuses)
 
 
 def named(weights: List[Tensor], operands: Operands, first: int, n: Numbers) -> Layer:

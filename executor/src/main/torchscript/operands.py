@@ -6,6 +6,7 @@ path, and an index among the weights on the tuned path.
     dtype             empty, of the dtype and device to compute in
     levels            see Nf4
     lora, offload     present for a LoRA policy and its base; present if checkpointed inputs move to the host
+    reused            with reused_rows: see Reused
     NAME.a, NAME.b    see Factors
     NAME.0, NAME.1    the values of a matrix's parts, if its weight is empty
     NAME.0.scales     of a part in NF4, with NAME.0.size: its rows and columns

@@ -17,6 +17,7 @@ from matrix import plain, product
 from model import Decoder, Layer, heads_in_float32, in_float32, uploaded_layer
 from packed_attention import has_packed_attention, packed_attention, packed_attention_backward, packed_type
 from products import plus_scaled
+from reuse import reused_rows, row_widths
 from scoring import Heads, Scored, add_rows, heads_backward, heads_forward
 
 
@@ -50,7 +51,8 @@ def frozen(model: Decoder, adapters: List[List[LowRank]], dhead: List[Tensor]) -
     layer = Layer(e, m, m, e, m, m, None, None, None, None, e, e)
     dvalues = dhead[0] if len(dhead) > 0 else e
     dbias = dhead[1] if len(dhead) > 1 else None
-    return Gradients(Decoder(e, [layer] * len(model.layers), e, plain(e), dvalues, dbias, e, model.config, False), adapters)
+    layers = [layer] * len(model.layers)
+    return Gradients(Decoder(e, layers, e, m, dvalues, dbias, e, model.config, False, None, None), adapters)
 
 
 def heads_of(model: Decoder) -> Heads:
@@ -58,8 +60,21 @@ def heads_of(model: Decoder) -> Heads:
 
 
 def forward(model: Decoder, batch: PackedBatch, scored: Scored, saves: bool) -> List[Tensor]:
-    """What backward() needs: the tensors of Saved for each layer, or where autograd records nothing only its input; then
-    the input of the last norm [T, H], the hidden states that predict [N, H], and their scores [3 + n, N].
+    """What backward() needs: that of layers_forward(), or only its last entry if generation kept the activations; then the
+    hidden states that predict [N, H], and their scores [3 + n, N].
+    """
+    reused = model.reuses
+    if reused is None:
+        saved = layers_forward(model, batch, saves)
+    else:
+        saved = [reused_rows(reused, len(model.layers))[:, : model.norm.size(0)].contiguous()]
+    h = rms_norm(saved[-1], model.norm, model.config.eps).index_select(0, scored.rows)
+    return saved + [h, heads_forward(h, heads_of(model), scored)]
+
+
+def layers_forward(model: Decoder, batch: PackedBatch, saves: bool) -> List[Tensor]:
+    """The tensors of Saved for each layer, or where autograd records nothing only its input; then the input of the last
+    norm [T, H].
 
     saves: False leaves out the layers' inputs, if no backward pass follows.
     """
@@ -74,8 +89,7 @@ def forward(model: Decoder, batch: PackedBatch, scored: Scored, saves: bool) -> 
         elif saves:
             saved.append(x.cpu() if model.offload else x)
         x = plus_scaled(s.middle, product(swiglu(gate_up), w.down, w.down_bias), model.config.residual_scale)
-    h = rms_norm(x, model.norm, model.config.eps).index_select(0, scored.rows)
-    return saved + [x, h, heads_forward(h, heads_of(model), scored)]
+    return saved + [x]
 
 
 def backward(
@@ -92,8 +106,9 @@ def backward(
     norm_backward(norm_input(x, config.eps), model.norm, dw.norm, dx, dx, False)
     each = (len(saved) - 3) // len(model.layers)
     for i in range(len(model.layers) - 1, -1, -1):
-        own, w = saved[i * each : (i + 1) * each], uploaded_layer(model.layers[i])
-        if each == 1:
+        w = uploaded_layer(model.layers[i])
+        own = saved[i * each : (i + 1) * each] if each > 0 else reused_layer(model, i)
+        if len(own) == 1:
             x = own[0].to(device=dx.device, non_blocking=True)
             s = layer_forward(x, forward_layer(w, model, i), model, i, batch, angles)[0]
         else:
@@ -101,6 +116,19 @@ def backward(
         layer_backward(s, dx, w, gradients, i, batch, angles)
     if dw.embeddings.numel() > 0:
         add_rows(dw.embeddings, batch.ids, scaled(dx, config.embedding_scale))
+
+
+def reused_layer(model: Decoder, index: int) -> List[Tensor]:
+    """What layers_forward() would have saved for a layer, from the activations that generation kept."""
+    reused, heads = model.reuses, [-1, model.config.head_size]
+    assert reused is not None
+    rows = reused_rows(reused, index)
+    if rows.size(1) == model.norm.size(0):
+        return [rows]
+    x, qk, qkv, attended, middle, gate_up = rows.split(row_widths(model.layers[index], model.config), 1)
+    unused = x
+    qk = torch.unflatten(qk, 1, heads) if qk.size(1) > 0 else unused
+    return [x, torch.unflatten(qkv, 1, heads), attended, unused, middle, gate_up, qk]
 
 
 def forward_layer(w: Layer, model: Decoder, index: int) -> Layer:

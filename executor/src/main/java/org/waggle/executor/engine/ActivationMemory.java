@@ -8,6 +8,11 @@ public interface ActivationMemory {
     /** Returns the bytes of activations saved for the backward pass of a micro-batch. */
     long layers(Activations activations, long tokens);
 
+    /** Returns the bytes per token that generation keeps for training; 0 if this model and CPU cannot reuse them. */
+    default long reused(ActivationReuse.Extent extent) {
+        return 0;
+    }
+
     /** Returns the bytes of temporary float32 copies of weights; 0 for a float32 model. */
     long widened();
 

@@ -103,6 +103,23 @@ public final class PackedTokens {
                 .toArray();
     }
 
+    /** Returns the index of the token that each token of a plan follows, or -1 for the first of a root, [T]. */
+    static int[] previous(int[] plan, int[] sizes) {
+        int tokens = sizes[0];
+        int rootRows = 2 * tokens;
+        int branchRows = rootRows + sizes[1] * sizes[2];
+        int parents = plan.length - 2 * sizes[3];
+        int[] previous = IntStream.range(0, tokens)
+                .map(i -> plan[tokens + i] == 0 ? -1 : i - 1)
+                .toArray();
+        for (int branch = 0; branch < sizes[3]; branch++) {
+            // The padding of a row repeats its last token.
+            previous[plan[branchRows + branch * sizes[4]]] =
+                    plan[rootRows + (plan[parents + branch] + 1) * sizes[2] - 1];
+        }
+        return previous;
+    }
+
     private static int longest(List<Row> rows) {
         return rows.stream().mapToInt(Row::length).max().orElse(0);
     }

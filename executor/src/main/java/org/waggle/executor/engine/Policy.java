@@ -40,6 +40,13 @@ public interface Policy extends AutoCloseable {
     <S> S session(SessionSpec<S> spec);
 
     /**
+     * Lets later sessions keep their activations until this policy is closed, so that {@link #score} and its
+     * accumulators need not compute those tokens again. Only the first call counts, and none does unless
+     * {@link ActivationMemory#reused} is positive.
+     */
+    default void keepActivations(ActivationReuse reuse) {}
+
+    /**
      * Scores tokens without gradients. The result is bitwise equal to that of {@link GradientAccumulator#add} on the
      * same batch.
      *

@@ -151,6 +151,16 @@ public final class TokenBatch {
         return sizes[0];
     }
 
+    /** Returns the id of one of the {@link #computed} tokens. */
+    public int id(int token) {
+        return plan[token];
+    }
+
+    /** Returns the index of the token that each computed token follows, or -1 for the first of a sequence, [T]. */
+    public int[] previous() {
+        return PackedTokens.previous(plan, sizes);
+    }
+
     /** Returns the packed input; see {@link PackedTokens#plan}. */
     public int[] plan() {
         return plan;

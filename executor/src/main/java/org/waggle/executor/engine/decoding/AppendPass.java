@@ -1,13 +1,15 @@
 package org.waggle.executor.engine.decoding;
 
+import ai.djl.pytorch.engine.PtNDArray;
 import ai.djl.pytorch.engine.PtNDManager;
-import ai.djl.pytorch.jni.IValue;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import java.util.function.Supplier;
 import java.util.stream.IntStream;
 import org.waggle.executor.engine.Padding;
 import org.waggle.executor.engine.PrefillLimits;
+import org.waggle.executor.engine.decoding.SessionModel.Fed;
 import org.waggle.executor.engine.runtime.Tensors;
 
 /**
@@ -56,7 +58,7 @@ final class AppendPass {
     }
 
     /** Feeds the tokens to a cache that has room for them. */
-    void run(GeneratingPolicy policy, IValue weights, SlotCache cache, Batching batching) {
+    void run(GeneratingPolicy policy, SessionModel model, SlotCache cache, Batching batching) {
         int padded = batching.tokens(tokens);
         int[] ids = new int[padded];
         int[] positions = new int[padded];
@@ -75,14 +77,13 @@ final class AppendPass {
                     .forEach(keys);
             start = end;
         }
+        Supplier<List<Fed>> fed = () ->
+                spans.stream().map(span -> new Fed(span.row(), span.tokens())).toList();
         try (PtNDManager scope = policy.scope()) {
-            policy.decoding()
-                    .append(
-                            weights,
-                            cache,
-                            Tensors.longs(scope, Padding.pairs(ids, positions), 2, padded),
-                            Tensors.longs(scope, table, spans.size(), 4),
-                            SlotCache.keyTable(keys.build().toArray(), scope));
+            PtNDArray packed = Tensors.longs(scope, Padding.pairs(ids, positions), 2, padded);
+            PtNDArray ranges = Tensors.longs(scope, table, spans.size(), 4);
+            PtNDArray places = SlotCache.keyTable(keys.build().toArray(), scope);
+            model.run(fed, weights -> policy.decoding().append(weights, cache, packed, ranges, places));
         }
     }
 

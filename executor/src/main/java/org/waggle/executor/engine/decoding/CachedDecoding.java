@@ -2,7 +2,6 @@ package org.waggle.executor.engine.decoding;
 
 import ai.djl.pytorch.engine.PtNDArray;
 import ai.djl.pytorch.engine.PtNDManager;
-import ai.djl.pytorch.jni.IValue;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
@@ -27,7 +26,7 @@ import org.waggle.executor.tokenizer.Tokenizer;
  */
 final class CachedDecoding implements DecodingSession {
     private final GeneratingPolicy policy;
-    private final IValue weights;
+    private final SessionModel model;
     private final Tokenizer tokenizer;
     private final DecodingForm form;
     private final Batching batching;
@@ -41,7 +40,6 @@ final class CachedDecoding implements DecodingSession {
 
     private CachedDecoding(GeneratingPolicy policy, Tokenizer tokenizer, DecodingForm form, int slots, int maxLength) {
         this.policy = policy;
-        this.weights = policy.decodingModel().acquire();
         this.tokenizer = tokenizer;
         this.form = form;
         this.batching = policy.decoding().batching(form);
@@ -49,8 +47,9 @@ final class CachedDecoding implements DecodingSession {
         this.maxLength = maxLength;
         this.fewRows = Padding.fewRows(policy.shape().layout());
         this.table = new SlotTable(batching.rows(slots));
+        this.model = new SessionModel(policy, table);
         this.cache = SlotCache.of(policy, form, table, maxLength);
-        this.step = new DecodingStep(policy, weights, cache, tokenizer.ends());
+        this.step = new DecodingStep(policy, model, cache, tokenizer.ends());
     }
 
     /**
@@ -114,7 +113,7 @@ final class CachedDecoding implements DecodingSession {
                         prompt.length, maxLength);
             }
         }
-        return new ComputedPrompts(policy, weights, form, prompts, isIsolated);
+        return new ComputedPrompts(policy, model, form, prompts, isIsolated);
     }
 
     @Override
@@ -138,7 +137,7 @@ final class CachedDecoding implements DecodingSession {
         }
         cache.reserve(slots);
         AppendPass.of(spans, isIsolated ? fewRows : PrefillLimits.CHUNK_TOKENS)
-                .forEach(pass -> pass.run(policy, weights, cache, batching));
+                .forEach(pass -> pass.run(policy, model, cache, batching));
     }
 
     private AppendPass.Span withPending(int slot, int[] tokens) {
@@ -190,6 +189,7 @@ final class CachedDecoding implements DecodingSession {
                     Arrays.stream(copied).map(i -> to[i]).toArray(),
                     Arrays.stream(from).map(table::length).max().orElseThrow());
             table.copy(from, to);
+            model.fork(from, to);
         }
     }
 
@@ -256,7 +256,7 @@ final class CachedDecoding implements DecodingSession {
     public void close() {
         step.close();
         cache.close();
-        policy.decodingModel().release();
+        model.close();
     }
 
     /** Returns the padded row count: on a GPU a power of two, so that a session needs few CUDA graphs. */

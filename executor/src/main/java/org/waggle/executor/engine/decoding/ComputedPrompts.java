@@ -2,16 +2,17 @@ package org.waggle.executor.engine.decoding;
 
 import ai.djl.pytorch.engine.PtNDArray;
 import ai.djl.pytorch.engine.PtNDManager;
-import ai.djl.pytorch.jni.IValue;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.function.Supplier;
 import java.util.stream.IntStream;
 import org.waggle.common.spi.DecodingSession;
 import org.waggle.executor.engine.Padding;
 import org.waggle.executor.engine.PrefillLimits;
+import org.waggle.executor.engine.decoding.SessionModel.Fed;
 import org.waggle.executor.engine.runtime.Tensors;
 
 /**
@@ -22,7 +23,7 @@ import org.waggle.executor.engine.runtime.Tensors;
 final class ComputedPrompts implements DecodingSession.Prefix {
 
     private final GeneratingPolicy policy;
-    private final IValue weights;
+    private final SessionModel model;
     private final DecodingForm form;
     private final List<int[]> prompts;
     private final PtNDManager manager;
@@ -42,10 +43,11 @@ final class ComputedPrompts implements DecodingSession.Prefix {
      * Prepares the prompts for prefill. If {@code isolated}, each prompt gets its own forward pass, whose shapes depend
      * on no other prompt.
      */
-    ComputedPrompts(GeneratingPolicy policy, IValue weights, DecodingForm form, List<int[]> prompts, boolean isolated) {
+    ComputedPrompts(
+            GeneratingPolicy policy, SessionModel model, DecodingForm form, List<int[]> prompts, boolean isolated) {
         prompts.forEach(prompt -> policy.requireKnown(Arrays.stream(prompt).asLongStream()));
         this.policy = policy;
-        this.weights = weights;
+        this.model = model;
         this.form = form;
         this.prompts = prompts.stream().map(int[]::clone).toList();
         this.manager = policy.scope();
@@ -98,6 +100,7 @@ final class ComputedPrompts implements DecodingSession.Prefix {
                 int[] from = Arrays.stream(here).map(i -> rows[i] - part.from()).toArray();
                 int[] into = Arrays.stream(here).map(i -> slots[i]).toArray();
                 cache.seat(entries(part), prompts.subList(part.from(), part.to()), from, into);
+                Arrays.stream(here).forEach(i -> model.seat(slots[i], prompts.get(rows[i])));
             }
         }
         keepsParts = true;
@@ -134,14 +137,13 @@ final class ComputedPrompts implements DecodingSession.Prefix {
             System.arraycopy(prompt, 0, ids, row * length, prompt.length);
             counts[row] = prompt.length;
         }
+        Supplier<List<Fed>> fed = () -> prompts.subList(part.from(), part.to()).stream()
+                .map(Fed::prompt)
+                .toList();
         try (PtNDManager scope = policy.scope()) {
-            return policy.decoding()
-                    .prefill(
-                            weights,
-                            Tensors.longs(scope, ids, rows, length),
-                            Tensors.longs(scope, counts, rows),
-                            form,
-                            manager);
+            PtNDArray tokens = Tensors.longs(scope, ids, rows, length);
+            PtNDArray lengths = Tensors.longs(scope, counts, rows);
+            return model.feed(fed, weights -> policy.decoding().prefill(weights, tokens, lengths, form, manager));
         }
     }
 }

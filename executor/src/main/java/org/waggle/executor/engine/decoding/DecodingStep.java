@@ -4,14 +4,17 @@ import ai.djl.ndarray.types.DataType;
 import ai.djl.pytorch.engine.PtNDArray;
 import ai.djl.pytorch.engine.PtNDManager;
 import ai.djl.pytorch.jni.IValue;
+import java.nio.FloatBuffer;
 import java.util.Arrays;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.function.Function;
 import java.util.stream.IntStream;
 import org.waggle.common.data.SamplingSettings;
 import org.waggle.common.spi.DecodingSession.Bias;
 import org.waggle.executor.engine.Padding;
+import org.waggle.executor.engine.decoding.SessionModel.Fed;
 import org.waggle.executor.engine.runtime.Tensors;
 import org.waggle.executor.engine.runtime.TorchArguments;
 
@@ -29,7 +32,7 @@ final class DecodingStep implements AutoCloseable {
     private static final Object CAPTURING = new Object();
 
     private final GeneratingPolicy policy;
-    private final IValue weights;
+    private final SessionModel model;
     private final SlotCache cache;
     private final PtNDManager manager;
     private final PtNDArray ends;
@@ -51,6 +54,15 @@ final class DecodingStep implements AutoCloseable {
             return (int) feed.getShape().get(1);
         }
 
+        /** Returns the tokens to feed, in the order of their rows. */
+        private List<Fed> fed() {
+            FloatBuffer tokens = Tensors.floats(feed);
+            return IntStream.range(0, keys.length)
+                    .filter(row -> keys[row] > 0)
+                    .mapToObj(row -> new Fed(firstRow + row, new int[] {(int) tokens.get(row)}))
+                    .toList();
+        }
+
         /** Returns the cache positions in use; 0 if there is nothing to feed. */
         private int used() {
             return Arrays.stream(keys).max().orElse(0);
@@ -63,9 +75,9 @@ final class DecodingStep implements AutoCloseable {
     private record Recording(long number, PtNDArray places) {}
 
     /** Creates the step of a session whose completions stop at the tokens in {@code ends}. */
-    DecodingStep(GeneratingPolicy policy, IValue weights, SlotCache cache, int[] ends) {
+    DecodingStep(GeneratingPolicy policy, SessionModel model, SlotCache cache, int[] ends) {
         this.policy = policy;
-        this.weights = weights;
+        this.model = model;
         this.cache = cache;
         this.manager = policy.scope();
         this.ends = policy.onDevice(Tensors.longs(manager, ends, ends.length));
@@ -109,9 +121,7 @@ final class DecodingStep implements AutoCloseable {
 
     /** Feeds a step's tokens without sampling, and returns the logits, [rows, vocabulary]. */
     PtNDArray logits(Order order, PtNDManager scope) {
-        try (TorchArguments arguments = feeding(order, scope)) {
-            return policy.decoding().logits(arguments.tensor(order.feed()), scope);
-        }
+        return feed(order, scope, arguments -> policy.decoding().logits(arguments.tensor(order.feed()), scope));
     }
 
     /** Like {@link #run(Order, PtNDManager)}, with a logit bias for each row, [rows]. Never uses a CUDA graph. */
@@ -145,12 +155,19 @@ final class DecodingStep implements AutoCloseable {
     }
 
     private long call(Order order, PtNDArray out, PtNDArray places, PtNDManager scope) {
-        try (TorchArguments arguments = feeding(order, scope)) {
-            return policy.decoding().step(sampling(order, arguments, out, scope), places);
-        }
+        return feed(order, scope, arguments -> policy.decoding().step(sampling(order, arguments, out, scope), places));
     }
 
-    private TorchArguments feeding(Order order, PtNDManager scope) {
+    /** Runs a call that feeds the step's tokens, given its leading arguments. */
+    private <T> T feed(Order order, PtNDManager scope, Function<TorchArguments, T> call) {
+        return model.feed(order::fed, weights -> {
+            try (TorchArguments arguments = feeding(order, weights, scope)) {
+                return call.apply(arguments);
+            }
+        });
+    }
+
+    private TorchArguments feeding(Order order, IValue weights, PtNDManager scope) {
         int used = order.used() > 0 ? Padding.cache(order.used()) : 0;
         PtNDArray runs = Tensors.longs(scope, order.runs(), 2, order.runs().length / 2);
         List<PtNDArray> entries = cache.entriesFrom(order.firstRow(), scope);

@@ -4,6 +4,7 @@ import ai.djl.pytorch.engine.PtNDArray;
 import ai.djl.pytorch.engine.PtNDManager;
 import ai.djl.pytorch.jni.IValue;
 import java.util.List;
+import java.util.Optional;
 import org.waggle.common.failure.RunException;
 import org.waggle.executor.engine.DecodingSpec;
 import org.waggle.executor.engine.Policy;
@@ -44,6 +45,11 @@ public abstract class GeneratingPolicy extends TorchPolicy {
         }
         throw new IllegalArgumentException("Invalid session type: %s (must be DecodingSession)"
                 .formatted(spec.type().getSimpleName()));
+    }
+
+    /** Returns where sessions keep their activations; empty unless they were asked to, and this policy can. */
+    protected Optional<RolloutActivations> rolloutActivations() {
+        return Optional.empty();
     }
 
     DecodingModel decodingModel() {

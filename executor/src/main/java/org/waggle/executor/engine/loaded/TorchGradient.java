@@ -43,12 +43,20 @@ final class TorchGradient implements GradientAccumulator {
             NDList tokens = policy.tokens(batch, scope);
             NDList settings = new NDList(policy.constants()).addAll(new NDList(policy.reals(scope, temperature)));
             PtNDArray out = policy.scores(scope, batch);
-            NDList inputs = new NDList(tokens).addAll(policy.parameters()).addAll(settings);
+            NDList parameters = policy.parameters(batch, scope);
+            NDList inputs = new NDList(tokens).addAll(parameters).addAll(settings);
             List<PtNDArray> kept = forward(new NDList(inputs).addAll(new NDList(out)), scope);
             kept.forEach(tensor -> tensor.setName("kept[]"));
             TokenScores scores = TorchPolicy.scores(out);
             PtNDArray derivatives = derivatives(scope, loss.at(scores), batch);
-            backward(new NDList(kept.toArray(PtNDArray[]::new)), tokens, derivatives, settings, scope);
+            backward(
+                    new NDList(kept.toArray(PtNDArray[]::new))
+                            .addAll(tokens)
+                            .addAll(new NDList(derivatives))
+                            .addAll(parameters)
+                            .addAll(backward.trained())
+                            .addAll(settings),
+                    scope);
             return scores;
         }
     }
@@ -61,9 +69,7 @@ final class TorchGradient implements GradientAccumulator {
         };
     }
 
-    private void backward(NDList kept, NDList tokens, PtNDArray derivatives, NDList settings, PtNDManager scope) {
-        NDList inputs = new NDList(kept).addAll(tokens).addAll(new NDList(derivatives));
-        inputs.addAll(policy.parameters()).addAll(backward.trained()).addAll(settings);
+    private void backward(NDList inputs, PtNDManager scope) {
         ComputeSettings compute = policy.settings();
         // All that CPUs compute is reproducible anyway.
         TorchScript script = compute.gpu().isPresent() && compute.deterministic()

@@ -70,6 +70,16 @@ public abstract class TorchPolicy implements Policy {
     /** Appends {@link #parameters} and {@link #constants} for a call without gradients. */
     protected abstract TorchArguments model(TorchArguments arguments);
 
+    /** Like {@link #model(TorchArguments)} for a call on a batch, with any extras of that batch's own. */
+    protected TorchArguments model(TorchArguments arguments, TokenBatch batch, PtNDManager scope) {
+        return model(arguments);
+    }
+
+    /** Like {@link #parameters()} for the passes over a batch, with any extras of that batch's own. */
+    protected NDList parameters(TokenBatch batch, PtNDManager scope) {
+        return parameters();
+    }
+
     /** Returns the script's argument {@code reals}: floating-point settings, including the temperature. */
     protected abstract PtNDArray reals(PtNDManager scope, double temperature);
 
@@ -99,7 +109,7 @@ public abstract class TorchPolicy implements Policy {
                 TorchArguments arguments = new TorchArguments()) {
             PtNDArray out = scores(scope, batch);
             tokens(batch, scope).forEach(tensor -> arguments.tensor((PtNDArray) tensor));
-            model(arguments).tensor(reals(scope, temperature)).tensor(out);
+            model(arguments, batch, scope).tensor(reals(scope, temperature)).tensor(out);
             forward().run(settings.threads(), "score", arguments);
             return scores(out);
         }
@@ -111,7 +121,7 @@ public abstract class TorchPolicy implements Policy {
                 TorchArguments arguments = new TorchArguments()) {
             PtNDArray out = Tensors.empty(scope, DataType.FLOAT32, lengths.length);
             tokens(batch, scope).forEach(tensor -> arguments.tensor((PtNDArray) tensor));
-            model(arguments)
+            model(arguments, batch, scope)
                     .tensor(reals(scope, temperature))
                     .tensor(Tensors.longs(scope, lengths, lengths.length))
                     .tensor(out);

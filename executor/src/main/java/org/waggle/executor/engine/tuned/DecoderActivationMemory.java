@@ -2,6 +2,7 @@ package org.waggle.executor.engine.tuned;
 
 import org.waggle.common.data.Precision;
 import org.waggle.executor.engine.ActivationMemory;
+import org.waggle.executor.engine.ActivationReuse;
 import org.waggle.executor.engine.Activations;
 import org.waggle.executor.engine.GpuMemory;
 
@@ -29,6 +30,20 @@ record DecoderActivationMemory(DecoderShape shape, Precision precision, boolean 
                     case KEPT -> outer() * layer(FLOAT) + (shape.layers() - outer()) * layer(precision.bytes());
                     case RECOMPUTED -> (shape.layers() + 1) * stream() + layer(FLOAT);
                 };
+    }
+
+    @Override
+    public long reused(ActivationReuse.Extent extent) {
+        return kernels && precision == Precision.FLOAT32 ? (shape.layers() + 1) * reusedWidth(extent) * FLOAT : 0;
+    }
+
+    /** Returns the values per token and layer that generation keeps; see {@code row_widths} in reuse.py. */
+    long reusedWidth(ActivationReuse.Extent extent) {
+        long beforeNorms = headNorms() > 0 ? queries() + keys() : 0;
+        return switch (extent) {
+            case ALL -> 2L * shape.hidden() + beforeNorms + attention() + feed();
+            case LAYER_INPUTS -> shape.hidden();
+        };
     }
 
     @Override

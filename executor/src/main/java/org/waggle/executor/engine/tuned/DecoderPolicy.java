@@ -3,7 +3,13 @@ package org.waggle.executor.engine.tuned;
 import ai.djl.ndarray.NDList;
 import ai.djl.pytorch.engine.PtNDArray;
 import ai.djl.pytorch.engine.PtNDManager;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.Optional;
+import org.jspecify.annotations.Nullable;
+import org.waggle.common.data.Precision;
 import org.waggle.common.recipe.AdapterRecipe.Lora;
+import org.waggle.executor.engine.ActivationReuse;
 import org.waggle.executor.engine.ComputeSettings;
 import org.waggle.executor.engine.FlatVector;
 import org.waggle.executor.engine.ModelShape;
@@ -11,6 +17,7 @@ import org.waggle.executor.engine.TokenBatch;
 import org.waggle.executor.engine.WeightSource;
 import org.waggle.executor.engine.decoding.DecodingPath;
 import org.waggle.executor.engine.decoding.GeneratingPolicy;
+import org.waggle.executor.engine.decoding.RolloutActivations;
 import org.waggle.executor.engine.loaded.Adapter;
 import org.waggle.executor.engine.loaded.PolicyTensors;
 import org.waggle.executor.engine.loaded.WeightConvention;
@@ -27,6 +34,7 @@ final class DecoderPolicy extends GeneratingPolicy {
     private final NDList parameters;
     private final PtNDArray frequencies;
     private final PtNDArray numbers;
+    private volatile @Nullable RolloutActivations rolloutActivations;
 
     private DecoderPolicy(DecoderShape shape, PolicyTensors tensors) {
         super(tensors);
@@ -65,6 +73,19 @@ final class DecoderPolicy extends GeneratingPolicy {
     }
 
     @Override
+    public synchronized void keepActivations(ActivationReuse reuse) {
+        if (rolloutActivations == null && usesKernels()) {
+            long width = new DecoderActivationMemory(shape, Precision.FLOAT32, true).reusedWidth(reuse.extent());
+            rolloutActivations = new RolloutActivations(tensors().manager(), shape.layers(), reuse.tokens(), width);
+        }
+    }
+
+    @Override
+    protected Optional<RolloutActivations> rolloutActivations() {
+        return Optional.ofNullable(rolloutActivations);
+    }
+
+    @Override
     protected TorchScript script() {
         return TorchRuntime.instance().script();
     }
@@ -77,9 +98,20 @@ final class DecoderPolicy extends GeneratingPolicy {
 
     @Override
     protected TorchArguments model(TorchArguments arguments) {
+        return model(arguments, tensors().extras());
+    }
+
+    @Override
+    protected TorchArguments model(TorchArguments arguments, TokenBatch batch, PtNDManager scope) {
+        Map<String, PtNDArray> extras = new HashMap<>(tensors().extras());
+        extras.putAll(reused(batch, scope));
+        return model(arguments, extras);
+    }
+
+    private TorchArguments model(TorchArguments arguments, Map<String, PtNDArray> extras) {
         return arguments
                 .list(tensors().weights())
-                .dictionary(tensors().extras())
+                .dictionary(extras)
                 .tensor(frequencies)
                 .tensor(numbers);
     }
@@ -87,6 +119,15 @@ final class DecoderPolicy extends GeneratingPolicy {
     @Override
     protected NDList parameters() {
         return parameters;
+    }
+
+    @Override
+    protected NDList parameters(TokenBatch batch, PtNDManager scope) {
+        return new NDList(parameters).addAll(TorchScript.dictionary("extras", reused(batch, scope)));
+    }
+
+    private Map<String, PtNDArray> reused(TokenBatch batch, PtNDManager scope) {
+        return rolloutActivations().map(kept -> kept.extras(batch, scope)).orElse(Map.of());
     }
 
     @Override

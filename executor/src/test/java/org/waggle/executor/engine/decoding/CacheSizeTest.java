@@ -2,7 +2,6 @@ package org.waggle.executor.engine.decoding;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import ai.djl.pytorch.jni.IValue;
 import java.util.List;
 import java.util.stream.IntStream;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -52,8 +51,8 @@ class CacheSizeTest {
         int[] slots = IntStream.range(0, SLOTS).toArray();
         int[] rows = IntStream.of(slots).map(slot -> slot % prompts.size()).toArray();
         SlotTable table = new SlotTable(SLOTS);
-        try (IValue weights = policy.decodingModel().withoutCopies();
-                ComputedPrompts computed = new ComputedPrompts(policy, weights, form, prompts, false);
+        try (SessionModel model = new SessionModel(policy, table);
+                ComputedPrompts computed = new ComputedPrompts(policy, model, form, prompts, false);
                 SlotCache cache = SlotCache.of(policy, form, table, MAX_LENGTH)) {
             computed.seat(cache, rows, slots);
             IntStream.of(slots).forEach(slot -> table.seat(slot, length));

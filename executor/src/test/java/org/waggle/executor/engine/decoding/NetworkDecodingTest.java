@@ -109,9 +109,9 @@ class NetworkDecodingTest {
     void theMemoryEstimateIsTheSizeOfTheCache(TextShape shape) {
         SlotTable table = new SlotTable(8);
         try (GeneratingPolicy policy = GeneratingPolicy.of(open(shape, Precision.FLOAT32));
-                IValue weights = policy.decodingModel().withoutCopies();
+                SessionModel model = new SessionModel(policy, table);
                 ComputedPrompts prompts =
-                        new ComputedPrompts(policy, weights, DecodingForm.GROWING, List.of(prompt(3)), false);
+                        new ComputedPrompts(policy, model, DecodingForm.GROWING, List.of(prompt(3)), false);
                 SlotCache cache = SlotCache.of(policy, DecodingForm.GROWING, table, 70)) {
             prompts.seat(cache, new int[] {0}, new int[] {0});
             table.seat(0, 70);
