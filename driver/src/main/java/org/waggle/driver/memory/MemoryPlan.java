@@ -4,6 +4,7 @@ import static org.waggle.driver.memory.MemoryPart.mebibytes;
 
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.function.ToIntFunction;
 import java.util.stream.Stream;
@@ -20,6 +21,7 @@ import org.waggle.common.spi.Evaluator;
 import org.waggle.driver.memory.MemoryPart.Owner;
 import org.waggle.driver.memory.MemoryPart.When;
 import org.waggle.executor.engine.ActivationMemory;
+import org.waggle.executor.engine.ActivationReuse.Extent;
 import org.waggle.executor.engine.Activations;
 import org.waggle.executor.engine.ComputeSettings;
 import org.waggle.executor.engine.GpuMemory;
@@ -27,8 +29,12 @@ import org.waggle.executor.policy.ModelSpec;
 import org.waggle.executor.task.DerivedTask;
 import org.waggle.executor.task.RowTask;
 
-/** Estimates one trained model's memory use from its shape and its part of the recipe. */
-record MemoryPlan(Recipe recipe, PlannedModel planned, Device device, ProcessGpus gpus) {
+/**
+ * Estimates one trained model's memory use from its shape and its part of the recipe.
+ *
+ * @param reused what is kept of the rollouts' activations; empty on a GPU
+ */
+record MemoryPlan(Recipe recipe, PlannedModel planned, Device device, ProcessGpus gpus, Optional<Extent> reused) {
     static final String GRADIENTS = "accumulated gradients";
 
     static final String REDUCED_GRADIENT = "reduced gradient";
@@ -69,11 +75,16 @@ record MemoryPlan(Recipe recipe, PlannedModel planned, Device device, ProcessGpu
                         weights().trained(gpus.count()),
                         otherVersions(),
                         decodes() ? generation() : List.<MemoryPart>of(),
+                        reuse().map(RolloutReuse::parts).orElse(List.of()),
                         gradient(),
                         device.isGpu() ? gpuMicroBatch() : rules().cpuMicroBatch(this))
                 .flatMap(List::stream)
                 .filter(part -> part.bytes() > 0)
                 .toList();
+    }
+
+    Optional<RolloutReuse> reuse() {
+        return reused.map(extent -> new RolloutReuse(this, extent));
     }
 
     private List<MemoryPart> state() {

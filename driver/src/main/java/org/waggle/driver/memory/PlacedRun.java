@@ -1,5 +1,6 @@
 package org.waggle.driver.memory;
 
+import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
 import org.apache.spark.SparkConf;
@@ -12,6 +13,7 @@ import org.waggle.driver.spark.GpuSize;
 import org.waggle.driver.spark.SparkSessions;
 import org.waggle.driver.spark.TaskGpus;
 import org.waggle.driver.state.StateStorage;
+import org.waggle.executor.engine.ActivationReuse;
 import org.waggle.executor.engine.DeviceShard;
 import org.waggle.executor.engine.DeviceValues;
 
@@ -30,17 +32,22 @@ public final class PlacedRun {
         this.conf = conf;
         this.executors = Math.max(1, executors);
         this.hardware = hardware;
-        this.resolved = hardware.gpu() > 0 ? offloadedOnAllGpus() : checkpointedOnCpus();
+        this.resolved = hardware.gpu() > 0 ? offloadedOnAllGpus() : fittedToCpus();
         this.device = hardware.gpu() == 0
                 ? Device.cpu(hardware.cpu())
                 : holdsState(resolved) ? Device.GPU_WITH_STATE : Device.GPU;
     }
 
-    private RunMemory checkpointedOnCpus() {
+    private RunMemory fittedToCpus() {
         // The choice holds for all executors of a cluster, and only one of them was asked about its CPU and kernels.
         Device cpu = SparkSessions.isOneProcess(conf) ? Device.cpu(hardware.cpu()) : Device.CPU;
         double heap = onExecutor(given.need(cpu)).heapBytes();
-        return new CpuFit(cpu, new HostRoom(conf, hardware).assured(heap), lanes()).checkpointed(given);
+        CpuFit fit = new CpuFit(cpu, new HostRoom(conf, hardware).assured(heap), lanes());
+        RunMemory checkpointed = fit.checkpointed(given);
+        // On a cluster, a group is rarely trained on the executor that sampled it.
+        return SparkSessions.isOneProcess(conf)
+                ? fit.reusing(checkpointed, given.engine().gradientCheckpointing())
+                : checkpointed;
     }
 
     /** With more GPUs, less is offloaded, but never so little that a state which fits one GPU would have to leave. */
@@ -77,6 +84,11 @@ public final class PlacedRun {
     /** Returns the recipe, with {@code engine.offload} resolved on GPUs, and gradient checkpointing on CPUs. */
     public Recipe recipe() {
         return resolved.recipe();
+    }
+
+    /** Returns what each phase keeps of its rollouts' activations, by name. A phase that keeps none is absent. */
+    public Map<String, ActivationReuse> reuse() {
+        return resolved.reuse(device);
     }
 
     /** Returns the storage for the training state. {@code spark} must be the session that the run was placed on. */

@@ -13,7 +13,7 @@ final class PolicyRollouts implements Rollouts {
     private final RolloutRounds rounds;
 
     PolicyRollouts(Reinforcement phase, RunContext context) {
-        this.rolloutStage = new RolloutStage(context);
+        this.rolloutStage = new RolloutStage(context, context.reuse().get(phase.name()));
         this.rounds = new RolloutRounds(phase, context);
     }
 

@@ -1,5 +1,6 @@
 package org.waggle.driver.run;
 
+import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.function.Supplier;
@@ -19,6 +20,7 @@ import org.waggle.driver.spark.HadoopSettings;
 import org.waggle.driver.spark.RunningCluster;
 import org.waggle.driver.stage.StopSignal;
 import org.waggle.driver.state.StateStorage;
+import org.waggle.executor.engine.ActivationReuse;
 
 /**
  * The placement of a run's weights and training state in GPU or host memory, decided at each start or resume.
@@ -59,6 +61,11 @@ record RunPlacement(Recipe recipe, Optional<PlacedRun> placed, Runnable awaitExe
     /** Runs work whose tasks know how much GPU memory the plan leaves to LLM judges. */
     <R> R during(JavaSparkContext spark, Supplier<R> work) {
         return ScoringRoom.inJobs(spark, placed.map(PlacedRun::scoringBytes).orElse(OptionalLong.empty()), work);
+    }
+
+    /** See {@link PlacedRun#reuse}. */
+    Map<String, ActivationReuse> reuse() {
+        return placed.map(PlacedRun::reuse).orElse(Map.of());
     }
 
     /** Returns the strategy for storing one session's training state. */

@@ -1,6 +1,7 @@
 package org.waggle.driver.run;
 
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.UUID;
 import org.apache.spark.api.java.JavaSparkContext;
@@ -29,6 +30,7 @@ import org.waggle.driver.stage.UpdateStage;
 import org.waggle.driver.state.NodeModels;
 import org.waggle.driver.state.Replication;
 import org.waggle.driver.state.StateStorage;
+import org.waggle.executor.engine.ActivationReuse;
 import org.waggle.executor.engine.loaded.GradientMemory;
 import org.waggle.executor.model.Model;
 import org.waggle.executor.policy.PolicyCache;
@@ -82,7 +84,8 @@ record Session(
                 stateStorage,
                 Replication.of(recipe.engine(), specs),
                 code,
-                Optional.empty());
+                Optional.empty(),
+                Map.of());
         Storage storage = new Storage(HadoopSettings.of(spark));
         UpdateStage update = new UpdateStage(context);
         RunRdds.begin(spark, context.run());
@@ -104,6 +107,11 @@ record Session(
      */
     Phases phases(PhaseTasks tasks, SampleStore store, Exchange exchange, ComponentStates states) {
         return new Phases(context, tasks, initial, update, store, exchange, states);
+    }
+
+    /** Returns this session with what each phase keeps of its rollouts' activations, by name. */
+    Session reusing(Map<String, ActivationReuse> reuse) {
+        return new Session(context.reusing(reuse), models, storage, update, initial, checkpoint, clock);
     }
 
     /** Returns this session with the recipe's inference servers, if any. They are closed with the returned session. */

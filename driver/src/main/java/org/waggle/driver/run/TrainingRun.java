@@ -268,6 +268,7 @@ public final class TrainingRun {
                 .map(SetupWarning.REFERENCE_QUERIES::of)
                 .forEach(console::warn);
         return Session.open(spark, opened, models, stop, stateStorage, new RunCode(spark, recipe, code.read(recipe)))
+                .reusing(placement.reuse())
                 .withServers(folder);
     }
 

@@ -4,11 +4,13 @@ import java.io.Serializable;
 import java.util.ArrayList;
 import java.util.Iterator;
 import java.util.List;
+import java.util.Optional;
 import java.util.function.UnaryOperator;
 import java.util.stream.IntStream;
 import org.apache.spark.api.java.JavaRDD;
 import org.apache.spark.broadcast.Broadcast;
 import org.apache.spark.util.LongAccumulator;
+import org.jspecify.annotations.Nullable;
 import org.waggle.common.arrow.ArrowBatch;
 import org.waggle.common.arrow.GroupCodec;
 import org.waggle.common.data.Group;
@@ -18,6 +20,7 @@ import org.waggle.driver.spark.Transfers;
 import org.waggle.driver.state.NodeModels;
 import org.waggle.driver.state.Policies;
 import org.waggle.driver.state.WeightShard;
+import org.waggle.executor.engine.ActivationReuse;
 import org.waggle.executor.engine.Policy;
 import org.waggle.executor.rollout.RolloutRequest;
 import org.waggle.executor.rollout.RolloutWorker;
@@ -33,6 +36,7 @@ public final class RolloutStage {
     public static final Notes NO_NOTES = (policy, groups) -> groups;
 
     private final RunContext context;
+    private final @Nullable ActivationReuse reuse;
 
     /** Annotates groups while the policy that sampled them is open. */
     @FunctionalInterface
@@ -41,9 +45,15 @@ public final class RolloutStage {
         List<Group> of(Policy policy, List<Group> groups);
     }
 
-    /** Creates the stage for a run. */
+    /** Creates a stage that keeps no activations. */
     public RolloutStage(RunContext context) {
+        this(context, null);
+    }
+
+    /** Creates a stage whose policies keep these activations for training, or none if that is null. */
+    public RolloutStage(RunContext context, @Nullable ActivationReuse reuse) {
         this.context = context;
+        this.reuse = reuse;
     }
 
     /**
@@ -59,13 +69,14 @@ public final class RolloutStage {
             List<RolloutWorker> workers, List<RolloutRequest> requests, Policies policies, Notes notes) {
         List<RolloutWorker> ofNodes = List.copyOf(workers);
         PolicyGather gather = PolicyGather.of(context, policies);
+        ActivationReuse kept = reuse;
         return sampled(
                 requests,
                 List.of(policies.weights()),
-                (node, wanted, weights) -> gather.use(
-                        node,
-                        weights.get(0),
-                        policy -> notes.of(policy.policy(), ofNodes.get(node).run(policy, gather.version(), wanted))));
+                (node, wanted, weights) -> gather.use(node, weights.get(0), policy -> {
+                    Optional.ofNullable(kept).ifPresent(policy.policy()::keepActivations);
+                    return notes.of(policy.policy(), ofNodes.get(node).run(policy, gather.version(), wanted));
+                }));
     }
 
     /** Like {@link #run}, but samples from inference servers. The lanes load no policy and reserve no GPU. */

@@ -27,6 +27,7 @@ import org.waggle.driver.state.NodeModels;
 import org.waggle.driver.state.Replication;
 import org.waggle.driver.state.ShardLayout;
 import org.waggle.driver.state.StateStorage;
+import org.waggle.executor.engine.ActivationReuse;
 import org.waggle.executor.episode.Episodes;
 import org.waggle.executor.guard.Guarded;
 import org.waggle.executor.inference.EpisodeRunner;
@@ -46,6 +47,7 @@ import org.waggle.executor.vllm.Fleet;
  * @param replication how many replicas that state has on a cluster
  * @param code the Python code of the rewards
  * @param servers the inference servers that RL phases sample from, if any
+ * @param reuse what each phase keeps of its rollouts' activations, by name; a phase that keeps none is absent
  */
 public record RunContext(
         JavaSparkContext spark,
@@ -56,7 +58,8 @@ public record RunContext(
         StateStorage storageStrategy,
         Replication replication,
         RunCode code,
-        Optional<Fleet> servers) {
+        Optional<Fleet> servers,
+        Map<String, ActivationReuse> reuse) {
     /** Creates a context for work that calls no TRL reward function. */
     public RunContext(
             JavaSparkContext spark,
@@ -74,17 +77,24 @@ public record RunContext(
                 storageStrategy,
                 Replication.of(recipe.engine(), nodes.value()),
                 new RunCode(spark, recipe, Map.of()),
-                Optional.empty());
+                Optional.empty(),
+                Map.of());
     }
 
     /** Returns this context with another recipe for the same models, such as a phase's own. */
     public RunContext with(Recipe other) {
-        return new RunContext(spark, other, run, nodes, stop, storageStrategy, replication, code, servers);
+        return new RunContext(spark, other, run, nodes, stop, storageStrategy, replication, code, servers, reuse);
     }
 
     /** Returns this context with inference servers. */
     public RunContext with(Fleet fleet) {
-        return new RunContext(spark, recipe, run, nodes, stop, storageStrategy, replication, code, Optional.of(fleet));
+        return new RunContext(
+                spark, recipe, run, nodes, stop, storageStrategy, replication, code, Optional.of(fleet), reuse);
+    }
+
+    /** Returns this context with the activations that its phases keep. */
+    public RunContext reusing(Map<String, ActivationReuse> byPhase) {
+        return new RunContext(spark, recipe, run, nodes, stop, storageStrategy, replication, code, servers, byPhase);
     }
 
     /** Returns this context with another task, such as a phase's own. */

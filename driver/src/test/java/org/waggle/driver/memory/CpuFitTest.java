@@ -8,6 +8,7 @@ import static org.waggle.driver.memory.LargeModels.local;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Optional;
 import java.util.stream.Stream;
 import org.apache.spark.SparkConf;
 import org.junit.jupiter.api.Test;
@@ -15,6 +16,8 @@ import org.junit.jupiter.api.io.TempDir;
 import org.waggle.common.recipe.GradientCheckpointing;
 import org.waggle.common.recipe.Recipe;
 import org.waggle.driver.check.RunPlan;
+import org.waggle.executor.engine.ActivationReuse;
+import org.waggle.executor.engine.ActivationReuse.Extent;
 import org.waggle.executor.engine.runtime.CpuArithmetic;
 
 /** Without kernels, Qwen3-0.6B with LoRA has 3.6 GiB of weights, and keeps 3.3 GiB of activations per 1,024 tokens. */
@@ -22,6 +25,7 @@ class CpuFitTest {
     private static final long GIB = 1L << 30;
     private static final String SFT = "phases=[{type: sft}]";
     private static final String ROWS = "task.columns={prompt: question, completion: answer}";
+    private static final CpuArithmetic KERNELS = new CpuArithmetic(true, false);
 
     private final LargeModels models;
 
@@ -88,11 +92,10 @@ class CpuFitTest {
 
     @Test
     void oneProcessCountsOnItsKernelsButAClusterAllowsForExecutorsWithoutThem() throws IOException {
-        CpuArithmetic kernels = new CpuArithmetic(true, false);
         SparkConf standalone = new SparkConf(false).setMaster("spark://master:7077");
 
-        assertThat(recomputes(placed(kernels, local(0), 8))).isFalse();
-        assertThat(recomputes(placed(kernels, standalone, 8))).isTrue();
+        assertThat(recomputes(placed(KERNELS, local(0), 8))).isFalse();
+        assertThat(recomputes(placed(KERNELS, standalone, 8))).isTrue();
     }
 
     @Test
@@ -113,6 +116,70 @@ class CpuFitTest {
         assertThat(roomy).contains("1,024 tokens, of all layers");
         assertThat(tight).contains("1,024 tokens, layer inputs, plus one full layer");
         assertThat(aboutGpus(roomy)).hasSize(2).isEqualTo(aboutGpus(tight));
+    }
+
+    @Test
+    void aSmallRolloutKeepsAllItsActivationsAndALargerOneItsLayerInputs() throws IOException {
+        assertThat(reused(local(0), 64, grpo(1, 16))).contains(Extent.ALL);
+        assertThat(reused(local(0), 64, grpo(4, 256))).contains(Extent.LAYER_INPUTS);
+    }
+
+    @Test
+    void reuseNeverMultipliesTheMemoryOfARun() throws IOException {
+        assertThat(reused(local(0), 999, grpo(256, 256))).isEmpty();
+    }
+
+    @Test
+    void rolloutsKeepOnlyWhatFitsTheMachine() throws IOException {
+        assertThat(reused(local(0), 8, grpo(4, 256))).isEmpty();
+    }
+
+    @Test
+    void rolloutsKeepNothingThatTrainingCouldNotUse() throws IOException {
+        String small = grpo(1, 16);
+
+        assertThat(reused(new SparkConf(false).setMaster("spark://master:7077"), 999, small))
+                .isEmpty();
+        assertThat(reused(local(0), 64, small, "phases.grpo.epochs=2")).isEmpty();
+        assertThat(reused(local(0), 64, small, "nodes={ant: {}, bee: {}}")).isEmpty();
+        assertThat(reused(local(0), 64, SFT, ROWS)).isEmpty();
+        assertThat(placed(local(0), 64, small).reuse()).isEmpty();
+        assertThat(placed(new CpuArithmetic(true, true), local(0), 64, small, "engine.precision=bfloat16")
+                        .reuse())
+                .isEmpty();
+    }
+
+    @Test
+    void reuseFollowsAnExplicitSettingOfGradientCheckpointing() throws IOException {
+        assertThat(reused(local(0), 64, grpo(1, 16), "engine.gradient-checkpointing=true"))
+                .isEmpty();
+        assertThat(reused(local(0), 64, grpo(1, 16), "engine.gradient-checkpointing=false"))
+                .contains(Extent.ALL);
+        assertThat(reused(local(0), 64, grpo(4, 256), "engine.gradient-checkpointing=false"))
+                .isEmpty();
+    }
+
+    @Test
+    void thePlanShowsTheActivationsOfRollouts() throws IOException {
+        PlacedRun run = placed(KERNELS, local(0), 64, grpo(4, 256));
+        int tokens = run.reuse().values().iterator().next().tokens();
+
+        assertThat(tokens).isGreaterThan(4 * 8 * 256);
+        assertThat(RunPlan.of(run, STORAGE).lines().filter(line -> line.contains("activations of rollouts")))
+                .singleElement()
+                .asString()
+                .endsWith("per process; at most: %,d tokens, layer inputs".formatted(tokens));
+    }
+
+    private static String grpo(int problems, int maxTokens) {
+        return "phases=[{type: grpo, problems: %d, sampler: {settings: {max-tokens: %d}}}]"
+                .formatted(problems, maxTokens);
+    }
+
+    private Optional<Extent> reused(SparkConf conf, int gibibytes, String... settings) throws IOException {
+        return placed(KERNELS, conf, gibibytes, settings).reuse().values().stream()
+                .map(ActivationReuse::extent)
+                .findFirst();
     }
 
     private static List<String> aboutGpus(String plan) {
