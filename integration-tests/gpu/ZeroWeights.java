@@ -10,7 +10,7 @@ import org.waggle.executor.engine.ComputeSettings;
 import org.waggle.executor.engine.DeviceValues;
 import org.waggle.executor.engine.FlatVector;
 import org.waggle.executor.engine.FrozenSource;
-import org.waggle.executor.engine.Nf4Matrix;
+import org.waggle.executor.engine.FourBitMatrix;
 import org.waggle.executor.engine.ParameterLayout.Parameter;
 import org.waggle.executor.engine.WeightSource;
 import org.waggle.executor.engine.runtime.TorchRuntime;
@@ -61,10 +61,10 @@ record ZeroWeights(ModelSpec spec, DeviceValues.Name zeros) implements FrozenSou
     }
 
     @Override
-    public Optional<Nf4Matrix> quantized(Parameter parameter) {
+    public Optional<FourBitMatrix> quantized(Parameter parameter) {
         return Optional.of(parameter).filter(spec::isQuantized).map(matrix -> {
             int rows = matrix.shape().get(matrix.isTransposed() ? 1 : 0);
-            return Nf4Matrix.allocate(rows, (int) (matrix.size() / rows));
+            return FourBitMatrix.allocate(spec.quantization(), rows, (int) (matrix.size() / rows));
         });
     }
 

@@ -59,6 +59,9 @@ SAMPLERS = {
 VARIATIONS = {
     "LoRA with a KL reference": lambda: rl(policy=LORA, phase=KL),
     "QLoRA with offloaded activations": lambda: rl(policy=QLORA, engine={"offload": "activations"}),
+    "QLoRA in FP4 with split groups": lambda: rl(
+        policy=QLORA | {"quantization": "fp4"}, phase={"mini-batches": 3, "split-groups": True}
+    ),
     "QLoRA with an offloaded base": lambda: supervised("dpo", model="gemma3", policy=QLORA, engine={"offload": "base"}),
     "optimizer state on the host": lambda: rl(engine={"gradient-transport": "bfloat16"}),
     "weight decay": lambda: supervised("sft", phase={"optimizer": OPTIMIZER | {"weight-decay": 10}}),

@@ -11,27 +11,27 @@ from library import ops
 SEEDS = range(40)
 
 
-def stored_weight(draw: Draw, rows: int, columns: int, dtype: torch.dtype):
-    """The arguments `weight` and `scales`, and the matrix that they stand for."""
+def stored_weight(draw: Draw, rows: int, columns: int, dtype: torch.dtype, levels: torch.Tensor = references.NF4):
+    """The arguments `weight`, `scales` and `levels`, and the matrix that they stand for."""
     if dtype != torch.uint8:
         weight = draw.either_way(draw.values(rows, columns).to(dtype))
-        return weight, NONE, weight.float()
+        return (weight, NONE, NONE), weight.float()
     blocks = -(-rows * columns // 64)
     codes, scales = draw.integers(256, blocks, 32, dtype=torch.uint8), draw.values(blocks, 1).abs()
-    return codes, scales, references.dequantized(codes, scales, rows, columns)
+    return (codes, scales, levels), references.dequantized(codes, scales, levels, rows, columns)
 
 
 def product(draw: Draw, R: int = 0, N: int = 0, M: int = 0):
     R, N, M = R or draw.size(draw.choice([9, 220])), N or draw.size(200), M or draw.size(400)
     dtype, transposed, add = draw.choice([*FLOAT_TYPES, torch.uint8]), draw.flag(), draw.flag()
     if draw.flag():
-        # The usual row length, for which NF4 and few rows have their own code.
+        # The usual row length, for which codes and few rows have their own code.
         N, M = (N, M + -M % 64) if transposed else (N + -N % 64, M)
-    weight, scales, matrix = stored_weight(draw, *((N, M) if transposed else (M, N)), dtype)
+    stored, matrix = stored_weight(draw, *((N, M) if transposed else (M, N)), dtype)
     x, old = draw.either_way(draw.values(R, M)), draw.values(R, N)
     bias = draw.floats(N, dtype=draw.choice(FLOAT_TYPES)) if draw.flag() else NONE
     out = draw.place(old) if add else draw.output(R, N)
-    ops.product(out, x, weight, scales, bias, transposed, add)
+    ops.product(out, x, *stored, bias, transposed, add)
     start = old.double() * add + (bias if len(bias) else 0)
     return [out], lambda: [start + x.double() @ (matrix.t() if transposed else matrix).double()]
 

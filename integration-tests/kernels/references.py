@@ -11,18 +11,19 @@ from library import ROOT
 ACTIVATIONS = [F.silu, F.gelu, lambda x: F.gelu(x, approximate="tanh"), F.relu]
 
 
-def nf4_levels() -> Tensor:
-    """The levels that the engine quantizes with."""
-    source = (ROOT / "executor/src/main/java/org/waggle/executor/engine/Nf4Matrix.java").read_text()
-    return torch.tensor([float(level) for level in re.findall(r"(-?[\d.]+)f", re.search(r"LEVELS = \{([^}]*)", source)[1])])
+def levels_of(name: str) -> Tensor:
+    """The levels [16, 1] that the engine quantizes with."""
+    source = (ROOT / "executor/src/main/java/org/waggle/executor/engine/FourBitMatrix.java").read_text()
+    listed = re.search(name + r"_LEVELS = \{([^}]*)", source)[1]
+    return torch.tensor([[float(level)] for level in re.findall(r"(-?[\d.]+)f", listed)])
 
 
-LEVELS = nf4_levels()
+NF4, FP4 = levels_of("NF4"), levels_of("FP4")
 
 
-def dequantized(codes: Tensor, scales: Tensor, rows: int, columns: int) -> Tensor:
+def dequantized(codes: Tensor, scales: Tensor, table: Tensor, rows: int, columns: int) -> Tensor:
     """In float32, as read_rows() of stored.py."""
-    levels = LEVELS[torch.stack([codes >> 4, codes & 15], -1).flatten(1).long()]
+    levels = table[torch.stack([codes >> 4, codes & 15], -1).flatten(1).long(), 0]
     return (levels * scales).flatten()[: rows * columns].view(rows, columns)
 
 

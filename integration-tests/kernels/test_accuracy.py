@@ -57,7 +57,7 @@ def test_every_16_bit_weight_is_expanded_exactly(dtype, transposed):
     weights = torch.arange(-(1 << 15), 1 << 15, dtype=torch.int16).view(dtype)
     out = torch.empty(1, 1 << 16)
 
-    ops.product(out, torch.ones(1, 1), weights.view([-1, 1] if transposed else [1, -1]), NONE, NONE, transposed, False)
+    ops.product(out, torch.ones(1, 1), weights.view([-1, 1] if transposed else [1, -1]), NONE, NONE, NONE, transposed, False)
 
     torch.testing.assert_close(out[0], weights.float(), rtol=0, atol=0, equal_nan=True)
 
@@ -65,16 +65,16 @@ def test_every_16_bit_weight_is_expanded_exactly(dtype, transposed):
 def test_a_product_without_inputs_is_its_bias_or_zero():
     out, bias = torch.full([2, 3], NAN), torch.tensor([1.0, 2.0, 3.0])
 
-    ops.product(out, torch.empty(2, 0), torch.empty(3, 0), NONE, NONE, True, False)
+    ops.product(out, torch.empty(2, 0), torch.empty(3, 0), NONE, NONE, NONE, True, False)
     assert out.tolist() == [[0, 0, 0]] * 2
-    ops.product(out, torch.empty(2, 0), torch.empty(3, 0), NONE, bias, True, True)
+    ops.product(out, torch.empty(2, 0), torch.empty(3, 0), NONE, NONE, bias, True, True)
     assert out.tolist() == [[1, 2, 3]] * 2
 
 
 def test_a_broadcast_input_is_read_in_place():
     out, x, weight = torch.empty(20, 5), torch.tensor([[1.0, 2.0]]).expand(20, 2), torch.tensor([[3.0, 4.0]]).expand(5, 2)
 
-    ops.product(out, x, weight, NONE, NONE, True, False)
+    ops.product(out, x, weight, NONE, NONE, NONE, True, False)
 
     assert (out == 11).all()
 

@@ -25,7 +25,8 @@ def valid_arguments(operator: str) -> dict:
     norm = {"x": ones(heads), "weight": ones(8), "eps": 1e-5, "offset": 0.0, "centered": True}
     activation = {"gate": ones(rows), "up": ones(rows), "function": 0}
     logits, targets = {"products": ones(rows), "scale": 1.0, "cap": 0.0, "temperature": 1.0}, torch.tensor([0, 9, 4])
-    product = {"x": ones(3, 64), "weight": ones(10, 64), "scales": NONE, "bias": ones(10), "transposed": True, "add": False}
+    product = {"x": ones(3, 64), "weight": ones(10, 64), "scales": NONE, "levels": NONE, "bias": ones(10)}
+    product |= {"transposed": True, "add": False}
     sampling = {"bias": ones(rows), "uniforms": ones(3) / 2, "too_short": ones(3).long(), "ends": targets, "greedy": False}
     return {
         "product": outputs(out=rows) | product,
@@ -172,17 +173,20 @@ NOT_A_ROOT = "(must be -1, or an earlier row without a root)"
     ("operator", "changes", "name", "reason"),
     [
         ("product", {"transposed": False}, "weight", "shape [10, 64] (must be [64, 10])"),
-        ("product", {"weight": CODES}, "scales", "none, or gaps (must be contiguous for NF4)"),
+        ("product", {"weight": CODES}, "scales", "none, or gaps (must be contiguous for codes)"),
         (
             "product",
             {"weight": CODES, "scales": torch.ones(10, 2)[:, :1]},
             "scales",
-            "none, or gaps (must be contiguous for NF4)",
+            "none, or gaps (must be contiguous for codes)",
         ),
         ("product", {"weight": CODES, "scales": torch.ones(9, 1)}, "scales", "shape [9, 1] (must be [10, 1])"),
         ("product", {"weight": CODES[:9]}, "weight", "shape [9, 32] (must be [10, 32] for 10 rows of 64)"),
-        ("product", {"weight": CODES[:1].expand(10, 32)}, "weight", "NF4 codes with gaps (must be contiguous)"),
+        ("product", {"weight": CODES[:1].expand(10, 32)}, "weight", "codes with gaps (must be contiguous)"),
         ("product", {"scales": torch.ones(10, 1)}, "scales", "scales for a float weight (must be empty)"),
+        ("product", {"levels": torch.ones(16, 1)}, "levels", "levels for a float weight (must be empty)"),
+        ("product", {"weight": CODES, "scales": torch.ones(10, 1)}, "levels", "none (must be [16, 1] for codes)"),
+        ("product", {"weight": CODES, "levels": torch.ones(15, 1)}, "levels", "shape [15, 1] (must be [16, 1])"),
         ("product", {"x": torch.ones(3, 64).bfloat16()}, "x", "bfloat16 (must be float32)"),
         ("product", {"x": torch.ones(3, 1).expand(3, 1 << 31)}, "x", "an axis of 2147483648 (must be below 2^31)"),
         ("product", {"out": torch.ones(10).expand(3, 10)}, "out", "elements that share memory (must be separate)"),

@@ -52,14 +52,14 @@ def untouched(*shape: int) -> torch.Tensor:
 def test_small_work_starts_no_thread():
     out, x, weight = torch.empty(4, 64), torch.ones(4, 64), torch.ones(64, 64)
 
-    assert faults_of_new_threads(lambda: ops.product(out, x, weight, NONE, NONE, True, False)) == []
+    assert faults_of_new_threads(lambda: ops.product(out, x, weight, NONE, NONE, NONE, True, False)) == []
 
 
 def test_each_thread_writes_a_share_of_a_large_product():
     out, x, weight = untouched(4096, 1024), torch.ones(4096, 4), torch.ones(1024, 4)
     share = out.nbytes // mmap.PAGESIZE // 4
 
-    faults = faults_of_new_threads(lambda: ops.product(out, x, weight, NONE, NONE, True, False))
+    faults = faults_of_new_threads(lambda: ops.product(out, x, weight, NONE, NONE, NONE, True, False))
 
     assert len(faults) == 3
     assert min(faults) >= share

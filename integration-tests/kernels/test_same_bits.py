@@ -6,6 +6,7 @@ import torch
 import cases
 from draws import NAN, NONE, Draw, same_bits
 from library import ops, threads
+from references import FP4, NF4
 
 pytestmark = pytest.mark.slice
 
@@ -19,24 +20,27 @@ def test_threads_change_no_bit(case):
             assert cases.digest(case) == alone, f"{count} threads"
 
 
-def multiplied(x, weight, scales, bias, transposed):
+def multiplied(x, stored, bias, transposed):
     out = torch.full([len(x), len(bias)], NAN)
-    ops.product(out, x, weight, scales, bias, transposed, False)
+    ops.product(out, x, *stored, bias, transposed, False)
     return out
 
 
-@pytest.mark.parametrize("dtype", [torch.float32, torch.bfloat16, torch.float16, torch.uint8])
+@pytest.mark.parametrize(
+    ("dtype", "levels"),
+    [(torch.float32, NONE), (torch.bfloat16, NONE), (torch.float16, NONE), (torch.uint8, NF4), (torch.uint8, FP4)],
+)
 @pytest.mark.parametrize("transposed", [False, True])
 @pytest.mark.parametrize(("N", "M"), [(64, 704), (37, 320), (45, 131)])
-def test_a_row_of_a_product_depends_on_neither_other_rows_nor_storage(dtype, transposed, N, M):
+def test_a_row_of_a_product_depends_on_neither_other_rows_nor_storage(dtype, levels, transposed, N, M):
     draw = Draw(N)
-    weight, scales, matrix = cases.stored_weight(draw, *((N, M) if transposed else (M, N)), dtype)
+    stored, matrix = cases.stored_weight(draw, *((N, M) if transposed else (M, N)), dtype, levels)
     x, bias = draw.values(401, M), draw.values(N)
-    whole = multiplied(x, (matrix.t() if transposed else matrix).contiguous(), NONE, bias, False)
+    whole = multiplied(x, ((matrix.t() if transposed else matrix).contiguous(), NONE, NONE), bias, False)
 
     for rows in [*range(1, 15), 65, 193, 401]:
         with threads(3):
-            assert same_bits(multiplied(x[-rows:], weight, scales, bias, transposed), whole[-rows:]), f"{rows} rows"
+            assert same_bits(multiplied(x[-rows:], stored, bias, transposed), whole[-rows:]), f"{rows} rows"
 
 
 def attended(q, k, v, table, settings):

@@ -123,6 +123,9 @@ def test_trls_values_keep_their_meaning():
     assert _with_step_size(values, lambda: rl)["problems"] == 2
     with pytest.raises(waggle.Error, match="16 completions"):
         _with_step_size(values | {"num_generations": 3}, lambda: rl)
+    assert "split_groups" not in _with_step_size(values, lambda: rl)
+    smaller = _with_step_size(values | {"num_generations": 32, "mini_batches": 4}, lambda: rl)
+    assert (smaller["problems"], smaller["split_groups"]) == (2, True)
 
 
 def test_unknown_classes_do_not_exist():
@@ -183,17 +186,33 @@ def test_a_peft_config_is_read_as_scripts_write_it():
         waggle.Sft(peft_config=lacking)
 
 
-def test_a_bitsandbytes_config_must_be_nf4():
+def test_a_bitsandbytes_config_in_4_bits_gives_its_format():
     from transformers import BitsAndBytesConfig
 
     nf4 = {"load_in_4bit": True, "bnb_4bit_quant_type": "nf4"}
     with pytest.warns(UserWarning, match="double_quant has no effect"):
         trainer = waggle.Sft(quantization_config=BitsAndBytesConfig(**nf4, bnb_4bit_use_double_quant=True))
     assert trainer.getOrDefault("quantization") == "nf4"
-    with pytest.raises(waggle.Error, match='bnb_4bit_quant_type="nf4"'):
-        waggle.Sft(quantization_config=BitsAndBytesConfig(load_in_4bit=True))
+    for default in (BitsAndBytesConfig(load_in_4bit=True), {"load_in_4bit": True}):
+        assert waggle.Sft(quantization_config=default).getOrDefault("quantization") == "fp4"
     with pytest.raises(waggle.Error, match="llm_int8_skip_modules"):
         waggle.Sft(quantization_config=nf4 | {"llm_int8_skip_modules": ["mlp"]})
+
+
+def test_other_quantizations_are_refused_by_name():
+    import transformers
+
+    configs = {
+        "bitsandbytes int8": transformers.BitsAndBytesConfig(load_in_8bit=True),
+        "awq": transformers.AwqConfig(),
+        "fp8": transformers.FineGrainedFP8Config(),
+        "mxfp4": transformers.Mxfp4Config(),
+        "gptq": {"quant_method": "gptq", "bits": 4},
+        "a dict without load_in_4bit": {"bnb_4bit_quant_type": "nf4"},
+    }
+    for name, config in configs.items():
+        with pytest.raises(waggle.Error, match=rf"Unsupported quantization: {name} \(use the unquantized model"):
+            waggle.Sft(quantization_config=config)
 
 
 def test_rewards_get_unique_names_and_a_hub_id_is_a_reward_model(tmp_path):

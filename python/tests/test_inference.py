@@ -92,7 +92,7 @@ def test_repeated_prompts_get_a_hint_once_they_are_sampled(spark, base):
         ({"top_k": 2**40}, "must fit in 32 bits"),
         ({"n": "two"}, 'param "n"'),
         ({"precision": "fp8"}, "must be float32 or bfloat16"),
-        ({"quantization": "awq"}, "must be nf4, none or auto"),
+        ({"quantization": "awq"}, "must be nf4, fp4, none or auto"),
     ],
 )
 def test_a_limit_is_an_error_of_the_call(base, keys, message):

@@ -3,7 +3,7 @@
 from types import SimpleNamespace
 
 import pytest
-from waggle.trl import _omitted, _sampling, _table
+from waggle.trl import _batches, _omitted, _sampling, _table
 from waggle.trl._configs import CONFIGS
 
 
@@ -16,7 +16,8 @@ def plan(kind, **fields):
     [
         ("sft", {"loss_type": "dft"}, "nll"),
         ("sft", {"optim": "adafactor"}, "adamw_torch"),
-        ("sft", {"lr_scheduler_type": "inverse_sqrt"}, "linear, cosine"),
+        ("sft", {"lr_scheduler_type": "reduce_lr_on_plateau"}, "linear, cosine"),
+        ("sft", {"lr_scheduler_kwargs": {"timescale": 0}, "lr_scheduler_type": "inverse_sqrt"}, "updates above 0"),
         ("sft", {"lr_scheduler_kwargs": {}, "lr_scheduler_type": "cosine_with_min_lr"}, "either min_lr or min_lr_rate"),
         ("sft", {"lr_scheduler_kwargs": {"num_cycles": 3}, "lr_scheduler_type": "cosine_with_restarts"}, "remove num_cycles"),
         ("sft", {"router_aux_loss_coef": 0.01}, "set it to 0"),
@@ -41,6 +42,19 @@ def test_a_compact_adamw_is_listed_and_trains_like_the_default():
     paged, default = plan("sft", optim="paged_adamw_8bit"), plan("sft")
     assert (paged.refusals, paged.ignored) == ([], ["optim"])
     assert (paged.keywords, paged.settings) == (default.keywords, default.settings)
+
+
+@pytest.mark.parametrize("loss", [{}, {"loss_type": "bnpo"}, {"loss_type": "bnpo", "entropy_coef": 0.1}])
+def test_a_run_that_began_with_whole_groups_resumes_with_them(loss):
+    whole, split = (
+        plan("grpo", per_device_train_batch_size=6, steps_per_generation=2, num_generations=size, **loss).settings
+        for size in (3, 4)
+    )
+    _batches.keep_whole_groups(split, split)
+    assert split["phases[0].split-groups"]
+
+    _batches.keep_whole_groups(whole, split)
+    assert split == whole
 
 
 def test_generation_kwargs_override_the_sampling_fields():

@@ -83,9 +83,12 @@ def _with_step_size(params: Mapping[str, Any], method_defaults: Callable[[], dic
     if target == "batch_size":
         return values | {target: size}
     group = values.get("num_generations", 0 if "allocator" in values else int(defaults.get("num-generations") or 0))
-    if not isinstance(group, int) or group < 1 or size % group:
-        raise Error(f"Invalid {product}: {size} completions (set num_generations to a divisor, or set problems instead)")
-    return values | {target: size // group * int(values.get("mini_batches", defaults["mini-batches"]))}
+    sampled = size * int(values.get("mini_batches", defaults["mini-batches"]))
+    if not isinstance(group, int) or group < 1 or sampled % group:
+        raise Error(
+            f"Invalid {product}: {size} completions (num_generations must divide that times mini_batches, or set problems)"
+        )
+    return ({"split_groups": True} if size % group else {}) | values | {target: sampled // group}
 
 
 def _entries(reward: Any, environment: Environment, scratch: Path) -> tuple[dict[str, Any], Any]:

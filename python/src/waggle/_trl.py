@@ -30,6 +30,7 @@ _POINTERS = {
     "max_new_tokens|generation_kwargs|repetition_penalty": "use max_completion_length, temperature, top_p, top_k, min_p",
     "chat_template_kwargs": "add a column of that name to the data",
     "warmup_ratio": "set warmup_steps to that fraction",
+    "lr_scheduler_kwargs": 'set optimizer={"schedule": {...}}, with final_fraction or timescale',
     "resume_from_checkpoint": "call waggle.resume(run)",
     "run": "set output_dir",
     "(num_)?gpus?": 'choose them for the session, as in waggle.session(gpu="all")',
@@ -38,7 +39,7 @@ _POINTERS = {
     "use_vllm|vllm_.*": "generation is built in and runs on the executors",
     "deepspeed|fsdp.*|ddp_.*|use_cpu|dataloader_.*|dataset_num_proc": "Spark's settings decide devices and parallelism",
     "fp16|model_init_kwargs": "models compute in bfloat16, or in float32 with bf16=False",
-    "load_in_[48]bit|bnb_4bit_.*|use_bnb_nested_quant": 'set quantization="nf4" and lora=True',
+    "load_in_[48]bit|bnb_4bit_.*|use_bnb_nested_quant": 'set quantization="nf4" or "fp4", and lora=True',
     "optim|optimizers": "the optimizer is AdamW; see learning_rate, weight_decay and adam_beta1",
     "logging_.*|log_.*|callbacks": "every step is logged in model.metrics; the trainers of waggle.trl take callbacks",
     "remove_unused_columns": "reward functions always get all columns",
@@ -86,7 +87,7 @@ def quantization_keys(config: Any) -> dict[str, Any]:
 
 
 def skipped_modules(config: Any) -> set[str]:
-    """Returns the modules that a quantization config leaves out, other than heads, which "nf4" never quantizes."""
+    """Returns the modules that a quantization config leaves out, other than heads, which Waggle never quantizes."""
     return set(quantization_keys(config).get("llm_int8_skip_modules") or ()) - {
         "lm_head",
         "score",
@@ -95,21 +96,36 @@ def skipped_modules(config: Any) -> set[str]:
     }
 
 
+def _format(config: Any) -> str:
+    """Returns "nf4" or "fp4", or else the name of what a quantization config asks for."""
+    keys = quantization_keys(config)
+    method = keys.get("quant_method") or getattr(config, "quant_method", "bitsandbytes")
+    # transformers holds the name in an enum.
+    method = str(getattr(method, "value", method))
+    if method != "bitsandbytes":
+        return method
+    if keys.get("load_in_8bit"):
+        return "bitsandbytes int8"
+    if keys.get("load_in_4bit"):
+        return str(keys.get("bnb_4bit_quant_type", "fp4"))
+    return f"a {type(config).__name__} without load_in_4bit"
+
+
 def quantization(value: Any) -> str:
-    """Converts a transformers.BitsAndBytesConfig, or a dict with its names, to "nf4". A name stays."""
+    """Converts a transformers.BitsAndBytesConfig, or a dict with its names, to "nf4" or "fp4". A name stays."""
     if isinstance(value, str):
         return value
-    keys = quantization_keys(value)
-    if not (keys.get("load_in_4bit") and keys.get("bnb_4bit_quant_type") == "nf4"):
+    name = _format(value)
+    if name not in ("nf4", "fp4"):
         raise ArgumentError(
-            f'Invalid quantization: a {type(value).__name__} (must be "nf4", "none", or a BitsAndBytesConfig with'
-            ' load_in_4bit=True and bnb_4bit_quant_type="nf4")'
+            f"Unsupported quantization: {name} (use the unquantized model, with BitsAndBytesConfig(load_in_4bit=True) if"
+            " memory is short, or its bitsandbytes 4-bit version)"
         )
     if skipped_modules(value):
         raise ArgumentError(
             "Unsupported quantization option: llm_int8_skip_modules (quantize the model with transformers, and train the"
             " folder that save_pretrained writes)"
         )
-    if keys.get("bnb_4bit_use_double_quant"):
+    if quantization_keys(value).get("bnb_4bit_use_double_quant"):
         warn(Kind.SETTING_WITHOUT_EFFECT.of("bnb_4bit_use_double_quant has no effect: Waggle keeps the scales in float32"))
-    return "nf4"
+    return name

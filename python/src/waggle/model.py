@@ -53,7 +53,9 @@ class Model(ml.Model, AssignableParams, JavaMLWritable, MLReadable["Model"]):
     n = param("n", "Completions of each row, each in a row of its own.", TypeConverters.toInt)
     slots = param("slots", "Sequences that a task decodes at once; 0 chooses them automatically.", TypeConverters.toInt)
     precision = param("precision", "float32 or bfloat16; empty for that of training, else float32.", _dtype_name)
-    quantization = param("quantization", "nf4, none, or auto for that of training or of the folder.", TypeConverters.toString)
+    quantization = param(
+        "quantization", "nf4, fp4, none, or auto for that of training or of the folder.", TypeConverters.toString
+    )
 
     def __init__(self, path: PathLike) -> None:
         """Opens a run's final model, a saved model, a folder in Hugging Face layout, or a Hub id."""
@@ -194,7 +196,7 @@ class Model(ml.Model, AssignableParams, JavaMLWritable, MLReadable["Model"]):
                 the default temperature is 1.
             slots: Sequences that a task decodes at once; by default as many as fit its GPU, up to 256, or 64 on CPUs.
             precision: "float32" or "bfloat16"; by default that of training, and float32 for any other model.
-            quantization: "nf4" or "none" for the base model; by default that of training, or of the model's folder.
+            quantization: "nf4", "fp4" or "none" for the base model; by default that of training, or of the model's folder.
             sampler: A sampler's name or keys, such as {"type": "best-of-n", "n": 8}. Its default temperature is 1.
             reward: What the sampler optimizes, as for training: a function, a reward model, a name, keys, or a list of these.
             labels: The only completions allowed. Without a sampler, beam search finds the most likely one.

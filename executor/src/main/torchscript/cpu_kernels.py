@@ -9,6 +9,8 @@ from typing import Optional
 import torch
 from torch import Tensor
 
+from stored import FourBit
+
 
 def has_kernels(x: Tensor) -> bool:
     """Whether the kernels compute with activations of this device and dtype."""
@@ -25,9 +27,15 @@ def or_empty(x: Optional[Tensor]) -> Tensor:
 
 
 def kernel_product(
-    out: Tensor, x: Tensor, weight: Tensor, scales: Optional[Tensor], bias: Optional[Tensor], transposed: bool, add: bool
+    out: Tensor, x: Tensor, weight: Tensor, four_bit: Optional[FourBit], bias: Optional[Tensor], transposed: bool, add: bool
 ) -> None:
-    torch.ops.waggle_cpu.product(out, x, weight, or_empty(scales), or_empty(bias), transposed, add)
+    if four_bit is None:
+        scales = torch.empty([0])
+        levels = scales
+    else:
+        # The second codes of the first 16 bytes are 0 to 15.
+        scales, levels = four_bit.scales, four_bit.levels[:16, 1:]
+    torch.ops.waggle_cpu.product(out, x, weight, scales, levels, or_empty(bias), transposed, add)
 
 
 def kernel_attention(

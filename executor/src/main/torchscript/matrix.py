@@ -9,7 +9,7 @@ from torch import Tensor
 from cpu_kernels import has_kernels, kernel_product
 from onednn import reordered, reordered_linear, reordered_linear_add
 from products import add_matmul, as_matrix, matmul, with_contiguous_axis
-from stored import Stored, block_rows, expand_into, read_rows, scales_of, stored, upload
+from stored import Stored, block_rows, expand_into, read_rows, stored, upload
 
 
 class Factors(NamedTuple):
@@ -63,7 +63,7 @@ def expanded(w: Matrix) -> Tensor:
     if len(w.parts) == 0:
         return w.weight
     first, scratch = w.parts[0], w.scratch
-    if len(w.parts) == 1 and first.nf4 is None and (scratch is None or first.values.dtype == w.weight.dtype):
+    if len(w.parts) == 1 and first.four_bit is None and (scratch is None or first.values.dtype == w.weight.dtype):
         return upload(first, w.weight).values.to(w.weight.dtype)
     rows = [part.rows for part in w.parts]
     size = [sum(rows), first.columns]
@@ -89,12 +89,12 @@ def linear_add(x: Tensor, w: Tensor, other: Tensor) -> Tensor:
 def multiply_parts(out: Tensor, x: Tensor, parts: List[Stored], bias: Optional[Tensor]) -> Tensor:
     """Writes x Wᵀ + bias to out [R, N] with the CPU kernels, and returns that."""
     if len(parts) == 1:
-        kernel_product(out, x, parts[0].values, scales_of(parts[0]), bias, True, False)
+        kernel_product(out, x, parts[0].values, parts[0].four_bit, bias, True, False)
         return out
     first = 0
     for part in parts:
         own = None if bias is None else bias.narrow(0, first, part.rows)
-        kernel_product(out.narrow(1, first, part.rows), x, part.values, scales_of(part), own, True, False)
+        kernel_product(out.narrow(1, first, part.rows), x, part.values, part.four_bit, own, True, False)
         first += part.rows
     return out
 
@@ -148,8 +148,8 @@ def product(x: Tensor, w: Matrix, bias: Optional[Tensor]) -> Tensor:
 
 
 def summed_parts(parts: List[Stored]) -> List[Stored]:
-    """Parts over whose rows the kernels sum as over those of the whole matrix: in blocks of 128. NF4 is never held whole."""
-    if all([part.rows % 128 == 0 for part in parts[:-1]]) or any([part.nf4 is not None for part in parts]):
+    """Parts over whose rows the kernels sum as over those of the whole matrix: in blocks of 128. Codes are never joined."""
+    if all([part.rows % 128 == 0 for part in parts[:-1]]) or any([part.four_bit is not None for part in parts]):
         return parts
     return [stored(torch.cat([part.values for part in parts]))]
 
@@ -161,7 +161,7 @@ def input_gradient(dy: Tensor, w: Matrix) -> Tensor:
     dy = with_contiguous_axis(dy)
     dx, first = dy.new_empty([dy.size(0), w.parts[0].columns]), 0
     for part in summed_parts(w.parts):
-        kernel_product(dx, dy.narrow(1, first, part.rows), part.values, scales_of(part), None, False, first > 0)
+        kernel_product(dx, dy.narrow(1, first, part.rows), part.values, part.four_bit, None, False, first > 0)
         first += part.rows
     return dx
 

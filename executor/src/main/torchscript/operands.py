@@ -4,12 +4,12 @@ A call with gradients can take only tensors, so they come in one dictionary, `ex
 path, and an index among the weights on the tuned path.
 
     dtype             empty, of the dtype and device to compute in
-    levels            see Nf4
+    levels            those of FourBit for each format, [formats, 256, 2]
     lora, offload     present for a LoRA policy and its base; present if checkpointed inputs move to the host
     reused            with reused_rows: see Reused
     NAME.a, NAME.b    see Factors
     NAME.0, NAME.1    the values of a matrix's parts, if its weight is empty
-    NAME.0.scales     of a part in NF4, with NAME.0.size: its rows and columns
+    NAME.0.scales     of a 4-bit part, with NAME.0.size: its rows, its columns and its format's index
 """
 
 from typing import Dict, List, NamedTuple, Optional
@@ -21,7 +21,7 @@ from torch import Tensor
 from cpu_kernels import has_kernels
 from matrix import Factors, Matrix, expanded, plain
 from onednn import reordered
-from stored import Nf4, Stored, stored
+from stored import FourBit, Stored, stored
 
 
 class Operands(NamedTuple):
@@ -100,16 +100,16 @@ def head_matrix(operands: Operands, weight: Tensor) -> Matrix:
 def part_of(extras: Dict[str, Tensor], key: str, transposed: bool) -> Stored:
     if key + ".scales" in extras:
         size: List[int] = extras[key + ".size"].tolist()
-        return Stored(extras[key], Nf4(extras[key + ".scales"], extras["levels"]), size[0], size[1])
+        return Stored(extras[key], FourBit(extras[key + ".scales"], extras["levels"][size[2]]), size[0], size[1])
     return stored(extras[key].t() if transposed else extras[key])
 
 
 def add_copies(copies: Dict[str, Matrix], weights: Dict[str, Tensor], extras: Dict[str, Tensor], transposed: bool) -> None:
-    """Adds each matrix in the layout that libtorch decodes fastest on a CPU. NF4 gets no copy, which would undo its saving."""
+    """Adds each matrix in the layout that libtorch decodes fastest on a CPU. Codes get none, which would undo the saving."""
     operands = with_scratch(extras)
     for name, weight in weights.items():
         w = matrix_of(operands, name, weight, transposed)
-        if all([part.nf4 is None for part in w.parts]):
+        if all([part.four_bit is None for part in w.parts]):
             whole = expanded(w).contiguous()
             copies[name] = plain(reordered(whole))
             if copies[name].weight is whole:

@@ -1,4 +1,4 @@
-"""Rows of a matrix as they are held between uses: in any float dtype or in NF4, on the host or the device."""
+"""Rows of a matrix as they are held between uses: in any float dtype or in 4 bits, on the host or the device."""
 
 from typing import NamedTuple, Optional
 
@@ -6,16 +6,16 @@ import torch
 from torch import Tensor
 
 
-class Nf4(NamedTuple):
-    """4-bit NormalFloat (arXiv:2305.14314, section 3): a weight is its code's level times the scale of its block of 64."""
+class FourBit(NamedTuple):
+    """NF4 or FP4 (arXiv:2305.14314, section 3): a weight is its code's level times the scale of its block of 64."""
 
     scales: Tensor  # [blocks, 1]
     levels: Tensor  # [256, 2], on the device: those of a byte's two codes
 
 
 class Stored(NamedTuple):
-    values: Tensor  # [rows, columns], or NF4 codes as bytes [blocks, 32]; a block may span rows
-    nf4: Optional[Nf4]
+    values: Tensor  # [rows, columns], or 4-bit codes as bytes [blocks, 32]; a block may span rows
+    four_bit: Optional[FourBit]
     rows: int
     columns: int
 
@@ -24,17 +24,12 @@ def stored(values: Tensor) -> Stored:
     return Stored(values, None, values.size(0), values.size(1))
 
 
-def scales_of(part: Stored) -> Optional[Tensor]:
-    nf4 = part.nf4
-    return nf4.scales if nf4 is not None else None
-
-
 def upload(part: Stored, like: Tensor) -> Stored:
     """Moves a part to another tensor's device, without expanding it."""
-    nf4 = part.nf4
-    if nf4 is not None:
-        nf4 = Nf4(nf4.scales.to(device=like.device, non_blocking=True), nf4.levels)
-    return Stored(part.values.to(device=like.device, non_blocking=True), nf4, part.rows, part.columns)
+    four_bit = part.four_bit
+    if four_bit is not None:
+        four_bit = FourBit(four_bit.scales.to(device=like.device, non_blocking=True), four_bit.levels)
+    return Stored(part.values.to(device=like.device, non_blocking=True), four_bit, part.rows, part.columns)
 
 
 def block_rows(part: Stored) -> int:
@@ -44,20 +39,20 @@ def block_rows(part: Stored) -> int:
 
 
 def read_rows(part: Stored, first: int, most: int) -> Tensor:
-    """Up to `most` rows from `first`, a multiple of 64. NF4 gives float32, and other parts a view."""
-    nf4, count = part.nf4, min(most, part.rows - first)
-    if nf4 is None:
+    """Up to `most` rows from `first`, a multiple of 64. Codes give float32, and other parts a view."""
+    four_bit, count = part.four_bit, min(most, part.rows - first)
+    if four_bit is None:
         return part.values.narrow(0, first, count)
     start, blocks = first * part.columns // 64, (count * part.columns + 63) // 64
     codes = part.values.narrow(0, start, blocks).view(32, -1).long()
     # A byte's two levels are looked up as one complex number. Unlike index_select, gather spreads its rows over threads.
-    levels = torch.view_as_real(torch.view_as_complex(nf4.levels).expand(32, -1).gather(1, codes))
-    weights = levels.view(blocks, 64).mul_(nf4.scales.narrow(0, start, blocks))
+    levels = torch.view_as_real(torch.view_as_complex(four_bit.levels).expand(32, -1).gather(1, codes))
+    weights = levels.view(blocks, 64).mul_(four_bit.scales.narrow(0, start, blocks))
     return weights.flatten().narrow(0, 0, count * part.columns).view(count, part.columns)
 
 
 def expand_into(out: Tensor, part: Stored) -> None:
     """Writes a part to out [rows, columns], on the same device."""
-    step = part.rows if part.nf4 is None else block_rows(part)
+    step = part.rows if part.four_bit is None else block_rows(part)
     for first in range(0, part.rows, step):
         out[first : first + step].copy_(read_rows(part, first, step))

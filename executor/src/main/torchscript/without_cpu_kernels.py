@@ -4,6 +4,8 @@ from typing import Optional
 
 from torch import Tensor
 
+from stored import FourBit
+
 
 def has_kernels(x: Tensor) -> bool:
     return False
@@ -14,7 +16,7 @@ def has_row_kernels(x: Tensor) -> bool:
 
 
 def kernel_product(
-    out: Tensor, x: Tensor, weight: Tensor, scales: Optional[Tensor], bias: Optional[Tensor], transposed: bool, add: bool
+    out: Tensor, x: Tensor, weight: Tensor, four_bit: Optional[FourBit], bias: Optional[Tensor], transposed: bool, add: bool
 ) -> None:
     pass
 

@@ -9,11 +9,13 @@ from waggle._warnings import Kind, warn
 from waggle.trl._fields import honored
 from waggle.trl._plan import Plan
 
+_SPLIT = "phases[0].split-groups"
+_OBJECTIVE = "phases[0].objective"
 _FACTORS = ("per_device_train_batch_size", "gradient_accumulation_steps", "num_devices")
 
 FIELDS = (
     honored(" ".join(_FACTORS), "their product is the examples or completions of one update, on any cluster"),
-    honored("generation_batch_size steps_per_generation", "`problems` and `mini-batches`; must give whole updates"),
+    honored("generation_batch_size steps_per_generation", "`problems`, `mini-batches`, `split-groups`; must give whole updates"),
     honored("num_iterations", "`epochs`"),
 )
 
@@ -63,8 +65,6 @@ def _rollouts(plan: Plan, micro_batch: int) -> None:
         plan.refuse("num_generations", f"must be at least 2 and divide the {sampled} completions of a batch")
     elif sampled < 1 or (sampled % update and (update % sampled or args.num_iterations > 1)):
         plan.refuse(name, f"must give a multiple of the {update} completions of an update, not {sampled}")
-    elif update < args.num_generations:
-        plan.refuse(name, "an update must hold a whole group; remove it, and raise gradient_accumulation_steps instead")
     else:
         # Batches that are sampled for the same update come from the same weights, so they are one batch here.
         sampled = max(sampled, update)
@@ -72,3 +72,22 @@ def _rollouts(plan: Plan, micro_batch: int) -> None:
             problems=sampled // args.num_generations, mini_batches=sampled // update, num_iterations=args.num_iterations
         )
         plan.updates_per_step = sampled // update * args.num_iterations
+        if update % args.num_generations:
+            plan.settings[_SPLIT] = True
+
+
+def splits_groups(plan: Plan) -> bool:
+    """Returns whether the completions of a group are divided among updates, once the batches are translated."""
+    return _SPLIT in plan.settings
+
+
+def keep_whole_groups(stored: dict[str, Any], wanted: dict[str, Any]) -> None:
+    """Changes the wanted settings so that a run which began with whole groups in each update resumes with them."""
+    if _SPLIT not in stored and wanted.pop(_SPLIT, False):
+        # With whole groups, both aggregations are the same. A wrapping objective had the default.
+        loss = wanted[_OBJECTIVE]
+        if isinstance(loss, dict) and loss.get("type") == "entropy-bonus":
+            loss.pop("aggregation", None)
+            loss = loss.get("objective")
+        if isinstance(loss, dict) and loss.get("aggregation") == "update-token-mean":
+            loss["aggregation"] = "token-mean"

@@ -5,6 +5,7 @@ from __future__ import annotations
 from collections.abc import Mapping
 from typing import Any
 
+from waggle.trl._batches import splits_groups
 from waggle.trl._fields import honored, refused, without_effect
 from waggle.trl._plan import Plan
 
@@ -119,13 +120,17 @@ def _grpo(plan: Plan) -> Keys:
         "kl-coefficient": args.beta,
         "kl-bias-correction": args.use_bias_correction_kl,
     }
+    # With split groups, token-mean divides by the mean over a batch's updates. TRL does not for bnpo and the entropy.
+    own_tokens = {"aggregation": "update-token-mean"} if splits_groups(plan) else {}
+    if args.loss_type == "bnpo":
+        loss |= own_tokens
     if args.importance_sampling_level == "sequence" and loss["type"] != _LEVELS["sequence"]:
         plan.refuse("importance_sampling_level", 'use "token" with cispo, sapo or delta')
     if not args.entropy_coef:
         return loss
     if args.top_entropy_quantile < 1:
         plan.refuse("entropy_coef", "set either this or top_entropy_quantile")
-    return {"type": "entropy-bonus", "coefficient": args.entropy_coef, "objective": loss}
+    return {"type": "entropy-bonus", "coefficient": args.entropy_coef, "objective": loss} | own_tokens
 
 
 def _surrogate(plan: Plan) -> Keys:

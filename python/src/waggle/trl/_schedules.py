@@ -2,6 +2,8 @@
 
 from __future__ import annotations
 
+import math
+import numbers
 from typing import Any
 
 from waggle.trl._fields import honored, refused, without_effect
@@ -25,6 +27,7 @@ _SHAPES: dict[str, tuple[str, dict[str, float]]] = {
     "cosine_with_min_lr": ("cosine", {"num_cycles": 0.5}),
     "cosine_with_restarts": ("cosine", {"num_cycles": 1}),
     "polynomial": ("linear", {"power": 1}),
+    "inverse_sqrt": ("inverse-sqrt", {}),
 }
 
 FIELDS = (
@@ -32,7 +35,7 @@ FIELDS = (
     honored("weight_decay", "on matrices and embeddings, not on biases and norms"),
     honored("optim", "any AdamW; the paged, 8-bit and 4-bit ones keep float32 moments too"),
     honored("lr_scheduler_type", ", ".join(f"`{name}`" for name in _SHAPES)),
-    honored("lr_scheduler_kwargs", "`min_lr`, `min_lr_rate` and `lr_end`"),
+    honored("lr_scheduler_kwargs", "`min_lr`, `min_lr_rate`, `lr_end` and `timescale`"),
     without_effect("optim_target_modules", "AdamW does not read it"),
     refused("optim_args", "set `adam_beta1`, `adam_beta2` and `adam_epsilon`"),
 )
@@ -60,11 +63,20 @@ def _schedule(plan: Plan) -> None:
     options = {key: value for key, value in (plan.args.lr_scheduler_kwargs or {}).items() if value is not None}
     plan.keywords["lr_scheduler_type"] = shape
     plan.settings["phases[0].optimizer.schedule.final-fraction"] = _pop_final_fraction(plan, options)
+    if name == "inverse_sqrt" and "timescale" in options:
+        _timescale(plan, options.pop("timescale"))
     others = [key for key, value in options.items() if value != fixed.get(key)]
     if others and shape == "constant":
         plan.ignore("lr_scheduler_kwargs")
     elif others:
         plan.refuse("lr_scheduler_kwargs", f"remove {', '.join(others)}; {name} is a single {shape} decay here")
+
+
+def _timescale(plan: Plan, updates: object) -> None:
+    if isinstance(updates, numbers.Real) and 0 < float(updates) < math.inf:
+        plan.settings["phases[0].optimizer.schedule.timescale"] = float(updates)
+    else:
+        plan.refuse("lr_scheduler_kwargs", "timescale must be a number of updates above 0")
 
 
 def _pop_final_fraction(plan: Plan, options: dict[str, Any]) -> float:

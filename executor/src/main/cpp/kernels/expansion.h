@@ -1,5 +1,5 @@
 // Expands a piece of a stored matrix to float32, so that a product can read it from the L1 cache. Every conversion is exact,
-// and an NF4 weight is its level times its scale, rounded once. No byte outside the piece is read.
+// and a 4-bit weight is its level times its scale, rounded once. No byte outside the piece is read.
 #pragma once
 
 #include "lanes.h"
@@ -69,19 +69,25 @@ INLINE void load_transposed(Floats* v, const char* p, long stride) {
   transpose(v);
 }
 
-// Weight j of each word, without the scale of NF4.
+// A copy that no store can change, so that the compiler keeps it in registers.
 template <Dtype T>
-INLINE Floats unpack(Floats words, int j) {
-  if (T == UINT8) return nf4_levels((Words)words >> 4 * (j ^ 1));
+INLINE Levels levels_of(const Stored& w) {
+  return T == UINT8 ? *w.levels : Levels{};
+}
+
+// Weight j of each word, without the scale of a 4-bit code.
+template <Dtype T>
+INLINE Floats unpack(Floats words, int j, const Levels& levels = {}) {
+  if (T == UINT8) return look_up(levels, (Words)words >> 4 * (j ^ 1));
   if (T == BFLOAT16) return (Floats)(j == 0 ? (Words)words << 16 : (Words)words & 0xffff0000);
   return words;
 }
 
-// The scales [2, WIDTH] of up to two NF4 blocks in each of up to WIDTH rows.
+// The scales [2, WIDTH] of up to two blocks of codes in each of up to WIDTH rows.
 INLINE void gather_scales(float* scales, Stored w, long rows, long columns) {
-  const float* first = w.scales + w.offset / Stored::NF4_BLOCK;
-  long stride = w.stride / Stored::NF4_BLOCK;
-  for (long block = 0; block * Stored::NF4_BLOCK < columns; block++) {
+  const float* first = w.scales + w.offset / Stored::SCALE_BLOCK;
+  long stride = w.stride / Stored::SCALE_BLOCK;
+  for (long block = 0; block * Stored::SCALE_BLOCK < columns; block++) {
     for (long i = 0; i < rows; i++) scales[block * WIDTH + i] = first[i * stride + block];
   }
 }
@@ -91,6 +97,7 @@ template <Dtype T, int OUT>
 NOINLINE void expand_transposed(float* out, Stored w, long rows, long columns, Prefetch& next) {
   constexpr int CHUNK = WIDTH * PER_WORD<T>;
   w.dtype = T;  // lets the compiler fold the sizes
+  const Levels levels = levels_of<T>(w);
   Prefetch ahead = next;
   for (long n = 0; n < rows; n += WIDTH) {
     for (long k = 0; k < columns; k += CHUNK) {
@@ -108,7 +115,7 @@ NOINLINE void expand_transposed(float* out, Stored w, long rows, long columns, P
       load_transposed<T>(v, p, stride);
       UNROLL for (int i = 0; i < WIDTH; i++) {
         UNROLL for (int j = 0; j < PER_WORD<T>; j++) {
-          Floats weights = unpack<T>(v[i], j);
+          Floats weights = unpack<T>(v[i], j, levels);
           store(out + (k + i * PER_WORD<T> + j) * OUT + n, T == UINT8 ? weights * load(scales + i / 8 * WIDTH) : weights);
         }
       }
@@ -121,11 +128,12 @@ NOINLINE void expand_transposed(float* out, Stored w, long rows, long columns, P
 template <Dtype T>
 NOINLINE void expand_strip(float* panel, Stored w, long rows) {
   w.dtype = T;
+  [[maybe_unused]] const Levels levels = levels_of<T>(w);
   for (long k = 0; k < rows; k++) {
     UNROLL for (int n = 0; n < STRIP; n += WIDTH) {
       Stored own = w.at(k, n);
       if constexpr (T == UINT8) {
-        store(panel + k * STRIP + n, nf4_levels(nf4_codes(own.address())) * w.scales[own.offset / Stored::NF4_BLOCK]);
+        store(panel + k * STRIP + n, look_up(levels, load_codes(own.address())) * w.scales[own.offset / Stored::SCALE_BLOCK]);
       } else {
         store(panel + k * STRIP + n, load_values<T>(own.address()));
       }
@@ -133,13 +141,13 @@ NOINLINE void expand_strip(float* panel, Stored w, long rows) {
   }
 }
 
-// NF4 whose blocks span rows, one weight at a time.
+// Codes whose blocks span rows, one weight at a time.
 NOINLINE void expand_unaligned(float* panel, Stored w, bool transposed, long depth, long width) {
   for (long k = 0; k < depth; k++) {
     for (long n = 0; n < width; n++) {
       long i = (transposed ? w.at(n, k) : w.at(k, n)).offset;
       int code = (uint8_t)w.values[i / 2] >> (i % 2 == 0 ? 4 : 0) & 15;
-      panel[k * STRIP + n] = NF4_LEVELS[code] * w.scales[i / Stored::NF4_BLOCK];
+      panel[k * STRIP + n] = w.levels->of[code] * w.scales[i / Stored::SCALE_BLOCK];
     }
   }
 }
@@ -148,7 +156,7 @@ NOINLINE void expand_unaligned(float* panel, Stored w, bool transposed, long dep
 // for each output if it is transposed, and then `next` advances meanwhile.
 void expand(float* panel, Stored w, bool transposed, long depth, long width, Prefetch& next) {
   if (width < STRIP) memset(panel, 0, sizeof(float) * depth * STRIP);
-  if (w.dtype == UINT8 && w.stride % Stored::NF4_BLOCK != 0) {
+  if (w.dtype == UINT8 && w.stride % Stored::SCALE_BLOCK != 0) {
     expand_unaligned(panel, w, transposed, depth, width);
   } else if (transposed) {
     if (w.dtype == UINT8) expand_transposed<UINT8, STRIP>(panel, w, width, depth, next);
@@ -161,7 +169,7 @@ void expand(float* panel, Stored w, bool transposed, long depth, long width, Pre
     if (w.dtype == FLOAT16) expand_strip<FLOAT16>(panel, w, depth);
     if (w.dtype == FLOAT32) expand_strip<FLOAT32>(panel, w, depth);
   } else {
-    // Aligned NF4 has only whole strips.
+    // Aligned codes have only whole strips.
     for (long k = 0; k < depth; k++) {
       for (long n = 0; n < width; n += WIDTH) {
         store(panel + k * STRIP + n, load_some(w.at(k, n).address(), w.dtype, min(WIDTH, width - n)));

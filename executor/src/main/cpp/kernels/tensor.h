@@ -10,7 +10,7 @@
 
 namespace waggle {
 
-// The numbers are those of libtorch's ScalarType. Bytes hold NF4 codes.
+// The numbers are those of libtorch's ScalarType. Bytes hold 4-bit codes.
 enum Dtype { UINT8 = 0, INT64 = 4, FLOAT16 = 5, FLOAT32 = 6, BFLOAT16 = 15 };
 
 INLINE constexpr long min(long a, long b) { return a < b ? a : b; }
@@ -60,19 +60,25 @@ struct Strided {
   }
 };
 
-// A matrix of weights as it is stored, from some element on. NF4 packs two codes in a byte, the first in the high half, and
-// has a scale for each 64 weights. Such a block may span rows.
+// The values of the codes of a 4-bit format, such as NF4 or FP4.
+struct Levels {
+  alignas(64) float of[16];
+};
+
+// A matrix of weights as it is stored, from some element on. A 4-bit matrix packs two codes in a byte, the first in the high
+// half, and has a scale for each 64 weights. Such a block may span rows.
 struct Stored {
-  static constexpr long NF4_BLOCK = 64;
+  static constexpr long SCALE_BLOCK = 64;
 
   const char* values;
   const float* scales;
   Dtype dtype;
   long stride, offset;  // in weights
+  const Levels* levels = nullptr;
 
   INLINE long bytes(long weights) const { return dtype == UINT8 ? weights >> 1 : weights * element_bytes(dtype); }
   INLINE const char* address() const { return values + bytes(offset); }
-  INLINE Stored at(long i, long column) const { return {values, scales, dtype, stride, offset + i * stride + column}; }
+  INLINE Stored at(long i, long column) const { return {values, scales, dtype, stride, offset + i * stride + column, levels}; }
 };
 
 INLINE void copy_rows(Rows to, Rows from, long rows, long columns) {

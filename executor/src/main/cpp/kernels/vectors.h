@@ -3,8 +3,8 @@
 // The kernels use only operations that IEEE 754 rounds in one way, and the compiler may not fuse any (-ffp-contract=off).
 // Each instruction set's header defines:
 //   fma(a, b, c)            a b + c, rounded once
-//   nf4_levels(codes)       the level of the low four bits of each lane
-//   nf4_codes(p)            WIDTH consecutive codes, each in the low four bits of a lane
+//   look_up(levels, codes)  the level of the low four bits of each lane
+//   load_codes(p)           WIDTH consecutive codes, each in the low four bits of a lane
 //   load_bfloat16(p), load_float16(p)
 //   store_halves(p, words)  WIDTH numbers below 2^16, in 16 bits each
 //   interleave_low(a, b), interleave_high(a, b)   within each group of four lanes
@@ -43,11 +43,6 @@ constexpr int WIDTH = 4, TILE_ROWS = 4;
 
 typedef float Floats __attribute__((vector_size(4 * WIDTH)));
 typedef uint32_t Words __attribute__((vector_size(4 * WIDTH)));
-
-// The values of the 16 codes (arXiv:2305.14314, appendix E), as in Nf4Matrix.java.
-constexpr float NF4_LEVELS[16] = {-1.f,          -0.6961928f, -0.52507305f, -0.3949175f, -0.28444138f, -0.18477343f,
-                                  -0.091050036f, 0.f,         0.0795803f,   0.1609302f,  0.2461123f,   0.33791524f,
-                                  0.44070983f,   0.562617f,   0.72295684f,  1.f};
 
 INLINE Floats load(const void* p) {
   Floats v;

@@ -8,13 +8,13 @@ namespace {
 
 INLINE Floats fma(Floats a, Floats b, Floats c) { return _mm256_fmadd_ps(a, b, c); }
 
-INLINE Floats nf4_levels(Words codes) {
-  Floats low = _mm256_permutevar8x32_ps(load(NF4_LEVELS), (__m256i)codes);
-  Floats high = _mm256_permutevar8x32_ps(load(NF4_LEVELS + 8), (__m256i)codes);
+INLINE Floats look_up(const Levels& levels, Words codes) {
+  Floats low = _mm256_permutevar8x32_ps(load(levels.of), (__m256i)codes);
+  Floats high = _mm256_permutevar8x32_ps(load(levels.of + 8), (__m256i)codes);
   return _mm256_blendv_ps(low, high, (Floats)(codes << 28));
 }
 
-INLINE Words nf4_codes(const char* p) {
+INLINE Words load_codes(const char* p) {
   uint32_t word;
   memcpy(&word, p, sizeof word);
   return (word + Words{}) >> Words{4, 0, 12, 8, 20, 16, 28, 24};

@@ -8,9 +8,9 @@ namespace {
 
 INLINE Floats fma(Floats a, Floats b, Floats c) { return _mm512_fmadd_ps(a, b, c); }
 
-INLINE Floats nf4_levels(Words codes) { return _mm512_permutexvar_ps((__m512i)codes, load(NF4_LEVELS)); }
+INLINE Floats look_up(const Levels& levels, Words codes) { return _mm512_permutexvar_ps((__m512i)codes, load(levels.of)); }
 
-INLINE Words nf4_codes(const char* p) {
+INLINE Words load_codes(const char* p) {
   __m128i bytes = _mm_loadl_epi64((const __m128i*)p);
   return (Words)_mm512_cvtepu8_epi32(_mm_unpacklo_epi8(_mm_srli_epi16(bytes, 4), bytes));
 }

@@ -8,14 +8,14 @@ namespace {
 
 INLINE Floats fma(Floats a, Floats b, Floats c) { return (Floats)vfmaq_f32((float32x4_t)c, (float32x4_t)a, (float32x4_t)b); }
 
-INLINE Floats nf4_levels(Words codes) {
-  const uint8_t* bytes = (const uint8_t*)NF4_LEVELS;
+INLINE Floats look_up(const Levels& levels, Words codes) {
+  const uint8_t* bytes = (const uint8_t*)levels.of;
   uint8x16x4_t table = {{vld1q_u8(bytes), vld1q_u8(bytes + 16), vld1q_u8(bytes + 32), vld1q_u8(bytes + 48)}};
   // The indices of each level's four bytes.
   return (Floats)vqtbl4q_u8(table, (uint8x16_t)((codes & 15) * 0x04040404 + 0x03020100));
 }
 
-INLINE Words nf4_codes(const char* p) {
+INLINE Words load_codes(const char* p) {
   uint16_t half;
   memcpy(&half, p, sizeof half);
   return (uint32_t{half} + Words{}) >> Words{4, 0, 12, 8};

@@ -11,13 +11,13 @@ NOINLINE Floats fma(Floats a, Floats b, Floats c) {
   return c;
 }
 
-INLINE Floats nf4_levels(Words codes) {
-  Floats levels = {};
-  for (int i = 0; i < WIDTH; i++) levels[i] = NF4_LEVELS[codes[i] & 15];
-  return levels;
+INLINE Floats look_up(const Levels& levels, Words codes) {
+  Floats values = {};
+  for (int i = 0; i < WIDTH; i++) values[i] = levels.of[codes[i] & 15];
+  return values;
 }
 
-INLINE Words nf4_codes(const char* p) {
+INLINE Words load_codes(const char* p) {
   Words codes = {};
   for (int i = 0; i < WIDTH; i++) codes[i] = (uint8_t)p[i / 2] >> (i % 2 == 0 ? 4 : 0);
   return codes;

@@ -1,4 +1,4 @@
-"""Reference models in NF4, by transformers and bitsandbytes."""
+"""Reference models in NF4 or FP4, by transformers and bitsandbytes."""
 
 from pathlib import Path
 
@@ -12,17 +12,17 @@ from architectures.generate import load
 from support.differences import intended
 
 
-def load_nf4(name: str, folder: Path, dtype: torch.dtype = torch.float32, **settings: object) -> PreTrainedModel:
-    """Quantizes on load, with further settings of `BitsAndBytesConfig`."""
+def load_4bit(name: str, folder: Path, dtype: torch.dtype = torch.float32, **settings: object) -> PreTrainedModel:
+    """Quantizes on load, to NF4 unless further settings of `BitsAndBytesConfig` say otherwise."""
     if name in ENCODERS:
         with intended("nf4-classifier-heads"):
             settings.setdefault("llm_int8_skip_modules", ["classifier", "pre_classifier"])
-    config = BitsAndBytesConfig(load_in_4bit=True, bnb_4bit_quant_type="nf4", **settings)
+    config = BitsAndBytesConfig(load_in_4bit=True, **{"bnb_4bit_quant_type": "nf4"} | settings)
     model = load(name, folder, dtype, quantization_config=config, device_map="cpu")
     for key, stacked in model.named_parameters():
         if ".experts." in key:
             with intended("nf4-experts"):
-                stacked.data = dequantize_4bit(*quantize_4bit(stacked.data, quant_type="nf4"))
+                stacked.data = dequantize_4bit(*quantize_4bit(stacked.data, quant_type=config.bnb_4bit_quant_type))
     return without_repacking(model)
 
 

@@ -13,7 +13,7 @@ from architectures.assertions import assert_same_gradients, assert_same_outputs,
 from architectures.catalog import DECODERS, ENCODERS, SEED
 from architectures.engine import Engine, floats, read_model
 from architectures.generate import TOLERANCE, backward, load, outputs
-from architectures.quantized import load_nf4
+from architectures.quantized import load_4bit
 from architectures.vocabularies import CORPUS
 from support.cli import from_jsonl
 
@@ -28,7 +28,7 @@ pytestmark = pytest.mark.filterwarnings("ignore:fan_in_fan_out")
 def save_adapter(name: str, base: Path, folder: Path, quantization: str = "none", **targets: object) -> PeftModel:
     torch.manual_seed(SEED)
     config = LoraConfig(r=3, lora_alpha=5, task_type="CAUSAL_LM" if name in DECODERS else "SEQ_CLS", **targets)
-    model = get_peft_model((load_nf4 if quantization == "nf4" else load)(name, base), config)
+    model = get_peft_model((load_4bit if quantization == "nf4" else load)(name, base), config)
     for parameter in model.parameters():
         if parameter.requires_grad:
             parameter.data.normal_(0, 0.1)

@@ -1,7 +1,8 @@
-"""NF4 has the bits of bitsandbytes, its folders open, and a QLoRA run's adapter remembers its base."""
+"""NF4 and FP4 have the bits of bitsandbytes, its folders open, and a QLoRA run's adapter remembers its base."""
 
 import json
 import shutil
+from functools import partial
 from pathlib import Path
 
 import numpy as np
@@ -19,24 +20,27 @@ from architectures.assertions import assert_same_outputs, recomputed
 from architectures.catalog import SEED
 from architectures.engine import floats
 from architectures.generate import TOLERANCE, generate, load
-from architectures.quantized import load_nf4, without_repacking
+from architectures.quantized import load_4bit, without_repacking
 from architectures.test_training import tensor_files, write_recipe
 from support.cli import SPARK, SharedJvm, from_jsonl
 
 DOUBLE = dict(bnb_4bit_use_double_quant=True)
+FP4 = dict(bnb_4bit_quant_type="fp4")
 
 
-def awkward_matrix(rows: int, columns: int) -> torch.Tensor:
+def awkward_matrix(rows: int, columns: int, kind: str) -> torch.Tensor:
     """Begins with blocks of the levels' midpoints and their neighbours, at many scales; of zeros; and of subnormals."""
     torch.manual_seed(SEED)
-    levels = get_4bit_type("nf4", device="cpu")
+    levels = get_4bit_type(kind, device="cpu").sort().values
     ties = (levels[1:] + levels[:-1]) / 2
     block = torch.cat([levels, ties, ties.nextafter(levels[1:]), ties.nextafter(levels[:-1]), -torch.zeros(3)])
     first = torch.cat([block * scale for scale in (1, 0, 1e-39, 6e4, *torch.rand(20))])
     return torch.cat([first, torch.randn(rows * columns)])[: rows * columns].view(rows, columns)
 
 
-def read_nf4(waggle: SharedJvm, file: Path, shape: torch.Size, role: str, first: int) -> tuple[bytes, np.ndarray, np.ndarray]:
+def read_4bit(
+    waggle: SharedJvm, file: Path, shape: torch.Size, role: str, first: int, kind: str
+) -> tuple[bytes, np.ndarray, np.ndarray]:
     """Returns the codes and scales of a file's tensor `w`, and its dequantized values from `first` to the last but one."""
     java, root = waggle.jvm.java, waggle.jvm.org.waggle
     extents = java.util.Arrays.asList(waggle.array(java.lang.Object, shape))
@@ -44,24 +48,26 @@ def read_nf4(waggle: SharedJvm, file: Path, shape: torch.Size, role: str, first:
         "w", extents, 0, root.common.architecture.Weight.Role.valueOf(role)
     )
     hadoop = root.common.storage.SerializableStorage(waggle.jvm.org.apache.hadoop.conf.Configuration())
-    weights = root.executor.model.StoredWeights(
-        hadoop, str(file), java.util.Collections.singletonList(parameter), java.util.Collections.singleton("w")
+    layers = root.executor.policy.QuantizedLayers(
+        root.common.recipe.Quantization.parse(kind), java.util.Collections.singleton("w")
     )
+    weights = root.executor.model.StoredWeights(hadoop, str(file), java.util.Collections.singletonList(parameter), layers)
     matrix = weights.quantized(parameter).get()
     return matrix.codes(), floats(waggle, matrix.scales()), floats(waggle, weights.read(first, shape.numel() - first - 1))
 
 
+@pytest.mark.parametrize("kind", ["nf4", "fp4"])
 @pytest.mark.parametrize("role", ["LINEAR", "TRANSPOSED_LINEAR"])
 @pytest.mark.parametrize("dtype", [torch.float32, torch.bfloat16, torch.float16])
 @pytest.mark.parametrize("shape", [(3, 5), (7, 11), (33, 97), (64, 64), (300, 450)])
-def test_quantizing_gives_the_bits_of_bitsandbytes(waggle, shape, dtype, role, tmp_path):
-    matrix = awkward_matrix(*shape).to(dtype)
+def test_quantizing_gives_the_bits_of_bitsandbytes(waggle, shape, dtype, role, kind, tmp_path):
+    matrix = awkward_matrix(*shape, kind).to(dtype)
     stored, first = matrix if role == "LINEAR" else matrix.T, matrix.numel() // 3
     save_file({"w": stored.contiguous()}, tmp_path / "w.safetensors")
 
-    codes, scales, values = read_nf4(waggle, tmp_path / "w.safetensors", stored.shape, role, first)
+    codes, scales, values = read_4bit(waggle, tmp_path / "w.safetensors", stored.shape, role, first, kind)
 
-    packed, state = quantize_4bit(matrix, quant_type="nf4")
+    packed, state = quantize_4bit(matrix, quant_type=kind)
     assert codes[: packed.numel()] == packed.numpy().tobytes()
     assert np.array_equal(scales, state.absmax)
     levels = state.code[torch.cat([packed >> 4, packed & 15], 1).flatten().long()]
@@ -69,25 +75,26 @@ def test_quantizing_gives_the_bits_of_bitsandbytes(waggle, shape, dtype, role, t
     assert np.array_equal(values, (expected if role == "LINEAR" else expected.T).flatten()[first:-1])
 
 
+@pytest.mark.parametrize("kind", ["nf4", "fp4"])
 @pytest.mark.parametrize("double", [False, True])
 @pytest.mark.parametrize(("block", "storage"), [(64, torch.uint8), (128, torch.bfloat16), (256, torch.float32)])
-def test_a_packed_matrix_has_the_values_of_bitsandbytes(waggle, block, storage, double, tmp_path):
+def test_a_packed_matrix_has_the_values_of_bitsandbytes(waggle, block, storage, double, kind, tmp_path):
     torch.manual_seed(SEED)
     packed, state = quantize_4bit(
-        torch.randn(300, 512), blocksize=block, compress_statistics=double, quant_type="nf4", quant_storage=storage
+        torch.randn(300, 512), blocksize=block, compress_statistics=double, quant_type=kind, quant_storage=storage
     )
     save_file(
         {"w": packed} | {f"w.{key}": value for key, value in state.as_dict(packed=True).items()}, tmp_path / "w.safetensors"
     )
 
-    codes, _, values = read_nf4(waggle, tmp_path / "w.safetensors", state.shape, "LINEAR", 70_001)
+    codes, _, values = read_4bit(waggle, tmp_path / "w.safetensors", state.shape, "LINEAR", 70_001, kind)
 
     assert codes == packed.view(torch.uint8).numpy().tobytes()
     assert np.array_equal(values, dequantize_4bit(packed, state).flatten()[70_001:-1])
 
 
-def save_nf4(name: str, folder: Path, packed: Path, **settings: object) -> None:
-    load_nf4(name, folder, **settings).save_pretrained(packed, max_shard_size="100KB")
+def save_4bit(name: str, folder: Path, packed: Path, **settings: object) -> None:
+    load_4bit(name, folder, **settings).save_pretrained(packed, max_shard_size="100KB")
     AutoTokenizer.from_pretrained(folder).save_pretrained(packed)
 
 
@@ -99,6 +106,7 @@ def save_nf4(name: str, folder: Path, packed: Path, **settings: object) -> None:
         # This packs the LM head, and only a part of each fused matrix.
         ("qwen2-window", dict(llm_int8_skip_modules=["model.layers.1.mlp", "k_proj", "up_proj"])),
         ("gpt2", DOUBLE),
+        ("llama", FP4 | DOUBLE),
         ("gemma3-multimodal", DOUBLE),
         ("llama-classifier", DOUBLE),
         ("roberta", dict(llm_int8_skip_modules=[])),
@@ -106,7 +114,7 @@ def save_nf4(name: str, folder: Path, packed: Path, **settings: object) -> None:
 )
 def test_a_bitsandbytes_folder_opens_and_exports_dequantized(waggle, name, settings, folder, golden, tmp_path):
     packed, exported = tmp_path / "packed", tmp_path / "exported"
-    save_nf4(name, folder, packed, **settings)
+    save_4bit(name, folder, packed, **settings)
     reference = without_repacking(load(name, packed, device_map="cpu"))
     # Transformers leaves the other weights of a quantized folder in their stored dtype.
     for parameter in reference.parameters():
@@ -114,7 +122,7 @@ def test_a_bitsandbytes_folder_opens_and_exports_dequantized(waggle, name, setti
             parameter.data = parameter.data.float()
     cases = recomputed(reference, golden["cases"][-1:])
 
-    for quantization in ("auto", "nf4", "none"):
+    for quantization in ("auto", "nf4", "fp4", "none"):
         assert_same_outputs(waggle, packed, cases, quantization)
     code, _, hints = waggle.execute(["export", str(packed), "--out", str(exported)], b"")
     assert code == 0 and "does not use" not in hints, hints
@@ -123,8 +131,17 @@ def test_a_bitsandbytes_folder_opens_and_exports_dequantized(waggle, name, setti
 
 
 @pytest.mark.parametrize("name", ["llama"])
+def test_a_bitsandbytes_folder_keeps_its_format_with_a_warning(waggle, name, folder, tmp_path):
+    save_4bit(name, folder, tmp_path)
+
+    code, _, hints = waggle.execute(["logprobs", "--model", str(tmp_path), "--quantization", "fp4"], b"")
+
+    assert code == 0 and "quantization fp4 has no effect" in hints and "is stored in NF4" in hints, hints
+
+
+@pytest.mark.parametrize("name", ["llama"])
 def test_a_damaged_bitsandbytes_folder_is_refused(waggle, name, folder, tmp_path):
-    save_nf4(name, folder, tmp_path, **DOUBLE)
+    save_4bit(name, folder, tmp_path, **DOUBLE)
     tensors = {key: value for file in tmp_path.glob("*.safetensors") for key, value in load_file(file).items()}
     matrix = "model.layers.0.mlp.up_proj.weight"
 
@@ -138,24 +155,27 @@ def test_a_damaged_bitsandbytes_folder_is_refused(waggle, name, folder, tmp_path
 
 @pytest.mark.usefixtures("shared_spark")
 @pytest.mark.filterwarnings("error:.*(missing adapter keys|Unexpected keyword)")
-@pytest.mark.parametrize(("name", "is_packed"), [("qwen3-yarn", False), ("gpt2", True)])
-def test_a_qlora_run_resumes_and_opens_in_peft(waggle, name, is_packed, folder, golden, tmp_path):
+@pytest.mark.parametrize(
+    ("name", "is_packed", "kind"), [("qwen3-yarn", False, "nf4"), ("gpt2", True, "nf4"), ("llama", False, "fp4")]
+)
+def test_a_qlora_run_resumes_and_opens_in_peft(waggle, name, is_packed, kind, folder, golden, tmp_path):
     run, packed, cases = tmp_path / "run", tmp_path / "packed", golden["cases"][-1:]
     last = run / "checkpoints" / "step-000002"
-    save_nf4(name, folder, packed)
+    save_4bit(name, folder, packed, bnb_4bit_quant_type=kind)
+    base = partial(load_4bit, name, folder, bnb_4bit_quant_type=kind)
     recipe = write_recipe(tmp_path, packed if is_packed else folder, "none", "float32")
-    command = ["train", str(recipe), "--run", str(run), *SPARK, *([] if is_packed else ["--quantization", "nf4"])]
+    command = ["train", str(recipe), "--run", str(run), *SPARK, *([] if is_packed else ["--quantization", kind])]
 
     code, _, message = waggle.execute(command, b"")
-    assert (code, run.exists()) == (2, False) and "NF4 weights are frozen; train an adapter with --lora" in message
+    assert (code, run.exists()) == (2, False) and f"{kind.upper()} weights are frozen; train an adapter with --lora" in message
     waggle(*command, "--lora")
     uninterrupted = tensor_files(last)
     shutil.rmtree(last)
     waggle("train", "--resume", run, *SPARK)
 
     assert uninterrupted and tensor_files(last) == uninterrupted
-    trained = recomputed(PeftModel.from_pretrained(load_nf4(name, folder), last / "policy"), cases)
-    assert trained[0]["logp"] != pytest.approx(recomputed(load_nf4(name, folder), cases)[0]["logp"], abs=10 * TOLERANCE)
+    trained = recomputed(PeftModel.from_pretrained(base(), last / "policy"), cases)
+    assert trained[0]["logp"] != pytest.approx(recomputed(base(), cases)[0]["logp"], abs=10 * TOLERANCE)
     waggle("export", run, "--out", tmp_path / "merged")
     waggle("export", run, "--adapter-only", "--out", tmp_path / "adapter")
     for saved in (run, tmp_path / "merged", tmp_path / "adapter"):
@@ -181,7 +201,7 @@ def test_a_judge_gives_the_verdicts_of_transformers_with_each_quantization(waggl
         "sampling": {"max-tokens": 2, "stop": ["."]},
     }
     prompts = torch.tensor([[first, 4, 5] for first in range(10, 30)])
-    expected = {key: read(name, folder)(prompts).logits[:, -1].argmax(-1) for key, read in (("none", load), ("nf4", load_nf4))}
+    expected = {key: read(name, folder)(prompts).logits[:, -1].argmax(-1) for key, read in (("none", load), ("nf4", load_4bit))}
     answered = (expected["none"] != 2) & (expected["nf4"] != 2)
     rows = [{"prompt": f"{first}.", "completion": "4."} for first in prompts[answered, 0].tolist()]
 

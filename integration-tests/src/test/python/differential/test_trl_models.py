@@ -14,13 +14,16 @@ from support.tool_models import TINY
 
 IDS = torch.tensor([[5, 9, 7, 11]])
 NF4 = BitsAndBytesConfig(load_in_4bit=True, bnb_4bit_quant_type="nf4", bnb_4bit_use_double_quant=True)
+FP4 = BitsAndBytesConfig(load_in_4bit=True)
 
 
 def load(folder=TINY, **options):
     return AutoModelForCausalLM.from_pretrained(folder, **options)
 
 
-@pytest.mark.parametrize("options", [{}, {"dtype": torch.bfloat16, "use_cache": False}, {"quantization_config": NF4}])
+@pytest.mark.parametrize(
+    "options", [{}, {"dtype": torch.bfloat16, "use_cache": False}, {"quantization_config": NF4}, {"quantization_config": FP4}]
+)
 def test_unchanged_objects_stand_for_their_folder(options, tmp_path):
     model, tokenizer = load(**options), AutoTokenizer.from_pretrained(TINY)
     tokenizer("a b c", truncation=True, max_length=2)

@@ -145,7 +145,7 @@ public sealed interface ModelRecipe extends Serializable {
             @Later
             @Default("auto")
             @Doc(
-                    "Quantization of the frozen linear layers: nf4 (4 bits; training needs an adapter), none, or auto (as the"
+                    "Quantization of the frozen linear layers: nf4 or fp4 (4 bits; training needs an adapter), none, or auto (as the"
                             + " folder is stored, or its adapter was trained).")
             Quantization quantization,
 

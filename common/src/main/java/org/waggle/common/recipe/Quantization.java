@@ -1,5 +1,7 @@
 package org.waggle.common.recipe;
 
+import java.util.List;
+import java.util.Locale;
 import java.util.stream.Stream;
 import org.waggle.common.failure.RunException;
 
@@ -10,7 +12,22 @@ public enum Quantization {
     /** As floating-point numbers. Quantized files are dequantized. */
     NONE,
     /** As 4-bit NormalFloat (arXiv:2305.14314), in blocks of 64 weights with a float32 scale. */
-    NF4;
+    NF4,
+    /** As the 4-bit floats of bitsandbytes, with two exponent bits, in the same blocks. */
+    FP4;
+
+    /** The formats of quantized layers. */
+    public static final List<Quantization> FOUR_BIT = List.of(NF4, FP4);
+
+    /** Returns whether this is a format of quantized layers, rather than AUTO or NONE. */
+    public boolean isFourBit() {
+        return FOUR_BIT.contains(this);
+    }
+
+    /** Returns the name as recipes and bitsandbytes write it. */
+    public String key() {
+        return name().toLowerCase(Locale.ROOT);
+    }
 
     /**
      * Parses a quantization's name, ignoring case.
@@ -21,6 +38,7 @@ public enum Quantization {
         return Stream.of(values())
                 .filter(each -> each.name().equalsIgnoreCase(name))
                 .findFirst()
-                .orElseThrow(() -> RunException.input("Invalid quantization: %s (must be nf4, none or auto)", name));
+                .orElseThrow(
+                        () -> RunException.input("Invalid quantization: %s (must be nf4, fp4, none or auto)", name));
     }
 }

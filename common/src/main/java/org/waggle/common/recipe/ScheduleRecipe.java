@@ -7,7 +7,7 @@ import org.waggle.common.failure.Check;
 
 /**
  * A learning rate schedule over a phase's updates: linear warmup from 0, then a constant rate or a decay to
- * {@code final-fraction} of the peak.
+ * {@code final-fraction} of the peak, or with the inverse square root of the update.
  */
 @Doc("Learning rate schedule of a phase: linear warmup from 0, then a constant rate or a decay.")
 public record ScheduleRecipe(
@@ -17,8 +17,14 @@ public record ScheduleRecipe(
         @Default("0") @Doc("Warmup length in optimizer updates, or as a fraction of the phase if below 1.")
         double warmUp,
 
-        @Default("0") @Doc("Final learning rate as a fraction of the peak, in [0, 1]. Ignored by constant.")
-        double finalFraction)
+        @Default("0") @Doc("Final learning rate as a fraction of the peak, in [0, 1]. Used by linear and cosine.")
+        double finalFraction,
+
+        @Later
+        @Default("0")
+        @Doc("Updates after warmup in which inverse-sqrt falls by a factor of √2; 0 is the warmup length, or 10000"
+                + " without warmup.")
+        double timescale)
         implements Serializable {
     /** The schedule after warmup. */
     public enum Shape {
@@ -27,7 +33,14 @@ public record ScheduleRecipe(
         /** Linear decay. */
         LINEAR,
         /** Cosine decay over half a period. */
-        COSINE
+        COSINE,
+        /** Decay with the inverse square root of the update, whatever the phase's length. */
+        INVERSE_SQRT
+    }
+
+    /** Creates a schedule with the default timescale. */
+    public ScheduleRecipe(Shape shape, double warmUp, double finalFraction) {
+        this(shape, warmUp, finalFraction, 0);
     }
 
     /** Returns how many of a phase's updates warm up; a fraction is rounded up, as in transformers. */
@@ -39,5 +52,11 @@ public record ScheduleRecipe(
     public ScheduleRecipe {
         Check.that(Interval.isValid(warmUp), "warm-up", warmUp, "must be an integer >= 0, or a fraction below 1");
         Check.that(finalFraction >= 0 && finalFraction <= 1, "final-fraction", finalFraction, "must be in [0, 1]");
+        Check.that(timescale >= 0 && Double.isFinite(timescale), "timescale", timescale, "must be >= 0");
+        Check.that(
+                timescale == 0 || shape == Shape.INVERSE_SQRT,
+                "timescale",
+                timescale,
+                "must be 0 unless the shape is inverse-sqrt");
     }
 }

@@ -10,7 +10,6 @@ import java.util.function.Function;
 import org.waggle.common.data.Precision;
 import org.waggle.common.data.Records;
 import org.waggle.common.recipe.Offload;
-import org.waggle.common.recipe.Quantization;
 import org.waggle.driver.memory.MemoryPart.Owner;
 import org.waggle.driver.memory.MemoryPart.When;
 import org.waggle.executor.engine.Activations;
@@ -165,8 +164,8 @@ record JudgeFootprint(JudgeModel judge, BaseModel base, int scoredTokens, List<J
                                 judge.source(),
                                 parameters(),
                                 mebibytes(weights),
-                                spec().quantization() == Quantization.NF4
-                                        ? "NF4"
+                                spec().quantization().isFourBit()
+                                        ? spec().quantization().name()
                                         : Records.kebab(judge.precision().name())),
                 "              and %s %s of %s per lane"
                         .formatted(

@@ -14,14 +14,14 @@ import org.waggle.executor.policy.ModelSpec;
 
 /** The memory of an open model's weights. */
 record WeightMemory(BaseModel base, Precision precision, Offload offload, Device device) {
-    /** Bytes per NF4 weight: four bits, plus one float32 scale per 64 weights. */
-    private static final double NF4_BYTES = 0.5625;
+    /** Bytes per quantized weight: four bits, plus one float32 scale per 64 weights. */
+    private static final double QUANTIZED_BYTES = 0.5625;
 
     /**
-     * The temporary GPU memory for dequantizing NF4: the indices and float32 values of one block (see
-     * {@code block_rows} in stored.py).
+     * The temporary GPU memory for dequantizing: the indices and float32 values of one block (see {@code block_rows} in
+     * stored.py).
      */
-    private static final double NF4_GPU_TEMPORARY_BYTES = 8.0 * (1 << 24);
+    private static final double DEQUANTIZING_BYTES = 8.0 * (1 << 24);
 
     private static final String MAPPED = "memory-mapped";
 
@@ -81,7 +81,7 @@ record WeightMemory(BaseModel base, Precision precision, Offload offload, Device
 
     /** Returns the memory plan entries for the frozen base weights, of which a process holds one copy. */
     private List<MemoryPart> frozen() {
-        String format = sizes().quantized().values() > 0 ? "NF4" : isMapped() ? MAPPED : type();
+        String format = sizes().quantized().values() > 0 ? spec().quantization().name() : isMapped() ? MAPPED : type();
         boolean mapsAll = usesKernels() && isMapped();
         return List.of(
                 shared(When.ALWAYS, "base model, linear layers", linearBytes(), format)
@@ -97,7 +97,7 @@ record WeightMemory(BaseModel base, Precision precision, Offload offload, Device
 
     /**
      * Returns the memory of the weight copy with which libtorch decodes on a CPU. A frozen base's copy is kept after
-     * generation, and omits NF4 matrices.
+     * generation, and omits quantized matrices.
      */
     MemoryPart decodingCopy(When when) {
         double values = (double) sizes().decoding(precision).reorderedWeights() / precision.bytes()
@@ -121,14 +121,14 @@ record WeightMemory(BaseModel base, Precision precision, Offload offload, Device
         double values = activations == Activations.KEPT && !isTuned() ? matrices.values() : matrices.layer();
         // A layer is uploaded before the previous one is released.
         double uploaded = isUploaded ? 2 * linearBytes() * matrices.layer() / matrices.values() : 0;
-        double temporary = device.isGpu() && sizes().quantized().values() > 0 ? NF4_GPU_TEMPORARY_BYTES : 0;
+        double temporary = device.isGpu() && sizes().quantized().values() > 0 ? DEQUANTIZING_BYTES : 0;
         return values * computed().bytes() + uploaded + temporary;
     }
 
     private double linearBytes() {
         double quantized = sizes().quantized().values();
         int width = isMapped() ? base.mappedBytes().orElseThrow() : held().bytes();
-        return quantized * NF4_BYTES + (sizes().linear().values() - quantized) * width;
+        return quantized * QUANTIZED_BYTES + (sizes().linear().values() - quantized) * width;
     }
 
     /**

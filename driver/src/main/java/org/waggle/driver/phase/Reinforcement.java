@@ -90,6 +90,12 @@ public record Reinforcement(
         @Default("1") @Doc("Number of mini-batches per pass, one optimizer update each.")
         int miniBatches,
 
+        @Later
+        @Default("false")
+        @Doc("Draws mini-batches from single completions instead of whole groups, so that an update can be smaller than"
+                + " a group. Advantages still come from whole groups.")
+        boolean splitGroups,
+
         @Default("clipped-ratio") @Doc("Loss function.") Objective objective,
 
         @Auto(Choice.REFERENCE) @Doc("Reference model for the KL penalty or a pairwise loss.")
@@ -233,6 +239,23 @@ public record Reinforcement(
         return found;
     }
 
+    private List<String> contradictionsOfMiniBatches() {
+        String tooMany = "Invalid phases.%s.mini-batches: %d (must be at most its %d %s)";
+        if (!splitGroups) {
+            return miniBatches > problems
+                    ? List.of(tooMany.formatted(name, miniBatches, problems, "problems, unless split-groups is true"))
+                    : List.of();
+        }
+        if (objective.comparesPairs()) {
+            return List.of(
+                    "Invalid phases.%s.split-groups: true (must be false: the objective compares the completions of a group, so an update needs them together)"
+                            .formatted(name));
+        }
+        return completionsPerStep() > 0 && miniBatches > completionsPerStep()
+                ? List.of(tooMany.formatted(name, miniBatches, completionsPerStep(), "completions"))
+                : List.of();
+    }
+
     private List<String> contradictionsOfAdvantage(Recipe recipe) {
         if (advantage.usesReference() && !recipe.nodes().isEmpty()) {
             return List.of(
@@ -278,10 +301,7 @@ public record Reinforcement(
     @Override
     public List<String> contradictions(Recipe recipe) {
         List<String> found = Phase.super.contradictions(recipe);
-        if (miniBatches > problems) {
-            found.add("Invalid phases.%s.mini-batches: %d (must be at most its %d problems: groups are never split)"
-                    .formatted(name, miniBatches, problems));
-        }
+        found.addAll(contradictionsOfMiniBatches());
         found.addAll(contradictionsOfCompletions());
         found.addAll(contradictionsOfCritic(recipe));
         found.addAll(contradictionsOfAdvantage(recipe));

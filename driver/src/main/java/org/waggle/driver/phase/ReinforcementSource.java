@@ -163,6 +163,7 @@ final class ReinforcementSource implements ExperienceSource {
         return new TrainingPlan.BatchLayout(
                 phase.epochs(),
                 phase.miniBatches(),
+                phase.splitGroups(),
                 context.specs().stream()
                         .map(spec -> spec.modality().tokenCost())
                         .toList(),

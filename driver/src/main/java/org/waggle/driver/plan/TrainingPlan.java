@@ -8,6 +8,7 @@ import java.util.Map;
 import java.util.TreeMap;
 import java.util.function.ToLongFunction;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.waggle.common.data.BatchTotals;
 import org.waggle.common.data.GroupId;
 import org.waggle.common.data.GroupSummary;
@@ -25,9 +26,16 @@ import org.waggle.executor.policy.Modality.TokenCost;
  * @param nodes number of nodes
  * @param places the assignments of each group's items
  * @param totals one entry per update and node, at index {@code update · nodes + node}
+ * @param splitsGroups whether a group's items may be in different updates of a pass
  */
-public record TrainingPlan(int nodes, Map<GroupId, List<Assignment>> places, List<BatchTotals> totals)
+public record TrainingPlan(
+        int nodes, Map<GroupId, List<Assignment>> places, List<BatchTotals> totals, boolean splitsGroups)
         implements Serializable {
+    /** Creates a plan that splits no group. */
+    public TrainingPlan(int nodes, Map<GroupId, List<Assignment>> places, List<BatchTotals> totals) {
+        this(nodes, places, totals, false);
+    }
+
     /**
      * An item's assignment to an update and a lane.
      *
@@ -44,11 +52,13 @@ public record TrainingPlan(int nodes, Map<GroupId, List<Assignment>> places, Lis
      *
      * @param epochs passes over the batch
      * @param miniBatches updates per pass
+     * @param splitsGroups whether mini-batches are drawn from single items instead of whole groups
      * @param costs what tokens cost each node's model, [nodes]
      * @param lanes lanes per node
      * @param maxTokens maximum completion length
      */
-    public record BatchLayout(int epochs, int miniBatches, List<TokenCost> costs, int lanes, int maxTokens) {
+    public record BatchLayout(
+            int epochs, int miniBatches, boolean splitsGroups, List<TokenCost> costs, int lanes, int maxTokens) {
         int nodes() {
             return costs.size();
         }
@@ -59,8 +69,9 @@ public record TrainingPlan(int nodes, Map<GroupId, List<Assignment>> places, Lis
     }
 
     /**
-     * Assigns picks to updates and lanes. Each epoch shuffles whole groups and splits them evenly into mini-batches.
-     * Within an update and node, a group's items share a lane unless that would leave the lanes uneven.
+     * Assigns picks to updates and lanes. Each epoch shuffles whole groups, or single items if the layout splits
+     * groups, and divides them evenly into mini-batches. Within an update and node, a group's items share a lane unless
+     * that would leave the lanes uneven.
      *
      * @param seed the step's shuffle seed
      */
@@ -74,7 +85,11 @@ public record TrainingPlan(int nodes, Map<GroupId, List<Assignment>> places, Lis
         for (int epoch = 0; epoch < layout.epochs(); epoch++) {
             dealer.deal(epoch, seed.at(epoch));
         }
-        return new TrainingPlan(layout.nodes(), dealer.places, dealer.totals());
+        TrainingPlan plan = new TrainingPlan(layout.nodes(), dealer.places, dealer.totals(), layout.splitsGroups());
+        return plan.splitsGroups
+                ? plan.withTokens(
+                        plan.totals.stream().mapToLong(BatchTotals::tokens).toArray())
+                : plan;
     }
 
     /**
@@ -90,9 +105,20 @@ public record TrainingPlan(int nodes, Map<GroupId, List<Assignment>> places, Lis
                                 totals.get(i).items(),
                                 totals.get(i).sequences(),
                                 tokens[i],
-                                totals.get(i).maxTokens()))
+                                totals.get(i).maxTokens(),
+                                splitsGroups ? meanTokens(tokens, i % nodes) : tokens[i]))
                 .toList();
-        return new TrainingPlan(nodes, places, counted);
+        return new TrainingPlan(nodes, places, counted, splitsGroups);
+    }
+
+    /** Returns the mean count of a node's updates that were given items, even if all their tokens are masked. */
+    private double meanTokens(long[] tokens, int node) {
+        return IntStream.range(0, updates())
+                .map(update -> update * nodes + node)
+                .filter(i -> totals.get(i).items() > 0)
+                .mapToLong(i -> tokens[i])
+                .average()
+                .orElseThrow();
     }
 
     /** Number of updates. */
@@ -123,6 +149,11 @@ public record TrainingPlan(int nodes, Map<GroupId, List<Assignment>> places, Lis
                 .toList();
     }
 
+    /** Items of one group that go into the same mini-batch: all of them, or the one at {@code index}. */
+    private record Unit(GroupId group, int index, List<Pick> picks) {
+        static final Comparator<Unit> ORDER = Comparator.comparing(Unit::group).thenComparingInt(Unit::index);
+    }
+
     private static final class Assigner {
         private final Map<GroupId, List<Pick>> groups;
         private final Map<GroupId, GroupSummary> summaries;
@@ -139,38 +170,56 @@ public record TrainingPlan(int nodes, Map<GroupId, List<Assignment>> places, Lis
 
         void deal(int epoch, Seed seed) {
             for (int node = 0; node < layout.nodes(); node++) {
-                List<GroupId> shuffled = shuffled(node, seed);
+                List<Unit> shuffled = shuffled(node, seed.at(node));
                 for (int mini = 0; mini < layout.miniBatches(); mini++) {
                     int from = shuffled.size() * mini / layout.miniBatches();
                     int to = shuffled.size() * (mini + 1) / layout.miniBatches();
-                    lanes(
-                            epoch,
-                            mini,
-                            shuffled.subList(from, to).stream().sorted().toList());
+                    lanes(epoch, mini, byGroup(shuffled.subList(from, to)));
                 }
             }
         }
 
-        private List<GroupId> shuffled(int node, Seed seed) {
-            return groups.keySet().stream()
-                    .filter(id -> id.node() == node)
-                    .sorted(Comparator.comparingLong((GroupId id) ->
-                                    seed.at(node).at(id.ordinal()).bits())
-                            .thenComparing(Comparator.naturalOrder()))
+        private List<Unit> shuffled(int node, Seed seed) {
+            return groups.entrySet().stream()
+                    .filter(group -> group.getKey().node() == node)
+                    .flatMap(group -> units(group.getKey(), group.getValue()))
+                    .sorted(Comparator.comparingLong((Unit unit) -> key(unit, seed))
+                            .thenComparing(Unit.ORDER))
                     .toList();
         }
 
-        private void lanes(int epoch, int mini, List<GroupId> members) {
+        private Stream<Unit> units(GroupId id, List<Pick> picks) {
+            return layout.splitsGroups()
+                    ? IntStream.range(0, picks.size()).mapToObj(i -> new Unit(id, i, List.of(picks.get(i))))
+                    : Stream.of(new Unit(id, 0, picks));
+        }
+
+        private long key(Unit unit, Seed seed) {
+            Seed group = seed.at(unit.group().ordinal());
+            return (layout.splitsGroups() ? group.at(unit.index()) : group).bits();
+        }
+
+        /** Returns the items of each group in a mini-batch, both in their original order. */
+        private static List<List<Pick>> byGroup(List<Unit> units) {
+            Map<GroupId, List<Pick>> members = new TreeMap<>();
+            for (Unit unit : units.stream().sorted(Unit.ORDER).toList()) {
+                members.computeIfAbsent(unit.group(), key -> new ArrayList<>()).addAll(unit.picks());
+            }
+            return List.copyOf(members.values());
+        }
+
+        private void lanes(int epoch, int mini, List<List<Pick>> members) {
             int[][] lanes = LaneAssignment.of(members.stream().map(this::cost).toList(), layout.lanes());
             for (int group = 0; group < lanes.length; group++) {
                 assign(members.get(group), epoch, mini, lanes[group]);
             }
         }
 
-        private void assign(GroupId id, int epoch, int mini, int[] lanes) {
+        private void assign(List<Pick> picks, int epoch, int mini, int[] lanes) {
             int update = epoch * layout.miniBatches() + mini;
             for (int item = 0; item < lanes.length; item++) {
-                Pick pick = picks(id).get(item);
+                Pick pick = picks.get(item);
+                GroupId id = pick.group();
                 places.computeIfAbsent(id, key -> new ArrayList<>())
                         .add(new Assignment(pick, update, epoch, mini, lanes[item]));
                 long[] sum = sums[update * layout.nodes() + id.node()];
@@ -180,16 +229,13 @@ public record TrainingPlan(int nodes, Map<GroupId, List<Assignment>> places, Lis
             }
         }
 
-        private List<Pick> picks(GroupId id) {
-            return groups.getOrDefault(id, List.of());
-        }
-
-        /** Returns a group's training cost in tokens, including masked tokens, which are computed too. */
-        private GroupCost cost(GroupId id) {
+        /** Returns the cost of some items of one group in tokens, including masked tokens, which are computed too. */
+        private GroupCost cost(List<Pick> picks) {
+            GroupId id = picks.get(0).group();
             TokenCost cost = layout.costs().get(id.node());
             return new GroupCost(
                     (long) cost.perPromptToken() * summary(id).promptTokens(),
-                    picks(id).stream()
+                    picks.stream()
                             .mapToLong(pick -> cost.perCompletionToken() * sum(pick, SampleSummary::tokens))
                             .toArray());
         }

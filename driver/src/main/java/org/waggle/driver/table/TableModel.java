@@ -132,7 +132,7 @@ public record TableModel(String key, InferenceModel model, long writtenMillis, i
                 : new TableModel(key + "-" + chosen, model.in(chosen), writtenMillis, slots);
     }
 
-    /** Returns the model with another quantization: nf4, none, or auto to keep the model's own. */
+    /** Returns the model with another quantization: nf4, fp4, none, or auto to keep the model's own. */
     public TableModel quantized(String quantization) {
         InferenceModel other = model.in(Quantization.parse(quantization));
         Quantization chosen = other.spec().quantization();

@@ -6,6 +6,7 @@ import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
 import org.waggle.common.data.Precision;
+import org.waggle.common.data.Records;
 import org.waggle.common.data.SamplingSettings;
 import org.waggle.common.recipe.AdapterRecipe;
 import org.waggle.common.recipe.CheckpointRecipe;
@@ -80,6 +81,7 @@ class ContradictionsTest {
                 new All(),
                 1,
                 1,
+                false,
                 new ClippedRatio(Aggregation.TOKEN_MEAN, 0.2, 0.2, klCoefficient),
                 new ReferenceRecipe.None(),
                 new CorrectionRecipe.None(),
@@ -240,6 +242,23 @@ class ContradictionsTest {
                         + " importance ratios already use the sampler's probabilities)");
     }
 
+    @Test
+    void moreMiniBatchesThanProblemsNeedSplitGroups() {
+        Reinforcement whole = (Reinforcement) rl(new All(), new ClippedRatio(Aggregation.TOKEN_MEAN, 0.2, 0.2, 0), 1);
+        Reinforcement split = Records.with(whole, "split-groups", true);
+        Task task = new Addition(0, 9, 9, "{a}+{b}=", 10, 0);
+
+        assertThat(problems(Records.with(split, "mini-batches", 2), task, "exact"))
+                .isEmpty();
+        assertThat(problems(Records.with(whole, "mini-batches", 2), task, "exact"))
+                .containsExactly(
+                        "Invalid phases.rl.mini-batches: 2 (must be at most its 1 problems, unless split-groups is true)");
+        assertThat(problems(Records.with(split, "mini-batches", 3), task, "exact"))
+                .containsExactly("Invalid phases.rl.mini-batches: 3 (must be at most its 2 completions)");
+        assertThat(problems(Records.with(split, "objective", new Slic(1)), task, "exact"))
+                .anyMatch(problem -> problem.contains("split-groups: true (must be false: the objective compares"));
+    }
+
     private static PhaseRecipe rl(Selector selector) {
         return rl(selector, new Slic(1), 1);
     }
@@ -260,6 +279,7 @@ class ContradictionsTest {
                 selector,
                 epochs,
                 1,
+                false,
                 objective,
                 new None(),
                 epochs == 1 ? new CorrectionRecipe.None() : new CorrectionRecipe.Truncated(2),

@@ -92,6 +92,7 @@ class NodeDecisionsTest {
                 first,
                 1,
                 1,
+                false,
                 objective,
                 new ReferenceRecipe.None(),
                 new CorrectionRecipe.None(),

@@ -50,7 +50,7 @@ class LaneBalanceTest {
         return TrainingPlan.of(
                 picks,
                 BATCH,
-                new TrainingPlan.BatchLayout(1, miniBatches, List.of(TokenCost.TEXT), LANES, 8192),
+                new TrainingPlan.BatchLayout(1, miniBatches, false, List.of(TokenCost.TEXT), LANES, 8192),
                 new Seed(2));
     }
 

@@ -20,7 +20,7 @@ import org.waggle.executor.policy.Modality.TokenCost;
 class TrainingPlanTest {
     private static final Seed SEED = new Seed(1);
     private static final List<TokenCost> TEXT = List.of(TokenCost.TEXT);
-    private static final TrainingPlan.BatchLayout CUT = new TrainingPlan.BatchLayout(1, 1, TEXT, 2, 8);
+    private static final TrainingPlan.BatchLayout CUT = new TrainingPlan.BatchLayout(1, 1, false, TEXT, 2, 8);
 
     private static SampleSummary sample(int index, int tokens, int trainedTokens) {
         return new SampleSummary(index, 0, new TreeMap<>(), tokens, trainedTokens, 0, 0, StopReason.LENGTH, 0);
@@ -44,11 +44,47 @@ class TrainingPlanTest {
         GroupSummary first = group(0, sample(0, 5, 5));
         GroupSummary second = group(1, sample(0, 3, 3));
         List<Pick> picks = List.of(Pick.of(first.id(), 0), Pick.of(second.id(), 0));
-        TrainingPlan plan =
-                TrainingPlan.of(picks, List.of(first, second), new TrainingPlan.BatchLayout(1, 2, TEXT, 2, 8), SEED);
+        TrainingPlan plan = TrainingPlan.of(
+                picks, List.of(first, second), new TrainingPlan.BatchLayout(1, 2, false, TEXT, 2, 8), SEED);
         TrainingPlan counted = plan.withTokens(new long[] {0, 2});
         assertThat(counted.hasWork(0)).isFalse();
         assertThat(counted.totals(1)).containsExactly(new BatchTotals(1, 1, 2, 8));
+    }
+
+    private static TrainingPlan twoGroupsOfThree(TrainingPlan.BatchLayout layout) {
+        List<GroupSummary> batch = List.of(
+                group(0, sample(0, 1, 1), sample(1, 2, 2), sample(2, 4, 4)),
+                group(1, sample(0, 8, 8), sample(1, 16, 16), sample(2, 32, 32)));
+        List<Pick> picks = batch.stream()
+                .flatMap(group -> group.samples().stream().map(sample -> Pick.of(group.id(), sample.sample())))
+                .toList();
+        return TrainingPlan.of(picks, batch, layout, SEED);
+    }
+
+    @Test
+    void splitGroupsGiveEqualUpdatesThatUseEachCompletionOncePerEpoch() {
+        TrainingPlan plan = twoGroupsOfThree(new TrainingPlan.BatchLayout(2, 3, true, TEXT, 2, 32));
+
+        assertThat(plan.totals()).hasSize(6).allMatch(total -> total.sequences() == 2 && total.meanTokens() == 21);
+        // Each completion's length is another bit.
+        for (List<BatchTotals> epoch :
+                List.of(plan.totals().subList(0, 3), plan.totals().subList(3, 6))) {
+            assertThat(epoch.stream().mapToLong(BatchTotals::tokens).reduce(0, (a, b) -> a | b))
+                    .isEqualTo(63);
+        }
+    }
+
+    @Test
+    void theMeanTokenCountIncludesMaskedUpdatesButNotEmptyOnes() {
+        TrainingPlan masked = twoGroupsOfThree(new TrainingPlan.BatchLayout(1, 3, true, TEXT, 2, 32))
+                .withTokens(new long[] {0, 2, 7});
+        TrainingPlan sparse = twoGroupsOfThree(new TrainingPlan.BatchLayout(1, 12, true, TEXT, 2, 32));
+
+        assertThat(masked.totals(1)).containsExactly(new BatchTotals(2, 2, 2, 32, 3));
+        assertThat(sparse.totals())
+                .filteredOn(total -> total.items() > 0)
+                .hasSize(6)
+                .allMatch(total -> total.meanTokens() == 10.5);
     }
 
     @Test
@@ -72,7 +108,7 @@ class TrainingPlanTest {
         List<Pick> pairs =
                 List.of(new Pick(group.id(), new int[] {0, 3}, 1, 1), new Pick(group.id(), new int[] {1, 2}, 1, 1));
         TrainingPlan plan =
-                TrainingPlan.of(pairs, List.of(group), new TrainingPlan.BatchLayout(1, 1, TEXT, 4, 8), SEED);
+                TrainingPlan.of(pairs, List.of(group), new TrainingPlan.BatchLayout(1, 1, false, TEXT, 4, 8), SEED);
         assertThat(plan.places().get(group.id()))
                 .containsExactly(
                         new TrainingPlan.Assignment(pairs.get(0), 0, 0, 0, 0),
@@ -103,7 +139,8 @@ class TrainingPlanTest {
     /** Returns the lanes, out of two, of a group's first two completions. */
     private static List<Integer> lanes(GroupSummary group, TokenCost cost) {
         List<Pick> picks = List.of(Pick.of(group.id(), 0), Pick.of(group.id(), 1));
-        return TrainingPlan.of(picks, List.of(group), new TrainingPlan.BatchLayout(1, 1, List.of(cost), 2, 8), SEED)
+        return TrainingPlan.of(
+                        picks, List.of(group), new TrainingPlan.BatchLayout(1, 1, false, List.of(cost), 2, 8), SEED)
                 .places()
                 .values()
                 .stream()

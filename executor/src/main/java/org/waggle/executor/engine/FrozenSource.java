@@ -15,8 +15,8 @@ public interface FrozenSource {
     /** Returns a source for a range of the flat vector. The source's offsets are relative to {@code from}. */
     WeightSource values(long from, long size, Precision precision);
 
-    /** Returns a parameter as an NF4 matrix, or empty if the model does not quantize it. */
-    Optional<Nf4Matrix> quantized(Parameter parameter);
+    /** Returns a parameter as a 4-bit matrix, or empty if the model does not quantize it. */
+    Optional<FourBitMatrix> quantized(Parameter parameter);
 
     /** Returns the parameters that can be memory-mapped, by their offsets in the flat vector. */
     Map<Long, FileRegion> regions();

@@ -6,14 +6,15 @@ import java.util.function.Consumer;
 import java.util.stream.LongStream;
 import java.util.stream.Stream;
 import org.waggle.common.architecture.Weight;
+import org.waggle.common.recipe.Quantization;
 import org.waggle.common.weights.Dtype;
 import org.waggle.common.weights.TensorSpec;
 import org.waggle.common.weights.WeightFiles;
 import org.waggle.common.weights.WeightFilesWriter;
 import org.waggle.executor.engine.ModelShape;
 import org.waggle.executor.engine.ParameterLayout.Parameter;
-import org.waggle.executor.model.nf4.Nf4Reader;
-import org.waggle.executor.model.nf4.PackedTensor;
+import org.waggle.executor.model.fourbit.FourBitReader;
+import org.waggle.executor.model.fourbit.PackedTensor;
 import org.waggle.executor.policy.InitialWeights;
 
 /**
@@ -84,7 +85,7 @@ public final class FrozenTensors {
                 LongStream.of(tensor.shape()).mapToObj(Math::toIntExact).toList();
         Parameter matrix = new Parameter(tensor.name(), shape, 0, Weight.Role.LINEAR);
         float[] values = new float[Math.toIntExact(matrix.size())];
-        new Nf4Reader(files, matrix).read(0, values, 0, values.length);
+        new FourBitReader(files, matrix, Quantization.NONE).read(0, values, 0, values.length);
         return values;
     }
 }

@@ -4,8 +4,8 @@ import java.util.Map;
 import java.util.Optional;
 import org.waggle.common.data.Precision;
 import org.waggle.common.weights.FileRegion;
+import org.waggle.executor.engine.FourBitMatrix;
 import org.waggle.executor.engine.FrozenSource;
-import org.waggle.executor.engine.Nf4Matrix;
 import org.waggle.executor.engine.ParameterLayout.Parameter;
 import org.waggle.executor.engine.WeightSource;
 import org.waggle.executor.policy.InitialWeights;
@@ -25,7 +25,7 @@ public record FrozenWeights(InitialWeights weights) implements FrozenSource {
     }
 
     @Override
-    public Optional<Nf4Matrix> quantized(Parameter parameter) {
+    public Optional<FourBitMatrix> quantized(Parameter parameter) {
         return weights.quantized(parameter);
     }
 

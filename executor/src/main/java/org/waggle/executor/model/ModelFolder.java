@@ -25,7 +25,7 @@ import org.waggle.executor.engine.TextShape;
 import org.waggle.executor.engine.config.ClassifierConfig;
 import org.waggle.executor.engine.config.ModelConfig;
 import org.waggle.executor.engine.config.QuantizationConfig;
-import org.waggle.executor.model.nf4.PackedTensor;
+import org.waggle.executor.model.fourbit.PackedTensor;
 import org.waggle.executor.model.unread.UnreadWeights;
 import org.waggle.executor.policy.Modality;
 import org.waggle.executor.policy.ModelSpec;

@@ -18,7 +18,6 @@ import org.waggle.common.recipe.ModelRecipe;
 import org.waggle.common.recipe.ModelRecipe.Pretrained;
 import org.waggle.common.recipe.ModelRecipe.RandomLlama;
 import org.waggle.common.recipe.PhaseRecipe;
-import org.waggle.common.recipe.Quantization;
 import org.waggle.common.recipe.Recipe;
 import org.waggle.common.spi.Objective;
 import org.waggle.common.storage.Storage;
@@ -193,11 +192,12 @@ public final class Models {
         Model model = QuantizedModels.of(opened, recipe.quantization());
         boolean trainsAll =
                 recipe.adapter() instanceof AdapterRecipe.None && !(model.spec().adapter() instanceof Lora);
-        if (trainsAll && model.spec().quantization() == Quantization.NF4) {
+        if (trainsAll && model.spec().quantization().isFourBit()) {
             throw RunException.input(
-                    "Invalid models.%s.adapter: none (NF4 weights are frozen; train an adapter with --lora or adapter: lora, or set quantization to none to train all weights%s)",
+                    "Invalid models.%s.adapter: none (%s weights are frozen; train an adapter with --lora or adapter: lora, or set quantization to none to train all weights%s)",
                     model.spec().name(),
-                    opened.spec().quantization() == Quantization.NF4 ? ", dequantized from " + recipe.path() : "");
+                    model.spec().quantization(),
+                    opened.spec().quantization().isFourBit() ? ", dequantized from " + recipe.path() : "");
         }
         return model;
     }

@@ -4,55 +4,60 @@ import java.util.List;
 import java.util.Set;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.apache.hadoop.fs.Path;
 import org.waggle.common.data.Seed;
 import org.waggle.common.failure.RunException;
 import org.waggle.common.recipe.AdapterRecipe.Lora;
 import org.waggle.common.recipe.Quantization;
 import org.waggle.common.storage.Storage;
+import org.waggle.common.warning.ScriptWarning;
 import org.waggle.common.warning.Warning;
 import org.waggle.common.weights.WeightFiles;
 import org.waggle.executor.engine.ParameterLayout.Parameter;
+import org.waggle.executor.model.fourbit.PackedTensor;
 import org.waggle.executor.model.lora.LoraTargets;
-import org.waggle.executor.model.nf4.PackedTensor;
 import org.waggle.executor.policy.ModelSpec;
+import org.waggle.executor.policy.QuantizedLayers;
 
-/** Decides which of a model's layers are held in NF4. */
+/** Decides which of a model's layers are held in 4 bits, and in which format. */
 public final class QuantizedModels {
     private QuantizedModels() {}
 
     /**
-     * Returns the spec with another quantization. NF4 applies to all linear layers but heads and routers, unless a
+     * Returns the spec with another quantization. A format applies to all linear layers but heads and routers, unless a
      * bitsandbytes checkpoint already determines the quantized layers.
      *
-     * @throws RunException if NF4 is requested for a diffusion model
+     * @throws RunException if a format is requested for a diffusion model
      */
     public static ModelSpec spec(ModelSpec spec, Quantization quantization) {
         if (quantization == Quantization.AUTO || quantization == spec.quantization()) {
             return spec;
         }
-        ModelSpec changed = quantization == Quantization.NF4 ? maxQuantized(spec) : spec.withQuantized(Set.of());
+        ModelSpec changed = spec.withQuantized(new QuantizedLayers(
+                quantization,
+                quantization.isFourBit() ? maxQuantized(spec).quantized().names() : Set.of()));
         if (changed.quantization() != quantization) {
             throw RunException.input(
-                    "Invalid quantization: nf4 (only language and reward models can be quantized, and %s generates %s; remove the setting)",
-                    spec.name(), spec.mediaType());
+                    "Invalid quantization: %s (only language and reward models can be quantized, and %s generates %s; remove the setting)",
+                    quantization.key(), spec.name(), spec.mediaType());
         }
         return changed;
     }
 
     /** Returns the spec with every eligible layer in NF4. A spec that is already quantized is returned unchanged. */
     public static ModelSpec maxQuantized(ModelSpec spec) {
-        if (spec.quantization() == Quantization.NF4) {
+        if (spec.quantization().isFourBit()) {
             return spec;
         }
         LoraTargets layers = LoraTargets.of(spec.shape());
-        return spec.withQuantized(
-                names(spec.modality().quantizable(), parameter -> !layers.isRouter(parameter.module())));
+        return spec.withQuantized(layers(
+                Quantization.NF4, spec.modality().quantizable(), parameter -> !layers.isRouter(parameter.module())));
     }
 
     /**
      * Applies a quantization, as {@link #spec} does, to a model that was read from a folder. An adapter's own weights
-     * are unchanged.
+     * are unchanged. As in transformers, a bitsandbytes checkpoint keeps its own format, here with a warning.
      */
     public static Model of(Model model, Quantization quantization) {
         ModelSpec spec = spec(model.spec(), quantization);
@@ -60,10 +65,41 @@ public final class QuantizedModels {
             return model;
         }
         StoredWeights stored = (StoredWeights) model.base();
-        Set<String> names =
-                names(stored.parameters(), matching(spec.shape().layout().parameters(), spec::isQuantized));
-        StoredWeights base = new StoredWeights(stored.hadoop(), stored.file(), stored.parameters(), names);
+        Quantization packed = quantization.isFourBit() ? packedFormat(stored) : Quantization.NONE;
+        if (packed.isFourBit() && packed != quantization) {
+            return withWarning(of(model, packed), quantization);
+        }
+        QuantizedLayers layers = layers(
+                quantization,
+                stored.parameters(),
+                matching(spec.shape().layout().parameters(), spec::isQuantized));
+        StoredWeights base = new StoredWeights(stored.hadoop(), stored.file(), stored.parameters(), layers);
         return new Model(spec, model.weights().equals(stored) ? base : model.weights(), base, model.hints());
+    }
+
+    private static Model withWarning(Model model, Quantization wanted) {
+        Warning ignored = ScriptWarning.SETTING_WITHOUT_EFFECT.of(
+                "quantization %s has no effect: %s is stored in %s (remove the setting, or use the unquantized model)"
+                        .formatted(
+                                wanted.key(), model.spec().name(), model.spec().quantization()));
+        List<Warning> hints =
+                Stream.concat(model.hints().stream(), Stream.of(ignored)).toList();
+        return new Model(model.spec(), model.weights(), model.base(), hints);
+    }
+
+    private static Quantization packedFormat(StoredWeights weights) {
+        try (WeightFiles files = weights.open()) {
+            return packedFormat(files, weights.parameters());
+        }
+    }
+
+    /** Returns the format that bitsandbytes saved the linear layers in, or NONE. */
+    private static Quantization packedFormat(WeightFiles files, List<Parameter> parameters) {
+        return parameters.stream()
+                .filter(Parameter::isLinear)
+                .flatMap(parameter -> PackedTensor.format(files, parameter.name()).stream())
+                .findFirst()
+                .orElse(Quantization.NONE);
     }
 
     /**
@@ -80,21 +116,24 @@ public final class QuantizedModels {
                 new Lora(1, 1, List.of("query-value")), ModelSource.resolve(storage, folder), new Seed(0));
     }
 
-    /** Returns a model without an adapter, in which the layers that are stored in NF4 stay quantized. */
+    /** Returns a model without an adapter, in which the layers that are stored in 4 bits stay quantized. */
     static Model asStored(ModelSpec spec, StoredWeights weights, List<Warning> hints) {
         try (WeightFiles files = weights.open()) {
             Predicate<Parameter> isPacked = matching(
                     weights.parameters(),
                     parameter -> parameter.isLinear() && PackedTensor.isPacked(files, parameter.name()));
+            Quantization format = packedFormat(files, weights.parameters());
             StoredWeights base = new StoredWeights(
-                    weights.hadoop(), weights.file(), weights.parameters(), names(weights.parameters(), isPacked));
-            return new Model(selecting(spec, isPacked), base, base, hints);
+                    weights.hadoop(),
+                    weights.file(),
+                    weights.parameters(),
+                    layers(format, weights.parameters(), isPacked));
+            return new Model(
+                    spec.withQuantized(layers(format, spec.shape().layout().parameters(), isPacked)),
+                    base,
+                    base,
+                    hints);
         }
-    }
-
-    private static ModelSpec selecting(ModelSpec spec, Predicate<Parameter> isQuantized) {
-        Set<String> names = names(spec.shape().layout().parameters(), isQuantized);
-        return spec.withQuantized(names);
     }
 
     /**
@@ -107,7 +146,8 @@ public final class QuantizedModels {
         return parameter -> offsets.contains(parameter.offset());
     }
 
-    private static Set<String> names(List<Parameter> parameters, Predicate<Parameter> test) {
-        return parameters.stream().filter(test).map(Parameter::name).collect(Collectors.toSet());
+    private static QuantizedLayers layers(Quantization format, List<Parameter> parameters, Predicate<Parameter> test) {
+        return new QuantizedLayers(
+                format, parameters.stream().filter(test).map(Parameter::name).collect(Collectors.toSet()));
     }
 }

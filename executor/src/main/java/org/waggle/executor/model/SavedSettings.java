@@ -41,19 +41,21 @@ public record SavedSettings(Storage storage, Path folder) {
      */
     static final String QUANTIZATION_FILE = "waggle_quantization.txt";
 
-    private static final String NF4 = "nf4";
-
     static Optional<String> quantizationFile(ModelSpec spec) {
-        return spec.quantization() == Quantization.NF4 ? Optional.of(NF4) : Optional.empty();
+        return Optional.of(spec.quantization()).filter(Quantization::isFourBit).map(Quantization::key);
     }
 
     /** Returns the quantization of the base that an adapter was trained on; AUTO if none is recorded. */
     Quantization quantization() {
         Optional<String> name = text(QUANTIZATION_FILE).map(String::strip);
-        if (!name.orElse(NF4).equals(NF4)) {
-            throw RunException.input("Cannot read %s: unknown quantization (must be nf4)", shown(QUANTIZATION_FILE));
+        if (name.isEmpty()) {
+            return Quantization.AUTO;
         }
-        return name.isPresent() ? Quantization.NF4 : Quantization.AUTO;
+        return Quantization.FOUR_BIT.stream()
+                .filter(format -> format.key().equals(name.get()))
+                .findFirst()
+                .orElseThrow(() -> RunException.input(
+                        "Cannot read %s: unknown quantization (must be nf4 or fp4)", shown(QUANTIZATION_FILE)));
     }
 
     static Optional<String> promptsFile(ModelSpec spec) {

@@ -1,12 +1,9 @@
 package org.waggle.executor.model;
 
-import java.util.Collections;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
-import java.util.TreeSet;
 import org.apache.hadoop.fs.Path;
 import org.waggle.common.recipe.AdapterRecipe.Lora;
 import org.waggle.common.storage.SerializableStorage;
@@ -15,12 +12,13 @@ import org.waggle.common.weights.Dtype;
 import org.waggle.common.weights.FileRegion;
 import org.waggle.common.weights.TensorSpec;
 import org.waggle.common.weights.WeightFiles;
-import org.waggle.executor.engine.Nf4Matrix;
+import org.waggle.executor.engine.FourBitMatrix;
 import org.waggle.executor.engine.ParameterLayout.Parameter;
-import org.waggle.executor.model.nf4.Nf4Reader;
-import org.waggle.executor.model.nf4.PackedTensor;
+import org.waggle.executor.model.fourbit.FourBitReader;
+import org.waggle.executor.model.fourbit.PackedTensor;
 import org.waggle.executor.policy.InitialWeights;
 import org.waggle.executor.policy.ModelSpec;
+import org.waggle.executor.policy.QuantizedLayers;
 
 /**
  * Weights in a model or adapter folder. Each shard reads its own values, widened to float32, through a 1 MiB buffer.
@@ -28,19 +26,19 @@ import org.waggle.executor.policy.ModelSpec;
  * @param hadoop Hadoop's settings
  * @param file the path to pass to {@link WeightFiles#open}
  * @param parameters the file's parameters, in the order of the flat vector
- * @param quantized stored names of the linear layers that are used in NF4, whether or not they are stored in NF4
+ * @param quantized the linear layers that are used in 4 bits, by their stored names, however they are stored
  */
-public record StoredWeights(SerializableStorage hadoop, String file, List<Parameter> parameters, Set<String> quantized)
+public record StoredWeights(
+        SerializableStorage hadoop, String file, List<Parameter> parameters, QuantizedLayers quantized)
         implements InitialWeights {
-    /** Copies the collections. */
+    /** Copies the list. */
     public StoredWeights {
         parameters = List.copyOf(parameters);
-        quantized = Collections.unmodifiableSet(new TreeSet<>(quantized));
     }
 
     /** Creates weights without quantized layers. */
     public StoredWeights(SerializableStorage hadoop, String file, List<Parameter> parameters) {
-        this(hadoop, file, parameters, Set.of());
+        this(hadoop, file, parameters, QuantizedLayers.NONE);
     }
 
     /** Returns the name of the file that holds a model's trainable weights. */
@@ -99,13 +97,13 @@ public record StoredWeights(SerializableStorage hadoop, String file, List<Parame
     }
 
     @Override
-    public Optional<Nf4Matrix> quantized(Parameter parameter) {
+    public Optional<FourBitMatrix> quantized(Parameter parameter) {
         return parameters.stream()
-                .filter(stored -> stored.offset() == parameter.offset() && isQuantized(stored))
+                .filter(stored -> stored.offset() == parameter.offset() && quantized.contains(stored))
                 .findFirst()
                 .map(stored -> {
                     try (WeightFiles files = open()) {
-                        return new Nf4Reader(files, stored).matrix();
+                        return new FourBitReader(files, stored, quantized.format()).matrix();
                     }
                 });
     }
@@ -122,15 +120,12 @@ public record StoredWeights(SerializableStorage hadoop, String file, List<Parame
         Map<Long, FileRegion> regions = new HashMap<>();
         try (WeightFiles files = open()) {
             parameters.stream()
-                    .filter(parameter -> !isQuantized(parameter) && !PackedTensor.isPacked(files, parameter.name()))
+                    .filter(parameter ->
+                            !quantized.contains(parameter) && !PackedTensor.isPacked(files, parameter.name()))
                     .forEach(parameter -> files.region(parameter.name())
                             .ifPresent(region -> regions.put(parameter.offset(), region)));
         }
         return regions;
-    }
-
-    private boolean isQuantized(Parameter stored) {
-        return stored.isLinear() && quantized.contains(stored.name());
     }
 
     /** Opens the files, which the caller closes. */
@@ -149,8 +144,9 @@ public record StoredWeights(SerializableStorage hadoop, String file, List<Parame
                 long end = Math.min(from + length, parameter.offset() + parameter.size());
                 if (begin < end) {
                     long first = begin - parameter.offset();
-                    if (isQuantized(parameter) || PackedTensor.isPacked(files, parameter.name())) {
-                        new Nf4Reader(files, parameter).read(first, values, (int) (begin - from), (int) (end - from));
+                    if (quantized.contains(parameter) || PackedTensor.isPacked(files, parameter.name())) {
+                        new FourBitReader(files, parameter, quantized.format())
+                                .read(first, values, (int) (begin - from), (int) (end - from));
                     } else {
                         files.read(parameter.name(), first, values, (int) (begin - from), (int) (end - from));
                     }

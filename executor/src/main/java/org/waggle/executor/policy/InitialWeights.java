@@ -4,7 +4,7 @@ import java.io.Serializable;
 import java.util.Map;
 import java.util.Optional;
 import org.waggle.common.weights.FileRegion;
-import org.waggle.executor.engine.Nf4Matrix;
+import org.waggle.executor.engine.FourBitMatrix;
 import org.waggle.executor.engine.ParameterLayout.Parameter;
 
 /** The source of a model's initial weights, which executors read shard by shard. */
@@ -18,8 +18,10 @@ public interface InitialWeights extends Serializable {
      */
     float[] read(long from, int length);
 
-    /** Returns a parameter in NF4 if {@link ModelSpec#isQuantized}; {@link #read} then gives its dequantized values. */
-    default Optional<Nf4Matrix> quantized(Parameter parameter) {
+    /**
+     * Returns a parameter in 4 bits if {@link ModelSpec#isQuantized}; {@link #read} then gives its dequantized values.
+     */
+    default Optional<FourBitMatrix> quantized(Parameter parameter) {
         return Optional.empty();
     }
 

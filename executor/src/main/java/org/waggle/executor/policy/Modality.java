@@ -80,7 +80,7 @@ public sealed interface Modality extends Serializable permits TextModality, Medi
     /** Returns the untrained weights of a complete model folder, by the path of their file. */
     SortedMap<String, MediaShape.Frozen> frozen();
 
-    /** Returns the weights that the engine can hold in NF4. */
+    /** Returns the weights that the engine can hold in 4 bits. */
     List<Parameter> quantizable();
 
     /** Returns the {@code task_type} of an adapter's configuration, which may be JSON's null. */

@@ -4,9 +4,7 @@ import java.io.Serializable;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
 import java.util.TreeMap;
-import java.util.TreeSet;
 import org.waggle.common.data.Precision;
 import org.waggle.common.failure.RunException;
 import org.waggle.common.recipe.AdapterRecipe;
@@ -27,7 +25,7 @@ import org.waggle.executor.engine.config.ClassifierConfig;
  * @param files the small files of its folder (configuration, tokenizer, …) by name; copied to every checkpoint
  * @param prompts its prompt format
  * @param adapter the adapter to train, if any
- * @param quantized names of the linear layers' weights that are held in NF4
+ * @param quantized the linear layers that are held in 4 bits
  */
 public record ModelSpec(
         String name,
@@ -35,24 +33,23 @@ public record ModelSpec(
         Map<String, String> files,
         PromptRecipe prompts,
         AdapterRecipe adapter,
-        Set<String> quantized)
+        QuantizedLayers quantized)
         implements Serializable {
-    /** Copies the collections. */
+    /** Copies the files. */
     public ModelSpec {
         files = Collections.unmodifiableMap(new TreeMap<>(files));
-        quantized = Collections.unmodifiableSet(new TreeSet<>(quantized));
     }
 
     /** An unquantized text model. */
     public ModelSpec(
             String name, TextShape shape, Map<String, String> files, PromptRecipe prompts, AdapterRecipe adapter) {
-        this(name, new TextModality(shape), files, prompts, adapter, Set.of());
+        this(name, new TextModality(shape), files, prompts, adapter, QuantizedLayers.NONE);
     }
 
     /** An unquantized media model. */
     public ModelSpec(
             String name, MediaShape shape, Map<String, String> files, PromptRecipe prompts, AdapterRecipe adapter) {
-        this(name, new MediaModality(shape), files, prompts, adapter, Set.of());
+        this(name, new MediaModality(shape), files, prompts, adapter, QuantizedLayers.NONE);
     }
 
     /** Returns its architecture and sizes. */
@@ -75,14 +72,14 @@ public record ModelSpec(
         return isClassifier() && text().isEncoder();
     }
 
-    /** Returns NF4 if any layer is quantized, else NONE. */
+    /** Returns the format of the quantized layers, or NONE. */
     public Quantization quantization() {
-        return quantized.isEmpty() ? Quantization.NONE : Quantization.NF4;
+        return quantized.format();
     }
 
-    /** Whether a parameter of {@code shape().layout()} is held in NF4. Only a linear layer's weight can be. */
+    /** Whether a parameter of {@code shape().layout()} is held in 4 bits. Only a linear layer's weight can be. */
     public boolean isQuantized(Parameter parameter) {
-        return parameter.isLinear() && quantized.contains(parameter.name());
+        return quantized.contains(parameter);
     }
 
     /** Returns the media type of the model's outputs. */
@@ -190,8 +187,8 @@ public record ModelSpec(
         return new ModelSpec(name, modality, otherFiles, prompts, other, quantized);
     }
 
-    /** Returns a copy in which the weights of these names are held in NF4. */
-    public ModelSpec withQuantized(Set<String> names) {
-        return new ModelSpec(name, modality, files, prompts, adapter, names);
+    /** Returns a copy in which these layers are held in 4 bits. */
+    public ModelSpec withQuantized(QuantizedLayers layers) {
+        return new ModelSpec(name, modality, files, prompts, adapter, layers);
     }
 }

@@ -4,7 +4,6 @@ import java.util.EnumMap;
 import java.util.List;
 import java.util.Map;
 import java.util.OptionalInt;
-import java.util.Set;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.waggle.common.architecture.Script;
@@ -16,6 +15,7 @@ import org.waggle.executor.engine.ComputeSettings;
 import org.waggle.executor.engine.loaded.ModuleDefinition;
 import org.waggle.executor.engine.loaded.TensorRows;
 import org.waggle.executor.engine.loaded.TorchModule;
+import org.waggle.executor.policy.QuantizedLayers;
 
 /** The output and the gradient of a small convolutional network on a device. On a GPU it needs cuDNN. */
 record TinyConvolution(float[] output, float[] gradient) {
@@ -32,7 +32,9 @@ record TinyConvolution(float[] output, float[] gradient) {
         ComputeSettings settings = new ComputeSettings(gpu, 1, 1, 1, Activations.KEPT, precision);
         List<TensorRows> inputs = List.of(new TensorRows(featureMap(0), SIZE, SIZE, SIZE));
         try (TorchModule module = TorchModule.open(
-                        network, settings, new TinyWeights(network.layout().parameters(), Set.of()).source(precision));
+                        network,
+                        settings,
+                        new TinyWeights(network.layout().parameters(), QuantizedLayers.NONE).source(precision));
                 TorchModule.Gradient sum = module.gradient()) {
             sum.add(inputs, output -> featureMap(1));
             float[] gradient = new float[(int) network.layout().size()];

@@ -8,6 +8,7 @@ import org.waggle.common.data.Precision;
 import org.waggle.common.data.Seed;
 import org.waggle.common.recipe.AdapterRecipe.Lora;
 import org.waggle.common.recipe.Offload;
+import org.waggle.common.recipe.Quantization;
 import org.waggle.executor.engine.Activations;
 import org.waggle.executor.engine.ComputeSettings;
 import org.waggle.executor.engine.ParameterLayout.Parameter;
@@ -18,6 +19,7 @@ import org.waggle.executor.model.FrozenWeights;
 import org.waggle.executor.policy.DummyModel;
 import org.waggle.executor.policy.ModelSpec;
 import org.waggle.executor.policy.OpenPolicy;
+import org.waggle.executor.policy.QuantizedLayers;
 
 /**
  * A small model with fixed random weights.
@@ -55,10 +57,14 @@ record TinyModel(String name, ModelSpec spec, Activations activations, Offload o
                 new TinyModel("Llama with LoRA", adapted, Activations.RECOMPUTED, Offload.NONE),
                 new TinyModel("GPT-2", gpt2, Activations.RECOMPUTED, Offload.NONE),
                 new TinyModel("Qwen3.5", qwen, Activations.RECOMPUTED, Offload.NONE),
-                new TinyModel("Llama with an offloaded NF4 base", inNf4(adapted), Activations.RECOMPUTED, Offload.BASE),
                 new TinyModel(
-                        "GPT-2 with an offloaded NF4 base",
-                        inNf4(withLora(gpt2, "c_attn", "c_fc")),
+                        "Llama with an offloaded NF4 base",
+                        quantized(adapted, Quantization.NF4),
+                        Activations.RECOMPUTED,
+                        Offload.BASE),
+                new TinyModel(
+                        "GPT-2 with an offloaded FP4 base",
+                        quantized(withLora(gpt2, "c_attn", "c_fc"), Quantization.FP4),
                         Activations.RECOMPUTED,
                         Offload.BASE));
     }
@@ -68,16 +74,16 @@ record TinyModel(String name, ModelSpec spec, Activations activations, Offload o
     }
 
     /**
-     * Returns the spec with its linear layers in NF4, except in layer 1, so that both quantized and unquantized
-     * matrices are uploaded to the device.
+     * Returns the spec with its linear layers in a 4-bit format, except in layer 1, so that both quantized and
+     * unquantized matrices are uploaded to the device.
      */
-    private static ModelSpec inNf4(ModelSpec spec) {
+    private static ModelSpec quantized(ModelSpec spec, Quantization format) {
         Set<String> names = spec.shape().layout().parameters().stream()
                 .filter(Parameter::isLinear)
                 .map(Parameter::name)
                 .filter(name -> !name.contains(".1."))
                 .collect(Collectors.toSet());
-        return spec.withQuantized(names);
+        return spec.withQuantized(new QuantizedLayers(format, names));
     }
 
     private static ModelSpec specOf(TextShape shape) {
@@ -99,7 +105,10 @@ record TinyModel(String name, ModelSpec spec, Activations activations, Offload o
                 : openPlain(settings);
     }
 
-    /** Opens the model like {@link #open}, but without quantization: any NF4 weights are dequantized in Java first. */
+    /**
+     * Opens the model like {@link #open}, but without quantization: any quantized weights are dequantized in Java
+     * first.
+     */
     OpenPolicy openPlain(ComputeSettings settings) {
         return adapted(OpenPolicy.of(specOf(spec.text()), settings, base().source(settings.precision())));
     }
@@ -123,6 +132,6 @@ record TinyModel(String name, ModelSpec spec, Activations activations, Offload o
     }
 
     private TinyWeights trained() {
-        return new TinyWeights(spec.trained(), Set.of());
+        return new TinyWeights(spec.trained(), QuantizedLayers.NONE);
     }
 }

@@ -3,16 +3,15 @@ package org.waggle.executor.selftest;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
-import java.util.Set;
-import java.util.TreeSet;
 import java.util.stream.IntStream;
 import org.waggle.common.data.BFloat16;
 import org.waggle.common.data.Precision;
 import org.waggle.common.data.Seed;
-import org.waggle.executor.engine.Nf4Matrix;
+import org.waggle.executor.engine.FourBitMatrix;
 import org.waggle.executor.engine.ParameterLayout.Parameter;
 import org.waggle.executor.engine.WeightSource;
 import org.waggle.executor.policy.InitialWeights;
+import org.waggle.executor.policy.QuantizedLayers;
 import org.waggle.executor.policy.WeightPieces;
 
 /**
@@ -23,11 +22,11 @@ final class TinyWeights implements InitialWeights {
     private static final long serialVersionUID = 1L;
 
     private final float[] values;
-    private final TreeSet<String> quantized;
+    private final QuantizedLayers quantized;
 
-    /** Generates the weights; the parameters named in {@code quantized} are held in NF4. */
-    TinyWeights(List<Parameter> parameters, Set<String> quantized) {
-        this.quantized = new TreeSet<>(quantized);
+    /** Generates the weights; those of the quantized layers get random codes. */
+    TinyWeights(List<Parameter> parameters, QuantizedLayers quantized) {
+        this.quantized = quantized;
         this.values =
                 new float[(int) parameters.stream().mapToLong(Parameter::size).sum()];
         for (Parameter parameter : parameters) {
@@ -44,13 +43,15 @@ final class TinyWeights implements InitialWeights {
     }
 
     @Override
-    public Optional<Nf4Matrix> quantized(Parameter parameter) {
-        if (!quantized.contains(parameter.name())) {
+    public Optional<FourBitMatrix> quantized(Parameter parameter) {
+        if (!quantized.contains(parameter)) {
             return Optional.empty();
         }
         int outputs = parameter.isTransposed() ? 1 : 0;
-        Nf4Matrix matrix = Nf4Matrix.allocate(
-                parameter.shape().get(outputs), parameter.shape().get(1 - outputs));
+        FourBitMatrix matrix = FourBitMatrix.allocate(
+                quantized.format(),
+                parameter.shape().get(outputs),
+                parameter.shape().get(1 - outputs));
         Seed seed = new Seed(0).at(parameter.name());
         IntStream.range(0, matrix.codes().length)
                 .forEach(i -> matrix.codes()[i] = (byte) seed.at(i).bits());
@@ -65,7 +66,7 @@ final class TinyWeights implements InitialWeights {
         return new WeightPieces(this, values.length, precision);
     }
 
-    private static float[] dequantized(Parameter parameter, Nf4Matrix matrix) {
+    private static float[] dequantized(Parameter parameter, FourBitMatrix matrix) {
         float[] own = new float[(int) parameter.size()];
         for (int i = 0; i < own.length; i++) {
             own[parameter.isTransposed() ? (i % matrix.columns()) * matrix.rows() + i / matrix.columns() : i] =

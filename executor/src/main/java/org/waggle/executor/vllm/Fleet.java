@@ -42,7 +42,7 @@ public final class Fleet implements AutoCloseable {
         this.spec = spec;
         this.publications = publications;
         this.concurrency = Math.max(1, settings.concurrency() / engine.rolloutLanes());
-        // vLLM multiplies NF4 weights in bfloat16, and quantizes their scales too.
+        // vLLM multiplies 4-bit weights in bfloat16, and quantizes their scales too.
         Precision precision = spec.quantization() == Quantization.NONE ? engine.precision() : Precision.BFLOAT16;
         ProbeCheck check = ProbeCheck.of(settings.probeTolerance(), precision, spec.adapter());
         this.members = settings.urls().stream()

@@ -51,7 +51,7 @@ final class FleetMember {
             VllmServer.Listing listing = server.list();
             Replica installed =
                     new Replica(server, install(listing, publication.name(), folder, spec), publication, check);
-            quantization.ifPresent(probe -> installed.requireQuantized(probe, listing.base()));
+            quantization.ifPresent(probe -> installed.requireQuantized(probe, listing.base(), spec.quantization()));
             Replica replica = installed.verified(spec);
             check = replica.check();
             failure = "";

@@ -33,8 +33,14 @@ record Replica(VllmServer server, String model, Publication publication, ProbeCh
      */
     private static final int MAX_STOP_STRINGS = 4;
 
-    private static final String QUANTIZE =
-            "install vllm-bnb-plugin on the server, and serve the recipe's model with --quantization bitsandbytes";
+    private static String howToQuantize(Quantization format) {
+        // On loading, vLLM quantizes only to NF4.
+        return "install vllm-bnb-plugin on the server, and serve %s with --quantization bitsandbytes"
+                .formatted(
+                        format == Quantization.NF4
+                                ? "the recipe's model"
+                                : "a folder that bitsandbytes saved in " + format);
+    }
 
     /**
      * Compares the server's log-probabilities with the trainer's, and returns this replica with the result recorded.
@@ -57,11 +63,11 @@ record Replica(VllmServer server, String model, Publication publication, ProbeCh
     }
 
     /** Fails if the server's base model is not quantized as the trainer's is. */
-    void requireQuantized(QuantizationProbe probe, String base) {
+    void requireQuantized(QuantizationProbe probe, String base, Quantization format) {
         JsonNode choice = new Replica(server, base, publication, check).score(probe.quantized(), 0);
         if (probe.isOriginal(promptLogp(probe.quantized(), choice))) {
-            throw server.failure(
-                    "it serves the unquantized model, but the trainer's base is in NF4 (%s)".formatted(QUANTIZE));
+            throw server.failure("it serves the unquantized model, but the trainer's base is in %s (%s)"
+                    .formatted(format, howToQuantize(format)));
         }
     }
 
@@ -92,7 +98,8 @@ record Replica(VllmServer server, String model, Publication publication, ProbeCh
                 : "it must serve the recipe's model, to this run only";
         String base = spec.quantization() == Quantization.NONE
                 ? "it must serve the adapter's unmodified base model, without quantization"
-                : "it must serve the same NF4 base: " + QUANTIZE;
+                : "it must serve the same %s base: %s"
+                        .formatted(spec.quantization(), howToQuantize(spec.quantization()));
         return (spec.adapter() instanceof Lora ? base : cause)
                 + "; if it only computes in a lower precision, raise rollouts.probe-tolerance";
     }

@@ -18,7 +18,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.waggle.common.recipe.PromptRecipe;
 import org.waggle.common.recipe.Quantization;
 import org.waggle.common.storage.Storage;
-import org.waggle.executor.engine.Nf4Matrix;
+import org.waggle.executor.engine.FourBitMatrix;
 import org.waggle.executor.engine.ParameterLayout.Parameter;
 import org.waggle.executor.policy.ModelSpec;
 
@@ -33,20 +33,21 @@ class QuantizedModelsTest {
         return ModelSource.resolve(STORAGE, model.toString()).folder().model("policy", new PromptRecipe.Plain());
     }
 
-    @Test
-    void linearLayersAreQuantizedHoweverTheyAreRead() throws IOException {
+    @ParameterizedTest
+    @CsvSource({"NF4, FP4", "FP4, NF4"})
+    void linearLayersAreQuantizedHoweverTheyAreRead(Quantization format, Quantization other) throws IOException {
         Model plain = read(GoldenModels.copy("models/qwen3", folder));
-        Model model = QuantizedModels.of(plain, Quantization.NF4);
+        Model model = QuantizedModels.of(plain, format);
         int size = (int) model.spec().parameters();
         float[] original = plain.base().read(0, size);
         float[] expected = original.clone();
         for (Parameter parameter : model.spec().trained()) {
-            Optional<Nf4Matrix> matrix = model.base().quantized(parameter);
+            Optional<FourBitMatrix> matrix = model.base().quantized(parameter);
             assertThat(matrix.isPresent())
                     .isEqualTo(model.spec().isQuantized(parameter))
                     .isEqualTo(parameter.name().endsWith("_proj.weight"));
-            matrix.ifPresent(nf4 -> IntStream.range(0, (int) nf4.size())
-                    .forEach(i -> expected[(int) parameter.offset() + i] = nf4.value(i)));
+            matrix.ifPresent(codes -> IntStream.range(0, (int) codes.size())
+                    .forEach(i -> expected[(int) parameter.offset() + i] = codes.value(i)));
         }
         assertThat(expected).isNotEqualTo(original);
         for (int from = 0; from < size; from += 4999) {
@@ -55,6 +56,11 @@ class QuantizedModelsTest {
         }
         assertThat(QuantizedModels.of(model, Quantization.NONE).weights().read(0, size))
                 .isEqualTo(original);
+        Model changed = QuantizedModels.of(model, other);
+        assertThat(changed.base().identity()).isNotEqualTo(model.base().identity());
+        assertThat(changed.base().read(0, size))
+                .isNotEqualTo(expected)
+                .isEqualTo(QuantizedModels.of(plain, other).base().read(0, size));
     }
 
     @Test
@@ -75,7 +81,7 @@ class QuantizedModelsTest {
     @CsvSource(delimiter = '|', quoteCharacter = '`', textBlock = """
             'quantization_config': {'quant_method': 'gptq'} | gptq
             'quantization_config': {'quant_method': 'mxfp4'} | mxfp4
-            'quantization_config': {'quant_method': 'bitsandbytes', 'load_in_4bit': true} | bitsandbytes fp4
+            'quantization_config': {'quant_method': 'bitsandbytes', 'bnb_4bit_quant_type': 'int4'} | bitsandbytes int4
             'quantization_config': {'load_in_8bit': true, 'bnb_4bit_quant_type': 'nf4'} | bitsandbytes int8
             'quantization': {'bits': 4}, 'quantization_config': {'bits': 4} | MLX
             'compression_config': {} | compressed-tensors

@@ -1,6 +1,7 @@
 package org.waggle.executor.optimizer;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.within;
 
 import java.util.stream.LongStream;
@@ -43,5 +44,23 @@ class LearningRateTest {
     @Test
     void aWarmUpAsLongAsThePhaseIsFine() {
         assertThat(rates(Shape.LINEAR, 5, 0, 3)).containsExactly(new double[] {0, 0.4, 0.8}, within(1e-12));
+    }
+
+    @Test
+    void theInverseSquareRootHalvesAfterThreeTimescales() {
+        LearningRate given = new LearningRate(2, new ScheduleRecipe(Shape.INVERSE_SQRT, 2, 0, 5), 4);
+        assertThat(LongStream.of(1, 2, 17).mapToDouble(given::at)).containsExactly(1.0, 2.0, 1.0);
+    }
+
+    @Test
+    void theTimescaleDefaultsToTheWarmUpOrElseTo10000() {
+        assertThat(rates(Shape.INVERSE_SQRT, 2, 0, 9)[8]).isEqualTo(1);
+        assertThat(rates(Shape.INVERSE_SQRT, 0, 0, 30_001)).startsWith(2).endsWith(1);
+    }
+
+    @Test
+    void otherShapesRefuseATimescale() {
+        assertThatThrownBy(() -> new ScheduleRecipe(Shape.COSINE, 0, 0, 5))
+                .hasMessageContainingAll("Invalid timescale", "must be 0 unless the shape is inverse-sqrt");
     }
 }

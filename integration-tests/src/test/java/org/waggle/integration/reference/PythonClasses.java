@@ -56,7 +56,7 @@ final class PythonClasses {
                     reward, reward_funcs: A TRL reward function, a built-in reward's name or keys, or a list of these.
                     settings: Any other recipe values by path, such as {"engine.lanes": 2}.
         %s            peft_config: A peft.LoraConfig, in place of lora.
-                    quantization_config: A transformers.BitsAndBytesConfig for NF4, in place of quantization.
+                    quantization_config: A transformers.BitsAndBytesConfig for 4 bits, in place of quantization.
                     per_device_train_batch_size, gradient_accumulation_steps: Their product is the examples or
                         completions of an update on any cluster, in place of batch_size or problems.
                     reward_weights: One weight per reward.

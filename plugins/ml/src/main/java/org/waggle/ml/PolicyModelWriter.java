@@ -167,9 +167,11 @@ final class PolicyModelWriter extends MLWriter {
             return opened;
         }
         String quantization = model.getOrDefault(model.quantization());
-        if (contents() == ModelExport.Contents.MERGED && Quantization.parse(quantization) == Quantization.NF4) {
+        if (contents() == ModelExport.Contents.MERGED
+                && Quantization.parse(quantization).isFourBit()) {
             throw RunException.input(
-                    "Cannot merge the adapter while the param quantization is nf4: loading would quantize the merged weights and round the adapter away (save only the adapter, or set the param to auto)");
+                    "Cannot merge the adapter while the param quantization is %s: loading would quantize the merged weights and round the adapter away (save only the adapter, or set the param to auto)",
+                    quantization);
         }
         return opened.quantized(quantization);
     }

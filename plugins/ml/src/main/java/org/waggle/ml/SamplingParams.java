@@ -51,7 +51,7 @@ public abstract sealed class SamplingParams extends Model<PolicyModel> permits P
         n = new IntParam(this, "n", "completions of each row, each in a row of its own");
         slots = new IntParam(this, "slots", "sequences that a task decodes at once; 0 chooses them automatically");
         precision = text("precision", "float32 or bfloat16; empty for that of training, else float32");
-        quantization = text("quantization", "nf4, none, or auto for that of training or of the folder");
+        quantization = text("quantization", "nf4, fp4, none, or auto for that of training or of the folder");
         setDefault(seedCol, "");
         setDefault(n, 1);
         setDefault(slots, 0);
@@ -158,7 +158,7 @@ public abstract sealed class SamplingParams extends Model<PolicyModel> permits P
         return precision;
     }
 
-    /** Quantization of the base model: nf4, none, or auto to follow the training run or the model folder. */
+    /** Quantization of the base model: nf4, fp4, none, or auto to follow the training run or the model folder. */
     public Param<String> quantization() {
         return quantization;
     }

@@ -67,7 +67,7 @@ public record Setting(List<String> names, Class<?> type, Scope scope, List<Strin
             "lr-scheduler-type",
             String.class,
             "optimizer.shape",
-            "Learning rate schedule: constant, linear or cosine.");
+            "Learning rate schedule: constant, linear, cosine or inverse-sqrt.");
     static final Setting BF16 =
             run("bf16", boolean.class, "engine.precision", "Compute in bfloat16 rather than float32.");
     static final Setting REPORT_TO =
@@ -111,7 +111,7 @@ public record Setting(List<String> names, Class<?> type, Scope scope, List<Strin
                     String.class,
                     Scope.MODEL,
                     List.of("quantization"),
-                    "Quantization of the frozen base under LoRA: nf4 (QLoRA) or none."),
+                    "Quantization of the frozen base under LoRA: nf4 (QLoRA), fp4 or none."),
             phase("temperature", double.class, "sampler.temperature", "Sampling temperature."),
             phase("top-p", double.class, "sampler.top-p", "Nucleus sampling threshold; 1 disables it."),
             phase("top-k", int.class, "sampler.top-k", "Sample from the k most likely tokens; 0 disables it."),

@@ -20,7 +20,10 @@ final class SettingValues {
             Map.entry(Setting.ALLOW_WARNINGS, SettingValues::names),
             Map.entry(
                     Setting.SCHEDULE,
-                    value -> replaced(value, "^(constant)_with_warmup$|^(cosine)_with_min_lr$", "$1$2")),
+                    value -> replaced(
+                            replaced(value, "^inverse_sqrt$", "inverse-sqrt"),
+                            "^(constant)_with_warmup$|^(cosine)_with_min_lr$",
+                            "$1$2")),
             Map.entry(Setting.BEST_METRIC, value -> replaced(value, "^eval[_/]", "")),
             Map.entry(Setting.TRUNCATION, value -> replaced(value, "_", "-")),
             either(Setting.BF16, "bfloat16", "float32"),

@@ -118,7 +118,7 @@ class RecipeValueTest {
     @Test
     void unknownWordListsTheKnown() {
         assertThat(sound.with("shape: constant", "shape: cosin").refusal())
-                .isEqualTo("Unknown shape: cosin (did you mean cosine? known: constant, linear, cosine),"
+                .isEqualTo("Unknown shape: cosin (did you mean cosine? known: constant, linear, cosine, inverse-sqrt),"
                         + " recipe.yaml line 41 (phases[0].optimizer.schedule.shape)");
     }
 

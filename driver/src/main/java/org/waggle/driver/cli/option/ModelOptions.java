@@ -27,7 +27,8 @@ public final class ModelOptions {
     @Option(
             names = "--quantization",
             paramLabel = "TYPE",
-            description = "Quantization of the base model: nf4 or none (default: as it is stored, or was in training).")
+            description =
+                    "Quantization of the base model: nf4, fp4 or none (default: as it is stored, or was in training).")
     private Quantization quantization = Quantization.AUTO;
 
     /** Returns the requested checkpoint and node. */

@@ -8,19 +8,20 @@ import java.util.Optional;
 import org.waggle.common.architecture.ConfigNode;
 import org.waggle.common.architecture.Multimodal;
 import org.waggle.common.failure.RunException;
+import org.waggle.common.recipe.Quantization;
 
 /** The keys of a {@code config.json} that describe how the model's weights are quantized. */
 public final class QuantizationConfig {
     /** The advice in error messages about an unsupported quantization format. */
     public static final String REMEDY =
-            "use the unquantized model, with quantization nf4 if memory is short, or its bitsandbytes NF4 version";
+            "use the unquantized model, with quantization nf4 if memory is short, or its bitsandbytes 4-bit version";
 
     private static final String KEY = "quantization_config";
     private static final String BITSANDBYTES = "bitsandbytes";
 
     private QuantizationConfig() {}
 
-    /** Rejects every quantization format but bitsandbytes NF4, with an error that names the format. */
+    /** Rejects every quantization format but NF4 and FP4 of bitsandbytes, with an error that names the format. */
     static void requireSupported(ConfigNode config) {
         unsupported(config)
                 .or(() -> unsupported(new ConfigNode(Multimodal.textKeys(config.node()), config.where())))
@@ -41,7 +42,8 @@ public final class QuantizationConfig {
                 .filter(config::has)
                 .map(config::child)
                 .map(QuantizationConfig::format)
-                .filter(format -> !format.equals(BITSANDBYTES + " nf4"));
+                .filter(format -> Quantization.FOUR_BIT.stream()
+                        .noneMatch(known -> format.equals(BITSANDBYTES + " " + known.key())));
     }
 
     private static String format(ConfigNode keys) {

@@ -10,21 +10,22 @@ import java.util.Map;
 import java.util.Optional;
 import org.waggle.common.data.Precision;
 import org.waggle.common.recipe.Offload;
+import org.waggle.common.recipe.Quantization;
 import org.waggle.common.weights.Dtype;
 import org.waggle.common.weights.FileRegion;
 import org.waggle.executor.engine.ComputeSettings;
 import org.waggle.executor.engine.FlatVector;
+import org.waggle.executor.engine.FourBitMatrix;
 import org.waggle.executor.engine.FrozenSource;
-import org.waggle.executor.engine.Nf4Matrix;
 import org.waggle.executor.engine.ParameterLayout;
 import org.waggle.executor.engine.ParameterLayout.Parameter;
 import org.waggle.executor.engine.runtime.Tensors;
 import org.waggle.executor.engine.runtime.TorchRuntime;
 
 /**
- * Loads frozen weights in the form that takes the least memory. Linear layers stay in NF4, or in host memory in their
- * file's dtype, and are converted on each use. All other weights are ready to use, which for the CPU kernels is any
- * dtype.
+ * Loads frozen weights in the form that takes the least memory. Linear layers stay in 4 bits, or in host memory in
+ * their file's dtype, and are converted on each use. All other weights are ready to use, which for the CPU kernels is
+ * any dtype.
  */
 final class FrozenLoader {
 
@@ -84,13 +85,13 @@ final class FrozenLoader {
     }
 
     /**
-     * Adds a matrix to {@code parts} if it is kept in NF4, memory-mapped for conversion on use, or offloaded to the
+     * Adds a matrix to {@code parts} if it is kept in 4 bits, memory-mapped for conversion on use, or offloaded to the
      * host. Otherwise adds nothing.
      */
     private void addPart(String key, Parameter matrix, Map<String, PtNDArray> parts) {
-        Optional<Nf4Matrix> quantized = source.quantized(matrix);
+        Optional<FourBitMatrix> quantized = source.quantized(matrix);
         if (quantized.isPresent()) {
-            addNf4(key, quantized.get(), parts);
+            addCodes(key, quantized.get(), parts);
         } else if (mapsAnyType) {
             exactRegion(matrix).flatMap(region -> files.view(matrix, region)).ifPresent(view -> parts.put(key, view));
         }
@@ -99,13 +100,14 @@ final class FrozenLoader {
         }
     }
 
-    private void addNf4(String key, Nf4Matrix matrix, Map<String, PtNDArray> parts) {
+    private void addCodes(String key, FourBitMatrix matrix, Map<String, PtNDArray> parts) {
         int blocks = matrix.scales().length;
         PtNDArray codes = Tensors.empty(host, DataType.UINT8, blocks, matrix.codes().length / blocks);
         Tensors.bytes(codes).put(matrix.codes());
         parts.put(key, placed(codes));
         parts.put(key + ".scales", placed(Tensors.floats(host, matrix.scales(), blocks, 1)));
-        parts.put(key + ".size", Tensors.longs(host, new int[] {matrix.rows(), matrix.columns()}, 2));
+        int format = Quantization.FOUR_BIT.indexOf(matrix.format());
+        parts.put(key + ".size", Tensors.longs(host, new int[] {matrix.rows(), matrix.columns(), format}, 3));
     }
 
     private PtNDArray placed(PtNDArray onHost) {

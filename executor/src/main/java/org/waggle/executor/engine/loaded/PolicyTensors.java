@@ -3,6 +3,7 @@ package org.waggle.executor.engine.loaded;
 import ai.djl.ndarray.types.Shape;
 import ai.djl.pytorch.engine.PtNDArray;
 import ai.djl.pytorch.engine.PtNDManager;
+import java.nio.FloatBuffer;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -13,11 +14,12 @@ import org.jspecify.annotations.Nullable;
 import org.waggle.common.architecture.Weight.Role;
 import org.waggle.common.recipe.AdapterRecipe.Lora;
 import org.waggle.common.recipe.Offload;
+import org.waggle.common.recipe.Quantization;
 import org.waggle.executor.engine.ComputeSettings;
 import org.waggle.executor.engine.FlatVector;
+import org.waggle.executor.engine.FourBitMatrix;
 import org.waggle.executor.engine.FrozenSource;
 import org.waggle.executor.engine.ModelShape;
-import org.waggle.executor.engine.Nf4Matrix;
 import org.waggle.executor.engine.ParameterLayout;
 import org.waggle.executor.engine.ParameterLayout.Parameter;
 import org.waggle.executor.engine.Policy;
@@ -28,7 +30,7 @@ import org.waggle.executor.engine.runtime.TorchRuntime;
 
 /**
  * The tensors of a policy's base model, value head and adapter, in the form that the TorchScript code takes: a list of
- * weights, and the {@code extras} dictionary of operands.py, with entries such as NF4 scales and LoRA factors.
+ * weights, and the {@code extras} dictionary of operands.py, with entries such as block scales and LoRA factors.
  */
 public final class PolicyTensors implements AutoCloseable {
 
@@ -99,7 +101,7 @@ public final class PolicyTensors implements AutoCloseable {
     private PolicyTensors filled(boolean forLora, Consumer<PolicyTensors> fill) {
         try {
             extras.put("dtype", computeType());
-            extras.put("levels", nf4Levels());
+            extras.put("levels", levelPairs());
             if (forLora) {
                 extras.put("lora", Tensors.doubles(manager, 1));
             }
@@ -114,14 +116,17 @@ public final class PolicyTensors implements AutoCloseable {
         }
     }
 
-    private PtNDArray nf4Levels() {
-        float[] levels = Nf4Matrix.levels();
-        float[] pairs = new float[2 * 256];
-        for (int codes = 0; codes < 256; codes++) {
-            pairs[2 * codes] = levels[codes >> 4];
-            pairs[2 * codes + 1] = levels[codes & 15];
+    /** Returns the levels of each byte's two codes, [formats, 256, 2]. */
+    private PtNDArray levelPairs() {
+        int formats = Quantization.FOUR_BIT.size();
+        FloatBuffer pairs = FloatBuffer.allocate(formats * 256 * 2);
+        for (Quantization format : Quantization.FOUR_BIT) {
+            float[] levels = FourBitMatrix.levels(format);
+            for (int codes = 0; codes < 256; codes++) {
+                pairs.put(levels[codes >> 4]).put(levels[codes & 15]);
+            }
         }
-        return Tensors.floats(manager, pairs, 256, 2).toDevice(settings.device(), false);
+        return Tensors.floats(manager, pairs.array(), formats, 256, 2).toDevice(settings.device(), false);
     }
 
     private void add(LoadedWeight loaded) {
@@ -160,7 +165,7 @@ public final class PolicyTensors implements AutoCloseable {
         return weights;
     }
 
-    /** Returns the script's argument {@code extras}, such as NF4 scales and LoRA factors. */
+    /** Returns the script's argument {@code extras}, such as block scales and LoRA factors. */
     public Map<String, PtNDArray> extras() {
         return extras;
     }

@@ -10,7 +10,7 @@ import org.waggle.common.weights.TensorSpec;
 import org.waggle.common.weights.WeightFiles;
 import org.waggle.executor.engine.ParameterLayout.Parameter;
 import org.waggle.executor.model.StoredWeights;
-import org.waggle.executor.model.nf4.PackedTensor;
+import org.waggle.executor.model.fourbit.PackedTensor;
 import org.waggle.executor.policy.InitialWeights;
 
 /**

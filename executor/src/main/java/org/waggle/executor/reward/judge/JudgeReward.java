@@ -134,7 +134,7 @@ public record JudgeReward(
         @Later
         @Default("auto")
         @Doc(
-                "Quantization of a local judge's linear layers: nf4, none, or auto (as the model is declared, stored or trained).")
+                "Quantization of a local judge's linear layers: nf4, fp4, none, or auto (as the model is declared, stored or trained).")
         Quantization quantization,
 
         @Later
@@ -159,9 +159,9 @@ public record JudgeReward(
         Check.that(extraBody.isEmpty() || !server.isEmpty(), "extra-body", "a map", "must be empty without a server");
         ChatRequests.check(extraBody);
         Check.that(
-                quantization != Quantization.NF4 || server.isEmpty(),
+                !quantization.isFourBit() || server.isEmpty(),
                 "quantization",
-                "nf4",
+                quantization.key(),
                 "must not be set with a server, which loads the model itself");
         Check.that(concurrency >= 1 && concurrency <= 1024, "concurrency", concurrency, "must be from 1 to 1024");
         new JudgePrompt(question, prompt, criteriaPrompt, showsAnswer, reasoning).check(criteria);

@@ -87,7 +87,7 @@ class ModelConfigTest {
                 "\"rope_theta\"|\"partial_rotary_factor\": 0.5, \"rope_theta\"|unsupported partial_rotary_factor: 0.5 (supported: 1.0)",
                 "\"mlp_bias\"|\"rope_interleaved\": true, \"mlp_bias\"|unsupported rope_interleaved: true (supported: false)",
                 "\"mlp_bias\"|\"quantization_config\": {\"quant_method\": \"awq\"},"
-                        + " \"mlp_bias\"|unsupported quantization_config: awq (use the unquantized model, with quantization nf4 if memory is short, or its bitsandbytes NF4 version)",
+                        + " \"mlp_bias\"|unsupported quantization_config: awq (use the unquantized model, with quantization nf4 if memory is short, or its bitsandbytes 4-bit version)",
                 "\"mlp_bias\"|\"layer_types\": [\"full_attention\", \"sliding_attention\"], \"mlp_bias\"|unsupported layer type: sliding_attention (supported: full_attention, as the model has no sliding window)",
                 "\"mlp_bias\"|\"use_sliding_window\": true, \"sliding_window\": 64, \"max_window_layers\": 2, \"mlp_bias\"|unsupported sliding_window: 64 (supported: none)"
             })

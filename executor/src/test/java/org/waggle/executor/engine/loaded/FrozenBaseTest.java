@@ -36,6 +36,7 @@ import org.waggle.common.data.SamplingSettings;
 import org.waggle.common.data.Seed;
 import org.waggle.common.recipe.AdapterRecipe.Lora;
 import org.waggle.common.recipe.Offload;
+import org.waggle.common.recipe.Quantization;
 import org.waggle.common.spi.DecodingSession;
 import org.waggle.common.storage.SerializableStorage;
 import org.waggle.common.weights.Dtype;
@@ -61,6 +62,7 @@ import org.waggle.executor.engine.tuned.TestPolicies;
 import org.waggle.executor.model.FrozenWeights;
 import org.waggle.executor.model.StoredWeights;
 import org.waggle.executor.model.lora.LoraTargets;
+import org.waggle.executor.policy.QuantizedLayers;
 import org.waggle.executor.tokenizer.Tokenizer;
 
 /** A frozen base, mapped, quantized or offloaded, against the same values in a flat vector. */
@@ -274,7 +276,8 @@ class FrozenBaseTest {
                 .map(Parameter::name)
                 .filter(quantized)
                 .collect(Collectors.toSet());
-        return new FrozenWeights(new StoredWeights(HADOOP, file.toString(), parameters, names));
+        return new FrozenWeights(
+                new StoredWeights(HADOOP, file.toString(), parameters, new QuantizedLayers(Quantization.NF4, names)));
     }
 
     private static ComputeSettings settings(Precision precision, Offload offload) {

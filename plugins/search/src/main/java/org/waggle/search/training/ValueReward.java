@@ -49,7 +49,8 @@ public record ValueReward(
 
         @Later
         @Default("auto")
-        @Doc("Quantization of the linear layers: nf4, none, or auto (as the model is declared, stored or trained).")
+        @Doc(
+                "Quantization of the linear layers: nf4, fp4, none, or auto (as the model is declared, stored or trained).")
         Quantization quantization)
         implements ModelJudge {
     /** Validates the keys. */

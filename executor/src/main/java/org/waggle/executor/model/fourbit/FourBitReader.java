@@ -1,30 +1,39 @@
-package org.waggle.executor.model.nf4;
+package org.waggle.executor.model.fourbit;
 
+import org.waggle.common.recipe.Quantization;
 import org.waggle.common.weights.WeightFiles;
-import org.waggle.executor.engine.Nf4Matrix;
+import org.waggle.executor.engine.FourBitMatrix;
 import org.waggle.executor.engine.ParameterLayout.Parameter;
 import org.waggle.executor.policy.InitialWeights;
 
 /**
- * Reads a matrix in NF4: as bitsandbytes saved it, or else by quantizing the stored values.
+ * Reads a matrix in 4 bits: as bitsandbytes saved it, or else by quantizing the stored values.
  *
  * @param files the open weights
  * @param parameter the matrix, under its stored name
+ * @param format what an unquantized matrix is rounded to
  */
-public record Nf4Reader(WeightFiles files, Parameter parameter) {
+public record FourBitReader(WeightFiles files, Parameter parameter, Quantization format) {
+    /** Takes the format of the file instead, if bitsandbytes saved the matrix. */
+    public FourBitReader {
+        format = PackedTensor.format(files, parameter.name()).orElse(format);
+    }
+
     /** Returns the whole matrix, [outputs, inputs]. */
-    public Nf4Matrix matrix() {
+    public FourBitMatrix matrix() {
         int outputs = parameter.isTransposed() ? 1 : 0;
         return filled(
                 0,
-                Nf4Matrix.allocate(
-                        parameter.shape().get(outputs), parameter.shape().get(1 - outputs)));
+                FourBitMatrix.allocate(
+                        format,
+                        parameter.shape().get(outputs),
+                        parameter.shape().get(1 - outputs)));
     }
 
     /** As {@link WeightFiles#read}, with dequantized values in the parameter's own orientation. */
     public void read(long first, float[] target, int from, int to) {
         if (parameter.isTransposed()) {
-            Nf4Matrix matrix = matrix();
+            FourBitMatrix matrix = matrix();
             int inputs = matrix.columns();
             int outputs = matrix.rows();
             for (int at = from; at < to; at++) {
@@ -32,21 +41,21 @@ public record Nf4Reader(WeightFiles files, Parameter parameter) {
             }
             return;
         }
-        int block = Nf4Matrix.BLOCK;
+        int block = FourBitMatrix.BLOCK;
         long begin = first / block * block;
         long end = Math.min(parameter.size(), (first + to - from + block - 1) / block * block);
-        Nf4Matrix blocks = filled(begin, Nf4Matrix.allocate(1, Math.toIntExact(end - begin)));
+        FourBitMatrix blocks = filled(begin, FourBitMatrix.allocate(format, 1, Math.toIntExact(end - begin)));
         for (int at = from; at < to; at++) {
             target[at] = blocks.value(first - begin + at - from);
         }
     }
 
-    private Nf4Matrix filled(long first, Nf4Matrix target) {
+    private FourBitMatrix filled(long first, FourBitMatrix target) {
         if (PackedTensor.isPacked(files, parameter.name())) {
             new PackedTensor(files, parameter.name()).read(first, target);
         } else {
             InitialWeights values = parameter.isTransposed() ? byOutput() : this::stored;
-            Nf4Quantizer.quantize((from, length) -> values.read(first + from, length), target);
+            FourBitQuantizer.quantize((from, length) -> values.read(first + from, length), target);
         }
         return target;
     }

@@ -1,29 +1,32 @@
-package org.waggle.executor.model.nf4;
+package org.waggle.executor.model.fourbit;
 
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.Collections;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 import org.waggle.common.architecture.ConfigNode;
 import org.waggle.common.failure.RunException;
+import org.waggle.common.recipe.Quantization;
 import org.waggle.common.storage.Json;
 import org.waggle.common.weights.Dtype;
 import org.waggle.common.weights.TensorSpec;
 import org.waggle.common.weights.WeightFiles;
-import org.waggle.executor.engine.Nf4Matrix;
+import org.waggle.executor.engine.FourBitMatrix;
 
 /**
- * A matrix that bitsandbytes saved in NF4. The tensor with the matrix's name holds the 4-bit codes, in the dtype set by
- * {@code bnb_4bit_quant_storage}. Auxiliary tensors, named with suffixes, hold the scales, and the shape as JSON.
+ * A matrix that bitsandbytes saved in NF4 or FP4. The tensor with the matrix's name holds the 4-bit codes, in the dtype
+ * set by {@code bnb_4bit_quant_storage}. Auxiliary tensors, named with suffixes, hold the scales, and the shape as
+ * JSON.
  */
 public final class PackedTensor {
-    private static final String STATE = ".quant_state.bitsandbytes__nf4";
+    private static final String STATE = ".quant_state.bitsandbytes__";
     private static final String SCALES = ".absmax";
     private static final String NESTED_SCALES = ".nested_absmax";
     private static final String NESTED_LEVELS = ".nested_quant_map";
-    private static final List<String> SUFFIXES = List.of(STATE, SCALES, ".quant_map", NESTED_SCALES, NESTED_LEVELS);
+    private static final List<String> SUFFIXES = List.of(SCALES, ".quant_map", NESTED_SCALES, NESTED_LEVELS);
     private static final int BYTE_VALUES = 256;
     private static final int LARGEST_STATE_BYTES = 1 << 16;
 
@@ -39,32 +42,44 @@ public final class PackedTensor {
     PackedTensor(WeightFiles files, String name) {
         this.files = files;
         this.name = name;
-        this.state = state(files, name + STATE);
+        this.state = state(files, stateName(name, format(files, name).orElseThrow()));
         validate();
     }
 
-    /** Returns whether the files hold a tensor in NF4. */
+    /** Returns whether the files hold a tensor in 4 bits. */
     public static boolean isPacked(WeightFiles files, String name) {
-        return files.has(name + STATE);
+        return format(files, name).isPresent();
+    }
+
+    /** Returns the format in which the files hold a tensor; empty if it is not packed. */
+    public static Optional<Quantization> format(WeightFiles files, String name) {
+        return Quantization.FOUR_BIT.stream()
+                .filter(format -> files.has(stateName(name, format)))
+                .findFirst();
+    }
+
+    private static String stateName(String name, Quantization format) {
+        return name + STATE + format.key();
     }
 
     /**
      * Returns the names of the tensors in the files, except the auxiliary tensors that hold the scales and quantization
-     * state of NF4 matrices.
+     * state of packed matrices.
      */
     public static Set<String> names(WeightFiles files) {
         Set<String> names = new TreeSet<>(files.names());
         for (String name : List.copyOf(names)) {
-            if (names.contains(name + STATE)) {
+            format(files, name).ifPresent(format -> {
+                names.remove(stateName(name, format));
                 SUFFIXES.forEach(suffix -> names.remove(name + suffix));
-            }
+            });
         }
         return names;
     }
 
     /**
-     * As {@link WeightFiles#spec}, but reports an NF4 tensor with its dtype before quantization and the shape [outputs,
-     * inputs].
+     * As {@link WeightFiles#spec}, but reports a packed tensor with its dtype before quantization and the shape
+     * [outputs, inputs].
      */
     public static TensorSpec spec(WeightFiles files, String name) {
         return isPacked(files, name) ? new PackedTensor(files, name).unpacked() : files.spec(name);
@@ -84,14 +99,14 @@ public final class PackedTensor {
     }
 
     /** Fills a matrix with the values from index {@code first} on, which is a multiple of 64. */
-    void read(long first, Nf4Matrix target) {
+    void read(long first, FourBitMatrix target) {
         files.readBytes(name, first / 2, ByteBuffer.wrap(target.codes(), 0, (int) blocks(target.size(), 2)));
         int block = state.size("blocksize");
         long begin = first / block;
         float[] stored = scales(begin, (int) (blocks(first + target.size(), block) - begin));
         float[] scales = target.scales();
         for (int i = 0; i < scales.length; i++) {
-            scales[i] = stored[(int) ((first + (long) i * Nf4Matrix.BLOCK) / block - begin)];
+            scales[i] = stored[(int) ((first + (long) i * FourBitMatrix.BLOCK) / block - begin)];
         }
     }
 
@@ -130,8 +145,9 @@ public final class PackedTensor {
         long[] shape = unpacked().shape();
         long size = shape[0] * shape[1];
         int block = state.size("blocksize");
-        if (block % Nf4Matrix.BLOCK != 0) {
-            throw state.invalid("blocksize", "a multiple of 64; use the unquantized model with quantization nf4");
+        if (block % FourBitMatrix.BLOCK != 0) {
+            throw state.invalid(
+                    "blocksize", "a multiple of 64; use the unquantized model with quantization nf4 or fp4");
         }
         TensorSpec codes = files.storedSpec(name);
         requireCount(codes, blocks(size, 2 * codes.dtype().bytes()));
