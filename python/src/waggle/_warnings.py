@@ -57,6 +57,7 @@ class Kind(enum.Enum):
     FORMATTING_FUNC_UNUSED = enum.auto()
     LEFT_PADDING_ATTENDED = enum.auto()
     PADDING_TRAINED = enum.auto()
+    RESPONSE_TEMPLATE_NOT_FOUND = enum.auto()
     TEMPLATE_TOKENS_NOT_ADDED = enum.auto()
     GLOBALS_NOT_SENT = enum.auto()
     CALLBACK_EVENT_NOT_DELIVERED = enum.auto()

@@ -4,6 +4,7 @@ import importlib as _importlib
 import typing as _typing
 
 from waggle.trl._callbacks import EarlyStoppingCallback, TrainerCallback
+from waggle.trl._completion_only import DataCollatorForCompletionOnlyLM
 from waggle.trl._configs import DPOConfig, GRPOConfig, RewardConfig, RLOOConfig, SFTConfig
 from waggle.trl._state import TrainerControl, TrainerState
 from waggle.trl._trainers import DPOTrainer, GRPOTrainer, RewardTrainer, RLOOTrainer, SFTTrainer
@@ -11,6 +12,7 @@ from waggle.trl._trainers import DPOTrainer, GRPOTrainer, RewardTrainer, RLOOTra
 __all__ = [
     "DPOConfig",
     "DPOTrainer",
+    "DataCollatorForCompletionOnlyLM",
     "EarlyStoppingCallback",
     "GRPOConfig",
     "GRPOTrainer",

@@ -27,7 +27,11 @@ def roles(kind: str, args: Any, table: DataFrame, *, is_formatted: bool) -> dict
     first = table.first()
     if first is None:
         raise Error("Invalid dataset: it has no rows")
-    row = first.asDict(recursive=True)
+    return of_row(kind, args, first.asDict(recursive=True), is_formatted=is_formatted)
+
+
+def of_row(kind: str, args: Any, row: _Row, *, is_formatted: bool) -> dict[str, str]:
+    """As `roles`, given the first row."""
     if images := _present(row, "image", "images"):
         raise Error(f"Invalid dataset: it has the column {min(images)} (these trainers read only text; remove the column)")
     if kind == "sft":

@@ -22,12 +22,13 @@ FIELDS = (
     honored("max_length truncation_mode", "`task.max-tokens` and `task.truncate`; reward modeling drops long pairs"),
     honored("max_prompt_length", "keeps the end of a longer prompt, as older TRL did"),
     honored("dataset_text_field", "`task.columns`"),
-    honored("dataset_kwargs", "`skip_prepare_dataset`, for rows with `input_ids`"),
+    honored("dataset_kwargs", "`skip_prepare_dataset`, for rows with `input_ids` or a collator that tokenizes"),
     honored("completion_only_loss assistant_only_loss packing packing_strategy eval_packing", "`task.preprocessing`"),
     honored("shuffle_dataset train_sampling_strategy data_seed", "sequential order is TRL's; a random order is Waggle's own"),
     honored("chat_template_path chat_template_kwargs eos_token pad_token", "keys of the model; the vocabulary is not extended"),
     honored("remove_unused_columns", "hides the other columns from reward functions", "grpo rloo"),
-    without_effect("remove_unused_columns", "only TRL's columns are read", "sft dpo reward"),
+    honored("remove_unused_columns", "hides the other columns from the collator", "sft"),
+    without_effect("remove_unused_columns", "only TRL's columns are read", "dpo reward"),
     without_effect("group_by_length length_column_name", "each random batch is sorted by length, to save padding"),
 )
 
@@ -97,12 +98,13 @@ def prepare(
     eval_dataset: Any,
     *,
     formatting_func: FormattingFunc | None = None,
-    data_collator: Any = None,
+    collation: Any = None,
     has_environment: bool = False,
 ) -> Data:
     """Returns the datasets as a trainer of this kind reads them. The first training row decides the columns.
 
     Args:
+        collation: The `Collation` of an SFT trainer that has a collator.
         has_environment: Whether an environment supplies the prompts of rows that have none.
 
     Raises:
@@ -110,12 +112,14 @@ def prepare(
     """
     if train_dataset is None:
         return Data(None, eval_dataset, _prompt_format(args, {}))
+    is_local, longest = not is_distributed(train_dataset), 0
+    if collation and (collated := collation.tables(train_dataset, eval_dataset)):
+        (train_dataset, eval_dataset), formatting_func, longest = collated, None, collation.longest
 
     def read(name: str, dataset: Any) -> DataFrame:
         table = _table(name, dataset, formatting_func)
         if kind == "sft":
-            table = _collators.labeled(name, table, data_collator)
-            _collators.warn_of_padding(name, table, data_collator, args)
+            _collators.warn_of_padding(name, table)
         return with_empty_prompts(table) if has_environment and "prompt" not in table.columns else table
 
     train = read("train_dataset", train_dataset)
@@ -130,13 +134,13 @@ def prepare(
         kept = table.drop(*(name for name in table.columns if hides_others and name not in read_columns))
         return kept.withColumn(ROW_ORDER, order)
 
-    settings = {"task.columns": roles | {"row_order": ROW_ORDER}, **_limits(kind, args), **_prompt_format(args, roles)}
+    settings = {"task.columns": roles | {"row_order": ROW_ORDER}, **_limits(kind, args, longest), **_prompt_format(args, roles)}
     settings["task.preprocessing"] = {
         "type": "trl",
         "shuffle": not _is_sequential(kind, args),
         **_rules(kind, args, train.columns),
     }
-    train = ordered(train, _order(kind, args, read_columns, is_local=not is_distributed(train_dataset)))
+    train = ordered(train, _order(kind, args, read_columns, is_local=is_local))
     if eval_dataset is None:
         return Data(train, None, settings | {"task.held-out": 0})
     held_out = each(eval_dataset, lambda one: ordered(read("eval_dataset", one), functions.monotonically_increasing_id()))
@@ -150,25 +154,31 @@ def _read_columns(kind: str, args: Any, table: DataFrame, roles: dict[str, str])
     return [name for name in table.columns if name in roles.values() or (kind == "grpo" and name == "environment")]
 
 
-def _table(name: str, dataset: Any, formatting_func: FormattingFunc | None) -> DataFrame:
+def require_readable(name: str, dataset: Any) -> None:
+    """Raises Error for a stream or a dict of datasets."""
     if remedy := _unreadable(dataset):
         raise Error(f"Invalid {name}: a {type(dataset).__name__} ({remedy})")
+
+
+def _table(name: str, dataset: Any, formatting_func: FormattingFunc | None) -> DataFrame:
+    require_readable(name, dataset)
     if formatting_func is None:
         return data_frame(dataset, exact=True)
     if not is_distributed(dataset):
-        rows = [row if "input_ids" in row else row | {"text": _formatted(formatting_func, row)} for row in local_rows(dataset)]
+        rows = [row if "input_ids" in row else row | {"text": formatted(formatting_func, row)} for row in local_rows(dataset)]
         return data_frame(rows, exact=True)
     table = data_frame(dataset)
     if "input_ids" in table.columns:
         return table
     # A mistake is reported from the driver. The UDF must not refer to this module, which executors may lack.
     for first in table.take(1):
-        _formatted(formatting_func, first.asDict(recursive=True))
+        formatted(formatting_func, first.asDict(recursive=True))
     text = functions.udf(lambda row: formatting_func(row.asDict(recursive=True)), "string", useArrow=False)
     return table.withColumn("text", text(functions.struct("*")))
 
 
-def _formatted(formatting_func: FormattingFunc, row: dict[str, Any]) -> str:
+def formatted(formatting_func: FormattingFunc, row: dict[str, Any]) -> str:
+    """Returns the text of a row; raises Error if the function returns anything else."""
     text = formatting_func(row)
     if not isinstance(text, str):
         raise Error(f"Invalid formatting_func: it returned a {type(text).__name__} (must take one row and return one string)")
@@ -191,11 +201,14 @@ def _order(kind: str, args: Any, columns: list[str], *, is_local: bool) -> Colum
     return functions.monotonically_increasing_id() if is_packed_in_order else functions.lit(None).cast("long")
 
 
-def _limits(kind: str, args: Any) -> dict[str, Any]:
+def _limits(kind: str, args: Any, collated: int) -> dict[str, Any]:
+    """A collator gets truncated rows, and what it adds to them is kept. `collated` is the length of its longest row."""
     if kind in ("grpo", "rloo"):
         length, mode = getattr(args, "max_prompt_length", None), "keep_end"
     else:
         length, mode = None if _columns.is_prepared(args) else args.max_length, getattr(args, "truncation_mode", "none")
+    if length and collated and not (args.packing or args.eval_packing):
+        length = max(length, collated)
     return {"task.max-tokens": length or 0, "task.truncate": mode.replace("_", "-") if length else "none"}
 
 

@@ -38,6 +38,10 @@ class Events(ABC):
             self.add_callback(callback)
         self._fire("on_init_end")
 
+    def _dataset(self, name: str) -> Any:
+        """Returns the train_dataset or the eval_dataset that a run reads. Reading the attribute itself may tokenize it."""
+        return getattr(self, name)
+
     def add_callback(self, callback: Any) -> None:
         """Appends a callback, or a new instance of a callback class."""
         with collected(Collector(self._shown, run=current().run)):

@@ -37,7 +37,7 @@ class Flow:
     def __init__(self, trainer: Events) -> None:
         self._trainer = trainer
         self._args = trainer.args
-        self._sets = set_names(trainer.eval_dataset)
+        self._sets = set_names(trainer._dataset("eval_dataset"))
         self._state = TrainerState(train_batch_size=self._args.per_device_train_batch_size)
         self._trained: list[_logs.Line] = []
         self._unlogged: list[_logs.Line] = []

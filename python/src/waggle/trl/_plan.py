@@ -25,6 +25,7 @@ class Plan:
         keywords: Keywords of the estimator, such as learning_rate.
         settings: Recipe values by path, such as "phases[0].objective". They take precedence over keywords.
         updates_per_step: Optimizer updates, which TRL calls steps, in each step of the run. Above 1 only in RL.
+        collation: The `Collation` that applies the data_collator of an SFT trainer; None without one.
     """
 
     kind: str
@@ -33,6 +34,7 @@ class Plan:
     keywords: dict[str, Any] = field(default_factory=dict)
     settings: dict[str, Any] = field(default_factory=dict)
     updates_per_step: int = 1
+    collation: Any = None
     refusals: list[str] = field(default_factory=list)
     ignored: list[str] = field(default_factory=list)
 

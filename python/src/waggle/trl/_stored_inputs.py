@@ -32,6 +32,14 @@ _REMEDY = "pass the checkpoint as model instead of resuming"
 
 def record(plan: Plan) -> dict[str, Any]:
     """Returns what a new run must remember. The run itself stores the fingerprints of its functions."""
+    return _inputs(plan) | {"collated": _collated(plan)}
+
+
+def _collated(plan: Plan) -> str:
+    return plan.collation.digest() if plan.collation else ""
+
+
+def _inputs(plan: Plan) -> dict[str, Any]:
     data = {name: digest(plan.given.get(name)) for name in _DATASETS}
     if (formatting := plan.given.get("formatting_func")) is not None:
         data["formatting_func"] = _hashed(fingerprint("formatting_func", formatting)["parts"])
@@ -45,7 +53,7 @@ def warn_of_changes(run: Folder, stored: Mapping[str, Any], plan: Plan, model: s
         stored: What `record` returned, and the run's model. Earlier releases stored no code, and no digest of a DataFrame.
         model: The Hub id or folder of the script's model; empty if it need not be compared.
     """
-    now, data, is_recent = record(plan), stored.get("data", {}), "code" in stored
+    now, data, is_recent = _inputs(plan), stored.get("data", {}), "code" in stored
     unknown = [] if is_recent else [name for name in ("formatting_func", *_CODE) if plan.given.get(name)]
     for name in dict.fromkeys([*now["data"], *data] if is_recent else _DATASETS):
         before, after = data.get(name), now["data"].get(name)
@@ -59,6 +67,14 @@ def warn_of_changes(run: Folder, stored: Mapping[str, Any], plan: Plan, model: s
                     f" stored rows (to use it, {_REMEDY})"
                 )
             )
+    # A collator is compared by its effect, which other rows would change too.
+    if "collated" in stored and now["data"] == data and stored["collated"] != _collated(plan):
+        warn(
+            Kind.CHANGED_DATA_IGNORED.of(
+                f"data_collator gives other tokens or labels than when {run} started. Unlike in TRL, it is ignored, and the run"
+                f" continues on its stored rows (to use it, {_REMEDY})"
+            )
+        )
     if is_recent:
         _warn_of_code(run, stored["code"], now["code"], plan)
     _warn_of_model(run, stored["model"], model)

@@ -58,7 +58,7 @@ class Trainer(Outputs):
         self._given = given
         self._shown = set()
         with collected(Collector(self._shown)):
-            plan = self._translate(self.eval_dataset)
+            plan = self._translate(self._dataset("eval_dataset"))
         for name in unknown:
             plan.refuse(name, f"not a field of {config.__name__} in current TRL; remove it")
         _loading.check_reference(plan)
@@ -77,7 +77,7 @@ class Trainer(Outputs):
     def model(self, model: Any) -> None:
         self._given.update(model=model, peft_config=None)
         with collected(Collector(self._shown)):
-            self._policy = Policy(self._translate(self.eval_dataset), self._policy.load_tokenizer())
+            self._policy = Policy(self._translate(self._dataset("eval_dataset")), self._policy.load_tokenizer())
 
     @property
     def processing_class(self) -> Any:
@@ -115,7 +115,7 @@ class Trainer(Outputs):
             return self._train(resume_from_checkpoint)
 
     def _train(self, resume_from_checkpoint: bool | PathLike | None) -> TrainOutput:
-        plan = self._checked_plan(self.eval_dataset)
+        plan = self._checked_plan(self._dataset("eval_dataset"))
         for callback in self.callback_handler.callbacks:
             _handler.warn_of_limits(callback)
         if self.args.push_to_hub:
@@ -157,8 +157,8 @@ class Trainer(Outputs):
             )
         source = self._policy.current(self._scratch)
         _omitted.warn_of_differences(plan, source.path)
-        estimator, data = self._estimator(plan, source, self.train_dataset, self.eval_dataset)
-        if self.args.eval_on_start and self.eval_dataset is None:
+        estimator, data = self._estimator(plan, source, self._dataset("train_dataset"), self._dataset("eval_dataset"))
+        if self.args.eval_on_start and self._dataset("eval_dataset") is None:
             raise Error("Missing value: eval_dataset (eval_on_start needs one)")
         flow = self._flow()
         self._policy.source, self._run = source, _runs.create(self._output, plan, source)
@@ -184,7 +184,7 @@ class Trainer(Outputs):
             eval_dataset: By default the trainer's. Of a dict of datasets, each name is added to the prefix.
             ignore_keys: Unused, since no model outputs are gathered.
         """
-        dataset = self.eval_dataset if eval_dataset is None else eval_dataset
+        dataset = self._dataset("eval_dataset") if eval_dataset is None else self._as_given(eval_dataset)
         if self._running is None and isinstance(dataset, Mapping):
             return self._evaluated(
                 _logs.named_evaluation(self._kind, self._measure(one), f"{metric_key_prefix}_{key}")
@@ -192,7 +192,7 @@ class Trainer(Outputs):
             )
         if self._running is None:
             return self._evaluated([_logs.evaluation(self._kind, self._measure(dataset), metric_key_prefix)])
-        if dataset is not self.eval_dataset:
+        if not _is_same(dataset, self._dataset("eval_dataset")):
             raise Error("Cannot evaluate another dataset during training (pass it as eval_dataset, or evaluate it afterwards)")
         return self._evaluated(self._running.evaluate(metric_key_prefix))
 
@@ -202,7 +202,9 @@ class Trainer(Outputs):
         with collected(Collector(self._shown)):
             # The metric for the best model may name a dataset of the trainer's dict, and nothing is selected here.
             plan, policy = (
-                self._checked_plan(self.eval_dataset if isinstance(self.eval_dataset, Mapping) else dataset),
+                self._checked_plan(
+                    self._dataset("eval_dataset") if isinstance(self._dataset("eval_dataset"), Mapping) else dataset
+                ),
                 self._policy,
             )
             plan.settings |= {"checkpoints.best": "", "checkpoints.result": "last"}
@@ -217,11 +219,17 @@ class Trainer(Outputs):
         """Where changed model objects are saved. transformers writes only local folders."""
         return str(self._output / _runs.INPUTS) if self._output.is_local else "waggle-inputs"
 
+    def _as_given(self, dataset: Any) -> Any:
+        """Returns the dataset that a run reads for one that the script has read from the trainer."""
+        return dataset
+
     def _translate(self, eval_dataset: Any) -> Plan:
         # Scripts assign to fields after creating a config.
         CONFIGS[self._kind].__post_init__(self.args)
-        plan = _table.translate(self._kind, self.args, train_dataset=self.train_dataset, eval_dataset=eval_dataset, **self._given)
-        if self.train_dataset is None and "environment_factory" not in plan.given:
+        plan = _table.translate(
+            self._kind, self.args, train_dataset=self._dataset("train_dataset"), eval_dataset=eval_dataset, **self._given
+        )
+        if self._dataset("train_dataset") is None and "environment_factory" not in plan.given:
             plan.refuse("train_dataset", "is required")
         unused = list(_foreign.unused_overrides(self))
         if type(self).evaluate is not Trainer.evaluate and self.args.eval_strategy != "no":
@@ -250,7 +258,7 @@ class Trainer(Outputs):
             train_dataset,
             eval_dataset,
             formatting_func=plan.given.get("formatting_func"),
-            data_collator=plan.given.get("data_collator"),
+            collation=plan.collation,
             has_environment=has_environment,
         )
         keywords = plan.keywords | ({} if source.adapter is None else {"lora": None})
@@ -259,3 +267,9 @@ class Trainer(Outputs):
         settings["validation.before-training"] = "always" if self.args.eval_on_start else "never"
         rewards = _reward_funcs.rewards(plan, self._scratch)
         return self._method(source.path, rewards or None, settings | (plan.args.recipe_settings or {}), **keywords), data
+
+
+def _is_same(one: Any, other: Any) -> bool:
+    if isinstance(one, Mapping) and isinstance(other, Mapping):
+        return one.keys() == other.keys() and all(one[key] is other[key] for key in one)
+    return one is other

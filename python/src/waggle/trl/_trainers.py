@@ -6,10 +6,11 @@ from collections.abc import Callable, Sequence
 from typing import Any
 
 from waggle.trainers import Dpo, Grpo, RewardModel, Rloo, Sft
+from waggle.trl._sft import CollatingTrainer
 from waggle.trl._trainer import Trainer
 
 
-class SFTTrainer(Trainer):
+class SFTTrainer(CollatingTrainer):
     """Supervised fine-tuning, as in trl.SFTTrainer."""
 
     _kind, _method = "sft", Sft

@@ -132,7 +132,7 @@ def test_another_tokenizer_brings_its_template_and_eos(model: str) -> None:
 def test_what_cannot_be_honored_is_refused_together(model: str, tmp_path: Path) -> None:
     plan = _plan("sft", model, packing=True, max_length=None, chat_template_path=str(LLAMA3.save_policy(tmp_path, ["ice"])))
     stream = Dataset.from_list(TEXTS).to_iterable_dataset()
-    plan.given |= {"train_dataset": {"a": TEXTS, "b": TEXTS}, "eval_dataset": {"a": stream}, "data_collator": list}
+    plan.given |= {"train_dataset": {"a": TEXTS, "b": TEXTS}, "eval_dataset": {"a": stream}, "data_collator": "pad"}
     _data.translate(plan)
     with pytest.raises(Error, match=r"(?s)needs a length.*\(a, b\).*take\(n\).*data_collator: .*lacks the tokens <\|eot_id"):
         plan.check()

@@ -102,11 +102,11 @@ def test_refusals_come_together():
 
 
 def test_a_part_that_is_assigned_later_is_refused():
-    sft = trainer("SFT")
-    sft.data_collator = object()
+    dpo = trainer("DPO")
+    dpo.data_collator = object()
 
-    with pytest.raises(Error, match=r"SFTTrainer\.data_collator: the training loop"):
-        sft.train()
+    with pytest.raises(Error, match=r"DPOTrainer\.data_collator: the training loop"):
+        dpo.train()
 
 
 @pytest.mark.parametrize(

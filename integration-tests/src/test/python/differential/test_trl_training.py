@@ -1,7 +1,6 @@
 """The same script logs the same numbers with `trl` and with `waggle.trl`. `pytest -rP` prints the differences."""
 
 from collections import defaultdict
-from functools import partial
 from pathlib import Path
 
 import numpy as np
@@ -12,7 +11,7 @@ import waggle.trl
 from datasets import Dataset
 from peft import LoraConfig, PeftModel, get_peft_model, set_peft_model_state_dict
 from safetensors.torch import load_file
-from transformers import AutoTokenizer, DataCollatorForLanguageModeling, DataCollatorForSeq2Seq
+from transformers import AutoTokenizer, DataCollatorForLanguageModeling
 
 from differential import trl_script as script
 from support.differences import intended
@@ -91,34 +90,8 @@ def test_transformers_collator_masks_the_padding_of_tokenized_rows(model, tmp_pa
     theirs.train()
 
     assert_same_losses(ours, theirs)
-    with pytest.raises(waggle.Error, match="train_dataset has no input_ids for it to label"):
-        trainer(waggle.trl, data_collator=collator, train_dataset=[{"text": "bee"}]).train()
     with pytest.warns(UserWarning, match="is padded, and as in TRL, its padding is trained on"):
         trainer(waggle.trl).evaluate()
-
-
-@pytest.mark.parametrize(
-    ("collator", "side", "removes", "differs"),
-    [
-        (partial(DataCollatorForLanguageModeling, mlm=False), "left", False, True),
-        (DataCollatorForSeq2Seq, "left", False, True),
-        (DataCollatorForSeq2Seq, "left", True, False),
-        (DataCollatorForSeq2Seq, "right", False, False),
-    ],
-)
-def test_padding_warns_exactly_where_the_loss_is_not_trls(collator, side, removes, differs, model, tmp_path, recwarn):
-    tokenizer = AutoTokenizer.from_pretrained(model, padding_side=side)
-    padded = tokenizer([f"Say {word}." for word in script.WORDS[: script.PROMPTS]], padding="max_length", max_length=24)
-    rows = Dataset.from_dict({**padded, "labels": np.where(padded["attention_mask"], padded["input_ids"], -100).tolist()})
-    given = {"model": model, "train_dataset": rows, "eval_dataset": rows, "data_collator": collator(tokenizer)}
-
-    ours, theirs = (
-        script.trainer(library, "SFT", tmp_path, {"remove_unused_columns": removes}, **given).evaluate()["eval_loss"]
-        for library in (waggle.trl, trl)
-    )
-
-    assert (abs(ours - theirs) > TOLERANCE) == differs
-    assert any("is padded" in str(warning.message) for warning in recwarn) == differs
 
 
 def test_a_peft_config_differs_only_in_its_random_numbers(model, tmp_path):

@@ -23,10 +23,13 @@ public enum ScriptWarning implements WarningKind {
             "As in TRL, another column takes precedence over the text that `formatting_func` returns. Rename"
                     + " or remove that column."),
     LEFT_PADDING_ATTENDED(
-            "Tokenized rows are padded on the left. Waggle applies no `attention_mask`, so the model attends"
-                    + " to the padding. Tokenize without padding."),
+            "A collator's `attention_mask` hides tokens that Waggle cannot remove, so the model attends to them: left"
+                    + " padding with labels, or tokens inside a row. Set the labels of padding to -100, and hide only padding."),
     PADDING_TRAINED("Tokenized rows have padding whose labels are not -100, so the model learns to write it, as in "
             + "TRL. Tokenize without padding, or mask those labels."),
+    RESPONSE_TEMPLATE_NOT_FOUND(
+            "`DataCollatorForCompletionOnlyLM` did not find a template in some rows, so they are not trained on."
+                    + " Raise `max_length` if truncation removed it, or pass the token ids that it has within a row."),
     TEMPLATE_TOKENS_NOT_ADDED(
             "The template of `chat_template_path` uses added tokens that the model lacks, so they are split "
                     + "into ordinary tokens. To add them, pass the model and tokenizer that `trl.clone_chat_template` "

@@ -182,21 +182,30 @@ public record PhaseExamples(
         Tokenizer tokenizer = inspection.prompts().tokenizer();
         long endless = IntStream.range(0, probed.size())
                 // The data summary counts the rows that lose their end to truncation.
-                .filter(index ->
-                        remedy.isPresent() || LengthLimit.of(probed.get(index)).isEmpty())
+                .filter(index -> remedy.isPresent() || !isTruncated(index, probed.get(index)))
                 .filter(index ->
                         example(index, probed.get(index)).stream().anyMatch(sequence -> lacksStop(sequence, tokenizer)))
                 .count();
-        return Optional.of("no stop token is among the trained tokens of %s, so the model does not learn to stop: %s"
-                        .formatted(
-                                probed.size() == 1
-                                        ? "this example"
-                                        : "%d of the first %d examples".formatted(endless, probed.size()),
-                                remedy.orElse(
-                                        inspection.usesTemplate(probed.get(0))
-                                                ? "end each assistant turn with the EOS token in the chat template"
-                                                : "end each row with the EOS token")))
+        return Optional.of(
+                        "no stop token is among the trained tokens of %s, so the model does not learn to stop: %s"
+                                .formatted(
+                                        probed.size() == 1
+                                                ? "this example"
+                                                : "%d of the first %d examples".formatted(endless, probed.size()),
+                                        remedy.orElse(
+                                                inspection.usesTemplate(probed.get(0))
+                                                        ? "end each assistant turn with the EOS token in the chat template"
+                                                        : "end each row with the EOS token, and keep its label (collators mask it if it is also the padding token)")))
                 .filter(hint -> endless > 0);
+    }
+
+    /** A row that is trained up to the last token allowed was truncated before the run, as for a collator. */
+    private boolean isTruncated(int index, Problem problem) {
+        int limit =
+                task.component() instanceof SnapshotTask rows ? rows.settings().maxTokens() : 0;
+        return LengthLimit.of(problem).isPresent()
+                || example(index, problem).stream()
+                        .anyMatch(one -> one.mask().length == limit && one.mask()[limit - 1]);
     }
 
     private static boolean lacksStop(ExampleSequence sequence, Tokenizer tokenizer) {

@@ -57,9 +57,11 @@ record AdapterFolder(Storage storage, Path folder, String baseRevision) {
         AdapterConfig adapter = config();
         ModelSource place = base(adapter);
         int labels = labels();
-        Model base = labels == 0
-                ? place.folder().model(name, prompts)
-                : withSavedPooler(place.folder().judge(name, prompts, labels));
+        PromptRecipe plain = OwnTokenizer.withoutTemplate(prompts);
+        Model base = (labels == 0
+                        ? place.folder().model(name, plain)
+                        : withSavedPooler(place.folder().judge(name, plain, labels)))
+                .with(prompts);
         ModelShape shape = base.spec().shape();
         requireWeights();
         LoraTargets targets = LoraTargets.of(shape);

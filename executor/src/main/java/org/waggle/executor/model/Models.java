@@ -18,6 +18,7 @@ import org.waggle.common.recipe.ModelRecipe;
 import org.waggle.common.recipe.ModelRecipe.Pretrained;
 import org.waggle.common.recipe.ModelRecipe.RandomLlama;
 import org.waggle.common.recipe.PhaseRecipe;
+import org.waggle.common.recipe.PromptRecipe;
 import org.waggle.common.recipe.Recipe;
 import org.waggle.common.spi.Objective;
 import org.waggle.common.storage.Storage;
@@ -160,11 +161,14 @@ public final class Models {
         if (model instanceof Pretrained pretrained) {
             ModelSource source = ModelSource.resolve(storage, pretrained.path());
             ModelFolder folder = source.folder();
+            PromptRecipe prompts = pretrained.chatTemplate().isEmpty()
+                    ? pretrained.prompts()
+                    : OwnTokenizer.withoutTemplate(pretrained.prompts());
             Model opened = judges
                     ? ClassifierHead.seeded(
-                            folder.judge(name, pretrained.prompts(), values),
+                            folder.judge(name, prompts, values),
                             new Seed(recipe.seed()).at("model").at(name))
-                    : folder.writer(name, pretrained.prompts(), head);
+                    : folder.writer(name, prompts, head);
             return withAdapter(
                     RewardModels.withInput(
                             source.withUnreadParts(withTokenizer(quantized(opened, pretrained), pretrained)),
@@ -209,7 +213,7 @@ public final class Models {
         }
         ModelSpec spec = model.spec();
         ModelSpec changed = spec.with(spec.adapter(), spec.modality().editedFiles(spec, recipe));
-        return new Model(changed, model.weights(), model.base(), model.hints());
+        return new Model(changed.with(recipe.prompts()), model.weights(), model.base(), model.hints());
     }
 
     /** Returns the objectives of the phases that use the named model. */

@@ -46,6 +46,11 @@ record OwnTokenizer(Path folder, Map<String, String> own, Map<String, String> ba
         return files.containsKey(Tokenizer.RULES_FILE) && files.containsKey(Tokenizer.CONFIG_FILE);
     }
 
+    /** Returns the format with which to open a model whose chat template is yet to be replaced, and may be missing. */
+    static PromptRecipe withoutTemplate(PromptRecipe prompts) {
+        return prompts instanceof PromptRecipe.Chat ? new PromptRecipe.Plain() : prompts;
+    }
+
     /** Returns a model's files with the tokenizer files replaced. */
     static Map<String, String> replaced(Map<String, String> files, Map<String, String> tokenizer) {
         Map<String, String> all = new TreeMap<>(tokenizer);

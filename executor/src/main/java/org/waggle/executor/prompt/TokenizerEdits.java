@@ -44,16 +44,26 @@ public final class TokenizerEdits {
      */
     public static Map<String, String> applied(
             Map<String, String> files, ModelRecipe.Pretrained recipe, Tokenizer tokenizer) {
-        Map<String, String> all =
-                recipe.eosToken().isEmpty() ? new TreeMap<>(files) : withEos(files, recipe.eosToken(), tokenizer);
-        if (!recipe.chatTemplate().isEmpty()) {
-            all.keySet().removeIf(name -> name.startsWith(ChatTemplate.ADDITIONAL_FOLDER));
-            all.remove(ChatTemplate.PROCESSOR_FILE);
-            all.put(ChatTemplate.FILE, recipe.chatTemplate());
-            edit(all, Tokenizer.CONFIG_FILE, config -> config.remove("chat_template"));
-        }
+        Map<String, String> all = applied(files, recipe.eosToken(), recipe.chatTemplate(), tokenizer);
         String pad = recipe.padToken();
         return pad.isEmpty() ? all : withToken(all, "pad_token", pad, id("pad-token", pad, tokenizer));
+    }
+
+    /**
+     * Returns the files with another EOS token and chat template; an empty one is not replaced.
+     *
+     * @throws RunException if the vocabulary lacks the token
+     */
+    public static Map<String, String> applied(
+            Map<String, String> files, String eosToken, String chatTemplate, Tokenizer tokenizer) {
+        Map<String, String> all = eosToken.isEmpty() ? new TreeMap<>(files) : withEos(files, eosToken, tokenizer);
+        if (!chatTemplate.isEmpty()) {
+            all.keySet().removeIf(name -> name.startsWith(ChatTemplate.ADDITIONAL_FOLDER));
+            all.remove(ChatTemplate.PROCESSOR_FILE);
+            all.put(ChatTemplate.FILE, chatTemplate);
+            edit(all, Tokenizer.CONFIG_FILE, config -> config.remove("chat_template"));
+        }
+        return all;
     }
 
     private static int id(String key, String token, Tokenizer tokenizer) {

@@ -1,0 +1,114 @@
+package org.waggle.driver.table;
+
+import com.fasterxml.jackson.core.JsonProcessingException;
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.ArrayNode;
+import com.fasterxml.jackson.databind.node.JsonNodeFactory;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.stream.IntStream;
+import org.apache.spark.sql.SparkSession;
+import org.waggle.common.failure.RunException;
+import org.waggle.common.recipe.PromptRecipe;
+import org.waggle.common.storage.Json;
+import org.waggle.common.storage.Storage;
+import org.waggle.driver.dataset.schema.BadRow;
+import org.waggle.driver.dataset.validation.RequiredColumns;
+import org.waggle.driver.dataset.validation.TrlReader;
+import org.waggle.driver.spark.HadoopSettings;
+import org.waggle.executor.model.ModelSource;
+import org.waggle.executor.policy.TokenizerCache;
+import org.waggle.executor.prompt.Prompts;
+import org.waggle.executor.prompt.TokenizerEdits;
+import org.waggle.executor.task.BadRowAction;
+import org.waggle.executor.task.HeldOut;
+import org.waggle.executor.task.Packing;
+import org.waggle.executor.task.Preprocessing;
+import org.waggle.executor.task.Table;
+import org.waggle.executor.tokenizer.MaskedTokens;
+import org.waggle.executor.tokenizer.Tokenizer;
+
+/** Tokenizes SFT rows outside a run, exactly as {@link Preprocessing.Trl} does in one, for a script's data collator. */
+public final class ExampleTokens {
+    private static final int IGNORED_LABEL = -100;
+
+    private final Prompts prompts;
+    private final TrlReader reader;
+
+    /**
+     * Opens a tokenizer.
+     *
+     * @param source the folder or Hub id of a model or a tokenizer
+     * @param eosToken replaces the tokenizer's, unless it is empty
+     * @param chatTemplate replaces the tokenizer's, unless it is empty
+     * @param columns the column of each role
+     * @param rules which tokens are trained
+     * @throws RunException if the tokenizer cannot be read, or lacks the EOS token
+     */
+    public ExampleTokens(
+            SparkSession spark,
+            String source,
+            String eosToken,
+            String chatTemplate,
+            Map<String, String> columns,
+            Preprocessing.Trl rules) {
+        Map<String, String> files = ModelSource.resolve(new Storage(HadoopSettings.of(spark)), source)
+                .folder()
+                .tokenizer();
+        PromptRecipe plain = new PromptRecipe.Plain();
+        Tokenizer own = TokenizerCache.prompts(files, plain).tokenizer();
+        prompts = TokenizerCache.prompts(TokenizerEdits.applied(files, eosToken, chatTemplate, own), plain);
+        reader = new TrlReader(
+                new Table(
+                        "rows", "", columns, Map.of(), new HeldOut.Share(0), 0, BadRowAction.DROP, BadRowAction.REFUSE),
+                rules,
+                new RequiredColumns(true, false, false, new TreeMap<>(), new TreeMap<>()));
+    }
+
+    /** Returns the rules that an SFTConfig's {@code completion_only_loss} and {@code assistant_only_loss} stand for. */
+    public static Preprocessing.Trl rules(Map<String, Boolean> fields) {
+        return new Preprocessing.Trl(
+                fields.getOrDefault("completion_only_loss", false),
+                fields.getOrDefault("assistant_only_loss", false),
+                false,
+                Packing.NONE,
+                Packing.NONE,
+                0);
+    }
+
+    /** Returns the text of the EOS token. */
+    public String eosToken() {
+        return prompts.tokenizer().decodeVerbatim(new int[] {prompts.tokenizer().endOfSequence()});
+    }
+
+    /**
+     * Returns a JSON list with each row's token ids and labels, [rows, 2, tokens]. A label is the token's id, or -100.
+     *
+     * @param dataset the name of the rows' dataset, for messages
+     * @param first the index of the first row in that dataset
+     * @param rows a JSON list of objects
+     * @throws RunException if a row cannot be tokenized
+     */
+    public String of(String dataset, long first, String rows) throws JsonProcessingException {
+        ArrayNode all = JsonNodeFactory.instance.arrayNode();
+        for (JsonNode row : Json.parse(rows)) {
+            MaskedTokens tokens = tokens(row, "index %d of %s".formatted(first + all.size(), dataset));
+            ArrayNode pair = all.addArray();
+            IntStream.of(tokens.ids()).forEach(pair.addArray()::add);
+            IntStream.range(0, tokens.length())
+                    .map(i -> tokens.mask()[i] ? tokens.ids()[i] : IGNORED_LABEL)
+                    .forEach(pair.addArray()::add);
+        }
+        return all.toString();
+    }
+
+    private MaskedTokens tokens(JsonNode row, String place) {
+        try {
+            return reader.sequences(row, prompts).get(0);
+        } catch (BadRow e) {
+            throw RunException.input("Invalid row: %s: %s", place, e.reason());
+        } catch (RunException e) {
+            throw new RunException(e.kind(), "Invalid row: %s: %s".formatted(place, e.getMessage()), e);
+        }
+    }
+}
