@@ -34,7 +34,7 @@ def test_the_package_warns_only_through_records():
 def test_a_warning_is_a_named_user_warning_at_the_scripts_line():
     with pytest.warns(UserWarning) as raised:
         waggle.Sft(lora=DROPOUT, logging_steps=1)
-        GRPOTrainer("acme/model", len, GRPOConfig(per_device_train_batch_size=6, report_to="trackio"), train_dataset=[])
+        GRPOTrainer(BASE, len, GRPOConfig(per_device_train_batch_size=6, report_to="trackio"), train_dataset=[])
 
     records = [one.message for one in raised]
     assert names(records) == ["setting-without-effect", "dropout-not-applied", "devices-inferred", "tracker-skipped"]

@@ -13,7 +13,7 @@ import pyspark
 from waggle.errors import Error
 
 # Selects Java as Spark's scripts do: spark-env.sh may set JAVA_HOME.
-_JAVA_VERSION = '. "${SPARK_CONF_DIR:-$SPARK_HOME/conf}/spark-env.sh" &>/dev/null; "${JAVA_HOME:+$JAVA_HOME/bin/}java" -version'
+JAVA = '. "${SPARK_CONF_DIR:-$SPARK_HOME/conf}/spark-env.sh" &>/dev/null; "${JAVA_HOME:+$JAVA_HOME/bin/}java"'
 
 
 @dataclass(frozen=True)
@@ -82,7 +82,7 @@ def installed(home: Path) -> Versions:
 
 def _java(home: Path) -> int:
     environment = dict(os.environ, SPARK_HOME=str(home))
-    output = subprocess.run(["bash", "-c", _JAVA_VERSION], env=environment, capture_output=True, text=True).stderr
+    output = subprocess.run(["bash", "-c", f"{JAVA} -version"], env=environment, capture_output=True, text=True).stderr
     version = re.search(r'version "(?:1\.)?(\d+)', output)
     if version is None:
         raise Error("Cannot find Java: install Java 17 (Debian, Ubuntu: openjdk-17-jre-headless), or set JAVA_HOME to it")

@@ -18,12 +18,20 @@ RENAMED = {
     "gradient_checkpointing": "activation_checkpointing",
     "max_seq_length": "max_length",
     "no_cuda": "use_cpu",
+    "per_gpu_train_batch_size": "per_device_train_batch_size",
     "vllm_importance_sampling_cap": "vllm_importance_sampling_clip_max",
 }
 
 
+class _Named:
+    """Holds the names of the fields that the script passed. A slot keeps them out of vars(args), which scripts log."""
+
+    __slots__ = ("_named",)
+    _named: frozenset[str]
+
+
 @dataclass
-class Arguments:
+class Arguments(_Named):
     """The fields of transformers.TrainingArguments, and those that TRL adds to every config."""
 
     # The script runs once, on the driver, however many executors train.
@@ -154,12 +162,22 @@ class Arguments:
     trust_remote_code: bool = False
     pad_to_multiple_of: int | str | None = "auto"
     # Fields of earlier releases.
+    dispatch_batches: bool | None = None
     evaluation_strategy: str | None = None
+    fp16_opt_level: str = "O1"
+    fsdp_transformer_layer_cls_to_wrap: str | None = None
     group_by_length: bool | None = None
+    half_precision_backend: str = "auto"
+    include_inputs_for_metrics: bool = False
+    include_tokens_per_second: bool = False
+    jit_mode_eval: bool = False
     logging_dir: str | None = None
     no_cuda: bool | None = None
     overwrite_output_dir: bool | None = None
+    per_gpu_train_batch_size: int | None = None
     save_safetensors: bool | None = None
+    torchdynamo: str | None = None
+    use_ipex: bool = False
     use_mps_device: bool | None = None
     warmup_ratio: float | None = None
     # Waggle's own fields.
@@ -174,7 +192,11 @@ class Arguments:
         takes_any = any(parameter.kind is parameter.VAR_KEYWORD for parameter in known.values())
         if not takes_any and (unknown := [key for key in keys if key not in known]):
             raise unknown_keywords(cls.__name__, unknown, known, "not a field of current TRL; remove it")
-        return super().__new__(cls)
+        created = super().__new__(cls)
+        # A parser passes every field, whatever its command line says.
+        is_parsed = len(keys) > len(dataclasses.fields(cls)) / 2
+        created._named = frozenset(() if is_parsed else [*list(known)[1 : 1 + len(values)], *keys])
+        return created
 
     def __post_init__(self) -> None:
         """Fills in the values that TRL derives. Calling it again changes nothing."""

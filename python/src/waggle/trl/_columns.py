@@ -87,8 +87,8 @@ def _of_example(args: Any, row: _Row, is_formatted: bool) -> dict[str, str]:
 
 def _of_pair(kind: str, row: _Row) -> dict[str, str]:
     margin = {"chosen_margin": "margin"} if kind == "reward" and "margin" in row else {}
-    for suffix in ("_ids", "_input_ids"):
-        tokenized = {side: side + suffix for side in ("chosen", "rejected")}
+    for pattern in ("{}_ids", "{}_input_ids", "input_ids_{}"):
+        tokenized = {side: pattern.format(side) for side in ("chosen", "rejected")}
         if kind == "reward" and all(name in row for name in tokenized.values()):
             return tokenized | margin
     _require(row, "chosen", "rejected")

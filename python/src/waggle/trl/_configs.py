@@ -3,6 +3,7 @@
 from dataclasses import dataclass, field
 from typing import Any
 
+from waggle.trl import _libraries
 from waggle.trl._arguments import Arguments
 
 
@@ -30,9 +31,18 @@ class SFTConfig(Arguments):
     activation_offloading: bool = False
     pad_token: str | None = None
     # Fields of earlier releases.
+    chars_per_token: float = 3.6
     dataset_batch_size: int | None = None
+    infinite: bool | None = None
     max_seq_length: int | None = None
+    num_of_sequences: int = 1024
     use_liger: bool | None = None
+
+    def __post_init__(self) -> None:
+        super().__post_init__()
+        # Earlier releases have None for the default column, and the name "ffd" for best fit.
+        self.dataset_text_field = self.dataset_text_field or "text"
+        self.packing_strategy = "bfd" if self.packing_strategy == "ffd" else self.packing_strategy
 
 
 @dataclass
@@ -62,7 +72,23 @@ class DPOConfig(Arguments):
     ref_model_sync_steps: int = 512
     pad_token: str | None = None
     # Fields of earlier releases.
+    base_model_attribute_name: str = "model"
+    force_use_ref_model: bool = False
+    generate_during_eval: bool = False
+    is_encoder_decoder: bool | None = None
+    label_pad_token_id: int = -100
+    max_completion_length: int | None = None
     max_prompt_length: int | None = None
+    max_target_length: int | None = None
+    model_adapter_name: str | None = None
+    padding_value: int | None = None
+    ref_adapter_name: str | None = None
+    ref_model_init_kwargs: dict[str, Any] | str | None = None
+    reference_free: bool = False
+    rpo_alpha: float | None = None
+    use_liger_loss: bool = False
+    use_logits_to_keep: bool = False
+    use_num_logits_to_keep: bool = False
 
     def __post_init__(self) -> None:
         super().__post_init__()
@@ -173,7 +199,13 @@ class GRPOConfig(OnlineConfig):
     off_policy_mask_threshold: float | None = None
     use_bias_correction_kl: bool = True
     log_completions_hub_repo: str | None = None
+    # Fields of earlier releases.
+    use_liger_loss: bool = False
+    vllm_dtype: str = "auto"
+    vllm_enable_prefix_caching: bool = True
+    vllm_guided_decoding_regex: str | None = None
     vllm_importance_sampling_cap: float | None = None
+    vllm_max_model_len: int | None = None
 
     def __post_init__(self) -> None:
         super().__post_init__()
@@ -200,3 +232,8 @@ CONFIGS: dict[str, type[Arguments]] = {
     "grpo": GRPOConfig,
     "rloo": RLOOConfig,
 }
+
+if _libraries.is_older("trl", "1.0"):
+    # Its ModelConfig has this flag, and HfArgumentParser refuses to parse two dataclasses that share one. The constructors
+    # above exist already, and still take the keyword.
+    Arguments.__dataclass_fields__["trust_remote_code"].init = False

@@ -126,7 +126,7 @@ def prepare(
     roles = _columns.roles(kind, args, train, is_formatted=formatting_func is not None)
     read_columns = _read_columns(kind, args, train, roles)
     # The run reports other columns, unless the script has used or removed them.
-    is_tokenized = "input_ids" in roles or roles.get("chosen", "").endswith("_ids")
+    is_tokenized = "input_ids" in roles or "_ids" in roles.get("chosen", "")
     is_removed = kind in ("grpo", "rloo") and args.remove_unused_columns
     hides_others = formatting_func is not None or is_tokenized or is_removed
 

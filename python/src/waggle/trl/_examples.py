@@ -13,7 +13,7 @@ from waggle._jvm import JavaObject, java, translated
 from waggle._params import located, plain
 from waggle._tables import any_session, data_frame, is_distributed, local_rows
 from waggle.errors import Error
-from waggle.trl import _columns, _data, _loading
+from waggle.trl import _columns, _data, _former, _loading, _models
 from waggle.trl._plan import Plan
 from waggle.trl._policy import name_of
 from waggle.trl._sequences import IGNORED, listed
@@ -117,7 +117,7 @@ def _labels(args: Any, name: str, index: int, row: Row) -> Row:
 
 
 def _tokenized(plan: Plan, tokenizer: Any, name: str, rows: Iterator[Row], *, keeps_nulls: bool) -> Iterator[tuple[Row, Row]]:
-    formatting_func, tokens, start = plan.given.get("formatting_func"), None, 0
+    formatting_func, tokens, start = _former.for_rows(plan.given.get("formatting_func")), None, 0
     while chunk := list(itertools.islice(rows, _CHUNK)):
         texts = [{} if formatting_func is None else {"text": _data.formatted(formatting_func, row)} for row in chunk]
         formatted = [row | text for row, text in zip(chunk, texts, strict=True)]
@@ -139,7 +139,8 @@ def _opened(plan: Plan, tokenizer: Any, roles: dict[str, str], masks_prompt: boo
     rules = tokens.rules({"completion_only_loss": masks_prompt, "assistant_only_loss": bool(plan.args.assistant_only_loss)})
     with tempfile.TemporaryDirectory() as folder, translated():
         if tokenizer is not None:
-            getattr(tokenizer, "tokenizer", tokenizer).save_pretrained(folder)
+            with _models.as_fast(getattr(tokenizer, "tokenizer", tokenizer)) as fast:
+                fast.save_pretrained(folder)
             source = f"file:{folder}"
         elif model := name_of(plan.given["model"]):
             source = located(spark, _loading.with_revision(plan, model))

@@ -75,6 +75,7 @@ class Flow:
             "train_steps_per_second": speed,
             "total_flos": self._state.total_flos,
         }
+        metrics |= _logs.remainder(self._trainer._kind, self._unlogged)
         self._trainer.log(metrics)
         self._trainer._fire("on_train_end")
         return TrainOutput(self._state.global_step, metrics["train_loss"], metrics)

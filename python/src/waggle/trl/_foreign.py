@@ -5,12 +5,15 @@ from __future__ import annotations
 import dataclasses
 import enum
 import inspect
+import re
 from collections.abc import Iterator
 from typing import Any
 
 from waggle._params import ArgumentError
+from waggle.trl import _table
 from waggle.trl._arguments import Arguments
 from waggle.trl._configs import CONFIGS
+from waggle.trl._fields import Outcome
 
 _LIBRARIES = ("trl.", "transformers.", "waggle.trl.")
 
@@ -32,7 +35,12 @@ def config(kind: str, args: Any) -> tuple[Arguments, list[str]]:
     if values.get("generation_batch_size") and values.get("steps_per_generation"):
         values["generation_batch_size"] = None
     known = {field.name for field in dataclasses.fields(own)}
-    converted = own(**{name: value for name, value in values.items() if name in known and not _is_filled_in(name, value)})
+    defaults = {field.name: field.default for field in dataclasses.fields(library)}
+    # Only the script's own choices are to be listed as having no effect.
+    idle = {name for name, row in _table.rows(kind) if row.outcome is Outcome.WITHOUT_EFFECT}
+    unchosen = {name for name in idle.intersection(values) if values[name] == defaults.get(name) or _is_filled_in(name, values)}
+    converted = own(**{name: value for name, value in values.items() if name in known - unchosen})
+    converted._named = frozenset(values)
     vars(converted).update({name: value for name, value in values.items() if name not in known})
     others = (field for field in dataclasses.fields(library) if field.init and field.name not in known)
     return converted, [field.name for field in others if values[field.name] not in (field.default, None, [], {})]
@@ -42,11 +50,21 @@ def _plain(value: Any) -> Any:
     return value.value if isinstance(value, enum.Enum) else value
 
 
-def _is_filled_in(name: str, value: Any) -> bool:
-    """Returns whether a value is what TRL's constructor makes of the field's default."""
-    if name == "accelerator_config":
-        return bool(value == type(value)())
-    return name in ("pad_to_multiple_of", "disable_tqdm", "fsdp") and not value
+def _is_filled_in(name: str, values: dict[str, Any]) -> bool:
+    """Returns whether a field has the value that the library's constructor makes of its default."""
+    value = values[name]
+    match name:
+        case "accelerator_config":
+            return bool(value == type(value)())
+        case "logging_dir":
+            return re.search(r"runs/\w{3}\d\d_\d\d-\d\d-\d\d_[^/]*$", str(value)) is not None
+        case "fsdp_config":
+            return not isinstance(value, str) and not any((value or {}).values())
+        case "dataloader_pin_memory":
+            return bool(values.get("use_cpu"))
+        case "average_tokens_across_devices" | "disable_tqdm" | "fsdp" | "local_rank" | "pad_to_multiple_of":
+            return not value
+    return False
 
 
 def unused_overrides(trainer: object) -> Iterator[str]:

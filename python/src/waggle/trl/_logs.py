@@ -103,6 +103,12 @@ def summary(lines: Sequence[Line]) -> dict[str, float]:
     return totals | {"train_loss": _loss(lines)} | _picked(lines[-1] if lines else {}, {"epoch": "data/epoch"})
 
 
+def remainder(kind: str, lines: Sequence[Line]) -> dict[str, float]:
+    """Returns what TRL adds to that entry: the metrics of the steps since the previous one, without the optimizer's."""
+    entry = training(kind, lines) if lines else {}
+    return {name: value for name, value in entry.items() if name not in ("loss", "grad_norm", "learning_rate", "epoch")}
+
+
 def metric(kind: str, name: str, sets: Mapping[str, str] | None = None) -> str:
     """Returns the value of checkpoints.best for a metric_for_best_model, in which "eval_" is optional.
 

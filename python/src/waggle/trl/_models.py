@@ -8,8 +8,8 @@ import os
 import re
 import shutil
 import tempfile
-from collections.abc import Callable
-from contextlib import suppress
+from collections.abc import Callable, Iterator
+from contextlib import contextmanager, suppress
 from copy import copy as shallow_copy
 from dataclasses import dataclass, replace
 from importlib import import_module
@@ -21,7 +21,7 @@ from huggingface_hub import try_to_load_from_cache
 from waggle._download import download
 from waggle._params import may_be_hub_id
 from waggle.errors import Error
-from waggle.trl import _adapters
+from waggle.trl import _adapters, _names
 from waggle.trl._changes import base_tensors, changed_settings, changed_weights, is_same_tokenizer
 
 _COPY = "from-memory-"
@@ -69,21 +69,39 @@ def source(model: Any, processing_class: Any, scratch: str) -> Source:
     tokenizer = getattr(processing_class, "tokenizer", processing_class)
     if tokenizer is not None and not hasattr(tokenizer, "special_tokens_map"):
         raise Error(f"Invalid processing_class: {type(processing_class).__name__} (must be a transformers tokenizer)")
+    with as_fast(tokenizer) as fast:
+        return _of_any(model, fast, Path(scratch))
+
+
+@contextmanager
+def as_fast(tokenizer: Any) -> Iterator[Any]:
+    """Yields a tokenizer in the form that saves a tokenizer.json, which the engine reads, if transformers can convert it."""
+    if tokenizer is None or tokenizer.is_fast:
+        yield tokenizer
+        return
+    # The result copies its vocabulary files from this folder when it is saved.
+    with tempfile.TemporaryDirectory() as folder:
+        tokenizer.save_pretrained(folder)
+        converted = _own_tokenizer(folder)
+        yield tokenizer if converted is None else converted
+
+
+def _of_any(model: Any, tokenizer: Any, scratch: Path) -> Source:
     if isinstance(model, str | os.PathLike):
-        return _of_name(os.fspath(model), tokenizer, Path(scratch))
+        return _of_name(os.fspath(model), tokenizer, scratch)
     model = getattr(model, "_orig_mod", model)  # torch.compile's wrapper
     if _adapters.has_adapter(model):
-        return _of_adapted(model, tokenizer, Path(scratch))
+        return _of_adapted(model, tokenizer, scratch)
     if any(".lora_" in name for name in getattr(model, "state_dict", dict)()):
         raise Error(
             "Invalid model: it has LoRA layers but is no PeftModel (pass the result of get_peft_model, or the adapter's folder)"
         )
-    return _of_object(model, tokenizer, Path(scratch))
+    return _of_object(model, tokenizer, scratch)
 
 
 def rebase(folder: str | Path, base: str) -> None:
     """Makes the adapter in a folder name another base: a folder, or a Hub id with an optional @revision."""
-    name, revision = _with_revision(base)
+    name, revision = _names.split(base)
     _adapters.configure(Path(folder), base_model_name_or_path=name, revision=revision)
 
 
@@ -121,7 +139,7 @@ def _of_name(name: str, tokenizer: Any, scratch: Path) -> Source:
 
 
 def _of_object(model: Any, tokenizer: Any, scratch: Path) -> Source:
-    _require_plain(model)
+    require_plain(model)
     name = model.name_or_path
     folder, original = origin(name)
     loaded = Source(
@@ -169,12 +187,17 @@ def _of_adapted(model: Any, tokenizer: Any, scratch: Path) -> Source:
     return replace(base, path=_saved(scratch, write, "the adapter is in memory"), adapter=config, frozen=frozen)
 
 
-def _require_plain(model: Any) -> None:
-    """Executors run the architecture that config.json names, not the object's Python code."""
+def require_plain(model: Any) -> None:
+    """Raises Error for an object with code of its own. Executors run the architecture that config.json names."""
     if not hasattr(model, "base_model_prefix"):
         raise Error(f"Invalid model: {type(model).__name__} (must be a Hub id, a folder, a transformers model or a PeftModel)")
     libraries = ("torch.", "transformers.", "transformers_modules.", "peft.", "bitsandbytes.", "liger_kernel.")
     for name, module in model.named_modules():
+        if type(module).forward.__module__.startswith("unsloth"):
+            raise Error(
+                "Invalid model: Unsloth has replaced its forward pass (in place of FastLanguageModel, pass the model's name with"
+                " quantization_config and peft_config; see docs/guides/trl.md#porting-from-unsloth)"
+            )
         if not type(module).forward.__module__.startswith(libraries):
             raise Error(
                 f"Invalid model: {name or 'it'} is a {type(module).__name__} with a forward pass of its own, which Waggle "
@@ -192,17 +215,12 @@ def origin(name: str) -> tuple[Path | None, str]:
     return (Path(cached).parent, f"{name}@{Path(cached).parent.name}") if isinstance(cached, str) else (None, name)
 
 
-def _with_revision(name: str) -> tuple[str, str | None]:
-    repository, _, revision = (name, "", "") if os.path.isdir(name) else name.partition("@")
-    return repository, revision or None
-
-
 def _own_tokenizer(name: str) -> Any:
     """Returns None if the model has none that transformers can load."""
-    repository, revision = _with_revision(name)
+    repository, revision = _names.for_transformers(name)
     try:
         return import_module("transformers").AutoTokenizer.from_pretrained(repository, revision=revision, trust_remote_code=False)
-    except (OSError, ValueError):
+    except (ImportError, OSError, ValueError):
         return None
 
 

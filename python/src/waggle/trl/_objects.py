@@ -3,11 +3,13 @@
 from __future__ import annotations
 
 import copy
+import os
 from importlib import import_module
 from pathlib import Path
 from typing import Any
 
-from waggle.trl import _adapters, _loading
+from waggle.errors import Error
+from waggle.trl import _adapters, _libraries, _loading, _names
 from waggle.trl._models import with_eos
 from waggle.trl._plan import Plan
 
@@ -18,20 +20,35 @@ def base(plan: Plan) -> Any:
     if not _loading.is_name(model):
         return model
     transformers = import_module("transformers")
-    keys = {"dtype": _loading.dtype(plan), "revision": _revision(plan), "trust_remote_code": False}
+    name, revision = _names.for_transformers(os.fspath(model), _revision(plan))
+    keys = _in_dtype(_loading.dtype(plan)) | {"revision": revision, "trust_remote_code": False}
     if config := _loading.quantization(plan):
         keys["quantization_config"] = transformers.BitsAndBytesConfig(**config) if isinstance(config, dict) else config
     if plan.kind != "reward":
-        return transformers.AutoModelForCausalLM.from_pretrained(model, **keys)
-    transformers.set_seed(plan.args.seed)
-    return transformers.AutoModelForSequenceClassification.from_pretrained(model, num_labels=1, **keys)
+        loaded = transformers.AutoModelForCausalLM.from_pretrained(name, **keys)
+    else:
+        transformers.set_seed(plan.args.seed)
+        loaded = transformers.AutoModelForSequenceClassification.from_pretrained(name, num_labels=1, **keys)
+    # An adapter names this as its base, which must not be a folder in the Hub's cache.
+    loaded.name_or_path = _names.split(os.fspath(model))[0]
+    return loaded
+
+
+def _in_dtype(dtype: Any) -> dict[str, Any]:
+    """Returns the keyword of from_pretrained for a torch.dtype, its name or "auto"."""
+    value = getattr(import_module("torch"), dtype, dtype) if isinstance(dtype, str) else dtype
+    return {"torch_dtype" if _libraries.is_older("transformers", "4.56") else "dtype": value}
 
 
 def tokenizer(plan: Plan) -> Any:
     """Loads the model's own tokenizer."""
     model = plan.given["model"]
-    name = model if _loading.is_name(model) else model.name_or_path
-    loaded = import_module("transformers").AutoTokenizer.from_pretrained(name, revision=_revision(plan), trust_remote_code=False)
+    name, revision = _names.for_transformers(os.fspath(model) if _loading.is_name(model) else model.name_or_path, _revision(plan))
+    try:
+        loaded = import_module("transformers").AutoTokenizer.from_pretrained(name, revision=revision, trust_remote_code=False)
+    except (OSError, ValueError) as error:
+        reason = str(error).strip().partition("\n")[0]
+        raise Error(f"Cannot load the tokenizer of {name or 'the model'}: {reason} (pass one as processing_class)") from None
     loaded.pad_token = loaded.pad_token or loaded.eos_token
     return loaded
 
@@ -56,7 +73,7 @@ def updated(model: Any, export: Path) -> Any:
     if not (export / "adapter_config.json").exists():
         inner = getattr(model, "_orig_mod", model)  # torch.compile's wrapper
         # from_pretrained knows which stored tensors are tied, renamed or fused in memory.
-        trained = type(inner).from_pretrained(export, dtype=inner.dtype)
+        trained = type(inner).from_pretrained(export, **_in_dtype(inner.dtype))
         inner.load_state_dict(trained.state_dict())
         inner.config.get_text_config().pad_token_id = trained.config.get_text_config().pad_token_id
         return model
@@ -77,6 +94,7 @@ def stop_at_eos(model: Any, given: Any) -> None:
 def update_tokenizer(given: Any, export: Path) -> None:
     """Gives a tokenizer the chat template and special tokens that the model was trained with."""
     own = getattr(given, "tokenizer", given)
-    trained = type(own).from_pretrained(export)
+    # A slow tokenizer's class cannot read tokenizer.json.
+    trained = (type(own) if own.is_fast else import_module("transformers").AutoTokenizer).from_pretrained(export)
     own.chat_template, own.eos_token = trained.chat_template, trained.eos_token
     own.pad_token = trained.pad_token or trained.eos_token

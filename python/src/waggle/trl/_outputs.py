@@ -15,7 +15,7 @@ from waggle._tables import any_session
 from waggle._warnings import Kind, RunWarning, from_java, hint, warn
 from waggle.errors import Error
 from waggle.estimator import Method
-from waggle.trl import _card, _hub, _runs
+from waggle.trl import _card, _hub, _runs, _training_args
 from waggle.trl._events import Events
 from waggle.trl._folder import Folder, storage
 from waggle.trl._policy import Policy
@@ -50,7 +50,7 @@ class Outputs(Events):
         """
         folder = Folder.at(output_dir or self.args.output_dir)
         self._write_model(folder)
-        self._write_warnings(folder)
+        self._write_records(folder)
         if self.args.push_to_hub:
             self._upload("Model save")
 
@@ -74,18 +74,22 @@ class Outputs(Events):
             self.args.hub_private_repo = private
         self._fire("on_push_begin")
         self._write_model(self._output)
-        self._write_warnings(self._output)
+        self._write_records(self._output)
         self.create_model_card(**card)
         commit: Future[CommitInfo] = Future()
         commit.set_result(self._upload(commit_message, token, revision, **card))
         return commit.result() if blocking else commit
 
     def create_model_card(
-        self, model_name: str | None = None, dataset_name: str | None = None, tags: str | Sequence[str] | None = None
+        self,
+        model_name: str | None = None,
+        dataset_name: str | None = None,
+        tags: str | Sequence[str] | None = None,
+        **former: Any,
     ) -> None:
-        """Writes README.md into output_dir."""
+        """Writes README.md into output_dir. It also takes the keywords of transformers' method, which TRL once had."""
         with self._output.adding() as local:
-            self._write_card(str(local), model_name, dataset_name=dataset_name, tags=tags)
+            self._write_card(str(local), model_name, dataset_name=dataset_name, tags=tags, **former)
 
     def log_metrics(self, split: str, metrics: Mapping[str, Any]) -> None:
         """Prints metrics, one on each line."""
@@ -112,8 +116,9 @@ class Outputs(Events):
             self._running.save()
             self._policy.save(folder, _runs.checkpoint(self._run, self._running.step))
 
-    def _write_warnings(self, folder: Folder) -> None:
-        """They are not uploaded with the model, because they can quote the training data."""
+    def _write_records(self, folder: Folder) -> None:
+        """Writes the config and the warnings. Neither is uploaded, because they can hold secrets and training data."""
+        _training_args.write(folder, self.args)
         if self._policy.source:
             with translated():
                 _model_warnings(self._run).copyTo(storage().qualified(folder.uri))
@@ -155,7 +160,7 @@ class Outputs(Events):
             return
         self._policy.save(folder, _runs.checkpoint(self._run, step))
         self._write_state(folder)
-        self._write_warnings(folder)
+        self._write_records(folder)
         _runs.register(folder, self._run, step)
         if self.args.push_to_hub and self.args.hub_strategy == "every_save":
             try:

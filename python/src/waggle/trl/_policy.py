@@ -96,7 +96,7 @@ class Policy:
 
     def load(self) -> Any:
         """Returns the model as a transformers or PEFT object; without those libraries, one that can only be saved."""
-        if not all(map(importlib.util.find_spec, ("torch", "transformers"))):
+        if not all(map(importlib.util.find_spec, ("torch", "transformers", *["peft"] * self.is_adapter))):
             return _WithoutTorch(self)
         if self._object is None and self.trained:
             self._update(_objects.base(self.plan))
@@ -132,7 +132,7 @@ class Policy:
 
     def save(self, target: Folder, checkpoint: Folder | None = None) -> None:
         """Writes the model, or that of a checkpoint, into a folder that may hold other files and an earlier model."""
-        if self.is_adapter and self.starts_from(target):
+        if self.is_adapter and self.starts_from(target) and "config.json" in target.names():
             raise Error(f"Cannot save the adapter to {target}: that folder holds its base model (choose another)")
         with target.adding() as local:
             weights = local
@@ -174,7 +174,9 @@ class Policy:
             (local / name).write_bytes(content)
         restore_nf4_layout(model)
         model.save_pretrained(str(local))
-        self.load_tokenizer().save_pretrained(local)
+        # Those files include the model's own tokenizer, which the installed transformers may be unable to load.
+        if self.tokenizer is not None or not self._files:
+            self.load_tokenizer().save_pretrained(local)
         if not _adapters.has_adapter(model):
             return local
         adapter = _adapters.saved_in(model, local)
@@ -211,7 +213,9 @@ class _WithoutTorch:
         self._policy.save(Folder.at(save_directory))
 
     def __getattr__(self, name: str) -> Any:
-        raise AttributeError(f"Cannot use trainer.model.{name}: it needs torch and transformers (or use trainer.spark_model)")
+        raise AttributeError(
+            f"Cannot use trainer.model.{name}: it needs torch, transformers and, for LoRA, peft (or use trainer.spark_model)"
+        )
 
 
 def _refuse_use(*arguments: Any) -> None:

@@ -12,7 +12,8 @@ _KEYS = {"top_p": "top-p", "top_k": "top-k", "min_p": "min-p", "min_new_tokens":
 
 FIELDS = (
     honored("num_generations", "`allocator.group-size`"),
-    honored("max_completion_length temperature top_p top_k min_p", "`sampler.settings`"),
+    honored("max_completion_length", "`sampler.settings`; DPO keeps the start of a longer completion, as older TRL did"),
+    honored("temperature top_p top_k min_p", "`sampler.settings`"),
     honored("generation_kwargs", "`top_p`, `top_k`, `min_p` and `min_new_tokens`"),
     refused("repetition_penalty", "penalize repetition in a reward function"),
 )

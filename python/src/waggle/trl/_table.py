@@ -23,6 +23,7 @@ _NAMES = (
     "_data",
     "_evaluation",
     "_reporting",
+    "_former",
 )
 _MODULES = [importlib.import_module(f"waggle.trl.{name}") for name in _NAMES]
 

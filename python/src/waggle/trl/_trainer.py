@@ -2,8 +2,10 @@
 
 from __future__ import annotations
 
+import copy
 import dataclasses
 import inspect
+import re
 from collections.abc import Callable, Mapping
 from pathlib import PurePath
 from typing import Any, cast
@@ -19,7 +21,23 @@ from waggle._warnings import Collector, Kind, collected, hint, warn
 from waggle.errors import Error
 from waggle.estimator import Method
 from waggle.model import Model
-from waggle.trl import _data, _evaluation, _foreign, _handler, _loading, _logs, _omitted, _reward_funcs, _runs, _table
+from waggle.trl import (
+    _data,
+    _defaults,
+    _ending,
+    _evaluation,
+    _foreign,
+    _former,
+    _handler,
+    _loading,
+    _logs,
+    _names,
+    _omitted,
+    _reward_funcs,
+    _runs,
+    _support,
+    _table,
+)
 from waggle.trl._accelerator import Accelerator
 from waggle.trl._configs import CONFIGS
 from waggle.trl._flow import Flow
@@ -45,14 +63,17 @@ class Trainer(Outputs):
     def __init__(self, arguments: Mapping[str, Any]) -> None:
         """Takes the local variables of a subclass's constructor."""
         given = {name: value for name, value in arguments.items() if name not in ("self", "__class__")}
-        former = given.pop("former")
+        former = {
+            name: value for name, value in given.pop("former").items() if value is not None or name not in _former.ARGUMENTS
+        }
         self._tokenizer = given["processing_class"] = former.pop("tokenizer", given["processing_class"])
         config = CONFIGS[self._kind]
         if unknown := [name for name in former if name not in inspect.signature(config).parameters]:
             raise unknown_keywords(type(self).__name__, unknown, given, "not an argument of current TRL; remove it")
         folder = f"{PurePath(name_of(given['model'])).name}-{config.__name__.removesuffix('Config')}"
         args, unknown = _foreign.config(self._kind, given.pop("args") or config(folder))
-        self.args = dataclasses.replace(args, **former) if former else args
+        self.args = _with_fields(args, former) if former else args
+        given["model"] = _names.unambiguous(given["model"], self.args)
         self.train_dataset, self.eval_dataset = given.pop("train_dataset"), given.pop("eval_dataset")
         self.accelerator = Accelerator()
         self._given = given
@@ -62,7 +83,9 @@ class Trainer(Outputs):
         for name in unknown:
             plan.refuse(name, f"not a field of {config.__name__} in current TRL; remove it")
         _loading.check_reference(plan)
+        _former.check_adapter_names(plan)
         plan.check()
+        _defaults.note_earlier_trl(plan)
         self._policy = Policy(plan, self._tokenizer)
         self._init_events(self._kind, given["callbacks"])
 
@@ -75,7 +98,7 @@ class Trainer(Outputs):
 
     @model.setter
     def model(self, model: Any) -> None:
-        self._given.update(model=model, peft_config=None)
+        self._given.update(model=_names.unambiguous(model, self.args), peft_config=None)
         with collected(Collector(self._shown)):
             self._policy = Policy(self._translate(self._dataset("eval_dataset")), self._policy.load_tokenizer())
 
@@ -118,6 +141,7 @@ class Trainer(Outputs):
         plan = self._checked_plan(self._dataset("eval_dataset"))
         for callback in self.callback_handler.callbacks:
             _handler.warn_of_limits(callback)
+        _ending.rehearse(plan, self._tokenizer)
         if self.args.push_to_hub:
             self._open_repository()
         start = self.args.resume_from_checkpoint if resume_from_checkpoint is None else resume_from_checkpoint
@@ -226,10 +250,12 @@ class Trainer(Outputs):
     def _translate(self, eval_dataset: Any) -> Plan:
         # Scripts assign to fields after creating a config.
         CONFIGS[self._kind].__post_init__(self.args)
-        plan = _table.translate(
-            self._kind, self.args, train_dataset=self._dataset("train_dataset"), eval_dataset=eval_dataset, **self._given
-        )
-        if self._dataset("train_dataset") is None and "environment_factory" not in plan.given:
+        train_dataset = self._dataset("train_dataset")
+        plan = _table.translate(self._kind, self.args, train_dataset=train_dataset, eval_dataset=eval_dataset, **self._given)
+        _defaults.warn_of_unsloth(plan)
+        _support.check(plan)
+        _ending.check(plan)
+        if train_dataset is None and "environment_factory" not in plan.given:
             plan.refuse("train_dataset", "is required")
         unused = list(_foreign.unused_overrides(self))
         if type(self).evaluate is not Trainer.evaluate and self.args.eval_strategy != "no":
@@ -257,7 +283,7 @@ class Trainer(Outputs):
             self.args,
             train_dataset,
             eval_dataset,
-            formatting_func=plan.given.get("formatting_func"),
+            formatting_func=_former.for_rows(plan.given.get("formatting_func")),
             collation=plan.collation,
             has_environment=has_environment,
         )
@@ -265,6 +291,8 @@ class Trainer(Outputs):
         settings = data.settings | plan.settings | ({} if source.adapter is None else {"models.policy.adapter": "kept"})
         # Not part of the plan, because a resumed run may change it.
         settings["validation.before-training"] = "always" if self.args.eval_on_start else "never"
+        # By default, a run is named after its folder, which here is always "run".
+        settings["name"] = re.sub(r"[^A-Za-z0-9._-]+", "-", self._output.name).strip("._-") or "run"
         rewards = _reward_funcs.rewards(plan, self._scratch)
         return self._method(source.path, rewards or None, settings | (plan.args.recipe_settings or {}), **keywords), data
 
@@ -273,3 +301,12 @@ def _is_same(one: Any, other: Any) -> bool:
     if isinstance(one, Mapping) and isinstance(other, Mapping):
         return one.keys() == other.keys() and all(one[key] is other[key] for key in one)
     return one is other
+
+
+def _with_fields(args: Any, fields: Mapping[str, Any]) -> Any:
+    """Returns a copy of a config with other values, and with any attributes that the script has added."""
+    changed = copy.copy(args)
+    vars(changed).update(fields)
+    changed._named = args._named.union(fields)
+    changed.__post_init__()
+    return changed

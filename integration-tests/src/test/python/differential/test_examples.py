@@ -9,7 +9,7 @@ from py4j.protocol import Py4JJavaError
 from pyspark.sql import SparkSession
 from transformers import AutoTokenizer
 from waggle import Error
-from waggle.trl import _data
+from waggle.trl import _data, _former
 from waggle.trl._configs import CONFIGS
 from waggle.trl._plan import Plan
 
@@ -111,6 +111,14 @@ def test_max_prompt_length_keeps_the_end_of_a_prompt(spark: SparkSession, model:
     plan = _plan(kind, model, max_prompt_length=5)
     whole = of_trl(kind, plan.args, PAIRS, AutoTokenizer.from_pretrained(model))
     wanted = [[[t for t in tokens if not t[1]][-5:] + [t for t in tokens if t[1]] for tokens in example] for example in whole]
+    assert of_waggle(spark, plan, PAIRS)[0] == wanted != whole
+
+
+def test_max_completion_length_keeps_the_start_of_a_pairs_completions(spark: SparkSession, model: str) -> None:
+    plan = _plan("dpo", model, max_completion_length=2)
+    _former.translate(plan)
+    whole = of_trl("dpo", plan.args, PAIRS, AutoTokenizer.from_pretrained(model))
+    wanted = [[[t for t in tokens if not t[1]] + [t for t in tokens if t[1]][:2] for tokens in example] for example in whole]
     assert of_waggle(spark, plan, PAIRS)[0] == wanted != whole
 
 

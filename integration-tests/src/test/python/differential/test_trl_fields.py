@@ -18,6 +18,12 @@ NAMES = ["SFT", "DPO", "Reward", "GRPO", "RLOO"]
 every_trainer = pytest.mark.parametrize("name", NAMES)
 
 
+@pytest.fixture(autouse=True)
+def offline(monkeypatch):
+    """A trainer would otherwise ask the Hub for its model's config."""
+    monkeypatch.setattr("huggingface_hub.constants.HF_HUB_OFFLINE", True)
+
+
 def defaults(library, name):
     fields = dataclasses.fields(getattr(library, f"{name}Config"))
     return {field.name: field.default_factory() if field.default is dataclasses.MISSING else field.default for field in fields}
@@ -56,7 +62,7 @@ def test_defaults_are_accepted_and_trls_own_config_means_the_same(name):
     theirs = trainer(name, getattr(trl, f"{name}Config")(use_cpu=True))._policy.plan
 
     assert own.ignored == []
-    assert sorted(theirs.ignored) == ["dataloader_pin_memory", "use_cpu"]
+    assert sorted(theirs.ignored) == ["use_cpu"]
     # TRL's config fills in its default, which then looks like the script's choice.
     assert own.keywords["gradient_checkpointing"] is None
     assert (theirs.keywords, theirs.settings) == (own.keywords | {"gradient_checkpointing": True}, own.settings)

@@ -12,6 +12,10 @@ public enum ScriptWarning implements WarningKind {
                     + "does not. Set `router_aux_loss_coef=0` to accept that."),
     SCORE_HEAD_TRAINED("A reward model's head is trained with its adapter, although this `LoraConfig` would leave it "
             + "frozen in PEFT. Set `task_type=\"SEQ_CLS\"` or `modules_to_save=[\"score\"]`."),
+    UNSLOTH_DEFAULTS_DIFFER(
+            "The script imports Unsloth, which replaces defaults of TRL's configs, and `waggle.trl` keeps "
+                    + "TRL's. Set the fields that the warning names, to either value. See [porting from "
+                    + "Unsloth](../guides/trl.md#porting-from-unsloth)."),
     DEVICES_INFERRED("One device's batch does not divide into groups, so the script was written for several GPUs,"
             + " and Waggle assumes the fewest that fit. Set `num_devices` to the number that it was written "
             + "for."),
@@ -47,6 +51,9 @@ public enum ScriptWarning implements WarningKind {
                     + "again if it is still needed."),
     TRACKER_SKIPPED("`report_to` names a tracker that Waggle does not support. Use `wandb`, `tensorboard` or "
             + "`mlflow`, or forward the entries from a callback's `on_log`."),
+    SAVING_WILL_FAIL(
+            "Training can start, but `save_model()` would then fail: transformers refuses to save the tokenizer or "
+                    + "the generation config, or `output_dir` holds the adapter's base model. Correct that before a long run."),
     TRAINING_UNFINISHED("Training failed or was interrupted, and the trainer now holds the latest checkpoint. Save it, "
             + "or continue with `resume_from_checkpoint=True`."),
     CHECKPOINT_NOT_REPLACED(

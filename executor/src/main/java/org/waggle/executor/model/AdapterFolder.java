@@ -170,7 +170,14 @@ record AdapterFolder(Storage storage, Path folder, String baseRevision) {
     private Optional<HubId> hubBase(AdapterConfig adapter) {
         String revision = baseRevision.isEmpty() ? adapter.revision() : baseRevision;
         return HubId.parse(new HubId(adapter.base(), revision).toString())
-                .filter(id -> !storage.exists(localBase(adapter)));
+                .filter(id -> !storage.exists(localBase(adapter)) || isHidden(adapter, revision));
+    }
+
+    /**
+     * Whether a base with a Hub revision shares its name with a folder that holds no model, such as an output folder.
+     */
+    private boolean isHidden(AdapterConfig adapter, String revision) {
+        return !revision.isEmpty() && !storage.exists(new Path(localBase(adapter), ModelFolder.CONFIG));
     }
 
     Path localBase() {

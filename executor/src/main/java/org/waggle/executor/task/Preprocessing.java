@@ -4,6 +4,7 @@ import org.waggle.common.data.Default;
 import org.waggle.common.data.Doc;
 import org.waggle.common.data.Split;
 import org.waggle.common.failure.Check;
+import org.waggle.common.recipe.Later;
 import org.waggle.common.spi.Component;
 
 /** How the rows of a dataset become tokens and loss masks. */
@@ -47,12 +48,29 @@ public sealed interface Preprocessing extends Component {
             Packing heldOutPacking,
 
             @Default("0") @Doc("Keeps only the last tokens of a pair's prompt, before max-tokens applies; 0 keeps all.")
-            int maxPromptTokens)
+            int maxPromptTokens,
+
+            @Later
+            @Default("0")
+            @Doc("Keeps only the first tokens of a pair's completions, before max-tokens applies; 0 keeps all.")
+            int maxCompletionTokens)
             implements Preprocessing {
 
-        /** Validates that {@code max-prompt-tokens} is not negative. */
+        /** Validates that the limits are not negative. */
         public Trl {
             Check.that(maxPromptTokens >= 0, "max-prompt-tokens", maxPromptTokens, "must be >= 0");
+            Check.that(maxCompletionTokens >= 0, "max-completion-tokens", maxCompletionTokens, "must be >= 0");
+        }
+
+        /** Creates the rules without a limit on a pair's completions. */
+        public Trl(
+                boolean completionOnlyLoss,
+                boolean assistantOnlyLoss,
+                boolean shuffle,
+                Packing packing,
+                Packing heldOutPacking,
+                int maxPromptTokens) {
+            this(completionOnlyLoss, assistantOnlyLoss, shuffle, packing, heldOutPacking, maxPromptTokens, 0);
         }
 
         @Override

@@ -45,7 +45,7 @@ record LengthSummary(RowTask settings, RequiredColumns required, ModelSpec model
                             name,
                             end,
                             settings.maxTokensWithin(model.text().maxPositions()),
-                            promptLimit()));
+                            partLimits()));
         }
         if (isPacked && rows > 0) {
             lines.add("packed: %,d %s rows into %,d examples of at most %,d tokens"
@@ -53,10 +53,14 @@ record LengthSummary(RowTask settings, RequiredColumns required, ModelSpec model
         }
     }
 
-    private String promptLimit() {
-        return settings.preprocessing() instanceof Preprocessing.Trl rules && rules.maxPromptTokens() > 0
-                ? " and the last %,d of their prompt".formatted(rules.maxPromptTokens())
-                : "";
+    private String partLimits() {
+        if (!(settings.preprocessing() instanceof Preprocessing.Trl rules)) {
+            return "";
+        }
+        int prompt = rules.maxPromptTokens();
+        int completion = rules.maxCompletionTokens();
+        return (prompt > 0 ? " and the last %,d of their prompt".formatted(prompt) : "")
+                + (completion > 0 ? " and the first %,d of each completion".formatted(completion) : "");
     }
 
     private long sum(RowStatus status, String column) {

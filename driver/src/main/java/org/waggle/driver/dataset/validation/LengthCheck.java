@@ -72,7 +72,7 @@ record LengthCheck(RowTask settings, RequiredColumns required, ModelSpec model, 
         };
         LengthLimit limit = new LengthLimit(mode, limit());
         List<MaskedTokens> kept =
-                whole.stream().map(this::withShortPrompt).map(limit::cut).toList();
+                whole.stream().map(this::withShortParts).map(limit::cut).toList();
         Problem stored = MaskedTokens.store(kept, longest(kept) < longest(whole) ? limit.storedIn(problem) : problem);
         if (packing != Packing.NONE) {
             // Even a row without a trained token takes room in its pack.
@@ -85,12 +85,19 @@ record LengthCheck(RowTask settings, RequiredColumns required, ModelSpec model, 
                 kept.stream().allMatch(MaskedTokens::isTrained));
     }
 
-    private MaskedTokens withShortPrompt(MaskedTokens side) {
-        return required.pair()
-                        && settings.preprocessing() instanceof Preprocessing.Trl rules
-                        && rules.maxPromptTokens() > 0
-                ? side.slice(Math.max(0, side.firstTrained() - rules.maxPromptTokens()), side.length())
-                : side;
+    /** Applies the separate limits of a pair's prompt and completion. */
+    private MaskedTokens withShortParts(MaskedTokens side) {
+        if (!required.pair() || !(settings.preprocessing() instanceof Preprocessing.Trl rules)) {
+            return side;
+        }
+        int start = side.firstTrained();
+        return side.slice(
+                start - kept(start, rules.maxPromptTokens()),
+                start + kept(side.length() - start, rules.maxCompletionTokens()));
+    }
+
+    private static int kept(int tokens, int limit) {
+        return limit == 0 ? tokens : Math.min(tokens, limit);
     }
 
     private static int longest(List<MaskedTokens> sequences) {

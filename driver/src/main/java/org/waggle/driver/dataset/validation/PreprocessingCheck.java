@@ -36,13 +36,11 @@ record PreprocessingCheck(RowTask settings, RequiredColumns required, ModelSpec 
         if (settings.preprocessing() instanceof Preprocessing.Trl rules) {
             require(!required.label() && task instanceof RowTask, "preprocessing", ONLY_TEXT);
             requireOneReading();
-            require(
-                    rules.maxPromptTokens() == 0
-                            || (!required.reply()
-                                    && required.consumers().sampledTokens(Split.TRAIN) == 0
-                                    && !model.isClassifier()),
-                    "preprocessing.max-prompt-tokens",
-                    "it is for a policy's preference pairs (set task.max-tokens and task.truncate)");
+            boolean isPairsOnly =
+                    !required.reply() && required.consumers().sampledTokens(Split.TRAIN) == 0 && !model.isClassifier();
+            String forPairs = "it is for a policy's preference pairs (set task.max-tokens and task.truncate)";
+            require(rules.maxPromptTokens() == 0 || isPairsOnly, "preprocessing.max-prompt-tokens", forPairs);
+            require(rules.maxCompletionTokens() == 0 || isPairsOnly, "preprocessing.max-completion-tokens", forPairs);
             require(
                     rules.shuffle() || settings.orderColumn().isPresent(),
                     "preprocessing.shuffle",

@@ -1,0 +1,81 @@
+"""Tells a script which defaults it had under Unsloth or under an earlier TRL. The configs have those of current TRL."""
+
+from __future__ import annotations
+
+import dataclasses
+import sys
+from importlib import import_module
+from typing import Any
+
+from waggle._warnings import Kind, warn
+from waggle.trl import _libraries
+from waggle.trl._arguments import RENAMED
+from waggle.trl._configs import CONFIGS
+from waggle.trl._plan import Plan
+
+# What Unsloth 2026.10 gives every config, as far as that changes the trained model.
+_UNSLOTH: dict[str, Any] = {
+    "learning_rate": 5e-5,
+    "per_device_train_batch_size": 4,
+    "gradient_accumulation_steps": 2,
+    "warmup_steps": 0.1,
+    "weight_decay": 0.001,
+    "seed": 3407,
+    "num_generations": 8,
+}
+# The fields whose defaults TRL has changed, and that change the trained model.
+_CHANGED_IN_TRL = """
+    learning_rate max_length max_prompt_length max_completion_length truncation_mode loss_type beta temperature top_k
+    num_generations
+"""
+
+
+def warn_of_unsloth(plan: Plan) -> None:
+    """Warns if the script has imported Unsloth, which replaces TRL's defaults, and relies on any of them."""
+    if "unsloth" in sys.modules and (different := _different(plan, _of_unsloth(plan))):
+        warn(
+            Kind.UNSLOTH_DEFAULTS_DIFFER.of(
+                f"Unsloth's defaults do not apply to waggle.trl. To train as under Unsloth, set {different}"
+                " (see docs/guides/trl.md#porting-from-unsloth)"
+            )
+        )
+
+
+def note_earlier_trl(plan: Plan) -> None:
+    """Prints the defaults that differ in an earlier installed TRL. That is no warning, as the script may not be for it."""
+    # Importing TRL would otherwise import transformers and PyTorch.
+    if "transformers" not in sys.modules or not _libraries.is_older("trl", "1.0"):
+        return
+    try:
+        theirs = dataclasses.fields(getattr(import_module("trl"), CONFIGS[plan.kind].__name__))
+    except (AttributeError, ImportError, RuntimeError):
+        return
+    defaults = {field.name: field.default for field in theirs if field.name in _CHANGED_IN_TRL.split()}
+    if different := _different(plan, {name: value for name, value in defaults.items() if isinstance(value, str | int | float)}):
+        print(f"note: waggle.trl has current TRL's defaults; for those of TRL {_libraries.version('trl')}, set {different}")
+
+
+def _of_unsloth(plan: Plan) -> dict[str, Any]:
+    args, defaults = plan.args, dict(_UNSLOTH)
+    if plan.kind == "sft":
+        defaults["max_length"] = getattr(plan.given.get("model"), "max_seq_length", args.max_length)
+    if plan.kind == "grpo" and args.loss_type == "dr_grpo":
+        defaults["scale_rewards"] = "none"
+    elif plan.kind == "grpo" and args.loss_type != "dapo":
+        defaults["beta"] = 0.001
+    elif plan.kind == "grpo" and "loss_type" in args._named:
+        defaults |= {"mask_truncated_completions": True, "epsilon_high": 0.28}
+    return defaults
+
+
+def _different(plan: Plan, defaults: dict[str, Any]) -> str:
+    """Lists, as keywords, the other defaults of the fields that the script left alone."""
+    args, synonyms = plan.args, RENAMED | {"warmup_ratio": "warmup_steps"}
+    chosen = {synonyms.get(name, name) for name in [*defaults, *synonyms] if name in args._named or plan.is_set(name)}
+    # DPO's loss_type is a list.
+    left = [
+        name
+        for name in defaults
+        if name not in chosen and getattr(args, name, defaults[name]) not in (defaults[name], [defaults[name]])
+    ]
+    return ", ".join(f"{name}={defaults[name]!r}" for name in left)
