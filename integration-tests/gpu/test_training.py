@@ -28,6 +28,12 @@ def clip():
     return {"clip": {"type": "clip", "model": image_models.clip()}}
 
 
+def distillation(model: str, teacher: str, beta: float = 1, **options):
+    keys = {"allocator": 1, "problems": 6, "objective": {"beta": beta}, "reference": {"model": str(reference(teacher))}}
+    validation = {"loss": "always", "examples": 4}
+    return rl("distillation", phase=keys, model=model, rewards={}, validation=validation, **options)
+
+
 PHASE_TYPES = {
     "sft": lambda: supervised("sft"),
     "pairs": lambda: supervised("dpo"),
@@ -63,6 +69,9 @@ VARIATIONS = {
         policy=QLORA | {"quantization": "fp4"}, phase={"mini-batches": 3, "split-groups": True}
     ),
     "QLoRA with an offloaded base": lambda: supervised("dpo", model="gemma3", policy=QLORA, engine={"offload": "base"}),
+    "KTO": lambda: supervised("kto", phase={"objective": {"kl-batch-size": 3}}, task={"path": dataset(LABELLED), "held-out": 0}),
+    "distillation from a teacher on the general path": lambda: distillation("mistral", "gemma2"),
+    "distillation into an adapter": lambda: distillation("gemma2", "mistral", policy=LORA, beta=0.5),
     "optimizer state on the host": lambda: rl(engine={"gradient-transport": "bfloat16"}),
     "weight decay": lambda: supervised("sft", phase={"optimizer": OPTIMIZER | {"weight-decay": 10}}),
     "no gradient checkpointing": lambda: rl(engine={"gradient-checkpointing": False}),
@@ -79,6 +88,7 @@ VARIATIONS = {
 }
 IN_BFLOAT16 = {
     "full fine-tuning": rl,
+    "distillation": lambda: distillation("mistral", "olmo2", beta=0),
     "LoRA with a KL reference": VARIATIONS["LoRA with a KL reference"],
     "episodes with a sliding window": lambda: episodes(model="mistral-window"),
 }

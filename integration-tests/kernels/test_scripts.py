@@ -56,7 +56,7 @@ def gradient_pass(dtype: torch.dtype, head_norms: bool, keeps: bool = True, seed
 
     model, places, none = tiny_decoder(weight, head_norms), torch.arange(TOKENS), NONE.long()
     batch = PackedBatch(draw.integers(V, TOKENS), places, places, places, none, none, {}, 1, TOKENS, 0, 0, None)
-    scored = Scored(places[:-1], batch.ids[1:], 0.7)
+    scored = Scored(places[:-1], batch.ids[1:], 0.7, None)
     with torch.set_grad_enabled(keeps):
         saved = training.forward(model, batch, scored, True)
     training.backward(

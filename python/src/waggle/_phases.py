@@ -20,6 +20,7 @@ class LabelledPhase(Method):
     last_batch = param("last_batch", "What happens to the rows at the end of a pass that do not fill a batch.")
     separator = param("separator", "Separator between reasoning steps, for completions with one label per step.")
     objective = param("objective", "Loss function. Must accept labels or ratings.")
+    reference = param("reference", "Reference model for a loss that trains the policy.")
     optimizer = param("optimizer", "Optimizer and learning rate settings.")
     early_stopping = param("early_stopping", "Ends the phase when a metric stops improving.")
     task = param("task", "Training data of this phase. Evaluators use the recipe's top-level task.")
@@ -74,9 +75,11 @@ class LabelledPhase(Method):
         last_batch: Component | None = None,
         separator: str | None = None,
         objective: Component | None = None,
+        reference: Component | None = None,
         optimizer: Component | None = None,
         early_stopping: Component | None = None,
         task: Component | None = None,
+        beta: float | None = None,
         peft_config: object = None,
         quantization_config: object = None,
         per_device_train_batch_size: int | None = None,
@@ -137,9 +140,11 @@ class LabelledPhase(Method):
             last_batch: What happens to the rows at the end of a pass that do not fill a batch.
             separator: Separator between reasoning steps, for completions with one label per step.
             objective: Loss function. Must accept labels or ratings.
+            reference: Reference model for a loss that trains the policy.
             optimizer: Optimizer and learning rate settings.
             early_stopping: Ends the phase when a metric stops improving.
             task: Training data of this phase. Evaluators use the recipe's top-level task.
+            beta: KL coefficient, or the beta of a preference or distillation loss.
             peft_config: A peft.LoraConfig, in place of lora.
             quantization_config: A transformers.BitsAndBytesConfig for NF4, in place of quantization.
             per_device_train_batch_size, gradient_accumulation_steps: Their product is the examples or
@@ -242,7 +247,7 @@ class PairsPhase(Method):
             max_completion_length, max_tokens: Maximum completion length in tokens, in training and evaluation.
             lora: Train a LoRA adapter, of rank 16 by default.
             quantization: Quantization of the frozen base under LoRA: nf4 (QLoRA) or none.
-            beta: KL coefficient, or the beta of a preference loss.
+            beta: KL coefficient, or the beta of a preference or distillation loss.
             lr_scheduler_type: Learning rate schedule: constant, linear or cosine.
             warmup_steps: Updates of linear warmup, or a fraction of all if below 1.
             weight_decay: AdamW's weight decay.
@@ -386,6 +391,7 @@ class RlPhase(Method):
         task: Component | None = None,
         completions: str | None = None,
         rewards: Component | None = None,
+        teacher_model: str | None = None,
         tools: Tools | None = None,
         environment_factory: Factory | None = None,
         environment: str | Mapping[str, Any] | None = None,
@@ -421,7 +427,7 @@ class RlPhase(Method):
             top_p: Nucleus sampling threshold; 1 disables it.
             top_k: Sample from the k most likely tokens; 0 disables it.
             min_p: Min-p sampling threshold; 0 disables it.
-            beta: KL coefficient, or the beta of a preference loss.
+            beta: KL coefficient, or the beta of a preference or distillation loss.
             epsilon: Clip range of the importance ratio, on both sides.
             epsilon_high: Upper clip range, if it differs.
             num_iterations: Passes over each step's completions.
@@ -475,6 +481,7 @@ class RlPhase(Method):
             completions: Source of completions. By default the policy generates them; recorded replays the phase's query
                 with its stored tokens, log-probabilities and rewards; given only scores the dataset's completions.
             rewards: Reward functions that replace the recipe's in this phase; {} uses the recipe's.
+            teacher_model: Teacher to distill: a Hub id, a folder or a run.
             tools: Functions that the policy may call, with type hints and Google-style docstrings, as in TRL.
             environment_factory: A class or function that creates an environment as in TRL, or a dict of these.
             environment: An environment's type or keys; "gym" makes environment_factory a Gymnasium-style one.

@@ -100,6 +100,7 @@ class Method(Estimator[Model], CommonSettings, AssignableParams, MLReadable["Met
     _raised: Mapping[str, tuple[Any, list[_warnings.RunWarning]]] = {}
 
     base_model = param("base_model", "The model to train.", _model)
+    teacher_model = param("teacher_model", CommonSettings.teacher_model.doc, _model)
     reward = param("reward", "A reward or a list of rewards.", _rewards.checked)
     reward_funcs = alias("reward")
     reward_weights = param("reward_weights", "One weight per reward.")
@@ -387,7 +388,7 @@ def _with_paths(spark: SparkSession, values: dict[str, Any]) -> dict[str, Any]:
             return [resolved(key, item) for item in value]
         if not isinstance(value, str):
             return value
-        if key == "base_model":
+        if key in ("base_model", "teacher_model"):
             return located(spark, value)
         is_path = key.rpartition(".")[2].replace("_", "-") in _PATH_KEYS and ".columns." not in key and glob.glob(value)
         return absolute(spark, value) if is_path else value

@@ -17,6 +17,7 @@ __all__ = [
     "Dapo",
     "Ddpo",
     "Directional",
+    "Distillation",
     "Dpo",
     "DpoNorm",
     "DrGrpo",
@@ -36,6 +37,7 @@ __all__ = [
     "InstructVideo",
     "Ipo",
     "JudgeSft",
+    "Kto",
     "Labelled",
     "LightIf",
     "Luce",
@@ -132,7 +134,7 @@ class AttributeRewardModel(LabelledPhase):
     Defaults: steps=200, num_train_epochs=0, dataloader_drop_last=auto, batch_size=32, learning_rate=auto 1e-5,
     lr_scheduler_type=linear, warmup_steps=10, weight_decay=0, adam_beta1=0.9, adam_beta2=0.999, adam_epsilon=1e-8,
     max_grad_norm=1, eval_steps=0, eval_strategy=0, early_stopping_patience=0, early_stopping_threshold=0,
-    last_batch=auto, objective=squared-error, task=recipe.
+    last_batch=auto, objective=squared-error, reference=none, task=recipe.
     """
 
     name = "attribute-reward-model"
@@ -297,6 +299,23 @@ class Directional(RlPhase):
     """
 
     name = "directional"
+
+
+class Distillation(RlPhase):
+    """On-policy distillation. Samples completions from the policy, and minimizes the divergence between its next-token
+    distributions and a teacher's, over the whole vocabulary. It needs prompts and a teacher, but no reward.
+
+    Paper: On-Policy Distillation of Language Models, arXiv:2306.13649
+
+    Defaults: steps=200, num_train_epochs=0, dataloader_drop_last=auto, problems=32, learning_rate=auto,
+    num_generations=1, max_completion_length=512, temperature=1, top_p=1, top_k=0, min_p=0, beta=1, num_iterations=1,
+    lr_scheduler_type=constant, warmup_steps=0, weight_decay=0, adam_beta1=0.9, adam_beta2=0.999, adam_epsilon=1e-8,
+    max_grad_norm=1, eval_steps=20, eval_strategy=20, early_stopping_patience=0, early_stopping_threshold=0,
+    last_batch=auto, allocator=fixed, sampler=plain, composer=none, failed_rewards=stop, advantage=none, selector=all,
+    epochs=1, mini_batches=1, objective=divergence, reference=model, correction=none, task=recipe, completions=drawn.
+    """
+
+    name = "distillation"
 
 
 class Dpo(PairsPhase):
@@ -620,13 +639,28 @@ class JudgeSft(SftPhase):
     name = "judge-sft"
 
 
+class Kto(LabelledPhase):
+    """Kahneman-Tversky Optimization (KTO). Trains on single completions that are labelled as desirable or undesirable,
+    relative to a reference model. Preference pairs are taken apart.
+
+    Paper: KTO: Model Alignment as Prospect Theoretic Optimization, arXiv:2402.01306
+
+    Defaults: steps=200, num_train_epochs=0, dataloader_drop_last=auto, batch_size=32, learning_rate=auto 1e-6,
+    beta=0.1, lr_scheduler_type=linear, warmup_steps=10, weight_decay=0, adam_beta1=0.9, adam_beta2=0.999,
+    adam_epsilon=1e-8, max_grad_norm=1, eval_steps=20, eval_strategy=20, early_stopping_patience=0,
+    early_stopping_threshold=0, last_batch=auto, objective=kto, reference=auto, task=recipe.
+    """
+
+    name = "kto"
+
+
 class Labelled(LabelledPhase):
     """A phase of type `labelled`, with components of your choice.
 
     Defaults: steps=200, num_train_epochs=0, dataloader_drop_last=auto, batch_size=32, learning_rate=auto 1e-5,
     lr_scheduler_type=linear, warmup_steps=10, weight_decay=0, adam_beta1=0.9, adam_beta2=0.999, adam_epsilon=1e-8,
     max_grad_norm=1, eval_steps=0, eval_strategy=0, early_stopping_patience=0, early_stopping_threshold=0,
-    last_batch=auto, objective=binary-cross-entropy, task=recipe.
+    last_batch=auto, objective=binary-cross-entropy, reference=none, task=recipe.
     """
 
     name = "labelled"
@@ -692,7 +726,7 @@ class MetaRewardModel(LabelledPhase):
     Defaults: steps=200, num_train_epochs=0, dataloader_drop_last=auto, batch_size=32, learning_rate=auto 1e-5,
     lr_scheduler_type=linear, warmup_steps=10, weight_decay=0, adam_beta1=0.9, adam_beta2=0.999, adam_epsilon=1e-8,
     max_grad_norm=1, eval_steps=0, eval_strategy=0, early_stopping_patience=0, early_stopping_threshold=0,
-    last_batch=auto, objective=binary-cross-entropy, task=query.
+    last_batch=auto, objective=binary-cross-entropy, reference=none, task=query.
     """
 
     name = "meta-reward-model"
@@ -1302,7 +1336,7 @@ class SparkStepwise(LabelledPhase):
     Defaults: steps=200, num_train_epochs=0, dataloader_drop_last=auto, batch_size=32, learning_rate=auto 1e-5,
     lr_scheduler_type=linear, warmup_steps=10, weight_decay=0, adam_beta1=0.9, adam_beta2=0.999, adam_epsilon=1e-8,
     max_grad_norm=1, eval_steps=0, eval_strategy=0, early_stopping_patience=0, early_stopping_threshold=0,
-    last_batch=auto, objective=binary-cross-entropy, task=query.
+    last_batch=auto, objective=binary-cross-entropy, reference=none, task=query.
     """
 
     name = "spark-stepwise"
@@ -1437,7 +1471,7 @@ class Vas(LabelledPhase):
     Defaults: steps=200, num_train_epochs=0, dataloader_drop_last=auto, batch_size=32, learning_rate=auto 1e-5,
     lr_scheduler_type=linear, warmup_steps=10, weight_decay=0, adam_beta1=0.9, adam_beta2=0.999, adam_epsilon=1e-8,
     max_grad_norm=1, eval_steps=0, eval_strategy=0, early_stopping_patience=0, early_stopping_threshold=0,
-    last_batch=auto, objective=lambda-return, task=query.
+    last_batch=auto, objective=lambda-return, reference=none, task=query.
     """
 
     name = "vas"
@@ -1452,7 +1486,7 @@ class Verifier(LabelledPhase):
     Defaults: steps=200, num_train_epochs=0, dataloader_drop_last=auto, batch_size=32, learning_rate=auto 1e-5,
     lr_scheduler_type=linear, warmup_steps=10, weight_decay=0, adam_beta1=0.9, adam_beta2=0.999, adam_epsilon=1e-8,
     max_grad_norm=1, eval_steps=0, eval_strategy=0, early_stopping_patience=0, early_stopping_threshold=0,
-    last_batch=auto, objective=binary-cross-entropy, task=recipe.
+    last_batch=auto, objective=binary-cross-entropy, reference=none, task=recipe.
     """
 
     name = "verifier"

@@ -12,10 +12,12 @@ from torch import Tensor
 from adapters import add_adapter, by_matrix, joined_factors, replace_whole, values_gradient
 from attention import unpack, unpack_runs
 from decoding import append_tokens, feed_tokens, next_tokens, prefill_pools, prefill_prompts
+from divergence import teacher_tensors
 from fixed_cache import like_cache
 from guidance import list_candidates, sample_biased
 from head import gradient_norms, head_logits, lm_head
 from key_pool import copy_ranges, empty_pool, is_pool
+from layers import rms_norm
 from matrix import Matrix, product
 from model import Decoder, decoder
 from onednn import reordered
@@ -27,7 +29,7 @@ from sampling import Sampling, filter_scores, sample
 from scoring import scored, write_scores
 from slots import copy_slots, empty_slots
 from spans import unpack_spans
-from training import all_weights, backward, forward, frozen
+from training import all_weights, backward, forward, frozen, layers_forward
 from weights import cut, dtype
 
 # ---- weights: FlatVector, ParameterLayout, Adapter
@@ -95,7 +97,7 @@ def forward_pass(
 ) -> List[Tensor]:
     """Returns what backward_pass() takes as saved."""
     model = decoder(weights, with_scratch(extras), frequencies, numbers, float(reals[0]))
-    saved = forward(model, unpack(plan, sizes, frequencies), scored(selected, float(reals[1]), frequencies), True)
+    saved = forward(model, unpack(plan, sizes, frequencies), scored(selected, float(reals[1]), extras), True)
     write_scores(out, saved[-1], saved[-2])
     return saved
 
@@ -113,8 +115,25 @@ def score(
 ) -> None:
     """forward_pass() for its scores alone."""
     model = decoder(weights, with_scratch(extras), frequencies, numbers, float(reals[0]))
-    saved = forward(model, unpack(plan, sizes, frequencies), scored(selected, float(reals[1]), frequencies), False)
+    saved = forward(model, unpack(plan, sizes, frequencies), scored(selected, float(reals[1]), extras), False)
     write_scores(out, saved[-1], saved[-2])
+
+
+def teach(
+    plan: Tensor,
+    sizes: Tensor,
+    selected: Tensor,
+    weights: List[Tensor],
+    extras: Dict[str, Tensor],
+    frequencies: Tensor,
+    numbers: Tensor,
+    reals: Tensor,
+) -> List[Tensor]:
+    """The forward pass of a teacher, which stops before the LM head; see teacher_tensors()."""
+    model = decoder(weights, with_scratch(extras), frequencies, numbers, float(reals[0]))
+    x = layers_forward(model, unpack(plan, sizes, frequencies), False)[-1]
+    rows = scored(selected, float(reals[1]), extras).rows
+    return teacher_tensors(rms_norm(x, model.norm, model.config.eps).index_select(0, rows), lm_head(model))
 
 
 def head_gradient_norms(
@@ -131,7 +150,7 @@ def head_gradient_norms(
 ) -> None:
     """How large the gradient of each sequence's log-probability is by the weights of the head."""
     model = decoder(weights, with_scratch(extras), frequencies, numbers, float(reals[0]))
-    chosen = scored(selected, float(reals[1]), frequencies)
+    chosen = scored(selected, float(reals[1]), extras)
     saved = forward(model, unpack(plan, sizes, frequencies), chosen, False)
     out.copy_(gradient_norms(saved[-2], lm_head(model), chosen.targets, saved[-1][0], lengths, chosen.temperature))
 
@@ -154,7 +173,7 @@ def backward_pass(
         decoder(weights, with_scratch(extras), frequencies, numbers, eps),
         all_weights(decoder(gradients, no_operands(), frequencies, numbers, eps)),
         unpack(plan, sizes, frequencies),
-        scored(selected, float(reals[1]), frequencies),
+        scored(selected, float(reals[1]), extras),
         saved,
         dscores,
     )
@@ -184,7 +203,7 @@ def adapter_backward_pass(
         model,
         frozen(model, adapters, values_gradient(dadapter, wholes)),
         unpack(plan, sizes, frequencies),
-        scored(selected, float(reals[1]), frequencies),
+        scored(selected, float(reals[1]), extras),
         saved,
         dscores,
     )

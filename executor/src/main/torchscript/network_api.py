@@ -10,6 +10,7 @@ from torch import Tensor
 
 from attention import unpack, unpack_runs
 from batch import packed_batch
+from divergence import teacher_tensors
 from head import gradient_norms, head_logits
 from matrix import Matrix
 from network_decoding import append_tokens, feed_tokens, next_tokens, prefill_prompts, token_matrices
@@ -36,10 +37,27 @@ def score(
 ) -> None:
     """Writes the scores of forward_pass() to out."""
     net = with_operands(network(weights, settings), without_copies(extras))
-    chosen = scored(selected, float(reals[0]), frequencies)
+    chosen = scored(selected, float(reals[0]), extras)
     batch = packed_batch(net, frequencies, unpack(plan, sizes, frequencies), types)
     final = infer(net, batch)
     write_outputs(out, scores_forward(final, net, chosen), final, net, chosen)
+
+
+def teach(
+    plan: Tensor,
+    sizes: Tensor,
+    selected: Tensor,
+    types: Tensor,
+    weights: Dict[str, Tensor],
+    extras: Dict[str, Tensor],
+    settings: Dict[str, Tensor],
+    frequencies: Tensor,
+    reals: Tensor,
+) -> List[Tensor]:
+    """The forward pass of a teacher, which stops before the LM head; see teacher_tensors()."""
+    net = with_operands(network(weights, settings), without_copies(extras))
+    final = infer(net, packed_batch(net, frequencies, unpack(plan, sizes, frequencies), types))
+    return teacher_tensors(scored_rows(final, net, scored(selected, float(reals[0]), extras)), lm_head(net))
 
 
 def head_gradient_norms(
@@ -57,7 +75,7 @@ def head_gradient_norms(
 ) -> None:
     """Writes the norm of each sequence's gradient with respect to the LM head to out."""
     net = with_operands(network(weights, settings), without_copies(extras))
-    chosen = scored(selected, float(reals[0]), frequencies)
+    chosen = scored(selected, float(reals[0]), extras)
     batch = packed_batch(net, frequencies, unpack(plan, sizes, frequencies), types)
     final = infer(net, batch)
     h, logp = scored_rows(final, net, chosen), scores_forward(final, net, chosen)[0]
@@ -78,7 +96,7 @@ def forward_pass(
 ) -> List[Tensor]:
     """Writes the scores to out, and returns what backward_pass() takes as saved."""
     net = with_operands(network(weights, settings), without_copies(extras))
-    chosen = scored(selected, float(reals[0]), frequencies)
+    chosen = scored(selected, float(reals[0]), extras)
     batch = packed_batch(net, frequencies, unpack(plan, sizes, frequencies), types)
     final, saved = stages_forward(net, batch)
     scores = scores_forward(final, net, chosen)
@@ -104,7 +122,7 @@ def backward_pass(
 ) -> Tensor:
     """Adds to the gradients of the trained tensors: all weights, or an adapter with any value head."""
     net = with_operands(network(weights, settings), without_copies(extras))
-    chosen = scored(selected, float(reals[0]), frequencies)
+    chosen = scored(selected, float(reals[0]), extras)
     batch = packed_batch(net, frequencies, unpack(plan, sizes, frequencies), types)
     scores, final = saved.pop(), saved.pop()
     dfinal = scores_backward(final, net, chosen, scores, dscores, gradients)

@@ -1,10 +1,11 @@
 """From final hidden states to the scores of tokens, and back: the LM head and the value head together."""
 
-from typing import List, NamedTuple, Optional
+from typing import Dict, List, NamedTuple, Optional
 
 import torch
 from torch import Tensor
 
+from divergence import Teacher, divergence_backward, divergence_forward, teacher_in
 from head import Head, head_backward, head_forward
 from products import add_column_sums, matmul
 
@@ -15,6 +16,7 @@ class Scored(NamedTuple):
     rows: Tensor  # [N]: tokens whose hidden states predict
     targets: Tensor  # [N]: ids that they are to predict
     temperature: float
+    teacher: Optional[Teacher]  # whose distributions they are compared with
 
 
 class Heads(NamedTuple):
@@ -26,15 +28,20 @@ class Heads(NamedTuple):
     chunk: int  # tokens whose logits exist at once
 
 
-def scored(selected: Tensor, temperature: float, beside: Tensor) -> Scored:
-    rows, targets = selected.to(device=beside.device, non_blocking=True).unbind(0)
-    return Scored(rows, targets, temperature)
+def scored(selected: Tensor, temperature: float, extras: Dict[str, Tensor]) -> Scored:
+    rows, targets = selected.to(device=extras["dtype"].device, non_blocking=True).unbind(0)
+    return Scored(rows, targets, temperature, teacher_in(extras))
 
 
 def heads_forward(h: Tensor, heads: Heads, scored: Scored) -> Tensor:
-    """Scores [3 + n, N] of hidden states [N, H]: those of head_forward() (0 without an LM head), then values."""
-    lm, bias = heads.lm, heads.value_bias
-    if lm is not None:
+    """Scores [3 + n, N] of hidden states [N, H]: those of head_forward() (0 without an LM head), then values.
+
+    With a teacher, those of divergence_forward() come first instead, which have two more rows.
+    """
+    lm, bias, teacher = heads.lm, heads.value_bias, scored.teacher
+    if lm is not None and teacher is not None:
+        scores = divergence_forward(h, lm, teacher, scored.targets, scored.temperature, heads.chunk)
+    elif lm is not None:
         scores = head_forward(h, lm, scored.targets, scored.temperature, heads.chunk)
     else:
         scores = torch.zeros([3, h.size(0)], device=h.device)
@@ -53,13 +60,15 @@ def write_scores(out: Tensor, scores: Tensor, h: Tensor) -> None:
 
 def heads_backward(h: Tensor, heads: Heads, dheads: Heads, scored: Scored, scores: Tensor, dscores: Tensor) -> Tensor:
     """Adds the heads' gradients to dheads and returns dL/dh. dscores, on the CPU, has the rows of write_scores()."""
-    lm, dlm = heads.lm, dheads.lm
-    if lm is not None and dlm is not None:
+    lm, dlm, teacher = heads.lm, dheads.lm, scored.teacher
+    if lm is not None and dlm is not None and teacher is not None:
+        dh = divergence_backward(h, lm, dlm.matrix.weight, teacher, scored.targets, dscores[:5], scored.temperature, heads.chunk)
+    elif lm is not None and dlm is not None:
         dh = head_backward(h, lm, dlm.matrix.weight, scored.targets, scores, dscores, scored.temperature, heads.chunk)
     else:
         dh = torch.zeros_like(h)
     if heads.values.size(0) > 0:
-        dvalues = dscores[3 : scores.size(0)].to(device=h.device, non_blocking=True)
+        dvalues = dscores[scores.size(0) - heads.values.size(0) : scores.size(0)].to(device=h.device, non_blocking=True)
         values_backward(h, heads.values, dheads.values, dheads.value_bias, dvalues, dh)
     if dscores.size(0) > scores.size(0):
         dh.add_(dscores[scores.size(0) :].t().to(dh))

@@ -5,17 +5,21 @@ import sys as _sys
 from waggle.trl import _imports
 from waggle.trl._callbacks import EarlyStoppingCallback, TrainerCallback
 from waggle.trl._completion_only import DataCollatorForCompletionOnlyLM
-from waggle.trl._configs import DPOConfig, GRPOConfig, RewardConfig, RLOOConfig, SFTConfig
+from waggle.trl._configs import DistillationConfig, DPOConfig, GRPOConfig, KTOConfig, RewardConfig, RLOOConfig, SFTConfig
 from waggle.trl._state import TrainerControl, TrainerState
-from waggle.trl._trainers import DPOTrainer, GRPOTrainer, RewardTrainer, RLOOTrainer, SFTTrainer
+from waggle.trl._trainers import DistillationTrainer, DPOTrainer, GRPOTrainer, KTOTrainer, RewardTrainer, RLOOTrainer, SFTTrainer
 
 __all__ = [
     "DPOConfig",
     "DPOTrainer",
     "DataCollatorForCompletionOnlyLM",
+    "DistillationConfig",
+    "DistillationTrainer",
     "EarlyStoppingCallback",
     "GRPOConfig",
     "GRPOTrainer",
+    "KTOConfig",
+    "KTOTrainer",
     "RLOOConfig",
     "RLOOTrainer",
     "RewardConfig",

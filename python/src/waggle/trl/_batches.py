@@ -35,7 +35,7 @@ def translate(plan: Plan) -> None:
     if plan.is_online:
         _rollouts(plan, micro_batch)
     else:
-        plan.keywords["batch_size"] = micro_batch * args.gradient_accumulation_steps
+        plan.keywords["problems" if plan.samples else "batch_size"] = micro_batch * args.gradient_accumulation_steps
 
 
 def _infer_devices(args: Any) -> None:

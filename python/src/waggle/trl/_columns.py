@@ -36,8 +36,10 @@ def of_row(kind: str, args: Any, row: _Row, *, is_formatted: bool) -> dict[str, 
         raise Error(f"Invalid dataset: it has the column {min(images)} (these trainers read only text; remove the column)")
     if kind == "sft":
         return _of_tokens(args, row) if "input_ids" in row or is_prepared(args) else _of_example(args, row, is_formatted)
-    if kind in ("dpo", "reward"):
+    if kind in ("dpo", "reward") or (kind == "kto" and "chosen" in row and "rejected" in row):
         return _of_pair(kind, row)
+    if kind == "kto":
+        return _of_labeled(row)
     _require(row, "prompt")
     return _prompt(row)
 
@@ -96,6 +98,12 @@ def _of_pair(kind: str, row: _Row) -> dict[str, str]:
     # UltraFeedback repeats the first message of its conversations as a string.
     is_repeated = not _first_message(row.get("prompt")) and _first_message(row["chosen"]).get("role") in ("system", "user")
     return found if "prompt" not in row or is_repeated else found | _prompt(row)
+
+
+def _of_labeled(row: _Row) -> dict[str, str]:
+    _require(row, "prompt", "completion", "label", otherwise="chosen and rejected")
+    found = _prompt(row) | _present(row, "completion", "label")
+    return found | (_present(row, *_TEMPLATE_INPUTS) if "messages" in found else {})
 
 
 def _prompt(row: _Row) -> dict[str, str]:

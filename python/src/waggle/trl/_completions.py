@@ -37,6 +37,6 @@ class CompletionsCallback(TrainerCallback):
 
 
 def _row(step: int, sample: dict[str, Any]) -> dict[str, Any]:
-    numbers = sample["rewards"] | {"advantage": sample["advantage"]}
+    numbers = sample["rewards"] and sample["rewards"] | {"advantage": sample["advantage"]}
     texts = {"step": step, "prompt": sample["prompt"], "completion": sample["completion"]}
     return texts | {name: float(value) for name, value in numbers.items()}

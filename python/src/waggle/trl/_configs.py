@@ -97,6 +97,30 @@ class DPOConfig(Arguments):
 
 
 @dataclass
+class KTOConfig(Arguments):
+    """The settings of a KTOTrainer."""
+
+    train_sampling_strategy: str = "sequential"
+    router_aux_loss_coef: float | None = None
+    disable_dropout: bool = True
+    dataset_num_proc: int | None = None
+    max_length: int | None = 1024
+    precompute_ref_log_probs: bool = False
+    precompute_ref_batch_size: int | None = None
+    loss_type: str = "kto"
+    beta: float = 0.1
+    desirable_weight: float = 1.0
+    undesirable_weight: float = 1.0
+    activation_offloading: bool = False
+    sync_ref_model: bool = False
+    ref_model_mixup_alpha: float = 0.6
+    ref_model_sync_steps: int = 512
+    # Fields of earlier releases.
+    max_prompt_length: int | None = None
+    max_completion_length: int | None = None
+
+
+@dataclass
 class RewardConfig(Arguments):
     """The settings of a RewardTrainer."""
 
@@ -112,19 +136,14 @@ class RewardConfig(Arguments):
 
 
 @dataclass
-class OnlineConfig(Arguments):
-    """The fields that GRPO and RLOO share, with GRPO's defaults."""
+class SamplingConfig(Arguments):
+    """The fields of all trainers that sample completions."""
 
     remove_unused_columns: bool = False
-    router_aux_loss_coef: float | None = None
     disable_dropout: bool = False
-    num_generations: int | None = 8
-    num_generations_eval: int | None = None
     max_completion_length: int | None = 512
     ds3_gather_for_generation: bool = True
     shuffle_dataset: bool | None = True
-    generation_batch_size: int | None = None
-    steps_per_generation: int | None = None
     temperature: float = 1.0
     top_p: float = 1.0
     top_k: int = 0
@@ -146,6 +165,20 @@ class OnlineConfig(Arguments):
     vllm_gpu_memory_utilization: float = 0.3
     vllm_max_model_length: int | None = None
     vllm_tensor_parallel_size: int = 1
+    log_completions: bool = False
+    num_completions_to_print: int | None = None
+    log_unique_prompts: bool = False
+
+
+@dataclass
+class OnlineConfig(SamplingConfig):
+    """The fields that GRPO and RLOO share, with GRPO's defaults."""
+
+    router_aux_loss_coef: float | None = None
+    num_generations: int | None = 8
+    num_generations_eval: int | None = None
+    generation_batch_size: int | None = None
+    steps_per_generation: int | None = None
     beta: float = 0.0
     num_iterations: int = 1
     epsilon: float = 0.2
@@ -155,10 +188,7 @@ class OnlineConfig(Arguments):
     sync_ref_model: bool = False
     ref_model_mixup_alpha: float = 0.6
     ref_model_sync_steps: int = 512
-    log_completions: bool = False
     log_multimodal: bool = True
-    num_completions_to_print: int | None = None
-    log_unique_prompts: bool = False
     use_transformers_continuous_batching: bool = False
     transformers_continuous_batching_config: dict[str, Any] | str | None = None
     use_transformers_paged: bool = False
@@ -225,12 +255,25 @@ class RLOOConfig(OnlineConfig):
     reward_clip_range: tuple[float, float] | None = None
 
 
+@dataclass
+class DistillationConfig(SamplingConfig):
+    """The settings of a DistillationTrainer."""
+
+    teacher_model_name_or_path: dict[str, str] | str | None = None
+    teacher_model_revision: str | None = None
+    teacher_model_init_kwargs: dict[str, Any] | str | None = None
+    beta: float = 1.0
+    max_tool_calling_iterations: int | None = None
+
+
 CONFIGS: dict[str, type[Arguments]] = {
     "sft": SFTConfig,
     "dpo": DPOConfig,
+    "kto": KTOConfig,
     "reward": RewardConfig,
     "grpo": GRPOConfig,
     "rloo": RLOOConfig,
+    "distillation": DistillationConfig,
 }
 
 if _libraries.is_older("trl", "1.0"):

@@ -16,7 +16,7 @@ from waggle._tables import data_frame, is_distributed, local_rows
 from waggle.errors import Error
 from waggle.trl import _collators, _columns, _templates
 from waggle.trl._fields import honored, without_effect
-from waggle.trl._plan import Plan
+from waggle.trl._plan import SAMPLING, Plan
 
 FIELDS = (
     honored("max_length truncation_mode", "`task.max-tokens` and `task.truncate`; reward modeling drops long pairs"),
@@ -26,9 +26,10 @@ FIELDS = (
     honored("completion_only_loss assistant_only_loss packing packing_strategy eval_packing", "`task.preprocessing`"),
     honored("shuffle_dataset train_sampling_strategy data_seed", "sequential order is TRL's; a random order is Waggle's own"),
     honored("chat_template_path chat_template_kwargs eos_token pad_token", "keys of the model; the vocabulary is not extended"),
-    honored("remove_unused_columns", "hides the other columns from reward functions", "grpo rloo"),
+    honored("remove_unused_columns", "hides the other columns from reward functions and environments", "grpo rloo distillation"),
     honored("remove_unused_columns", "hides the other columns from the collator", "sft"),
-    without_effect("remove_unused_columns", "only TRL's columns are read", "dpo reward"),
+    without_effect("remove_unused_columns", "only TRL's columns are read", "dpo kto reward"),
+    without_effect("max_completion_length", "older TRL read it only for encoder-decoder models", "kto"),
     without_effect("group_by_length length_column_name", "each random batch is sorted by length, to save padding"),
 )
 
@@ -127,7 +128,7 @@ def prepare(
     read_columns = _read_columns(kind, args, train, roles)
     # The run reports other columns, unless the script has used or removed them.
     is_tokenized = "input_ids" in roles or "_ids" in roles.get("chosen", "")
-    is_removed = kind in ("grpo", "rloo") and args.remove_unused_columns
+    is_removed = kind in SAMPLING and args.remove_unused_columns
     hides_others = formatting_func is not None or is_tokenized or is_removed
 
     def ordered(table: DataFrame, order: Column) -> DataFrame:
@@ -149,9 +150,11 @@ def prepare(
 
 def _read_columns(kind: str, args: Any, table: DataFrame, roles: dict[str, str]) -> list[str]:
     """Returns the columns that the model, the rewards or an environment receive, in the table's order."""
-    if kind in ("grpo", "rloo") and not args.remove_unused_columns:
+    if kind in SAMPLING and not args.remove_unused_columns:
         return table.columns
-    return [name for name in table.columns if name in roles.values() or (kind == "grpo" and name == "environment")]
+    return [
+        name for name in table.columns if name in roles.values() or (kind in ("grpo", "distillation") and name == "environment")
+    ]
 
 
 def require_readable(name: str, dataset: Any) -> None:
@@ -186,12 +189,12 @@ def formatted(formatting_func: FormattingFunc, row: dict[str, Any]) -> str:
 
 
 def _is_sequential(kind: str, args: Any) -> bool:
-    return not args.shuffle_dataset if kind in ("grpo", "rloo") else bool(args.train_sampling_strategy == "sequential")
+    return not args.shuffle_dataset if kind in SAMPLING else bool(args.train_sampling_strategy == "sequential")
 
 
 def _order(kind: str, args: Any, columns: list[str], *, is_local: bool) -> Column:
     """Returns the sort key of the training rows. Null leaves them in an order that no partitioning changes."""
-    is_shuffled_once = kind == "sft" and args.shuffle_dataset
+    is_shuffled_once = kind == "kto" or (kind == "sft" and args.shuffle_dataset)
     if not is_shuffled_once and _is_sequential(kind, args):
         return functions.monotonically_increasing_id()
     if is_shuffled_once or args.data_seed is not None:
@@ -203,17 +206,18 @@ def _order(kind: str, args: Any, columns: list[str], *, is_local: bool) -> Colum
 
 def _limits(kind: str, args: Any, collated: int) -> dict[str, Any]:
     """A collator gets truncated rows, and what it adds to them is kept. `collated` is the length of its longest row."""
-    if kind in ("grpo", "rloo"):
+    if kind in SAMPLING:
         length, mode = getattr(args, "max_prompt_length", None), "keep_end"
     else:
-        length, mode = None if _columns.is_prepared(args) else args.max_length, getattr(args, "truncation_mode", "none")
+        length = None if _columns.is_prepared(args) else args.max_length
+        mode = getattr(args, "truncation_mode", "keep_start" if kind == "kto" else "none")
     if length and collated and not (args.packing or args.eval_packing):
         length = max(length, collated)
     return {"task.max-tokens": length or 0, "task.truncate": mode.replace("_", "-") if length else "none"}
 
 
 def _rules(kind: str, args: Any, columns: list[str]) -> dict[str, Any]:
-    if kind == "dpo":
+    if kind in ("dpo", "kto"):
         return {"max-prompt-tokens": getattr(args, "max_prompt_length", None) or 0}
     if kind != "sft" or _columns.is_prepared(args):
         return {}

@@ -17,7 +17,10 @@ from waggle.trl._logs import EVALUATOR
 from waggle.trl._plan import Plan
 
 FIELDS = (
-    honored("per_device_eval_batch_size", "`validation.batch-size`; metrics are averaged over batches", "sft dpo reward"),
+    honored(
+        "per_device_eval_batch_size", "`validation.batch-size`; metrics are averaged over batches", "sft dpo reward distillation"
+    ),
+    without_effect("per_device_eval_batch_size", "the KL term is estimated in batches of the training size", "kto"),
     without_effect("per_device_eval_batch_size", "rewards are averaged over all prompts", "grpo rloo"),
     honored("num_generations_eval", "`samples` of the evaluator `all-rewards`"),
 )
@@ -36,7 +39,10 @@ def translate(plan: Plan) -> None:
         evaluator = {"type": "all-rewards", "problems": _ALL, "samples": samples, "sampling": _sampling.settings(args)}
         plan.settings["evaluators"] = {EVALUATOR: evaluator}
     else:
-        plan.settings["validation"] = {"examples": 0, "batch-size": args.per_device_eval_batch_size, "average": "batches"}
+        size = args.per_device_train_batch_size if plan.kind == "kto" else args.per_device_eval_batch_size
+        plan.settings["validation"] = {"examples": 0, "batch-size": size, "average": "batches"}
+        # An environment's reward would otherwise get an evaluator, which samples once more.
+        plan.settings |= {"evaluators": {}} if plan.samples else {}
 
 
 def evaluate(estimator: Method, dataset: DataFrame | None, *, run: str | None = None) -> dict[str, float]:

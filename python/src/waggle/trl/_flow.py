@@ -16,6 +16,7 @@ from waggle.errors import Error
 from waggle.trl import _logs
 from waggle.trl._callbacks import gain, watched_metric
 from waggle.trl._history import History
+from waggle.trl._plan import SAMPLING
 from waggle.trl._state import TrainerControl, TrainerState, TrainOutput
 
 if TYPE_CHECKING:
@@ -101,7 +102,7 @@ class Flow:
         state, self._updates = self._state, plan["updates_per_step"]
         state.max_steps = plan["steps"] * self._updates
         state.num_train_epochs = math.ceil(plan["passes"])
-        if self._trainer._kind not in _logs.ONLINE:
+        if self._trainer._kind not in SAMPLING:
             # Within an epoch, transformers counts micro-batches, of which the last update may have fewer.
             args = self._args
             batches = math.ceil(plan["rows"] / (args.per_device_train_batch_size * args.num_devices))

@@ -13,6 +13,7 @@ from waggle.trl._plan import Plan
 
 FIELDS = (
     honored("per_gpu_train_batch_size", "an earlier name of `per_device_train_batch_size`"),
+    honored("max_completion_length", "keeps the start of a longer completion", "dpo"),
     honored("rpo_alpha", "`objective.nll-coefficient`, with the sigmoid loss and one pair for each device", "dpo"),
     honored("model_adapter_name ref_adapter_name", "the active adapter, and one with the same weights", "dpo"),
     without_effect(

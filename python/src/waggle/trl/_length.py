@@ -55,7 +55,7 @@ def _length(plan: Plan) -> None:
     plan.settings |= {
         "phases[0].steps": steps,
         "phases[0].passes": passes,
-        "phases[0].last-batch": "dropped" if plan.is_online else {"type": "smaller", "multiple-of": multiple},
+        "phases[0].last-batch": "dropped" if plan.samples else {"type": "smaller", "multiple-of": multiple},
     }
 
 

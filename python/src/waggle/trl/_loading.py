@@ -28,7 +28,7 @@ FIELDS = (
 _LORA_DEFAULTS = {"r": 8, "lora_alpha": 8, "target_modules": None}
 _DTYPES = ("float32", "bfloat16", "float16", "auto")
 _HONORED_KEYS = {"dtype", "torch_dtype", "revision", "quantization_config"}
-_IGNORED_KEYS = {"attn_implementation", "device_map", "low_cpu_mem_usage", "trust_remote_code", "use_cache", "use_kernels"}
+IGNORED_KEYS = {"attn_implementation", "device_map", "low_cpu_mem_usage", "trust_remote_code", "use_cache", "use_kernels"}
 
 
 def is_name(model: Any) -> bool:
@@ -53,7 +53,7 @@ def translate(plan: Plan) -> None:
     if _adapters.has_adapter(model) and "peft_config" in plan.given:
         plan.refuse("peft_config", "the model has an adapter already; remove it, or pass model.merge_and_unload()")
     # TRL copies only a PeftModel's adapter for the reference. For any other object, it loads the base again.
-    reloads_base = getattr(plan.args, "beta", 0) and not _adapters.is_peft(model)
+    reloads_base = plan.has_reference and not _adapters.is_peft(model)
     if _adapters.has_adapter(model) and ("ref_model" in plan.given or reloads_base):
         plan.settings["phases[0].reference"] = "base"
 
@@ -86,7 +86,11 @@ def is_partly_quantized(plan: Plan) -> bool:
 
 def with_revision(plan: Plan, name: str) -> str:
     """Appends the revision of model_init_kwargs to a Hub id."""
-    revision = _keys(plan).get("revision")
+    return at_revision(name, _keys(plan).get("revision"))
+
+
+def at_revision(name: str, revision: str | None) -> str:
+    """Appends a revision to a Hub id that has none. A folder stays as it is."""
     is_hub_id = may_be_hub_id(name) and "@" not in name and not os.path.exists(name)
     return f"{name}@{revision}" if is_hub_id and revision not in (None, "main") else name
 
@@ -107,7 +111,7 @@ def _check_keys(plan: Plan) -> None:
     for key, value in _keys(plan).items():
         if key in _HONORED_KEYS or value is None or (key, value) == ("num_labels", 1):
             continue
-        if key in _IGNORED_KEYS:
+        if key in IGNORED_KEYS:
             plan.ignore(f"model_init_kwargs[{key!r}]")
         else:
             plan.refuse(f"model_init_kwargs[{key!r}]", "load the model with transformers, and pass the object")

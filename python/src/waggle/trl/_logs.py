@@ -1,6 +1,6 @@
 """Translates Waggle's metrics, the parsed lines of metrics.jsonl, into the log entries of TRL's trainers.
 
-A trainer's kind is "sft", "dpo", "reward", "grpo" or "rloo".
+A trainer's kind is a key of `CONFIGS`, such as "sft".
 """
 
 from __future__ import annotations
@@ -8,6 +8,8 @@ from __future__ import annotations
 import re
 from collections.abc import Iterable, Mapping, Sequence
 from typing import Any
+
+from waggle.trl._plan import SAMPLING
 
 Line = Mapping[str, Any]
 
@@ -24,10 +26,14 @@ def _same(*names: str) -> dict[str, str]:
 _TOKENS = _same("loss", "entropy", "mean_token_accuracy")
 _PAIRS = _same("rewards/chosen", "rewards/rejected", "rewards/accuracies", "rewards/margins", "logps/chosen", "logps/rejected")
 
-# Waggle's metrics by TRL's names, in training and in validation.
+# Waggle's metrics by TRL's names, in validation and, unless the trainer samples, in training.
 _OFFLINE = {
     "sft": _TOKENS,
     "dpo": _TOKENS | _PAIRS,
+    "kto": _same(
+        "loss", "entropy", "kl", "rewards/chosen", "rewards/rejected", "rewards/margins", "logps/chosen", "logps/rejected"
+    ),
+    "distillation": _same("loss", "entropy", "completions/mean_length", "completions/clipped_ratio"),
     "reward": {"loss": "loss", "accuracy": "rewards/accuracies", "margin": "rewards/margins"},
 }
 _ONLINE_EVALUATION = {"reward": "mean-score"} | _same(
@@ -47,7 +53,7 @@ _LATEST = {"grad_norm": "grad_norm", "learning_rate": "lr", "num_tokens": "num_t
 
 def training(kind: str, lines: Sequence[Line]) -> dict[str, float]:
     """Returns the entry for the steps since the previous entry, of which there must be at least one."""
-    steps = [_online(line) if kind in ONLINE else _offline(kind, line) for line in lines]
+    steps = [_online(line) if kind in SAMPLING else _offline(kind, line) for line in lines]
     names = dict.fromkeys(name for step in steps for name in step if name not in {"loss", *_LATEST})
     means = {name: _mean(step[name] for step in steps if name in step) for name in names}
     # A step without anything to train on makes no update, and has no loss or learning rate.

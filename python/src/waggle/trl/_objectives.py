@@ -18,6 +18,8 @@ _DPO_LOSSES: dict[str, Keys] = {
     "ipo": {"type": "ipo"},
     "hinge": {"type": "hinge"},
 }
+# Whether each loss measures log-ratios from an estimate of the KL divergence.
+_KTO_LOSSES = {"kto": True, "apo_zero_unpaired": False}
 _AGGREGATIONS = {
     "dapo": "token-mean",
     "grpo": "sequence-mean",
@@ -34,7 +36,9 @@ FIELDS = (
     honored("loss_type", "`nll`", "sft"),
     honored("loss_type", "one of `sigmoid`, `sigmoid_norm`, `ipo` and `hinge`", "dpo"),
     honored("loss_type", "`dapo`, `grpo`, `dr_grpo`, `cispo`, `sapo`; `bnpo` without gradient accumulation", "grpo"),
-    honored("beta", "`objective.beta`", "dpo"),
+    honored("loss_type", "`kto`, or `apo_zero_unpaired`, which is `objective.kl-baseline: false`", "kto"),
+    honored("beta", "`objective.beta`", "dpo kto distillation"),
+    honored("desirable_weight undesirable_weight", "`objective.desirable-weight` and `.undesirable-weight`"),
     honored("beta use_bias_correction_kl", "`objective.kl-coefficient` and `.kl-bias-correction`", "grpo"),
     honored("beta", "`advantage.kl-coefficient`, a penalty in the reward", "rloo"),
     honored("center_rewards_coefficient", "`objective.center-coefficient`"),
@@ -49,7 +53,7 @@ FIELDS = (
     honored("sync_ref_model ref_model_sync_steps ref_model_mixup_alpha", "`reference: periodic`; alpha must be 1"),
     honored("disable_dropout", "dropout is always off; a model that would have it gets a warning"),
     honored("router_aux_loss_coef", "only 0; a model whose own coefficient would apply gets a warning"),
-    without_effect("label_smoothing_factor", "only SFT reads it", "dpo reward grpo rloo"),
+    without_effect("label_smoothing_factor", "only SFT reads it", "dpo kto reward grpo rloo distillation"),
     without_effect(
         "label_smoothing discopop_tau f_alpha_divergence_coef vespo_k_pos vespo_lambda_pos vespo_k_neg vespo_lambda_neg"
         " entropy_coef_min entropy_coef_max entropy_coef_delta entropy_target",
@@ -71,8 +75,16 @@ FIELDS = (
 def translate(plan: Plan) -> None:
     """Sets the objective and the reference, and in RL the advantage and the selector."""
     args = plan.args
-    objective = {"sft": _sft, "dpo": _dpo, "reward": _reward, "grpo": _grpo, "rloo": _rloo}[plan.kind]
-    plan.settings["phases[0].objective"] = objective(plan)
+    objectives = {
+        "sft": _sft,
+        "dpo": _dpo,
+        "kto": _kto,
+        "reward": _reward,
+        "grpo": _grpo,
+        "rloo": _rloo,
+        "distillation": _distillation,
+    }
+    plan.settings["phases[0].objective"] = objectives[plan.kind](plan)
     if plan.is_online:
         plan.settings["phases[0].advantage"] = _advantage(plan)
         # Groups with equal rewards have no advantage, but TRL counts them in the mean and in the KL penalty.
@@ -101,6 +113,29 @@ def _dpo(plan: Plan) -> Keys:
         plan.refuse("loss_type", f"use exactly one of {', '.join(_DPO_LOSSES)}")
         return {}
     return _DPO_LOSSES[losses[0]] | {"beta": plan.args.beta}
+
+
+def _kto(plan: Plan) -> Keys:
+    args = plan.args
+    has_baseline = _KTO_LOSSES.get(str(args.loss_type))
+    if has_baseline is None:
+        plan.refuse("loss_type", f"use one of {', '.join(_KTO_LOSSES)}")
+    if has_baseline and args.per_device_train_batch_size == 1:
+        plan.refuse("per_device_train_batch_size", "must be at least 2: the KL estimate gives each prompt another's completion")
+    return {
+        "type": "kto",
+        "beta": args.beta,
+        "desirable-weight": args.desirable_weight,
+        "undesirable-weight": args.undesirable_weight,
+        "kl-baseline": has_baseline,
+        "kl-batch-size": args.per_device_train_batch_size,
+    }
+
+
+def _distillation(plan: Plan) -> Keys:
+    if not 0 <= plan.args.beta <= 1:
+        plan.refuse("beta", "must be between 0, the forward KL divergence, and 1, the reverse one")
+    return {"type": "divergence", "beta": plan.args.beta}
 
 
 def _reward(plan: Plan) -> Keys:

@@ -9,6 +9,9 @@ from typing import Any
 from waggle.errors import Error
 from waggle.trl._configs import CONFIGS
 
+# The trainers whose datasets hold prompts, for which they sample completions.
+SAMPLING = ("grpo", "rloo", "distillation")
+
 
 class UnsupportedError(Error, ValueError):
     """Arguments of a trainer that Waggle cannot honor."""
@@ -19,7 +22,7 @@ class Plan:
     """The arguments of the estimator that a trainer fits, which each module of `_table` adds to.
 
     Attributes:
-        kind: "sft", "dpo", "reward", "grpo" or "rloo".
+        kind: The trainer, as a key of `CONFIGS`, such as "sft".
         args: The config, as this package's class for that kind.
         given: The trainer's other arguments by name, such as eval_dataset; those that are None are left out.
         keywords: Keywords of the estimator, such as learning_rate.
@@ -40,8 +43,18 @@ class Plan:
 
     @property
     def is_online(self) -> bool:
-        """Whether the trainer samples completions."""
+        """Whether the trainer samples groups of completions, and learns from their rewards."""
         return self.kind in ("grpo", "rloo")
+
+    @property
+    def samples(self) -> bool:
+        """Whether the trainer samples completions."""
+        return self.kind in SAMPLING
+
+    @property
+    def has_reference(self) -> bool:
+        """Whether the loss compares the model with its initial state. In distillation, beta means something else."""
+        return self.kind != "distillation" and bool(getattr(self.args, "beta", 0))
 
     def is_set(self, name: str) -> bool:
         """Returns whether the config has this field, with another value than its default."""

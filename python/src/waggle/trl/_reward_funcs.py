@@ -18,6 +18,8 @@ FIELDS = (
 
 def translate(plan: Plan) -> None:
     """Sets the weights, tools and environment."""
+    if agent := {name: plan.given[name] for name in ("tools", "environment_factory") if plan.given.get(name)}:
+        plan.keywords.update(agent, max_tool_calling_iterations=plan.args.max_tool_calling_iterations)
     if not plan.is_online:
         return
     count = len(_listed(plan, "reward_funcs"))
@@ -26,8 +28,6 @@ def translate(plan: Plan) -> None:
     if len(_listed(plan, "reward_processing_classes")) not in (0, count):
         plan.refuse("reward_processing_classes", f"must have one entry for each of {count} reward functions")
     plan.keywords["reward_weights"] = plan.args.reward_weights
-    if agent := {name: plan.given[name] for name in ("tools", "environment_factory") if plan.given.get(name)}:
-        plan.keywords.update(agent, max_tool_calling_iterations=plan.args.max_tool_calling_iterations)
 
 
 def rewards(plan: Plan, scratch: str) -> list[Any]:

@@ -1,4 +1,4 @@
-"""Translates how GRPO and RLOO sample their completions."""
+"""Translates how trainers sample their completions."""
 
 from __future__ import annotations
 
@@ -12,10 +12,10 @@ _KEYS = {"top_p": "top-p", "top_k": "top-k", "min_p": "min-p", "min_new_tokens":
 
 FIELDS = (
     honored("num_generations", "`allocator.group-size`"),
-    honored("max_completion_length", "`sampler.settings`; DPO keeps the start of a longer completion, as older TRL did"),
-    honored("temperature top_p top_k min_p", "`sampler.settings`"),
+    honored("max_completion_length temperature top_p top_k min_p", "`sampler.settings`", "grpo rloo distillation"),
     honored("generation_kwargs", "`top_p`, `top_k`, `min_p` and `min_new_tokens`"),
-    refused("repetition_penalty", "penalize repetition in a reward function"),
+    refused("repetition_penalty", "penalize repetition in a reward function", "grpo rloo"),
+    refused("repetition_penalty", "remove it; the teacher then corrects the repetitions that the model makes", "distillation"),
 )
 
 
@@ -30,7 +30,7 @@ def settings(args: Any) -> dict[str, Any]:
 
 def translate(plan: Plan) -> None:
     """Sets the group size and the sampler."""
-    if not plan.is_online:
+    if not plan.samples:
         return
     args = plan.args
     length = args.max_completion_length
@@ -45,5 +45,6 @@ def translate(plan: Plan) -> None:
             "generation_kwargs",
             f"remove {', '.join(others)}; sampling follows temperature, top_p, top_k, min_p and max_completion_length",
         )
-    plan.keywords["num_generations"] = args.num_generations
+    if plan.is_online:
+        plan.keywords["num_generations"] = args.num_generations
     plan.settings["phases[0].sampler.settings"] = settings(args)

@@ -17,6 +17,7 @@ _NAMES = (
     "_reward_funcs",
     "_batches",
     "_objectives",
+    "_teacher",
     "_sampling",
     "_schedules",
     "_length",

@@ -1,4 +1,4 @@
-"""What the five trainers share: a config becomes an estimator, which is fitted in a run folder below output_dir."""
+"""What the trainers share: a config becomes an estimator, which is fitted in a run folder below output_dir."""
 
 from __future__ import annotations
 
@@ -37,6 +37,7 @@ from waggle.trl import (
     _runs,
     _support,
     _table,
+    _teacher,
 )
 from waggle.trl._accelerator import Accelerator
 from waggle.trl._configs import CONFIGS
@@ -167,7 +168,7 @@ class Trainer(Outputs):
         return flow.end()
 
     def _starting(self, plan: Plan) -> tuple[Flow, Callable[[], Model]]:
-        if self._policy.trained is not None and getattr(self.args, "beta", 0) != 0:
+        if self._policy.trained is not None and plan.has_reference:
             raise Error(
                 "Cannot train again: the reference model would change (raise num_train_epochs or max_steps and pass"
                 " resume_from_checkpoint=True, or create another trainer)"
@@ -288,11 +289,13 @@ class Trainer(Outputs):
             has_environment=has_environment,
         )
         keywords = plan.keywords | ({} if source.adapter is None else {"lora": None})
+        keywords |= _teacher.keywords(plan, self._scratch)
         settings = data.settings | plan.settings | ({} if source.adapter is None else {"models.policy.adapter": "kept"})
         # Not part of the plan, because a resumed run may change it.
         settings["validation.before-training"] = "always" if self.args.eval_on_start else "never"
-        # By default, a run is named after its folder, which here is always "run".
-        settings["name"] = re.sub(r"[^A-Za-z0-9._-]+", "-", self._output.name).strip("._-") or "run"
+        # By default, a run is named after its folder, which here is always "run". MLflow's experiment must keep that name.
+        if "mlflow" not in keywords.get("report_to", ()):
+            settings["name"] = re.sub(r"[^A-Za-z0-9._-]+", "-", self._output.name).strip("._-") or "run"
         rewards = _reward_funcs.rewards(plan, self._scratch)
         return self._method(source.path, rewards or None, settings | (plan.args.recipe_settings or {}), **keywords), data
 

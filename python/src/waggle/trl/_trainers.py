@@ -1,11 +1,11 @@
-"""The five trainers, with the signatures of TRL's. `Trainer` describes the arguments."""
+"""The trainers, with the signatures of TRL's. `Trainer` describes the arguments."""
 
 from __future__ import annotations
 
 from collections.abc import Callable, Sequence
 from typing import Any
 
-from waggle.trainers import Dpo, Grpo, RewardModel, Rloo, Sft
+from waggle.trainers import Distillation, Dpo, Grpo, Kto, RewardModel, Rloo, Sft
 from waggle.trl._sft import CollatingTrainer
 from waggle.trl._trainer import Trainer
 
@@ -41,6 +41,30 @@ class DPOTrainer(Trainer):
     """Direct Preference Optimization, as in trl.DPOTrainer."""
 
     _kind, _method = "dpo", Dpo
+
+    def __init__(
+        self,
+        model: Any,
+        ref_model: Any = None,
+        args: Any = None,
+        data_collator: Any = None,
+        train_dataset: Any = None,
+        eval_dataset: Any = None,
+        processing_class: Any = None,
+        compute_metrics: Any = None,
+        callbacks: Sequence[Any] | None = None,
+        optimizers: tuple[Any, Any] = (None, None),
+        quantization_config: Any = None,
+        peft_config: Any = None,
+        **former: Any,
+    ) -> None:
+        super().__init__(locals())
+
+
+class KTOTrainer(Trainer):
+    """Kahneman-Tversky Optimization on labeled completions or on preference pairs, as in trl.KTOTrainer."""
+
+    _kind, _method = "kto", Kto
 
     def __init__(
         self,
@@ -130,6 +154,30 @@ class RLOOTrainer(Trainer):
         optimizers: tuple[Any, Any] = (None, None),
         quantization_config: Any = None,
         peft_config: Any = None,
+        **former: Any,
+    ) -> None:
+        super().__init__(locals())
+
+
+class DistillationTrainer(Trainer):
+    """On-policy distillation from a teacher, which is a name or a model object, as in trl.DistillationTrainer."""
+
+    _kind, _method = "distillation", Distillation
+
+    def __init__(
+        self,
+        model: Any,
+        teacher_model: Any = None,
+        args: Any = None,
+        train_dataset: Any = None,
+        eval_dataset: Any = None,
+        processing_class: Any = None,
+        callbacks: Sequence[Any] | None = None,
+        optimizers: tuple[Any, Any] = (None, None),
+        quantization_config: Any = None,
+        peft_config: Any = None,
+        tools: Sequence[Callable[..., Any]] | None = None,
+        environment_factory: Any = None,
         **former: Any,
     ) -> None:
         super().__init__(locals())

@@ -33,6 +33,13 @@ cases:
       phases: [{type: grpo, steps: 2, problems: 4, allocator: 2, sampler: {settings: {max-tokens: 4}}}]
     rewards: {plain: 83, stored: 42, judge: 1}
 
+  distillation:
+    local: true
+    recipe:
+      task: {path: ../shared/train-*.jsonl, held-out: {type: files, path: ../shared/held-out.jsonl}}
+      rewards: {}
+      phases: [{type: distillation, steps: 2, problems: 4, reference: {model: acme/base}, sampler: {settings: {max-tokens: 4}}}]
+
   sql-rewards:
     recipe:
       models: {policy: ../shared/models/counts}

@@ -14,7 +14,7 @@ from waggle.trl._fields import Outcome
 
 from support.cli import ROOT
 
-NAMES = ["SFT", "DPO", "Reward", "GRPO", "RLOO"]
+NAMES = ["SFT", "DPO", "KTO", "Reward", "GRPO", "RLOO", "Distillation"]
 every_trainer = pytest.mark.parametrize("name", NAMES)
 
 
@@ -35,8 +35,8 @@ def counts(name):
 
 
 def trainer(name, args=None, **keys):
-    rewards = {"reward_funcs": len} if name in ("GRPO", "RLOO") else {}
-    return getattr(ours, f"{name}Trainer")("acme/model", args=args, train_dataset=[], **rewards, **keys)
+    needed = {"GRPO": {"reward_funcs": len}, "RLOO": {"reward_funcs": len}, "Distillation": {"teacher_model": "acme/teacher"}}
+    return getattr(ours, f"{name}Trainer")("acme/model", args=args, train_dataset=[], **needed.get(name, {}) | keys)
 
 
 @every_trainer
@@ -105,6 +105,34 @@ def test_refusals_come_together():
         "Weighted.compute_loss",
         "ref_model",
     }
+
+
+@pytest.mark.parametrize(
+    ("name", "keys", "message"),
+    [
+        ("KTO", {"per_device_train_batch_size": 1}, "per_device_train_batch_size=1: must be at least 2"),
+        ("KTO", {"loss_type": "bco"}, "loss_type='bco': use one of kto, apo_zero_unpaired"),
+        ("Distillation", {"beta": 2}, "beta=2: must be between 0"),
+        ("Distillation", {"teacher_model": None}, "teacher_model: is required"),
+        ("Distillation", {"teacher_model": {"math": "acme/math"}}, "teacher_model: must be one Hub id"),
+        ("Distillation", {"teacher_model_init_kwargs": {"rope_theta": 1}}, "load the teacher with transformers"),
+    ],
+)
+def test_kto_and_distillation_refuse_what_they_cannot_train(name, keys, message):
+    with pytest.raises(Error, match=message):
+        trainer(name, **keys)
+
+
+def test_a_config_can_name_the_teacher_with_its_revision_and_quantization():
+    options = {"dtype": "bfloat16", "quantization_config": {"load_in_4bit": True, "bnb_4bit_quant_type": "nf4"}}
+    args = ours.DistillationConfig(
+        teacher_model_name_or_path="acme/big", teacher_model_revision="v2", teacher_model_init_kwargs=options
+    )
+
+    plan = trainer("Distillation", args, teacher_model=None)._policy.plan
+
+    assert (plan.keywords["teacher_model"], plan.settings["phases[0].reference.quantization"]) == ("acme/big@v2", "nf4")
+    assert plan.ignored == ["teacher_model_init_kwargs['dtype']"]
 
 
 def test_a_part_that_is_assigned_later_is_refused():

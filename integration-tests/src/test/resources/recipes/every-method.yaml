@@ -15,6 +15,8 @@ attribute-reward-model:
       <<: RATED
       columns: {messages: prompt, completion: completion, helpfulness: helpfulness, verbosity: verbosity}
 temporal-self-rewarding: *sampled
+distillation:
+  keys: {reference: {model: RANDOM_TEACHER}}
 gui-g1:
   recipe: {rewards: {main: alternating, difficulty: {type: random, probability: 1}}}
 directional:

@@ -26,6 +26,7 @@ import org.waggle.executor.advantage.TopEntropyTokens;
 import org.waggle.executor.allocator.DynamicSampling;
 import org.waggle.executor.allocator.Fixed;
 import org.waggle.executor.composer.Gated;
+import org.waggle.executor.composer.NoReward;
 import org.waggle.executor.composer.Shaped;
 import org.waggle.executor.composer.WeightedSum;
 import org.waggle.executor.environment.GymEnvironment;
@@ -47,10 +48,12 @@ import org.waggle.executor.objective.ClippedRatio;
 import org.waggle.executor.objective.ClippedSequenceRatio;
 import org.waggle.executor.objective.ClippedWeight;
 import org.waggle.executor.objective.CrossEntropy;
+import org.waggle.executor.objective.Divergence;
 import org.waggle.executor.objective.Dpo;
 import org.waggle.executor.objective.EntropyBonus;
 import org.waggle.executor.objective.Hinge;
 import org.waggle.executor.objective.Ipo;
+import org.waggle.executor.objective.Kto;
 import org.waggle.executor.objective.Orpo;
 import org.waggle.executor.objective.PolicyGradient;
 import org.waggle.executor.objective.Raft;
@@ -147,7 +150,9 @@ public final class BuiltinPlugin implements Plugin {
                 .add(Objective.class, "hinge", Hinge.class)
                 .add(Objective.class, "slic", Slic.class)
                 .add(Objective.class, "simpo", Simpo.class)
-                .add(Objective.class, "orpo", Orpo.class);
+                .add(Objective.class, "orpo", Orpo.class)
+                .add(Objective.class, "kto", Kto.class)
+                .add(Objective.class, "divergence", Divergence.class);
     }
 
     private static void rewards(ComponentRegistry registry) {
@@ -173,6 +178,7 @@ public final class BuiltinPlugin implements Plugin {
                 .add(VerdictForm.class, "yes-no", VerdictForm.YesNo.class)
                 .add(VerdictForm.class, "grade", VerdictForm.Grade.class)
                 .add(Composer.class, "gated", Gated.class)
+                .add(Composer.class, "none", NoReward.class)
                 .add(Composer.class, "shaped", Shaped.class)
                 .add(Composer.class, "weighted-sum", WeightedSum.class);
     }

@@ -180,6 +180,7 @@ class EveryMethodIT {
         return recipe.replaceAll(
                         "PROMPTS|DEMONSTRATIONS|PAIRS|LABELLED|RATED",
                         "{type: dataset, path: '%s/$0.jsonl', held-out: 0}".formatted(folder))
+                .replace("RANDOM_TEACHER", "'%s'".formatted(RANDOM_MODEL))
                 .replace("SERVER", "'%s'".formatted(TEACHER.url()))
                 .replace("MODEL", "'%s'".formatted(model));
     }

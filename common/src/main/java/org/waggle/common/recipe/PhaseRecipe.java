@@ -9,6 +9,7 @@ import java.util.Set;
 import org.waggle.common.data.Problem;
 import org.waggle.common.data.SamplingSettings;
 import org.waggle.common.spi.Component;
+import org.waggle.common.spi.DivergenceObjective;
 import org.waggle.common.spi.Objective;
 import org.waggle.common.spi.Reward;
 import org.waggle.common.spi.Task;
@@ -117,6 +118,21 @@ public interface PhaseRecipe extends Component {
         return objective().usesReference();
     }
 
+    /** Returns the part of its objective that compares the policy with a teacher, if it distills one. */
+    default Optional<DivergenceObjective> divergence() {
+        return Components.find(objective(), DivergenceObjective.class).stream().findFirst();
+    }
+
+    /** Returns whether it distills on completions that it samples. It then samples for its validation loss too. */
+    default boolean distillsItsSamples() {
+        return sampling().isPresent() && divergence().isPresent();
+    }
+
+    /** Returns whether its completions get a reward. A phase that only distills samples them without one. */
+    default boolean isRewarded() {
+        return signals().contains(TrainingSignal.REWARDS);
+    }
+
     /** Returns the reference policy; {@code none} by default. */
     default ReferenceRecipe reference() {
         return new ReferenceRecipe.None();
@@ -154,21 +170,7 @@ public interface PhaseRecipe extends Component {
             found.add("Invalid phases.%s.model: %s (must be one of %s)"
                     .formatted(name(), model(), recipe.models().keySet()));
         }
-        ModelRecipe trained = recipe.model(model());
-        if (reference() instanceof ReferenceRecipe.Base
-                && trained != null
-                && trained.adapter() instanceof AdapterRecipe.None) {
-            found.add("Invalid phases.%s.reference: base (must have a model with an adapter)".formatted(name()));
-        }
-        if (usesReference() == reference() instanceof ReferenceRecipe.None) {
-            found.add("Invalid phases.%s.reference: %s (must %s: the %s %s a reference policy)"
-                    .formatted(
-                            name(),
-                            Names.kebab(reference().getClass().getSimpleName()),
-                            usesReference() ? "not be none" : "be none",
-                            usesReference() && !objective().usesReference() ? "advantage" : "objective",
-                            usesReference() ? "needs" : "doesn't use"));
-        }
+        found.addAll(new ReferenceContradictions(recipe, this).find());
         return found;
     }
 

@@ -1,8 +1,10 @@
 package org.waggle.common.recipe;
 
+import org.waggle.common.data.Default;
 import org.waggle.common.data.Doc;
 import org.waggle.common.failure.Check;
 import org.waggle.common.spi.Component;
+import org.waggle.common.spi.Resource;
 
 /** Selects an objective's reference policy. */
 public sealed interface ReferenceRecipe extends Component {
@@ -45,6 +47,21 @@ public sealed interface ReferenceRecipe extends Component {
     /** The base model without its adapter. */
     @Doc("The base model with its adapter disabled. Needs no extra weights in memory.")
     record Base() implements ReferenceRecipe {
+        @Override
+        public boolean isRefreshedAt(int step) {
+            return false;
+        }
+    }
+
+    /** A model of its own, which executors load from its files. It is not part of the training state. */
+    @Doc("Another language model with the policy's vocabulary, such as the teacher in distillation.")
+    record Model(
+            @Default("\"\"") @Resource(Resource.Kind.MODEL) @Doc("Hub id, folder or run of the model. Required.")
+            String model,
+
+            @Default("auto") @Doc("Quantization of its linear layers; auto keeps that of its files.")
+            Quantization quantization)
+            implements ReferenceRecipe {
         @Override
         public boolean isRefreshedAt(int step) {
             return false;

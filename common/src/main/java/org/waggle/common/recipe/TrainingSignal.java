@@ -10,6 +10,8 @@ public enum TrainingSignal {
     PREFERENCES,
     /** Completions labelled correct or incorrect. */
     LABELS,
+    /** Desirable and undesirable completions for the policy: a task's labelled ones, or else its pairs taken apart. */
+    FEEDBACK,
     /** Rewards for the policy's own completions, which work with any task. */
     REWARDS;
 
@@ -19,7 +21,16 @@ public enum TrainingSignal {
             case DEMONSTRATIONS -> task.hasDemonstrations();
             case PREFERENCES -> task.hasPreferences();
             case LABELS -> task.hasLabels();
+            case FEEDBACK -> task.hasLabels() || task.hasPreferences();
             case REWARDS -> true;
         };
+    }
+
+    /** Returns the kind of data that this signal is read from in a task. */
+    public TrainingSignal readFrom(Task task) {
+        if (this != FEEDBACK) {
+            return this;
+        }
+        return task.hasPreferences() && !task.hasLabels() ? PREFERENCES : LABELS;
     }
 }

@@ -7,7 +7,7 @@ import org.waggle.common.failure.Check;
 
 /** How a run evaluates on held-out examples, and which phases compute their loss on them. */
 @Doc(
-        "How a run evaluates, and the validation loss of sft, pairs and labelled phases, logged as eval/loss at each evaluation.")
+        "How a run evaluates, and the validation loss of sft, pairs and labelled phases and of distillation, logged as eval/loss at each evaluation.")
 public record ValidationRecipe(
         @Default("datasets")
         @Doc("When to compute it: for datasets and tables, always (also for generated tasks), or never.")

@@ -17,8 +17,13 @@ public record ItemLoss(double loss, List<Derivatives> derivatives, WeightedSums 
      * @param logp ∂loss/∂logp, [tokens]; 0 for masked tokens
      * @param entropy ∂loss/∂entropy, [tokens]
      * @param values ∂loss/∂values, [values][tokens + 1]; [0][] for zeros
+     * @param divergence ∂loss/∂divergence, [tokens]; empty for zeros
      */
-    public record Derivatives(float[] logp, float[] entropy, float[][] values) {
+    public record Derivatives(float[] logp, float[] entropy, float[][] values, float[] divergence) {
+        /** Creates the derivatives of a loss that does not use a teacher's divergence. */
+        public Derivatives(float[] logp, float[] entropy, float[][] values) {
+            this(logp, entropy, values, new float[0]);
+        }
         /** Creates the derivatives of a loss that does not use the value head. */
         public Derivatives(float[] logp, float[] entropy) {
             this(logp, entropy, new float[0][]);

@@ -14,6 +14,7 @@ import org.waggle.common.data.ValueTargets;
  * @param values the trained model's value outputs before each token and after the last, [values][tokens + 1]; [0][] if
  *     the objective needs none
  * @param critic the critic's targets; {@link ValueTargets#NONE} without a critic
+ * @param divergence the divergence in nats that a {@link DivergenceObjective} asks for; empty for any other objective
  */
 public record TokenArrays(
         float[] logp,
@@ -23,7 +24,20 @@ public record TokenArrays(
         float[] advantage,
         boolean[] trained,
         float[][] values,
-        ValueTargets critic) {
+        ValueTargets critic,
+        float[] divergence) {
+    /** Creates a sequence without a teacher. */
+    public TokenArrays(
+            float[] logp,
+            float[] oldLogp,
+            float[] refLogp,
+            float[] entropy,
+            float[] advantage,
+            boolean[] trained,
+            float[][] values,
+            ValueTargets critic) {
+        this(logp, oldLogp, refLogp, entropy, advantage, trained, values, critic, new float[0]);
+    }
     /** Creates a sequence without value outputs. */
     public TokenArrays(
             float[] logp, float[] oldLogp, float[] refLogp, float[] entropy, float[] advantage, boolean[] trained) {

@@ -1,5 +1,7 @@
 package org.waggle.driver.dataset;
 
+import java.util.Collections;
+import java.util.Set;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -32,6 +34,7 @@ import org.waggle.driver.spark.HadoopSettings;
 import org.waggle.executor.policy.ModelSpec;
 import org.waggle.executor.task.DerivedTask;
 import org.waggle.executor.task.RowTask;
+import org.waggle.executor.task.Unpaired;
 
 /** Opens the datasets of recipes by snapshotting their rows. Recipes without a dataset are left unchanged. */
 public final class Datasets {
@@ -110,10 +113,10 @@ public final class Datasets {
 
     /**
      * Restricts a recipe whose datasets are open to the rows that a phase trains on: SFT skips completions that are
-     * labelled as bad.
+     * labelled as bad, and a phase that needs single completions takes pairs apart.
      */
     public static Recipe forPhase(Recipe recipe, PhaseRecipe phase) {
-        if (!phase.signals().contains(TrainingSignal.DEMONSTRATIONS)) {
+        if (Collections.disjoint(phase.signals(), Set.of(TrainingSignal.DEMONSTRATIONS, TrainingSignal.FEEDBACK))) {
             return recipe;
         }
         Recipe filtered = recipe.withTask(forPhase(recipe.task(), phase));
@@ -125,6 +128,10 @@ public final class Datasets {
 
     /** Restricts a task whose dataset is open to the rows that a phase trains on. */
     public static Task forPhase(Task task, PhaseRecipe phase) {
+        if (phase.signals().contains(TrainingSignal.FEEDBACK)
+                && TrainingSignal.FEEDBACK.readFrom(task) == TrainingSignal.PREFERENCES) {
+            return new Unpaired(task);
+        }
         return phase.signals().contains(TrainingSignal.DEMONSTRATIONS)
                         && DerivedTask.source(task) instanceof SnapshotTask rows
                 ? DerivedTask.withSource(task, rows.withoutNegatives())

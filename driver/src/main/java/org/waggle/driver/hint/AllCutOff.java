@@ -7,10 +7,13 @@ import org.waggle.common.warning.WarningKind;
 
 /** Warns when every completion is truncated. */
 record AllCutOff() implements Hint {
-    /** Excludes phases with fixed-length completions, which are truncated on purpose. */
+    /**
+     * Excludes fixed-length completions, which are truncated on purpose, and distillation, which needs no whole ones.
+     */
     @Override
     public boolean appliesTo(PhaseRecipe phase) {
-        return phase.sampling().stream().allMatch(settings -> settings.minTokens() < settings.maxTokens());
+        return phase.divergence().isEmpty()
+                && phase.sampling().stream().allMatch(settings -> settings.minTokens() < settings.maxTokens());
     }
 
     @Override

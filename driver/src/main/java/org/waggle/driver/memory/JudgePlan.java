@@ -138,9 +138,10 @@ public record JudgePlan(Recipe recipe, Storage storage) {
                 .others().stream()
                         .mapToDouble(model -> (double) ComponentModels.inspect(model, storage))
                         .sum();
+        List<BaseModel> references = new ReferencePlan(part, storage).models();
         return new RunMemory.Loaded(
                 Models.ofNodes(part, storage).stream()
-                        .map(model -> PlannedModel.of(part, model))
+                        .map(model -> PlannedModel.of(part, model).with(references))
                         .toList(),
                 footprints(scoring),
                 others);

@@ -46,6 +46,10 @@ record MemoryPart(When when, Owner owner, String what, double bytes, String rema
         return new MemoryPart(when, owner, what, bytes, remark, device.isGpu(), base);
     }
 
+    MemoryPart named(String other) {
+        return new MemoryPart(when, owner, other, bytes, remark, onGpu, base);
+    }
+
     MemoryPart times(int copies) {
         return new MemoryPart(when, owner, what, bytes * copies, remark, onGpu, base);
     }

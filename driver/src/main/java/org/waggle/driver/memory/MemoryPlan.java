@@ -14,10 +14,10 @@ import org.waggle.common.recipe.AuxiliaryGeneration;
 import org.waggle.common.recipe.EngineRecipe;
 import org.waggle.common.recipe.PhaseRecipe;
 import org.waggle.common.recipe.Recipe;
-import org.waggle.common.recipe.ReferenceRecipe;
 import org.waggle.common.recipe.RolloutsRecipe;
 import org.waggle.common.recipe.StateReplicas;
 import org.waggle.common.spi.Evaluator;
+import org.waggle.common.spi.Objective;
 import org.waggle.driver.memory.MemoryPart.Owner;
 import org.waggle.driver.memory.MemoryPart.When;
 import org.waggle.executor.engine.ActivationMemory;
@@ -25,6 +25,7 @@ import org.waggle.executor.engine.ActivationReuse.Extent;
 import org.waggle.executor.engine.Activations;
 import org.waggle.executor.engine.ComputeSettings;
 import org.waggle.executor.engine.GpuMemory;
+import org.waggle.executor.objective.UnpairedObjective;
 import org.waggle.executor.policy.ModelSpec;
 import org.waggle.executor.task.DerivedTask;
 import org.waggle.executor.task.RowTask;
@@ -132,6 +133,7 @@ record MemoryPlan(Recipe recipe, PlannedModel planned, Device device, ProcessGpu
         if (hasReference()) {
             parts.add(weights().otherVersion("reference model weights", ""));
         }
+        planned.references().forEach(model -> parts.addAll(new ReferenceFootprint(model, this).parts()));
         if (recipe.evaluators().values().stream().anyMatch(Evaluator::usesInitialModel)) {
             parts.add(weights().otherVersion("initial model weights", "; for evaluation"));
         }
@@ -163,15 +165,21 @@ record MemoryPlan(Recipe recipe, PlannedModel planned, Device device, ProcessGpu
                 ofLane("expanded base weights", rules().expanded(weights(), activations()), "at most"));
     }
 
-    private List<MemoryPart> gpuMicroBatch() {
+    /** Returns the tokens of the largest micro-batch on a GPU. */
+    long gpuMicroBatchTokens() {
         GpuMemory memory = sizes().gpu(precision());
-        long tokens = recipe.phases().stream()
+        return recipe.phases().stream()
                 .mapToLong(phase -> memory.microBatchTokens(
                         engine().microBatchTokens(),
                         sequencesPerItem(phase),
                         longestTrained(phase, RowTask::plannedTokens)))
                 .max()
                 .orElse(engine().microBatchTokens());
+    }
+
+    private List<MemoryPart> gpuMicroBatch() {
+        GpuMemory memory = sizes().gpu(precision());
+        long tokens = gpuMicroBatchTokens();
         long offloaded = memory.offloaded(engine().offload(), tokens);
         return List.of(
                 ofLane(
@@ -194,7 +202,10 @@ record MemoryPlan(Recipe recipe, PlannedModel planned, Device device, ProcessGpu
     }
 
     private static int sequencesPerItem(PhaseRecipe phase) {
-        return (phase.objective().comparesPairs() ? 2 : 1) + (phase.objective().comparesTypical() ? 1 : 0);
+        Objective objective = phase.objective();
+        return UnpairedObjective.in(objective)
+                .map(unpaired -> unpaired.sequencesPerItem(phase.problemsPerStep()))
+                .orElse((objective.comparesPairs() ? 2 : 1) + (objective.comparesTypical() ? 1 : 0));
     }
 
     /**
@@ -203,7 +214,7 @@ record MemoryPlan(Recipe recipe, PlannedModel planned, Device device, ProcessGpu
      *
      * @param rowTokens gives the longest row of an offline phase's dataset
      */
-    private int longestTrained(PhaseRecipe phase, ToIntFunction<RowTask> rowTokens) {
+    int longestTrained(PhaseRecipe phase, ToIntFunction<RowTask> rowTokens) {
         if (phase.sampling().isPresent()) {
             return planned.longestSequence(recipe);
         }
@@ -236,11 +247,9 @@ record MemoryPlan(Recipe recipe, PlannedModel planned, Device device, ProcessGpu
         return planned.spec();
     }
 
+    /** Returns whether a phase copies the policy as its reference. */
     private boolean hasReference() {
-        return recipe.phases().stream()
-                .map(phase -> phase.reference())
-                .anyMatch(reference ->
-                        !(reference instanceof ReferenceRecipe.None || reference instanceof ReferenceRecipe.Base));
+        return recipe.phases().stream().anyMatch(phase -> phase.reference().isRefreshedAt(1));
     }
 
     Precision precision() {

@@ -1,5 +1,6 @@
 package org.waggle.driver.memory;
 
+import java.util.List;
 import java.util.stream.Stream;
 import org.waggle.common.data.SamplingSettings;
 import org.waggle.common.recipe.NodeRecipe;
@@ -16,8 +17,9 @@ import org.waggle.executor.task.RowTask;
  * A trained model, with the facts from files that its memory plan needs.
  *
  * @param longestPrompt the length of the longest prompt, in tokens
+ * @param references the models of their own that its phases compare it with, such as a teacher
  */
-record PlannedModel(BaseModel base, int longestPrompt) {
+record PlannedModel(BaseModel base, int longestPrompt, List<BaseModel> references) {
     /**
      * Measures a model's longest prompt. Only this model's tasks count, because its tokenizer may not cover another
      * model's tasks.
@@ -32,7 +34,7 @@ record PlannedModel(BaseModel base, int longestPrompt) {
                 .mapToInt(view -> promptTokens(view, model.spec()))
                 .max()
                 .orElse(0);
-        return new PlannedModel(BaseModel.of(model), longest);
+        return new PlannedModel(BaseModel.of(model), longest, List.of());
     }
 
     private static int promptTokens(Recipe view, ModelSpec model) {
@@ -43,6 +45,10 @@ record PlannedModel(BaseModel base, int longestPrompt) {
         return DerivedTask.source(node.task()) instanceof RowTask dataset
                 ? dataset.plannedTokens()
                 : new FirstProblems(view, node, model).longestPrompt();
+    }
+
+    PlannedModel with(List<BaseModel> others) {
+        return new PlannedModel(base, longestPrompt, others);
     }
 
     ModelSpec spec() {

@@ -18,7 +18,8 @@ import org.waggle.executor.tokenizer.Tokenizer;
  * @param kind prompt, completion, chosen or rejected
  * @param tokens token ids, [tokens]
  * @param mask true where a token is predicted in the loss, or where a reward model's score is read, [tokens]
- * @param labels target of each masked token in a labelled phase; otherwise empty
+ * @param labels target of each masked token in a labelled phase, or of the whole completion if it trains the policy;
+ *     otherwise empty
  */
 public record ExampleSequence(String kind, int[] tokens, boolean[] mask, List<Float> labels) {
     /** Characters shown at each end of a long span. */
@@ -49,7 +50,8 @@ public record ExampleSequence(String kind, int[] tokens, boolean[] mask, List<Fl
         int[] tokens = IntStream.concat(IntStream.of(sequence.promptTokens()), IntStream.of(sequence.tokens()))
                 .toArray();
         boolean[] mask = new boolean[tokens.length];
-        boolean isLabelled = phase.signals().contains(TrainingSignal.LABELS);
+        boolean isFeedback = phase.signals().contains(TrainingSignal.FEEDBACK);
+        boolean isLabelled = isFeedback || phase.signals().contains(TrainingSignal.LABELS);
         if (isLabelled || phase.objective().trainsWriter()) {
             System.arraycopy(sequence.trained(), 0, mask, sequence.promptTokens().length, sequence.trained().length);
         } else {
@@ -57,6 +59,7 @@ public record ExampleSequence(String kind, int[] tokens, boolean[] mask, List<Fl
         }
         List<Float> labels = IntStream.range(0, sequence.tokens().length)
                 .filter(token -> isLabelled && sequence.trained()[token])
+                .limit(isFeedback ? 1 : Long.MAX_VALUE)
                 .mapToObj(token -> sequence.advantage()[token])
                 .toList();
         return new ExampleSequence(kind, tokens, mask, labels);

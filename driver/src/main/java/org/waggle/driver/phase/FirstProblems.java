@@ -15,6 +15,7 @@ import org.waggle.common.recipe.ModelRecipe.RandomLlama;
 import org.waggle.common.recipe.NodeRecipe;
 import org.waggle.common.recipe.Recipe;
 import org.waggle.common.spi.Task;
+import org.waggle.driver.dataset.Datasets;
 import org.waggle.executor.guard.Guarded;
 import org.waggle.executor.policy.ModelSpec;
 import org.waggle.executor.policy.TokenizerCache;
@@ -75,7 +76,8 @@ public record FirstProblems(Recipe recipe, NodeRecipe node, ModelSpec model) {
     }
 
     private Taker taker(Phase phase) {
-        return (index, problem) -> phase.requireFits(model, task(Split.TRAIN), seed(), index, problem);
+        Guarded<Task> own = task(Split.TRAIN).with(Datasets.forPhase(node.task(), phase));
+        return (index, problem) -> phase.requireFits(model, own, seed(), index, problem);
     }
 
     private Taker prompts(SamplingSettings settings) {

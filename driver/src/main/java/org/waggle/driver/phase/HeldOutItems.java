@@ -37,7 +37,7 @@ record HeldOutItems(TextPhase phase, Guarded<Task> task) implements ValidationSt
     private static final Seed SEED = new Seed(0).at("validation");
 
     @Override
-    public List<TrainingItem> between(ModelSpec model, long from, long to) {
+    public ValidationStage.Batch between(ModelSpec model, long from, long to) {
         ItemMaker maker = phase.items(task.with(new HeldOutView(task.component())), SEED, model);
         Prompts prompts = TokenizerCache.prompts(model);
         List<Optional<TrainingItem>> items = task.callEach(
@@ -45,15 +45,16 @@ record HeldOutItems(TextPhase phase, Guarded<Task> task) implements ValidationSt
                 index -> "held-out problem " + index,
                 (any, index) ->
                         ifUsable(index, () -> maker.item(prompts, new GroupId(1, 0, (int) (index - from)), index)));
-        return items.stream().flatMap(Optional::stream).toList();
+        List<TrainingItem> usable = items.stream().flatMap(Optional::stream).toList();
+        return new ValidationStage.Batch(maker.joined(usable), usable.size());
     }
 
     private Optional<TrainingItem> ifUsable(long index, Supplier<TrainingItem> item) {
         if (!(DerivedTask.source(task.component()) instanceof SnapshotTask rows)) {
             return Optional.of(item.get());
         }
-        // Outside the try block: a file that cannot be read is an error.
-        Problem row = rows.problem(SEED, Split.HELD_OUT, index);
+        // Outside the try block: a file that cannot be read is an error. An unpaired task has each row twice.
+        Problem row = rows.problem(SEED, Split.HELD_OUT, index % rows.size(Split.HELD_OUT));
         try {
             return task.callWithoutTimeout("held-out problem " + index, any -> hasTarget(rows.settings(), row))
                     ? Optional.of(item.get())
@@ -74,7 +75,9 @@ record HeldOutItems(TextPhase phase, Guarded<Task> task) implements ValidationSt
             return row.extra().keySet().containsAll(List.of(RowTask.CHOSEN, RowTask.REJECTED));
         }
         String label = settings.hasLabels() ? row.extra().get(RowTask.LABEL) : null;
-        if (label != null && signals.contains(TrainingSignal.DEMONSTRATIONS) && Labels.isNegative(label)) {
+        if (label == null
+                ? signals.contains(TrainingSignal.FEEDBACK)
+                : signals.contains(TrainingSignal.DEMONSTRATIONS) && Labels.isNegative(label)) {
             return false;
         }
         return row.extra().containsKey(RowTask.COMPLETION)

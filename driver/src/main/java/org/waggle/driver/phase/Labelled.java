@@ -1,6 +1,8 @@
 package org.waggle.driver.phase;
 
+import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import org.waggle.common.data.Auto;
 import org.waggle.common.data.Choice;
@@ -16,21 +18,26 @@ import org.waggle.common.recipe.LastBatch;
 import org.waggle.common.recipe.Later;
 import org.waggle.common.recipe.OptimizerRecipe;
 import org.waggle.common.recipe.Recipe;
+import org.waggle.common.recipe.ReferenceRecipe;
 import org.waggle.common.recipe.TrainingSignal;
 import org.waggle.common.spi.Objective;
 import org.waggle.common.spi.Task;
+import org.waggle.driver.dataset.snapshot.SnapshotTask;
 import org.waggle.executor.gradient.ItemMaker;
 import org.waggle.executor.gradient.LabelWorker;
 import org.waggle.executor.gradient.RatingWorker;
 import org.waggle.executor.gradient.ReasoningSteps;
+import org.waggle.executor.gradient.UnpairedWorker;
 import org.waggle.executor.guard.Guarded;
+import org.waggle.executor.objective.UnpairedObjective;
 import org.waggle.executor.policy.ModelSpec;
 import org.waggle.executor.task.DerivedTask;
+import org.waggle.executor.task.HeldOutView;
 import org.waggle.executor.task.RowTask;
 import org.waggle.executor.tokenizer.ReservedExtra;
 
-/** A phase that trains a reward model on completions with correctness labels or ratings. */
-@Doc("Trains an outcome or process reward model on completions with correctness labels or ratings.")
+/** A phase that trains a reward model, or the policy itself, on completions with labels or ratings. */
+@Doc("Trains on completions with labels or ratings: an outcome or process reward model or, with KTO, the policy.")
 public record Labelled(
         @Doc("Phase name in metrics and progress output. Defaults to its type.")
         String name,
@@ -53,6 +60,9 @@ public record Labelled(
         @Default("binary-cross-entropy") @Doc("Loss function. Must accept labels or ratings.")
         Objective objective,
 
+        @Later @Default("none") @Auto(Choice.REFERENCE) @Doc("Reference model for a loss that trains the policy.")
+        ReferenceRecipe reference,
+
         @Default("{learning-rate: auto 1e-5, schedule: {shape: linear, warm-up: 10}}")
         @Doc("Optimizer and learning rate settings.")
         OptimizerRecipe optimizer,
@@ -72,7 +82,14 @@ public record Labelled(
 
     @Override
     public Set<TrainingSignal> signals() {
+        if (unpaired().isPresent()) {
+            return Set.of(TrainingSignal.FEEDBACK);
+        }
         return Set.of(isRated() ? TrainingSignal.DEMONSTRATIONS : TrainingSignal.LABELS);
+    }
+
+    private Optional<UnpairedObjective> unpaired() {
+        return UnpairedObjective.in(objective);
     }
 
     private boolean isRated() {
@@ -81,14 +98,44 @@ public record Labelled(
 
     @Override
     public ItemMaker items(Guarded<Task> task, Seed seed, ModelSpec model) {
+        if (unpaired().isPresent()) {
+            return new UnpairedWorker(
+                    task, seed, maxTokens(task.component(), model), unpaired().get());
+        }
         return isRated()
                 ? new RatingWorker(task, seed, model.text().maxPositions(), objective.attributes())
                 : new LabelWorker(task, seed, model.text().maxPositions(), new ReasoningSteps(separator));
     }
 
+    private static int maxTokens(Task task, ModelSpec model) {
+        int context = model.text().maxPositions();
+        return DerivedTask.source(task instanceof HeldOutView view ? view.task() : task) instanceof SnapshotTask rows
+                ? rows.settings().maxTokensWithin(context)
+                : context;
+    }
+
+    private List<String> contradictions(UnpairedObjective loss, Task rows) {
+        List<String> found = new ArrayList<>();
+        if (!TrainingSignal.FEEDBACK.isIn(rows)) {
+            found.add(
+                    "Invalid phases.%s: the task has no labels (must have the columns completion and label, or chosen and rejected, or others mapped to these roles in task.columns)"
+                            .formatted(name));
+        }
+        if (loss.readsMismatched() && batchSize < 2) {
+            found.add(
+                    "Invalid phases.%s.batch-size: 1 (must be >= 2: the KL estimate gives each prompt another's completion)"
+                            .formatted(name));
+        }
+        return found;
+    }
+
     @Override
     public List<String> contradictions(Recipe recipe) {
         List<String> found = TextPhase.super.contradictions(recipe);
+        if (unpaired().isPresent()) {
+            found.addAll(contradictions(unpaired().get(), recipe.task()));
+            return found;
+        }
         if (objective.trainsWriter() || objective.comparesPairs()) {
             found.add(
                     "Invalid phases.%s.objective: it does not use labels (must be binary-cross-entropy, or another objective that does)"
@@ -124,6 +171,12 @@ public record Labelled(
 
     @Override
     public void validate(Task rows, Problem problem) {
+        if (unpaired().isPresent()) {
+            if (rows.hasLabels()) {
+                UnpairedWorker.label(rows.labelledReply(problem, new Seed(0)));
+            }
+            return;
+        }
         if (isRated()) {
             RatingWorker.ratings(problem, objective.attributes());
             return;

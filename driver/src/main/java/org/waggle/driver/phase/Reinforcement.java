@@ -42,7 +42,9 @@ import org.waggle.driver.replay.RecordedTask;
 import org.waggle.driver.stage.RunContext;
 import org.waggle.driver.stage.SampleStore;
 import org.waggle.executor.advantage.NormalizeThenSum;
+import org.waggle.executor.composer.NoReward;
 import org.waggle.executor.guard.Guarded;
+import org.waggle.executor.objective.UnpairedObjective;
 import org.waggle.executor.policy.ModelSpec;
 import org.waggle.executor.policy.TokenizerCache;
 import org.waggle.executor.rollout.ContextLengthCheck;
@@ -176,6 +178,16 @@ public record Reinforcement(
     }
 
     @Override
+    public boolean isRewarded() {
+        return !(composer instanceof NoReward);
+    }
+
+    @Override
+    public Set<String> validationMetrics(Recipe recipe) {
+        return Validation.metrics(recipe, this);
+    }
+
+    @Override
     public Optional<SamplingSettings> sampling() {
         return completions == Completions.DRAWN ? Optional.of(sampler.settings()) : Optional.empty();
     }
@@ -270,6 +282,28 @@ public record Reinforcement(
         return InitialCritic.contradictions(this, recipe.rewards());
     }
 
+    private List<String> contradictionsOfRewards(Recipe recipe) {
+        List<String> found = new ArrayList<>();
+        if (isRewarded() && recipe.rewards().isEmpty()) {
+            found.add("Missing value: rewards (phase %s needs at least one)".formatted(name));
+        }
+        String error = !isRewarded() && trains() && divergence().isEmpty()
+                ? "none (must combine the rewards, unless the objective is divergence)"
+                : composer.objection(recipe.rewards().keySet());
+        if (!error.isEmpty()) {
+            found.add("Invalid phases.%s.composer: %s".formatted(name, error));
+        }
+        if (divergence().isPresent() && !(correction instanceof CorrectionRecipe.None)) {
+            found.add("Invalid phases.%s.correction: it weights advantages (must be none: a divergence has none)"
+                    .formatted(name));
+        }
+        if (UnpairedObjective.in(objective).isPresent()) {
+            found.add("Invalid phases.%s.objective: it trains on labels (must be in a phase of type labelled)"
+                    .formatted(name));
+        }
+        return found;
+    }
+
     private List<String> contradictionsOfSampler(Recipe recipe) {
         return new SamplerFit(
                         recipe.engine().slots(),
@@ -313,13 +347,7 @@ public record Reinforcement(
                     "Invalid phases.%s.selector: it does not select pairs (must select pairs for a pairwise objective)"
                             .formatted(name));
         }
-        if (recipe.rewards().isEmpty()) {
-            found.add("Missing value: rewards (phase %s needs at least one)".formatted(name));
-        }
-        String error = composer.objection(recipe.rewards().keySet());
-        if (!error.isEmpty()) {
-            found.add("Invalid phases.%s.composer: %s".formatted(name, error));
-        }
+        found.addAll(contradictionsOfRewards(recipe));
         if ((updatesPerStep() > 1 || replays()) && !(correction instanceof CorrectionRecipe.None)) {
             found.add(
                     "Invalid phases.%s.correction: %s (must be none with %s: their importance ratios already use the sampler's probabilities)"

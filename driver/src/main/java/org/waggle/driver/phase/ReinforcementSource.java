@@ -109,6 +109,7 @@ final class ReinforcementSource implements ExperienceSource {
                 .withReference(
                         scored,
                         policies,
+                        phase.reference(),
                         new ReferenceLogRatios(context.engine().microBatchTokens())::noted);
     }
 

@@ -15,6 +15,7 @@ import org.waggle.common.data.Split;
 import org.waggle.common.data.StopReason;
 import org.waggle.common.data.WeightedSums;
 import org.waggle.common.episode.RepeatedResults;
+import org.waggle.common.recipe.PhaseRecipe;
 import org.waggle.common.spi.Task;
 import org.waggle.driver.metrics.MetricsLine;
 import org.waggle.driver.plan.Lengths;
@@ -74,6 +75,17 @@ public final class StepMetrics {
         // Inference servers return no entropies; the objective's metric of this name is logged instead.
         metrics.remove("entropy", Double.NaN);
         addSpreads(samples, metrics);
+        return metrics;
+    }
+
+    /** Returns the metrics of a phase's batch, without those of the reward if the phase has none. */
+    public static SortedMap<String, Double> of(PhaseRecipe phase, List<GroupSummary> batch) {
+        SortedMap<String, Double> metrics = of(batch);
+        if (!phase.isRewarded()) {
+            List.of("reward/mean", "reward/std", "reward_std", "frac_reward_zero_std")
+                    .forEach(metrics::remove);
+            metrics.remove("reward/dropped", 0.0);
+        }
         return metrics;
     }
 

@@ -85,9 +85,11 @@ final class TextSource implements ExperienceSource {
         for (int node = 0; node < context.specs().size(); node++) {
             boolean trains = context.nodeRecipes().get(node).trains(step.phase());
             int batchSize = trains ? step.problems() : 0;
+            int each = maker.apply(node).problemsPerItem();
+            int items = -Math.floorDiv(-batchSize, each);
             for (int lane = 0; lane < lanes; lane++) {
-                int from = batchSize * lane / lanes;
-                int to = batchSize * (lane + 1) / lanes;
+                int from = items * lane / lanes * each;
+                int to = Math.min(batchSize, items * (lane + 1) / lanes * each);
                 slices.add(new LaneSlice(step.number(), node, from, to, step.firstProblem()));
             }
         }
@@ -119,15 +121,15 @@ final class TextSource implements ExperienceSource {
     private record NodeItems(List<Guarded<Task>> tasks, List<ItemMaker> makers) implements Serializable {
         List<TrainingItem> items(NodeModels nodes, LaneSlice slice) {
             Prompts prompts = TokenizerCache.prompts(nodes.specs().get(slice.node()));
-            return tasks.get(slice.node())
+            ItemMaker maker = makers.get(slice.node());
+            return maker.joined(tasks.get(slice.node())
                     .callEach(
                             IntStream.range(slice.from(), slice.to()).boxed().toList(),
                             index -> "training problem " + (slice.firstProblem() + index),
-                            (any, index) -> makers.get(slice.node())
-                                    .item(
-                                            prompts,
-                                            new GroupId(slice.step(), slice.node(), index),
-                                            slice.firstProblem() + index));
+                            (any, index) -> maker.item(
+                                    prompts,
+                                    new GroupId(slice.step(), slice.node(), index),
+                                    slice.firstProblem() + index)));
         }
     }
 }

@@ -7,6 +7,7 @@ import java.util.SortedMap;
 import java.util.TreeSet;
 import java.util.function.LongUnaryOperator;
 import java.util.function.Supplier;
+import java.util.function.ToLongFunction;
 import org.apache.hadoop.fs.Path;
 import org.waggle.common.data.Split;
 import org.waggle.common.recipe.NamedSets;
@@ -20,6 +21,7 @@ import org.waggle.common.warning.Log;
 import org.waggle.driver.dataset.Datasets;
 import org.waggle.driver.dataset.snapshot.SnapshotTask;
 import org.waggle.driver.dataset.validation.RequiredColumns;
+import org.waggle.driver.distillation.DivergenceStage;
 import org.waggle.driver.stage.Measurement;
 import org.waggle.driver.stage.RunContext;
 import org.waggle.driver.stage.SetMeasurements;
@@ -34,7 +36,7 @@ import org.waggle.executor.task.RowTask;
  *
  * @param task that task, opened; the same for all nodes
  */
-public record Validation(RunContext context, TextPhase phase, Task task) {
+public record Validation(RunContext context, PhaseRecipe phase, Task task) {
     /**
      * The name prefix of the validation metrics that are computed at a phase's end on {@code validation.final-examples}
      * rows.
@@ -48,7 +50,7 @@ public record Validation(RunContext context, TextPhase phase, Task task) {
      */
     public static Optional<Validation> of(RunContext context, PhaseRecipe phase, Supplier<Path> ownData, Log log) {
         Recipe recipe = context.recipe();
-        if (!(phase instanceof TextPhase text) || !applies(recipe, text)) {
+        if (!applies(recipe, phase)) {
             return Optional.empty();
         }
         Task task = phase.hasOwnTask()
@@ -60,14 +62,17 @@ public record Validation(RunContext context, TextPhase phase, Task task) {
                         ownData.get(),
                         log.progressOnly())
                 : recipe.task();
-        return Optional.of(new Validation(context, text, task));
+        return Optional.of(new Validation(context, phase, task));
     }
 
     /**
      * Returns whether a phase has a validation loss. SFT on an environment's expert has none, because the expert would
      * have to replay the held-out episodes at every evaluation.
      */
-    private static boolean applies(Recipe recipe, TextPhase phase) {
+    private static boolean applies(Recipe recipe, PhaseRecipe phase) {
+        if (!(phase instanceof TextPhase || phase.distillsItsSamples())) {
+            return false;
+        }
         Task task = phase.hasOwnTask() ? phase.task() : recipe.task();
         boolean isWanted = switch (recipe.validation().loss()) {
             case DATASETS -> isDataset(task);
@@ -84,14 +89,20 @@ public record Validation(RunContext context, TextPhase phase, Task task) {
     }
 
     /** Returns the names of a phase's validation metrics, for {@link PhaseRecipe#validationMetrics}. */
-    static Set<String> metrics(Recipe recipe, TextPhase phase) {
+    static Set<String> metrics(Recipe recipe, PhaseRecipe phase) {
         if (!applies(recipe, phase)) {
             return Set.of();
         }
         Objective objective = phase.objective();
         Set<String> names = new TreeSet<>(List.of("loss"));
-        if (objective.trainsWriter()) {
+        if (phase.distillsItsSamples()) {
+            names.addAll(DivergenceStage.METRICS);
+        } else if (objective.trainsWriter()) {
             names.addAll(List.of("entropy", "mean_token_accuracy"));
+        }
+        if (phase.signals().contains(TrainingSignal.FEEDBACK)) {
+            names.addAll(List.of(
+                    "kl", "rewards/margins", "rewards/chosen", "rewards/rejected", "logps/chosen", "logps/rejected"));
         }
         if (objective.comparesPairs()) {
             names.addAll(List.of("rewards/accuracies", "rewards/margins", "rewards/chosen", "rewards/rejected"));
@@ -113,7 +124,10 @@ public record Validation(RunContext context, TextPhase phase, Task task) {
                                 || phase.validationMetrics(recipe).isEmpty())) {
             return "";
         }
-        long rows = largestSet(recipe.task());
+        long rows = recipe.phases().stream()
+                .mapToLong(phase -> largestSet(recipe.task(), phase))
+                .max()
+                .orElseThrow();
         long each = recipe.validation().examplesOf(rows);
         return each == rows
                 ? ""
@@ -134,7 +148,7 @@ public record Validation(RunContext context, TextPhase phase, Task task) {
     public List<SortedMap<String, Measurement>> atEnd(ValidationStage stage) {
         List<SortedMap<String, Measurement>> nodes = during(stage);
         ValidationRecipe settings = context.recipe().validation();
-        long rows = largestSet(task);
+        long rows = largestSet(task, phase);
         if (isDataset(task) && settings.finalExamplesOf(rows) > settings.examplesOf(rows)) {
             List<SortedMap<String, Measurement>> all = run(stage, settings::finalExamplesOf);
             for (int node = 0; node < nodes.size(); node++) {
@@ -146,18 +160,21 @@ public record Validation(RunContext context, TextPhase phase, Task task) {
     }
 
     private List<SortedMap<String, Measurement>> run(ValidationStage stage, LongUnaryOperator examples) {
-        return SetMeasurements.of(
-                task,
-                set -> stage.run(
-                        context.guarded("objective", phase.objective(), phase),
-                        new HeldOutItems(phase, Guarded.of(set, context.engine().componentTimeoutSeconds())),
-                        examples.applyAsLong(set.size(Split.HELD_OUT))));
+        return SetMeasurements.of(task, set -> {
+            Task rows = Datasets.forPhase(set, phase);
+            long count = examples.applyAsLong(rows.size(Split.HELD_OUT));
+            return phase instanceof TextPhase text
+                    ? stage.run(
+                            context.guarded("objective", phase.objective(), phase),
+                            new HeldOutItems(
+                                    text, Guarded.of(rows, context.engine().componentTimeoutSeconds())),
+                            count)
+                    : new DivergenceStage(context, phase, stage.policies()).run(rows, count);
+        });
     }
 
-    private static long largestSet(Task task) {
-        return HeldOutSets.of(task).values().stream()
-                .mapToLong(set -> set.size(Split.HELD_OUT))
-                .max()
-                .orElse(task.size(Split.HELD_OUT));
+    private static long largestSet(Task task, PhaseRecipe phase) {
+        ToLongFunction<Task> size = set -> Datasets.forPhase(set, phase).size(Split.HELD_OUT);
+        return HeldOutSets.of(task).values().stream().mapToLong(size).max().orElse(size.applyAsLong(task));
     }
 }

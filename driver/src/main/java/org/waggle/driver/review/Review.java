@@ -38,11 +38,12 @@ public final class Review {
 
     /**
      * Returns lines with the best and the worst completion, and warnings about removed tokens and tags. Returns
-     * nothing, and starts no job, in later steps, for recorded completions and for models that write no text.
+     * nothing, and starts no job, in later steps, for recorded completions, for phases without rewards and for models
+     * that write no text.
      */
     public static Experience.Findings of(RunContext context, Step step, Scored scored) {
         boolean isText = context.specs().get(0).modality().mediaType().equals(Attachment.TEXT);
-        if (step.inPhase() > 1 || step.phase().replays() || !isText) {
+        if (step.inPhase() > 1 || step.phase().replays() || !step.phase().isRewarded() || !isText) {
             return Experience.Findings.NONE;
         }
         List<Sample> shown = extremes(scored);

@@ -182,7 +182,9 @@ public final class Evaluation {
     private static Recipe prepared(ClusterResources resources, Recipe recipe, Model model) {
         resources.prepareWeights(model);
         return resources.prepare(
-                recipe, declared -> declared.key().matches("(task|environment|rewards|evaluators)\\..*"));
+                recipe,
+                declared ->
+                        declared.key().matches("(task|environment|rewards|evaluators|phases\\..*\\.reference)\\..*"));
     }
 
     /** Returns the initial model of the node with that name, else of the first node. */

@@ -107,7 +107,7 @@ public record ModelLoss(String phase, Optional<Path> reference, Optional<Path> d
         Model model = session.models().get(0);
         boolean usesBase =
                 own.reference() instanceof ReferenceRecipe.Base && model.spec().adapter() instanceof AdapterRecipe.Lora;
-        if (usesBase || !own.usesReference()) {
+        if (usesBase || own.reference() instanceof ReferenceRecipe.Model || !own.usesReference()) {
             return new ValidationStage(session.context(), policies, own.reference());
         }
         return new ValidationStage(

@@ -6,6 +6,7 @@ import org.waggle.common.failure.RunException;
 import org.waggle.common.recipe.DeferredRecipeError;
 import org.waggle.common.recipe.Recipe;
 import org.waggle.common.storage.Storage;
+import org.waggle.driver.memory.ReferencePlan;
 import org.waggle.driver.phase.EnvironmentCheck;
 import org.waggle.driver.phase.FirstProblems;
 import org.waggle.driver.phase.MediaCheck;
@@ -29,6 +30,7 @@ public final class RecipeValidation {
         StoredCode.originals(recipe);
         recipe.parts().forEach(part -> Models.ofNodes(part, storage));
         Optional<DeferredRecipeError> early = MediaCheck.findError(recipe, storage)
+                .or(() -> new ReferencePlan(recipe, storage).findError())
                 .or(() -> RunPart.findError(recipe, storage))
                 .or(() -> EnvironmentCheck.findError(recipe, storage));
         List<Model> models = Models.ofNodes(recipe, storage);

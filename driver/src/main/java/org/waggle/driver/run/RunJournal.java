@@ -172,7 +172,7 @@ final class RunJournal implements Journal {
     @Override
     public void end(Step step, Experience experience, Policies policies) {
         stop.finish();
-        NavigableMap<String, Double> numbers = new TreeMap<>(StepMetrics.of(experience.batch()));
+        NavigableMap<String, Double> numbers = new TreeMap<>(StepMetrics.of(step.phase(), experience.batch()));
         numbers.putAll(experience.numbers());
         sums.means().forEach(numbers::putIfAbsent);
         sums.maxima().forEach(numbers::putIfAbsent);

@@ -2,19 +2,19 @@ package org.waggle.driver.stage;
 
 import java.util.Iterator;
 import java.util.List;
-import java.util.function.Function;
+import java.util.Objects;
 import java.util.stream.IntStream;
 import org.apache.spark.api.java.JavaRDD;
 import org.waggle.common.arrow.ArrowBatch;
 import org.waggle.common.arrow.ScoredGroupCodec;
 import org.waggle.common.data.Group;
 import org.waggle.common.data.ScoredGroup;
+import org.waggle.common.recipe.ReferenceRecipe;
 import org.waggle.driver.spark.GatherRdd;
 import org.waggle.driver.spark.Transfers;
 import org.waggle.driver.stage.ScoreStage.Scored;
 import org.waggle.driver.state.Policies;
 import org.waggle.driver.state.WeightShard;
-import org.waggle.executor.policy.OpenPolicy;
 
 /** Annotates already scored groups with values that need the trainer's weights, such as entropies and critic values. */
 public final class AnnotationStage {
@@ -32,18 +32,18 @@ public final class AnnotationStage {
         if (RolloutStage.NO_NOTES.equals(notes)) {
             return scored;
         }
-        return run(scored, List.of(policies.weights()), new LaneWork(PolicyGather.of(context, policies), notes));
-    }
-
-    /**
-     * Like {@link #run}, but annotates with the reference policy, or with the adapter's base model if there are no
-     * reference weights.
-     */
-    public Scored withReference(Scored scored, Policies policies, RolloutStage.Notes notes) {
         return run(
                 scored,
-                policies.reference().stream().toList(),
-                new LaneWork(PolicyGather.ofReference(context, policies), notes));
+                List.of(policies.weights()),
+                new LaneWork(new LaneReference.Itself(PolicyGather.of(context, policies)), notes));
+    }
+
+    /** Like {@link #run}, but annotates with a phase's reference policy. */
+    public Scored withReference(Scored scored, Policies policies, ReferenceRecipe reference, RolloutStage.Notes notes) {
+        return run(
+                scored,
+                policies.withReferenceWeights(),
+                new LaneWork(LaneReference.of(context, policies, reference), notes));
     }
 
     private Scored run(Scored scored, List<JavaRDD<WeightShard>> weights, LaneWork lane) {
@@ -55,14 +55,16 @@ public final class AnnotationStage {
         return new Scored(annotated, ScoreStage.summaries(annotated), List.of(scored), () -> {});
     }
 
-    private record LaneWork(PolicyGather gather, RolloutStage.Notes notes)
+    private record LaneWork(LaneReference model, RolloutStage.Notes notes)
             implements GatherRdd.LaneFunction<ArrowBatch, ArrowBatch> {
         @Override
         public Iterator<ArrowBatch> apply(
                 int node, int lane, Iterator<ArrowBatch> work, List<Iterable<WeightShard>> weights) {
             List<ScoredGroup> scored = Batches.rows(work, ScoredGroupCodec::decode);
             List<Group> groups = scored.stream().map(ScoredGroup::group).toList();
-            List<Group> noted = groups.isEmpty() ? groups : use(node, weights, open -> notes.of(open.policy(), groups));
+            List<Group> noted = groups.isEmpty()
+                    ? groups
+                    : model.use(node, weights, open -> notes.of(Objects.requireNonNull(open), groups));
             List<ScoredGroup> annotated = IntStream.range(0, scored.size())
                     .mapToObj(i -> new ScoredGroup(
                             noted.get(i),
@@ -70,10 +72,6 @@ public final class AnnotationStage {
                             scored.get(i).rewards()))
                     .toList();
             return List.of(ScoredGroupCodec.encode(annotated)).iterator();
-        }
-
-        private List<Group> use(int node, List<Iterable<WeightShard>> weights, Function<OpenPolicy, List<Group>> work) {
-            return weights.isEmpty() ? gather.useBase(node, work) : gather.use(node, weights.get(0), work);
         }
     }
 }

@@ -5,7 +5,7 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 
 /** Weighted means over batches and their standard errors, in constant memory. */
-final class BatchMeans implements Serializable {
+public final class BatchMeans implements Serializable {
     private static final long serialVersionUID = 1;
 
     private final SortedMap<String, Sums> sums = new TreeMap<>();
@@ -25,7 +25,7 @@ final class BatchMeans implements Serializable {
     }
 
     /** Adds one batch's value of a metric, with a positive weight. */
-    void add(String metric, double value, double weight) {
+    public void add(String metric, double value, double weight) {
         sums.merge(metric, new Sums(1, weight, weight * value, weight * value * value), Sums::plus);
     }
 
@@ -39,7 +39,8 @@ final class BatchMeans implements Serializable {
         return found == null ? 0 : found.weight();
     }
 
-    SortedMap<String, Measurement> measurements() {
+    /** Returns each metric's mean and standard error. */
+    public SortedMap<String, Measurement> measurements() {
         SortedMap<String, Measurement> measured = new TreeMap<>();
         sums.forEach((metric, each) -> measured.put(metric, each.measurement()));
         return measured;

@@ -84,9 +84,7 @@ record GradientTask(
                     GradientAccumulator gradient = trained.policy().accumulator();
                     open.add(gradient);
                     WeightedSums metrics = workers.get(node).run(items, gradient, other);
-                    double tokens = items.stream()
-                            .mapToDouble(TrainingItem::totalLength)
-                            .sum();
+                    double tokens = (double) workers.get(node).tokens(items);
                     return new Sum(gradient, metrics.add(GradientStage.TOKENS, tokens, 0));
                 }));
     }

@@ -12,7 +12,7 @@ import org.waggle.executor.rollout.RolloutRequest;
 import org.waggle.executor.rollout.RolloutWorker;
 
 /** Samples for evaluators and previews from the current weights: on the executors, or from the vLLM servers. */
-record HeldOutSampling(RunContext context) {
+public record HeldOutSampling(RunContext context) {
     boolean usesServers() {
         return context.servers().isPresent() && new AuxiliaryGeneration(context.recipe()).evaluatesOnServers();
     }
@@ -21,7 +21,7 @@ record HeldOutSampling(RunContext context) {
      * Samples the requested groups and returns the result of {@code collect} on them. That function must run the Spark
      * job, and is called again after a server failure.
      */
-    <R> R run(
+    public <R> R run(
             RolloutWorker worker,
             List<RolloutRequest> requests,
             Policies policies,

@@ -8,6 +8,7 @@ import org.waggle.common.recipe.ReferenceRecipe;
 import org.waggle.driver.state.Policies;
 import org.waggle.driver.state.WeightShard;
 import org.waggle.executor.engine.Policy;
+import org.waggle.executor.inference.ReferenceModel;
 
 /** Opens, inside a lane, the reference policy that an objective compares with. */
 interface LaneReference extends Serializable {
@@ -19,11 +20,14 @@ interface LaneReference extends Serializable {
     <R> R use(int node, List<Iterable<WeightShard>> weights, Function<@Nullable Policy, R> work);
 
     /**
-     * Returns access to the reference policy, which is either stored in the training state or is the frozen base model
-     * of a LoRA adapter.
+     * Returns access to the reference policy, which is stored in the training state, is the frozen base model of a LoRA
+     * adapter, or is a model of its own.
      */
     static LaneReference of(RunContext context, Policies policies, ReferenceRecipe recipe) {
-        return new Gathered(PolicyGather.ofReference(context, policies), recipe instanceof ReferenceRecipe.Base);
+        return ReferenceModel.of(recipe, context.engine())
+                .<LaneReference>map(Loaded::new)
+                .orElseGet(() -> new Gathered(
+                        PolicyGather.ofReference(context, policies), recipe instanceof ReferenceRecipe.Base));
     }
 
     /** A reference policy that is gathered from weight shards, or is the adapter's base. Created by {@link #of}. */
@@ -34,6 +38,14 @@ interface LaneReference extends Serializable {
                 return reference.use(node, weights.get(1), other -> work.apply(other.policy()));
             }
             return isBase ? reference.useBase(node, base -> work.apply(base.policy())) : work.apply(null);
+        }
+    }
+
+    /** A model that executors load from its files. */
+    record Loaded(ReferenceModel model) implements LaneReference {
+        @Override
+        public <R> R use(int node, List<Iterable<WeightShard>> weights, Function<@Nullable Policy, R> work) {
+            return model.use(work);
         }
     }
 

@@ -38,9 +38,12 @@ public final class ValidationStage {
 
     /** Converts held-out examples to training items, on an executor. */
     public interface Items extends Serializable {
-        /** Returns the items of the usable examples in [from, to). */
-        List<TrainingItem> between(ModelSpec model, long from, long to);
+        /** Returns the usable examples in [from, to). */
+        Batch between(ModelSpec model, long from, long to);
     }
+
+    /** The items of a number of examples, of which an item may hold several. */
+    public record Batch(List<TrainingItem> items, int examples) {}
 
     /** Evaluates policies against the reference that they train with. */
     public ValidationStage(RunContext context, Policies policies, ReferenceRecipe reference) {
@@ -63,6 +66,11 @@ public final class ValidationStage {
         this.context = context;
         this.policies = policies;
         this.reference = reference;
+    }
+
+    /** Returns the policies that are evaluated. */
+    public Policies policies() {
+        return policies;
     }
 
     /**
@@ -127,9 +135,9 @@ public final class ValidationStage {
             BatchMeans means = new BatchMeans();
             for (long from = start(lane); from < start(lane + 1); from += settings.batchSize()) {
                 TaskContext.get().killTaskIfInterrupted();
-                List<TrainingItem> batch = items.between(spec, from, Math.min(examples, from + settings.batchSize()));
-                if (!batch.isEmpty()) {
-                    add(worker(batch).evaluate(batch, model, other), batch.size(), means);
+                Batch batch = items.between(spec, from, Math.min(examples, from + settings.batchSize()));
+                if (batch.examples() > 0) {
+                    add(worker(batch.items()).evaluate(batch.items(), model, other), batch.examples(), means);
                 }
             }
             return means;

@@ -3,6 +3,7 @@ package org.waggle.executor.engine;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Optional;
 import java.util.stream.LongStream;
 import org.waggle.common.data.TrainingSequence;
 
@@ -19,6 +20,7 @@ public final class TokenBatch {
     private final int[] targets;
     private final Source source;
     private final boolean returnsHiddenStates;
+    private final Optional<Teacher> teacher;
 
     /**
      * Completions that share a prompt.
@@ -56,9 +58,10 @@ public final class TokenBatch {
         this.targets = targets;
         this.source = Source.NONE;
         this.returnsHiddenStates = false;
+        this.teacher = Optional.empty();
     }
 
-    private TokenBatch(TokenBatch tokens, Source source, boolean returnsHiddenStates) {
+    private TokenBatch(TokenBatch tokens, Source source, boolean returnsHiddenStates, Optional<Teacher> teacher) {
         this.families = tokens.families;
         this.plan = tokens.plan;
         this.sizes = tokens.sizes;
@@ -66,6 +69,7 @@ public final class TokenBatch {
         this.targets = tokens.targets;
         this.source = source;
         this.returnsHiddenStates = returnsHiddenStates;
+        this.teacher = teacher;
     }
 
     /**
@@ -73,7 +77,7 @@ public final class TokenBatch {
      * than token ids.
      */
     public TokenBatch with(Source other) {
-        return new TokenBatch(this, other, returnsHiddenStates);
+        return new TokenBatch(this, other, returnsHiddenStates, teacher);
     }
 
     /**
@@ -81,7 +85,17 @@ public final class TokenBatch {
      * hidden states to {@link TokenScores#values}, and backpropagates their derivatives.
      */
     public TokenBatch withHiddenStates() {
-        return new TokenBatch(this, source, true);
+        return new TokenBatch(this, source, true, teacher);
+    }
+
+    /** Returns a copy of this batch whose scores include {@link TokenScores#teacher}. Only language models take it. */
+    public TokenBatch withTeacher(Teacher other) {
+        return new TokenBatch(this, source, returnsHiddenStates, Optional.of(other));
+    }
+
+    /** Returns the model that the policy is compared with on this batch, if any. */
+    public Optional<Teacher> teacher() {
+        return teacher;
     }
 
     /** Returns whether the scores include the hidden states of the scored tokens. */

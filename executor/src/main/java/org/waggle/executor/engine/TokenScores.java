@@ -11,8 +11,14 @@ import java.util.stream.Stream;
  * @param values value head outputs for the prefix before each token, [values][N]
  * @param means of each token's Gaussian, [N][dimensions], for a closed-form KL divergence; empty for text
  * @param top1 1 where no token is more likely, else 0, [N]; empty if the policy has no vocabulary to rank
+ * @param teacher the comparison with the batch's teacher; empty arrays if it has none
  */
-public record TokenScores(float[] logp, float[] entropy, float[][] values, float[][] means, float[] top1) {
+public record TokenScores(
+        float[] logp, float[] entropy, float[][] values, float[][] means, float[] top1, Teacher.Scores teacher) {
+    /** Scores of a batch without a teacher. */
+    public TokenScores(float[] logp, float[] entropy, float[][] values, float[][] means, float[] top1) {
+        this(logp, entropy, values, means, top1, Teacher.Scores.NONE);
+    }
     /** Scores without top-1 flags. */
     public TokenScores(float[] logp, float[] entropy, float[][] values, float[][] means) {
         this(logp, entropy, values, means, new float[0]);

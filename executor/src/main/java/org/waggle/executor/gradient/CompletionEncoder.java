@@ -37,6 +37,11 @@ public record CompletionEncoder(Prompts prompts) {
         return stored.isEmpty() ? List.of(conversation(problem, text)) : stored;
     }
 
+    /** Returns the sequence of an unpaired completion, which is tokenized and truncated as one side of a pair is. */
+    public TrainingSequence unpaired(Problem problem, String text) {
+        return stored(problem).stream().findFirst().orElseGet(() -> side(problem, text));
+    }
+
     /** Returns the chosen and the rejected sequence of a pair. */
     public List<TrainingSequence> pair(Problem problem, Preference preference) {
         List<TrainingSequence> stored = stored(problem);

@@ -3,6 +3,8 @@ package org.waggle.executor.gradient;
 import java.io.Serializable;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
 import java.util.Set;
 import java.util.function.BiConsumer;
 import java.util.stream.Collectors;
@@ -13,15 +15,19 @@ import org.waggle.common.data.GroupId;
 import org.waggle.common.data.TrainingItem;
 import org.waggle.common.data.TrainingSequence;
 import org.waggle.common.data.WeightedSums;
+import org.waggle.common.recipe.Components;
+import org.waggle.common.spi.DivergenceObjective;
 import org.waggle.common.spi.ItemLoss;
 import org.waggle.common.spi.Objective;
 import org.waggle.executor.engine.GradientAccumulator;
 import org.waggle.executor.engine.Policy;
+import org.waggle.executor.engine.Teacher;
 import org.waggle.executor.engine.TokenBatch;
 import org.waggle.executor.engine.TokenLoss;
 import org.waggle.executor.engine.TokenScores;
 import org.waggle.executor.guard.Guarded;
 import org.waggle.executor.objective.AdvantageWeighted;
+import org.waggle.executor.objective.UnpairedObjective;
 
 /**
  * Computes the gradient of one lane: micro-batch by micro-batch, in a fixed order.
@@ -105,12 +111,16 @@ public record GradientWorker(
             BiConsumer<TokenBatch, TokenLoss> pass) {
         WeightedSums sums = new WeightedSums();
         WeightedSums predictions = new WeightedSums();
+        Optional<Teacher> teacher = teacher(reference);
         for (List<TrainingItem> micro : new MicroBatches(microBatchTokens, policy::cost).split(items)) {
             MicroBatch batch = objective.component().readsHiddenStates()
                     ? MicroBatch.withHiddenStates(micro, policy.shape().asText())
                     : new MicroBatch(micro, objective.component().values());
-            TokenBatch tokens = batch.tokens();
-            TokenScores compared = reference == null || !objective.component().usesReference()
+            TokenBatch tokens =
+                    teacher.map(own -> batch.tokens().withTeacher(own)).orElseGet(batch::tokens);
+            TokenScores compared = reference == null
+                            || teacher.isPresent()
+                            || !objective.component().usesReference()
                     ? null
                     : reference.score(tokens.with(batch.source(microBatchTokens, NO_MEANS)), temperature);
             TokenBatch.Source source = batch.source(microBatchTokens, compared == null ? NO_MEANS : compared.means());
@@ -119,7 +129,8 @@ public record GradientWorker(
                     batch.reportPredictions(scores, objective.component().comparesPairs(), predictions);
                 }
                 float[] old = ratios == Ratios.RECORDED ? batch.oldLogp(scores.logp()) : scores.logp();
-                float[] ref = compared == null ? scores.logp() : compared.logp();
+                float[] ref =
+                        teacher.isPresent() ? scores.teacher().logp() : (compared == null ? scores : compared).logp();
                 return batch.derivatives(
                         losses(batch.items(scores, old, ref, (row, logp) -> advantage(row, logp, sums)), sums));
             });
@@ -127,6 +138,23 @@ public record GradientWorker(
         // An objective may report the entropy itself.
         predictions.sums().forEach((name, sum) -> sums.sums().putIfAbsent(name, sum));
         return sums;
+    }
+
+    /** Returns the reference as a teacher, if the objective compares whole distributions with it. */
+    private Optional<Teacher> teacher(@Nullable Policy reference) {
+        return Components.find(objective.component(), DivergenceObjective.class).stream()
+                .findFirst()
+                .map(own -> new Teacher(Objects.requireNonNull(reference, "teacher"), own.beta()));
+    }
+
+    /** Returns the prompt and completion tokens of the items, without mismatched sequences, which are no examples. */
+    public long tokens(List<TrainingItem> items) {
+        boolean hasMismatched = UnpairedObjective.in(objective.component()).isPresent();
+        return items.stream()
+                .flatMap(item -> item.sequences().stream())
+                .filter(sequence -> !hasMismatched || sequence.trainedTokens() > 0)
+                .mapToLong(TrainingSequence::totalLength)
+                .sum();
     }
 
     private float[] advantage(TrainingSequence sequence, float[] logp, WeightedSums sums) {

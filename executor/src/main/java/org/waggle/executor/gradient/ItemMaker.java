@@ -1,6 +1,7 @@
 package org.waggle.executor.gradient;
 
 import java.io.Serializable;
+import java.util.List;
 import org.waggle.common.data.GroupId;
 import org.waggle.common.data.TrainingItem;
 import org.waggle.executor.prompt.Prompts;
@@ -23,5 +24,18 @@ public interface ItemMaker extends Serializable {
      */
     default boolean hasOneToken() {
         return false;
+    }
+
+    /** Returns how many consecutive problems {@link #joined} makes one item of. */
+    default int problemsPerItem() {
+        return 1;
+    }
+
+    /**
+     * Returns the items to train on, given the {@link #item}s of consecutive problems. The last may hold fewer than
+     * {@link #problemsPerItem}.
+     */
+    default List<TrainingItem> joined(List<TrainingItem> problems) {
+        return problems;
     }
 }

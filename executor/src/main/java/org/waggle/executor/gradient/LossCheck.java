@@ -29,6 +29,10 @@ record LossCheck(Guarded<Objective> objective, String about) {
         for (int i = 0; i < count; i++) {
             derivatives(loss.derivatives().get(i).logp(), sequences.get(i).length(), sound);
             derivatives(loss.derivatives().get(i).entropy(), sequences.get(i).length(), sound);
+            if (loss.derivatives().get(i).divergence().length > 0) {
+                derivatives(
+                        loss.derivatives().get(i).divergence(), sequences.get(i).length(), sound);
+            }
             for (float[] ofValue : loss.derivatives().get(i).values()) {
                 derivatives(ofValue, sequences.get(i).length() + 1, sound);
             }
@@ -52,6 +56,7 @@ record LossCheck(Guarded<Objective> objective, String about) {
                 && isFinite(sequence.oldLogp())
                 && isFinite(sequence.refLogp())
                 && isFinite(sequence.entropy())
+                && isFinite(sequence.divergence())
                 && Stream.of(sequence.values()).allMatch(LossCheck::isFinite);
     }
 

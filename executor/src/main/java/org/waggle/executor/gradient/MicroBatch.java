@@ -122,7 +122,8 @@ final class MicroBatch {
                         advantages.apply(sequence, logp),
                         sequence.trained(),
                         values(scores, from, next),
-                        sequence.critic()));
+                        sequence.critic(),
+                        divergence(scores, from, to)));
                 from = next;
             }
             cut.add(new ItemScores(item, arrays));
@@ -148,12 +149,18 @@ final class MicroBatch {
         }
     }
 
-    private static double trainedSum(float[] row, int from, TrainingSequence sequence) {
+    /** Returns the sum of a sequence's trained tokens, which start at {@code from} in a flat row. */
+    static double trainedSum(float[] row, int from, TrainingSequence sequence) {
         double sum = 0;
         for (int token = 0; token < sequence.tokens().length; token++) {
             sum += sequence.trained()[token] ? row[from + token] : 0;
         }
         return sum;
+    }
+
+    private static float[] divergence(TokenScores scores, int from, int to) {
+        float[] all = scores.teacher().divergence();
+        return all.length == 0 ? all : Arrays.copyOfRange(all, from, to);
     }
 
     private float[][] values(TokenScores scores, int from, int to) {
@@ -166,14 +173,15 @@ final class MicroBatch {
 
     /** Concatenates the items' loss derivatives into flat arrays, [N]. */
     TokenDerivatives derivatives(List<ItemLoss> losses) {
-        TokenDerivatives all =
-                new TokenDerivatives(new float[positions], new float[positions], new float[values][positions]);
+        TokenDerivatives all = new TokenDerivatives(
+                new float[positions], new float[positions], new float[values][positions], new float[positions]);
         int at = 0;
         int next = 0;
         for (ItemLoss loss : losses) {
             for (ItemLoss.Derivatives part : loss.derivatives()) {
                 System.arraycopy(part.logp(), 0, all.logp(), at, part.logp().length);
                 System.arraycopy(part.entropy(), 0, all.entropy(), at, part.entropy().length);
+                System.arraycopy(part.divergence(), 0, all.divergence(), at, part.divergence().length);
                 for (int value = 0; value < part.values().length; value++) {
                     System.arraycopy(part.values()[value], 0, all.values()[value], at, part.values()[value].length);
                 }

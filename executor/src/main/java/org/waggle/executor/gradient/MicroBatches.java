@@ -107,10 +107,16 @@ public record MicroBatches(int tokens, Function<TrainingSequence, SequenceCost> 
         return item.sequences().get(0).promptTokens();
     }
 
+    /** Returns an item's cost without its first prompt. A later prompt counts unless it repeats the one before it. */
     private long completions(TrainingItem item) {
-        return item.sequences().stream()
-                .mapToInt(sequence -> cost.apply(sequence).own())
-                .sum();
+        long sum = 0;
+        int[] prompt = prompt(item);
+        for (TrainingSequence sequence : item.sequences()) {
+            SequenceCost its = cost.apply(sequence);
+            sum += its.own() + (Arrays.equals(prompt, sequence.promptTokens()) ? 0 : its.shared());
+            prompt = sequence.promptTokens();
+        }
+        return sum;
     }
 
     private static int longest(List<TrainingItem> family) {

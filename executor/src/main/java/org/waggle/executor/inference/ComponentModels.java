@@ -5,6 +5,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
 import org.waggle.common.recipe.ModelRecipe;
+import org.waggle.common.recipe.ReferenceRecipe;
 import org.waggle.common.spi.ModelUse;
 import org.waggle.common.spi.Resource;
 import org.waggle.common.spi.Resources;
@@ -15,7 +16,7 @@ import org.waggle.executor.model.ModelSource;
 
 /**
  * The auxiliary models that components load, such as reward models and LLM judges, as opposed to the models that a run
- * trains.
+ * trains and their references.
  *
  * @param root a recipe, or any record, map or list of components
  */
@@ -40,7 +41,7 @@ public record ComponentModels(Object root) {
 
     private Stream<Declared> declared() {
         return Resources.of(root, Resource.Kind.MODEL).stream()
-                .filter(model -> !(model.owner() instanceof ModelRecipe));
+                .filter(model -> !(model.owner() instanceof ModelRecipe || model.owner() instanceof ReferenceRecipe));
     }
 
     /**

@@ -106,7 +106,8 @@ public record ActorCritic(
                 loss += weight * error(sequence, weight, slopes, sums);
             }
             Derivatives ofPolicy = own.derivatives().get(i);
-            derivatives.add(new Derivatives(ofPolicy.logp(), ofPolicy.entropy(), new float[][] {slopes}));
+            derivatives.add(new Derivatives(
+                    ofPolicy.logp(), ofPolicy.entropy(), new float[][] {slopes}, ofPolicy.divergence()));
         }
         return new ItemLoss(loss, derivatives, sums);
     }

@@ -31,7 +31,7 @@ public final class EntropyTerm {
                     entropySlopes[token] -= (float) own[token];
                 }
             }
-            derivatives.add(new Derivatives(slopes.logp(), entropySlopes, slopes.values()));
+            derivatives.add(new Derivatives(slopes.logp(), entropySlopes, slopes.values(), slopes.divergence()));
         }
         return new ItemLoss(loss, derivatives, inner.sums());
     }

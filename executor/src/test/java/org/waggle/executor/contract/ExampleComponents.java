@@ -25,6 +25,7 @@ import org.waggle.executor.advantage.TopEntropyTokens;
 import org.waggle.executor.allocator.DynamicSampling;
 import org.waggle.executor.allocator.Fixed;
 import org.waggle.executor.composer.Gated;
+import org.waggle.executor.composer.NoReward;
 import org.waggle.executor.composer.Shaped;
 import org.waggle.executor.composer.Shaping;
 import org.waggle.executor.composer.WeightedSum;
@@ -49,10 +50,12 @@ import org.waggle.executor.objective.ClippedRatio;
 import org.waggle.executor.objective.ClippedSequenceRatio;
 import org.waggle.executor.objective.ClippedWeight;
 import org.waggle.executor.objective.CrossEntropy;
+import org.waggle.executor.objective.Divergence;
 import org.waggle.executor.objective.Dpo;
 import org.waggle.executor.objective.EntropyBonus;
 import org.waggle.executor.objective.Hinge;
 import org.waggle.executor.objective.Ipo;
+import org.waggle.executor.objective.Kto;
 import org.waggle.executor.objective.Orpo;
 import org.waggle.executor.objective.PolicyGradient;
 import org.waggle.executor.objective.Raft;
@@ -211,6 +214,7 @@ final class ExampleComponents {
             new Regex("[0-9]+", Regex.Extent.WHOLE),
             SUM,
             new Gated("other", 1, 0, SUM),
+            new NoReward(),
             new Shaped(Map.of("other", new Shaping(Shaping.Divisor.TOKENS, 2, 1, -1, 1)), SUM),
             new Fixed(1),
             new Fixed(8),
@@ -262,6 +266,10 @@ final class ExampleComponents {
                     Aggregation.SEQUENCE_MEAN,
                     true,
                     1e-3),
+            new Kto(0.1, 1, 1, true, 8),
+            new Kto(0.5, 1.3, 0.7, false, 1),
+            new Divergence(0.5),
+            new EntropyBonus(new Divergence(1), 0.1, Aggregation.TOKEN_MEAN),
             new Dpo(0.05),
             new Dpo(5, true),
             new Dpo(0.5, false, 2),

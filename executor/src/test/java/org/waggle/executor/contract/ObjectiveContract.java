@@ -75,7 +75,8 @@ public abstract class ObjectiveContract {
                 trained,
                 values(seed),
                 new ValueTargets(
-                        draw(seed.at("old value"), normal -> 1 + normal), draw(seed.at("return"), normal -> normal)));
+                        draw(seed.at("old value"), normal -> 1 + normal), draw(seed.at("return"), normal -> normal)),
+                draw(seed.at("divergence"), Math::abs));
     }
 
     /** As many as any of the objectives reads. */
@@ -148,6 +149,9 @@ public abstract class ObjectiveContract {
                         .isCloseTo(logpDifference(objective, sequences, s, i), within(2e-7));
                 assertThat((double) loss.derivatives().get(s).entropy()[i])
                         .isCloseTo(difference(objective, sequences, tokens.entropy(), i), within(2e-7));
+                float[] ofDivergence = loss.derivatives().get(s).divergence();
+                assertThat(ofDivergence.length == 0 ? 0 : (double) ofDivergence[i])
+                        .isCloseTo(difference(objective, sequences, tokens.divergence(), i), within(2e-7));
             }
             float[][] slopes = loss.derivatives().get(s).values();
             assertThat(slopes)
@@ -217,7 +221,8 @@ public abstract class ObjectiveContract {
                 tokens.advantage(),
                 tokens.trained(),
                 tokens.values(),
-                tokens.critic());
+                tokens.critic(),
+                other);
         boolean same = objective.loss(ITEM, behind(tokens, objective), TOTALS).loss()
                 == objective.loss(ITEM, behind(changed, objective), TOTALS).loss();
         assertThat(same).isEqualTo(!objective.usesReference());

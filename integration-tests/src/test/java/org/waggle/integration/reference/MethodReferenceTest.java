@@ -28,6 +28,8 @@ class MethodReferenceTest {
             "task: {judge: {type: judge, model: policy, question: '?', compares: true}, task: addition}";
 
     private static final Map<String, String> REQUIRED = Map.of(
+            "distillation",
+            "reference: {model: ./teacher}",
             "g-ra",
             "rewards: {outcome: exact-match}",
             "rere",

@@ -1,6 +1,7 @@
 package org.waggle.integration.reference;
 
 import java.util.ArrayList;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
@@ -156,8 +157,20 @@ final class PythonClasses {
                 .toList();
     }
 
+    /** Adds to a phase type's keywords the common settings that only some of its methods have, such as KTO's beta. */
+    private List<Keyword> keywordsOfType(String type) {
+        Map<String, Keyword> byName = new LinkedHashMap<>();
+        Stream.concat(
+                        Stream.of(type),
+                        keywords.methods().stream()
+                                .filter(method -> keywords.phaseType(method).equals(type)))
+                .flatMap(method -> keywordsOf(method).stream())
+                .forEach(key -> byName.putIfAbsent(key.names().get(0), key));
+        return List.copyOf(byName.values());
+    }
+
     private String phase(String type) {
-        List<Keyword> keys = keywordsOf(type);
+        List<Keyword> keys = keywordsOfType(type);
         boolean hasEpisodes = List.of("rl", "sft").contains(type);
         return PHASE.formatted(
                 className(type),

@@ -3,6 +3,7 @@ package org.waggle.common.recipe.resolve;
 import java.util.function.UnaryOperator;
 import org.waggle.common.recipe.ModelRecipe;
 import org.waggle.common.recipe.Recipe;
+import org.waggle.common.recipe.ReferenceRecipe;
 import org.waggle.common.spi.Reward;
 
 /**
@@ -25,6 +26,9 @@ record RevisionPinning(Recipe recipe, ResolutionContext context) implements Unar
                     model.quantization(),
                     model.padToken(),
                     model.chatTemplate());
+        }
+        if (component instanceof ReferenceRecipe.Model reference) {
+            return new ReferenceRecipe.Model(context.pinned(reference.model()), reference.quantization());
         }
         return component instanceof Reward reward
                 ? reward.asking(name -> recipe.models().containsKey(name) ? name : context.pinned(name))

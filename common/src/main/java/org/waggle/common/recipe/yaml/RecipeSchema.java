@@ -62,10 +62,16 @@ public final class RecipeSchema {
             Map.entry(
                     ReferenceRecipe.class,
                     Map.of(
-                            "none", ReferenceRecipe.None.class,
-                            "initial", ReferenceRecipe.Initial.class,
-                            "periodic", ReferenceRecipe.Periodic.class,
-                            "base", ReferenceRecipe.Base.class)),
+                            "none",
+                            ReferenceRecipe.None.class,
+                            "initial",
+                            ReferenceRecipe.Initial.class,
+                            "periodic",
+                            ReferenceRecipe.Periodic.class,
+                            "base",
+                            ReferenceRecipe.Base.class,
+                            "model",
+                            ReferenceRecipe.Model.class)),
             Map.entry(
                     AdapterRecipe.class,
                     Map.of(

@@ -71,11 +71,7 @@ public record Consumers(
                 longest(phases.stream()
                         .filter(phase -> phase.hasOwnTask() || recipe.trained().equals(recipe.model(phase.model())))
                         .flatMap(phase -> phase.sampling().stream())));
-        OfSplit heldOut = recipe.evaluators().isEmpty() || phases.stream().anyMatch(PhaseRecipe::hasOwnTask)
-                ? OfSplit.NONE
-                : new OfSplit(
-                        GroundTruthOnly.wrap(recipe.rewards()),
-                        longest(recipe.evaluators().values().stream().map(Evaluator::sampling)));
+        OfSplit heldOut = ofHeldOut(recipe, phases);
         List<Map<String, Reward>> everywhere = Stream.of(
                         Stream.of(recipe.rewards()),
                         phases.stream().map(PhaseRecipe::rewards),
@@ -94,6 +90,18 @@ public record Consumers(
                 newDataColumn(recipe.scheduled()));
         // Each node may pair its own task with its own rewards.
         return recipe.nodes().isEmpty() ? all : all.withoutRewards();
+    }
+
+    private static OfSplit ofHeldOut(Recipe recipe, List<PhaseRecipe> phases) {
+        int validated = longest(
+                phases.stream().filter(PhaseRecipe::distillsItsSamples).flatMap(phase -> phase.sampling().stream()));
+        return recipe.evaluators().isEmpty() || phases.stream().anyMatch(PhaseRecipe::hasOwnTask)
+                ? new OfSplit(new TreeMap<>(), validated)
+                : new OfSplit(
+                        GroundTruthOnly.wrap(recipe.rewards()),
+                        Math.max(
+                                validated,
+                                longest(recipe.evaluators().values().stream().map(Evaluator::sampling))));
     }
 
     static Consumers of(Map<String, Reward> rewards) {

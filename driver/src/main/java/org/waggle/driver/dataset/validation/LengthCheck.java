@@ -85,9 +85,9 @@ record LengthCheck(RowTask settings, RequiredColumns required, ModelSpec model, 
                 kept.stream().allMatch(MaskedTokens::isTrained));
     }
 
-    /** Applies the separate limits of a pair's prompt and completion. */
+    /** Applies the separate limits of the prompt and the completion of a pair or a labelled row. */
     private MaskedTokens withShortParts(MaskedTokens side) {
-        if (!required.pair() || !(settings.preprocessing() instanceof Preprocessing.Trl rules)) {
+        if (!(required.pair() || required.label()) || !(settings.preprocessing() instanceof Preprocessing.Trl rules)) {
             return side;
         }
         int start = side.firstTrained();

@@ -6,6 +6,7 @@ import java.util.stream.Stream;
 import org.waggle.common.data.Split;
 import org.waggle.common.failure.RunException;
 import org.waggle.common.recipe.PhaseRecipe;
+import org.waggle.common.recipe.TrainingSignal;
 import org.waggle.common.spi.Task;
 import org.waggle.executor.policy.ModelSpec;
 import org.waggle.executor.task.Packing;
@@ -31,16 +32,16 @@ record PreprocessingCheck(RowTask settings, RequiredColumns required, ModelSpec 
                     !model.isEncoder(),
                     "truncate",
                     "an encoder needs its special tokens (set the model's key truncate instead)");
-            require(!required.label() && !required.consumers().openEpisodes(), "truncate", CANNOT_TRUNCATE);
+            require(!trainsVerifier() && !required.consumers().openEpisodes(), "truncate", CANNOT_TRUNCATE);
         }
         if (settings.preprocessing() instanceof Preprocessing.Trl rules) {
-            require(!required.label() && task instanceof RowTask, "preprocessing", ONLY_TEXT);
+            require(!trainsVerifier() && task instanceof RowTask, "preprocessing", ONLY_TEXT);
             requireOneReading();
-            boolean isPairsOnly =
-                    !required.reply() && required.consumers().sampledTokens(Split.TRAIN) == 0 && !model.isClassifier();
+            boolean hasParts =
+                    (!required.reply() || required.label()) && required.consumers().sampledTokens(Split.TRAIN) == 0 && !model.isClassifier();
             String forPairs = "it is for a policy's preference pairs (set task.max-tokens and task.truncate)";
-            require(rules.maxPromptTokens() == 0 || isPairsOnly, "preprocessing.max-prompt-tokens", forPairs);
-            require(rules.maxCompletionTokens() == 0 || isPairsOnly, "preprocessing.max-completion-tokens", forPairs);
+            require(rules.maxPromptTokens() == 0 || hasParts, "preprocessing.max-prompt-tokens", forPairs);
+            require(rules.maxCompletionTokens() == 0 || hasParts, "preprocessing.max-completion-tokens", forPairs);
             require(
                     rules.shuffle() || settings.orderColumn().isPresent(),
                     "preprocessing.shuffle",
@@ -79,11 +80,19 @@ record PreprocessingCheck(RowTask settings, RequiredColumns required, ModelSpec 
                 "trl adds no columns to a prompt (set task.columns without %s)".formatted(String.join(", ", parts)));
     }
 
+    /** A verifier is scored where a step or a completion ends, which truncation and TRL's tokenization would move. */
+    private boolean trainsVerifier() {
+        List<PhaseRecipe> phases = required.consumers().phases();
+        return required.label()
+                && (phases.isEmpty()
+                        || phases.stream().anyMatch(phase -> phase.signals().contains(TrainingSignal.LABELS)));
+    }
+
     private void requirePackable(Split split) {
         String key = split == Split.TRAIN ? "preprocessing.packing" : "preprocessing.held-out-packing";
         require(settings.maxTokens() > 0, key, "packs need a length (set task.max-tokens)");
         require(
-                !required.pair() && required.consumers().sampledTokens(split) == 0,
+                !required.pair() && !required.label() && required.consumers().sampledTokens(split) == 0,
                 key,
                 "only SFT rows that are not sampled from can be packed (remove it)");
     }

@@ -90,8 +90,10 @@ public record RequiredColumns(
     }
 
     private static RequiredColumns of(Recipe recipe, List<PhaseRecipe> phases) {
-        Set<TrainingSignal> signals =
-                phases.stream().flatMap(phase -> phase.signals().stream()).collect(Collectors.toSet());
+        Set<TrainingSignal> signals = phases.stream()
+                .flatMap(phase -> phase.signals().stream())
+                .map(signal -> signal.readFrom(recipe.task()))
+                .collect(Collectors.toSet());
         Set<String> named = named(Stream.concat(
                 Stream.of(recipe.task()), recipe.nodes().values().stream().map(NodeRecipe::task)));
         SortedMap<String, String> training = new TreeMap<>();

@@ -79,7 +79,11 @@ final class NetworkPolicy extends GeneratingPolicy {
 
     /** Appends the weights, extras and settings. The LM head is {@code lm_head.weight} even if it is tied. */
     TorchArguments network(TorchArguments arguments) {
-        return arguments.dictionary(namedWeights).dictionary(tensors().extras()).dictionary(scriptSettings);
+        return network(arguments, tensors().extras());
+    }
+
+    private TorchArguments network(TorchArguments arguments, Map<String, PtNDArray> extras) {
+        return arguments.dictionary(namedWeights).dictionary(extras).dictionary(scriptSettings);
     }
 
     PtNDArray frequencies() {
@@ -104,8 +108,13 @@ final class NetworkPolicy extends GeneratingPolicy {
     }
 
     @Override
-    protected TorchArguments model(TorchArguments arguments) {
-        return network(arguments).tensor(frequencies);
+    protected TorchArguments model(TorchArguments arguments, Map<String, PtNDArray> extras) {
+        return network(arguments, extras).tensor(frequencies);
+    }
+
+    @Override
+    protected Map<String, PtNDArray> extras(TokenBatch batch, PtNDManager scope) {
+        return Map.of();
     }
 
     @Override

@@ -47,7 +47,7 @@ final class TorchGradient implements GradientAccumulator {
             NDList inputs = new NDList(tokens).addAll(parameters).addAll(settings);
             List<PtNDArray> kept = forward(new NDList(inputs).addAll(new NDList(out)), scope);
             kept.forEach(tensor -> tensor.setName("kept[]"));
-            TokenScores scores = TorchPolicy.scores(out);
+            TokenScores scores = TorchPolicy.scores(out, batch);
             PtNDArray derivatives = derivatives(scope, loss.at(scores), batch);
             backward(
                     new NDList(kept.toArray(PtNDArray[]::new))
@@ -104,9 +104,12 @@ final class TorchGradient implements GradientAccumulator {
     }
 
     private PtNDArray derivatives(PtNDManager scope, TokenDerivatives derivatives, TokenBatch batch) {
-        // The top-1 flags have no derivative.
+        // The top-1 flags and a teacher's log-probabilities have no derivative.
         List<float[]> rows =
                 new ArrayList<>(List.of(derivatives.logp(), derivatives.entropy(), new float[batch.scored()]));
+        if (batch.teacher().isPresent()) {
+            rows.addAll(List.of(derivatives.divergence(), new float[batch.scored()]));
+        }
         rows.addAll(List.of(derivatives.values()));
         PtNDArray tensor = policy.scores(scope, batch);
         FloatBuffer values = Tensors.floats(tensor);

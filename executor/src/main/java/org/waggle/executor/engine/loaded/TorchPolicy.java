@@ -5,6 +5,9 @@ import ai.djl.ndarray.types.DataType;
 import ai.djl.pytorch.engine.PtNDArray;
 import ai.djl.pytorch.engine.PtNDManager;
 import java.nio.FloatBuffer;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
 import java.util.function.Function;
 import java.util.stream.LongStream;
 import org.jspecify.annotations.Nullable;
@@ -16,6 +19,7 @@ import org.waggle.executor.engine.GradientAccumulator;
 import org.waggle.executor.engine.ParameterLayout;
 import org.waggle.executor.engine.Policy;
 import org.waggle.executor.engine.SequenceCost;
+import org.waggle.executor.engine.Teacher;
 import org.waggle.executor.engine.TextShape;
 import org.waggle.executor.engine.TokenBatch;
 import org.waggle.executor.engine.TokenScores;
@@ -67,17 +71,24 @@ public abstract class TorchPolicy implements Policy {
      */
     protected abstract NDList constants();
 
-    /** Appends {@link #parameters} and {@link #constants} for a call without gradients. */
-    protected abstract TorchArguments model(TorchArguments arguments);
+    /** Appends the weights, some extras and {@link #constants} for a call without gradients. */
+    protected abstract TorchArguments model(TorchArguments arguments, Map<String, PtNDArray> extras);
 
-    /** Like {@link #model(TorchArguments)} for a call on a batch, with any extras of that batch's own. */
-    protected TorchArguments model(TorchArguments arguments, TokenBatch batch, PtNDManager scope) {
-        return model(arguments);
+    /** Returns the entries that a batch adds to the script's {@code extras}. */
+    protected abstract Map<String, PtNDArray> extras(TokenBatch batch, PtNDManager scope);
+
+    private TorchArguments model(TorchArguments arguments, TokenBatch batch, PtNDManager scope) {
+        Map<String, PtNDArray> extras = new HashMap<>(tensors.extras());
+        extras.putAll(extras(batch, scope));
+        extras.putAll(TeacherExtras.of(batch, scope));
+        return model(arguments, extras);
     }
 
-    /** Like {@link #parameters()} for the passes over a batch, with any extras of that batch's own. */
-    protected NDList parameters(TokenBatch batch, PtNDManager scope) {
-        return parameters();
+    /** Like {@link #parameters()} for the passes over a batch, with that batch's extras. */
+    NDList parameters(TokenBatch batch, PtNDManager scope) {
+        return new NDList(parameters())
+                .addAll(TorchScript.dictionary("extras", extras(batch, scope)))
+                .addAll(TorchScript.dictionary("extras", TeacherExtras.of(batch, scope)));
     }
 
     /** Returns the script's argument {@code reals}: floating-point settings, including the temperature. */
@@ -111,7 +122,7 @@ public abstract class TorchPolicy implements Policy {
             tokens(batch, scope).forEach(tensor -> arguments.tensor((PtNDArray) tensor));
             model(arguments, batch, scope).tensor(reals(scope, temperature)).tensor(out);
             forward().run(settings.threads(), "score", arguments);
-            return scores(out);
+            return scores(out, batch);
         }
     }
 
@@ -129,6 +140,16 @@ public abstract class TorchPolicy implements Policy {
             float[] norms = new float[lengths.length];
             Tensors.floats(out).get(norms);
             return norms;
+        }
+    }
+
+    /** Runs this policy as a teacher, and returns what {@code teacher_tensors} in divergence.py lists. */
+    List<PtNDArray> teach(TokenBatch batch, PtNDManager scope) {
+        tensors.requireUnchanged();
+        try (TorchArguments arguments = new TorchArguments()) {
+            tokens(batch, scope).forEach(tensor -> arguments.tensor((PtNDArray) tensor));
+            model(arguments, tensors.extras()).tensor(reals(scope, 1));
+            return forward().tensors(settings.threads(), "teach", arguments, scope);
         }
     }
 
@@ -211,25 +232,33 @@ public abstract class TorchPolicy implements Policy {
     }
 
     /**
-     * Allocates a batch's log-probabilities, entropies, top-1 flags, values and any hidden states, [3 + values +
-     * hidden, N].
+     * Allocates a batch's scores, [rows, N]: log-probabilities, entropies, top-1 flags, any {@link Teacher.Scores},
+     * values and any hidden states.
      */
     PtNDArray scores(PtNDManager scope, TokenBatch batch) {
         int hidden = batch.returnsHiddenStates() ? shape().hidden() : 0;
-        return Tensors.empty(scope, DataType.FLOAT32, 3 + shape().values() + hidden, batch.scored());
+        return Tensors.empty(scope, DataType.FLOAT32, headRows(batch) + shape().values() + hidden, batch.scored());
     }
 
-    static TokenScores scores(PtNDArray out) {
+    private static int headRows(TokenBatch batch) {
+        return batch.teacher().isPresent() ? 5 : 3;
+    }
+
+    static TokenScores scores(PtNDArray out, TokenBatch batch) {
         int scored = (int) out.getShape().get(1);
         float[] logp = new float[scored];
         float[] entropy = new float[scored];
         float[] top1 = new float[scored];
-        float[][] values = new float[(int) out.getShape().get(0) - 3][scored];
+        float[][] values = new float[(int) out.getShape().get(0) - headRows(batch)][scored];
         FloatBuffer all = Tensors.floats(out).get(logp).get(entropy).get(top1);
+        Teacher.Scores teacher = batch.teacher().isPresent()
+                ? new Teacher.Scores(new float[scored], new float[scored])
+                : Teacher.Scores.NONE;
+        all.get(teacher.divergence()).get(teacher.logp());
         for (float[] value : values) {
             all.get(value);
         }
-        return new TokenScores(logp, entropy, values, new float[0][], top1);
+        return new TokenScores(logp, entropy, values, new float[0][], top1, teacher);
     }
 
     /** Returns the tensor on the policy's device. */

@@ -3,7 +3,6 @@ package org.waggle.executor.engine.tuned;
 import ai.djl.ndarray.NDList;
 import ai.djl.pytorch.engine.PtNDArray;
 import ai.djl.pytorch.engine.PtNDManager;
-import java.util.HashMap;
 import java.util.Map;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
@@ -96,19 +95,13 @@ final class DecoderPolicy extends GeneratingPolicy {
         return packed(scope, batch.plan(), batch.sizes(), batch.selection());
     }
 
-    @Override
-    protected TorchArguments model(TorchArguments arguments) {
+    /** Appends the model's arguments, without the extras of any batch. */
+    TorchArguments model(TorchArguments arguments) {
         return model(arguments, tensors().extras());
     }
 
     @Override
-    protected TorchArguments model(TorchArguments arguments, TokenBatch batch, PtNDManager scope) {
-        Map<String, PtNDArray> extras = new HashMap<>(tensors().extras());
-        extras.putAll(reused(batch, scope));
-        return model(arguments, extras);
-    }
-
-    private TorchArguments model(TorchArguments arguments, Map<String, PtNDArray> extras) {
+    protected TorchArguments model(TorchArguments arguments, Map<String, PtNDArray> extras) {
         return arguments
                 .list(tensors().weights())
                 .dictionary(extras)
@@ -122,11 +115,7 @@ final class DecoderPolicy extends GeneratingPolicy {
     }
 
     @Override
-    protected NDList parameters(TokenBatch batch, PtNDManager scope) {
-        return new NDList(parameters).addAll(TorchScript.dictionary("extras", reused(batch, scope)));
-    }
-
-    private Map<String, PtNDArray> reused(TokenBatch batch, PtNDManager scope) {
+    protected Map<String, PtNDArray> extras(TokenBatch batch, PtNDManager scope) {
         return rolloutActivations().map(kept -> kept.extras(batch, scope)).orElse(Map.of());
     }
 

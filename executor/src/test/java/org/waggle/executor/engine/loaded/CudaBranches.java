@@ -87,8 +87,13 @@ final class CudaBranches extends TorchPolicy {
     }
 
     @Override
-    protected TorchArguments model(TorchArguments arguments) {
-        return policy.model(arguments);
+    protected TorchArguments model(TorchArguments arguments, Map<String, PtNDArray> extras) {
+        return policy.model(arguments, extras);
+    }
+
+    @Override
+    protected Map<String, PtNDArray> extras(TokenBatch batch, PtNDManager scope) {
+        return policy.extras(batch, scope);
     }
 
     @Override

@@ -1,8 +1,9 @@
-package org.waggle.driver.phase;
+package org.waggle.driver.hint;
 
 import java.util.List;
 import org.waggle.common.recipe.PhaseRecipe;
 import org.waggle.common.recipe.Recipe;
+import org.waggle.driver.phase.Reinforcement;
 import org.waggle.executor.advantage.NoAdvantage;
 
 /** Finds phases that estimate a policy gradient from samples which do not follow the policy. */

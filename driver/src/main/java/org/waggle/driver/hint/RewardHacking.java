@@ -1,10 +1,11 @@
-package org.waggle.driver.phase;
+package org.waggle.driver.hint;
 
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import org.waggle.common.recipe.PhaseRecipe;
 import org.waggle.common.recipe.Recipe;
+import org.waggle.driver.phase.Reinforcement;
 
 /** Finds phases that optimize a learned reward without a reference policy to limit the policy's drift. */
 public final class RewardHacking {
