@@ -21,6 +21,8 @@ from support.cli import ROOT
 
 PICTURES = {"type": "image-folder", "path": ROOT / "recipes/data/subject"}
 LABELLED = [{"prompt": f"{n}+1=", "completion": str(n + n % 2), "label": n % 2 == 1} for n in range(12)]
+DROPOUT = {"adapter": {"type": "lora", "dropout": 0.25}}
+SAVED = {"adapter": {"type": "lora", "layers": [0], "modules-to-save": ["embed_tokens", "lm_head", "norm"]}}
 LABELS = ["yes", "no", "dog", "the", "12"]
 
 
@@ -74,6 +76,12 @@ VARIATIONS = {
     "distillation into an adapter": lambda: distillation("gemma2", "mistral", policy=LORA, beta=0.5),
     "optimizer state on the host": lambda: rl(engine={"gradient-transport": "bfloat16"}),
     "weight decay": lambda: supervised("sft", phase={"optimizer": OPTIMIZER | {"weight-decay": 10}}),
+    "LoRA with dropout": lambda: supervised("sft", policy=DROPOUT),
+    "LoRA with dropout on the general path": lambda: supervised("dpo", model="gemma3", policy=DROPOUT),
+    "LoRA with a trained head and embeddings": lambda: rl(policy=SAVED, phase=KL),
+    "frozen layers": lambda: supervised(
+        "sft", policy={"frozen": ["embed_tokens", "layers.0.mlp"]}, phase={"optimizer": OPTIMIZER | {"weight-decay": 10}}
+    ),
     "no gradient checkpointing": lambda: rl(engine={"gradient-checkpointing": False}),
     "PPO with a reward model": lambda: rl("ppo", rewards={"model": reward_model("llama-classifier")}),
     "PPO with LoRA and an encoder's reward": lambda: rl(

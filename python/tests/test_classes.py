@@ -162,9 +162,8 @@ def test_a_peft_config_keeps_pefts_defaults():
 
     trainer = waggle.Sft(peft_config=LoraConfig(r=4, fan_in_fan_out=True, task_type="CAUSAL_LM"))
     assert trainer.getOrDefault("lora") == {"rank": 4, "alpha": 8, "targets": "query-value"}
-    with pytest.warns(UserWarning, match="lora_dropout has no effect"):
-        trainer.setParams(peft_config=LoraConfig(target_modules="all-linear", lora_dropout=0.1))
-    assert trainer.getOrDefault("lora") == {"rank": 8, "alpha": 8}
+    trainer.setParams(peft_config=LoraConfig(target_modules="all-linear", lora_dropout=0.1))
+    assert trainer.getOrDefault("lora") == {"rank": 8, "alpha": 8, "dropout": 0.1}
 
 
 def test_a_peft_config_is_read_as_scripts_write_it():
@@ -175,14 +174,15 @@ def test_a_peft_config_is_read_as_scripts_write_it():
         ({"target_modules": ".*(q|v)_proj"}, {"targets": "matching .*(q|v)_proj"}),
         ({"use_rslora": True, "modules_to_save": ["score"]}, {"alpha": 16}),
         ({"init_lora_weights": "gaussian"}, {"init": "gaussian"}),
+        ({"target_modules": ["q_proj"], "layers_to_transform": 0}, {"targets": "any-of q_proj", "layers": [0]}),
+        ({"modules_to_save": ["score", "lm_head"]}, {"modules-to-save": ["lm_head"]}),
+        ({"modules_to_save": ["wte"], "ensure_weight_tying": True}, {"modules-to-save": ["wte"], "ensure-weight-tying": True}),
     ]:
         config, expected = LoraConfig(r=4, **options), {"rank": 4, "alpha": 8, "targets": "query-value"} | keys
         for given in (config, config.to_dict(), expected):
             assert waggle.Sft(peft_config=given).getOrDefault("lora") == expected
-    lacking = LoraConfig(
-        bias="all", init_lora_weights=False, target_modules=["q_proj"], layers_to_transform=0, modules_to_save=["lm_head"]
-    )
-    with pytest.raises(waggle.Error, match=r"bias .*init_lora_weights .*layers_to_transform .*modules_to_save \(only a score"):
+    lacking = LoraConfig(bias="all", init_lora_weights=False)
+    with pytest.raises(waggle.Error, match=r"bias .*init_lora_weights "):
         waggle.Sft(peft_config=lacking)
 
 

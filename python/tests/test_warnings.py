@@ -18,7 +18,6 @@ ROOT = Path(__file__).parents[2]
 BASE = str(ROOT / "driver/src/test/resources/reward-models/base")
 TEXTS = [{"text": f"{n} and one is {n + 1}"} for n in range(4)]
 FAST = {"max_steps": 1, "per_device_train_batch_size": 4, "learning_rate": 1e-2, "bf16": False, "save_strategy": "no"}
-DROPOUT = {"r": 2, "lora_dropout": 0.1}
 
 
 def names(records):
@@ -33,13 +32,14 @@ def test_the_package_warns_only_through_records():
 
 def test_a_warning_is_a_named_user_warning_at_the_scripts_line():
     with pytest.warns(UserWarning) as raised:
-        waggle.Sft(lora=DROPOUT, logging_steps=1)
+        waggle.Sft(logging_steps=1)
         GRPOTrainer(BASE, len, GRPOConfig(per_device_train_batch_size=6, report_to="trackio"), train_dataset=[])
 
     records = [one.message for one in raised]
-    assert names(records) == ["setting-without-effect", "dropout-not-applied", "devices-inferred", "tracker-skipped"]
+    assert names(records) == ["setting-without-effect", "devices-inferred", "tracker-skipped"]
     assert {one.filename for one in raised} == {__file__}
-    assert str(records[1]) == records[1].message == "lora_dropout has no effect: Waggle trains without dropout"
+    assert str(records[0]) == records[0].message
+    assert "logging_steps has no effect" in records[0].message
     assert pickle.loads(pickle.dumps(records)) == records
 
 
@@ -96,15 +96,17 @@ def test_a_runs_warnings_use_the_scripts_names(interface, message, worded, spark
 
 
 @pytest.mark.slice
-@pytest.mark.filterwarnings("ignore:lora_dropout")
+@pytest.mark.filterwarnings("ignore:logging_steps")
 def test_an_estimators_warnings_reach_its_run_and_survive_saving(spark, tmp_path, capsys):
-    model = waggle.Sft(model=BASE, steps=1, batch_size=2, warmup_steps=0, bf16=False, lora=DROPOUT).fit(TEXTS, tmp_path / "run")
+    model = waggle.Sft(model=BASE, steps=1, batch_size=2, warmup_steps=0, bf16=False, logging_steps=1).fit(
+        TEXTS, tmp_path / "run"
+    )
 
     stored = [json.loads(line) for line in (tmp_path / "run/warnings.jsonl").read_text().splitlines()]
     assert [vars(warning) for warning in model.warnings] == stored
-    assert "dropout-not-applied" in names(model.warnings)
-    assert "lora_dropout has no effect" in (tmp_path / "run/report.html").read_text()
-    assert capsys.readouterr().out.count("lora_dropout has no effect") == 1  # In the closing summary.
+    assert "setting-without-effect" in names(model.warnings)
+    assert "logging_steps has no effect" in (tmp_path / "run/report.html").read_text()
+    assert capsys.readouterr().out.count("logging_steps has no effect") == 1  # In the closing summary.
     model.save(tmp_path / "saved")
     Pipeline(stages=[waggle.Model.load(tmp_path / "saved")]).fit(spark.range(1)).save(str(tmp_path / "pipeline"))
     PipelineModel.load(str(tmp_path / "pipeline")).write().overwrite().save(str(tmp_path / "pipeline"))
@@ -112,17 +114,18 @@ def test_an_estimators_warnings_reach_its_run_and_survive_saving(spark, tmp_path
     assert waggle.Model.load(BASE).warnings == []
 
 
-@pytest.mark.filterwarnings("ignore:lora_dropout")
+@pytest.mark.filterwarnings("ignore:bnb_4bit_use_double_quant")
 def test_a_strict_estimator_stops_before_step_one_unless_the_warning_is_allowed(spark, tmp_path):
-    trainer = waggle.Sft(model=BASE, steps=1, batch_size=2, warmup_steps=0, bf16=False, lora=DROPOUT, strict=True)
+    double = {"load_in_4bit": True, "bnb_4bit_quant_type": "nf4", "bnb_4bit_use_double_quant": True}
+    trainer = waggle.Sft(model=BASE, steps=1, batch_size=2, warmup_steps=0, bf16=False, lora=2, quantization=double, strict=True)
 
-    with pytest.raises(waggle.Error, match=r'(?s)allow_warnings="dropout-not-applied".*lora_dropout has no effect'):
+    with pytest.raises(waggle.Error, match=r'(?s)allow_warnings="setting-without-effect".*double_quant has no effect'):
         trainer.fit(TEXTS, tmp_path / "run")
 
     assert not list(tmp_path.glob("run/checkpoints/step-*"))
-    allowed = trainer.fit(TEXTS, tmp_path / "run", params={trainer.allow_warnings: ["dropout-not-applied"]})
-    assert names(allowed.warnings) == ["dropout-not-applied"]
-    assert trainer.fit(TEXTS, tmp_path / "without", params={trainer.lora: 2}).warnings == []
+    allowed = trainer.fit(TEXTS, tmp_path / "run", params={trainer.allow_warnings: ["setting-without-effect"]})
+    assert names(allowed.warnings) == ["setting-without-effect"]
+    assert trainer.fit(TEXTS, tmp_path / "without", params={trainer.quantization: "nf4"}).warnings == []
 
 
 def test_a_strict_trl_script_stops_and_records_what_it_allows(spark, tmp_path):

@@ -8,26 +8,34 @@ from collections.abc import Mapping
 from typing import Any
 
 from waggle._params import ArgumentError, plain
-from waggle._warnings import Kind, warn
 
 # The modules of a classification head, which every adapter trains in full.
 HEADS = frozenset({"score", "classifier", "pre_classifier", "pooler"})
 
 _RECIPE_KEYS = {"type", "rank", "alpha", "targets", "init"}
-_RENAMED = {"r": "rank", "lora_alpha": "alpha"}
+# Keys that are left out while they are off, so that equal adapters have equal settings in all releases.
+_OPTIONAL_KEYS = {"dropout", "layers", "modules-to-save", "ensure-weight-tying"}
+_RENAMED = {
+    "r": "rank",
+    "lora_alpha": "alpha",
+    "lora_dropout": "dropout",
+    "layers_to_transform": "layers",
+    "modules_to_save": "modules-to-save",
+    "ensure_weight_tying": "ensure-weight-tying",
+}
 _WITHOUT_EFFECT = {
     *("task_type", "base_model_name_or_path", "revision", "inference_mode", "peft_version", "auto_mapping", "runtime_config"),
     # PEFT corrects this to what the model's layers need.
     "fan_in_fan_out",
     # These only qualify options that are refused.
-    *("megatron_core", "qalora_group_size", "layers_pattern", "ensure_weight_tying"),
+    *("megatron_core", "qalora_group_size"),
+    # The engine knows where a module's name has its layer.
+    "layers_pattern",
 }
 _REMEDIES = {
     "bias": 'use "none"',
     "exclude_modules": "list the others in target_modules",
     "init_lora_weights": 'use True or "gaussian"',
-    "layers_to_transform": "remove it to adapt every layer",
-    "modules_to_save": "only a score head can be trained beside an adapter; remove the others, or train without LoRA",
     "peft_type": "use a LoraConfig",
     "use_rslora": "give r and lora_alpha with it",
 }
@@ -49,8 +57,6 @@ def adapter(value: Any) -> Any:
     if unsupported := [name for name in sorted(options) if not _is_supported(name, options)]:
         remedies = (f"{name} ({_REMEDIES.get(name, 'remove it to train a plain LoRA')})" for name in unsupported)
         raise ArgumentError(f"Unsupported LoRA options: {', '.join(remedies)}")
-    if options.get("lora_dropout"):
-        warn(Kind.DROPOUT_NOT_APPLIED.of("lora_dropout has no effect: Waggle trains without dropout"))
     return _keys(options)
 
 
@@ -58,10 +64,8 @@ def _is_supported(name: str, options: Mapping[str, Any]) -> bool:
     value = options[name]
     if name == "init_lora_weights":
         return value is True or str(value).lower() == "gaussian"
-    if name in {*_RECIPE_KEYS, "target_modules", "lora_dropout"} or value is None or value is False or value in ([], {}):
+    if name in {*_RECIPE_KEYS, *_OPTIONAL_KEYS, "target_modules"} or value is None or value is False or value in ([], {}):
         return True
-    if name == "modules_to_save":
-        return isinstance(value, list) and HEADS.issuperset(value)
     if name == "use_rslora":
         return all(isinstance(options.get(key), int | float) and options[key] > 0 for key in ("rank", "alpha"))
     return (name, value) in [("bias", "none"), ("peft_type", "LORA")]
@@ -78,7 +82,18 @@ def _keys(options: Mapping[str, Any]) -> dict[str, Any]:
         keys["alpha"] *= math.sqrt(keys["rank"])
     if isinstance(options.get("init_lora_weights"), str):
         keys["init"] = "gaussian"
-    return keys
+    return keys | _optional_keys(options)
+
+
+def _optional_keys(options: Mapping[str, Any]) -> dict[str, Any]:
+    keys = {name: value for name, value in options.items() if name in _OPTIONAL_KEYS}
+    if type(keys.get("layers")) is int:
+        keys["layers"] = [keys["layers"]]
+    if isinstance(saved := keys.get("modules-to-save"), list):
+        keys["modules-to-save"] = sorted({str(name) for name in saved} - HEADS)
+    if not keys.get("modules-to-save"):
+        keys.pop("ensure-weight-tying", None)
+    return {name: value for name, value in keys.items() if value}
 
 
 def _targets(modules: Any) -> str:

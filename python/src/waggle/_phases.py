@@ -42,6 +42,7 @@ class LabelledPhase(Method):
         max_completion_length: int | None = None,
         max_tokens: int | None = None,
         lora: bool | int | Mapping[str, Any] | None = None,
+        frozen: str | Sequence[Component] | None = None,
         quantization: str | None = None,
         lr_scheduler_type: str | None = None,
         warmup_steps: float | None = None,
@@ -105,8 +106,9 @@ class LabelledPhase(Method):
             learning_rate: Peak learning rate.
             max_completion_length, max_tokens: Maximum completion length in tokens, in training and evaluation.
             lora: Train a LoRA adapter, of rank 16 by default.
-            quantization: Quantization of the frozen base under LoRA: nf4 (QLoRA) or none.
-            lr_scheduler_type: Learning rate schedule: constant, linear or cosine.
+            frozen: Parameters that are not trained, by parts of their names, such as embed_tokens or layers.0.
+            quantization: Quantization of the frozen base under LoRA: nf4 (QLoRA), fp4 or none.
+            lr_scheduler_type: Learning rate schedule: constant, linear, cosine or inverse-sqrt.
             warmup_steps: Updates of linear warmup, or a fraction of all if below 1.
             weight_decay: AdamW's weight decay.
             adam_beta1: AdamW's first-moment decay.
@@ -146,7 +148,7 @@ class LabelledPhase(Method):
             task: Training data of this phase. Evaluators use the recipe's top-level task.
             beta: KL coefficient, or the beta of a preference or distillation loss.
             peft_config: A peft.LoraConfig, in place of lora.
-            quantization_config: A transformers.BitsAndBytesConfig for NF4, in place of quantization.
+            quantization_config: A transformers.BitsAndBytesConfig for 4 bits, in place of quantization.
             per_device_train_batch_size, gradient_accumulation_steps: Their product is the examples or
                 completions of an update on any cluster, in place of batch_size or problems.
             reward_weights: One weight per reward.
@@ -184,6 +186,7 @@ class PairsPhase(Method):
         max_completion_length: int | None = None,
         max_tokens: int | None = None,
         lora: bool | int | Mapping[str, Any] | None = None,
+        frozen: str | Sequence[Component] | None = None,
         quantization: str | None = None,
         beta: float | None = None,
         lr_scheduler_type: str | None = None,
@@ -246,9 +249,10 @@ class PairsPhase(Method):
             learning_rate: Peak learning rate.
             max_completion_length, max_tokens: Maximum completion length in tokens, in training and evaluation.
             lora: Train a LoRA adapter, of rank 16 by default.
-            quantization: Quantization of the frozen base under LoRA: nf4 (QLoRA) or none.
+            frozen: Parameters that are not trained, by parts of their names, such as embed_tokens or layers.0.
+            quantization: Quantization of the frozen base under LoRA: nf4 (QLoRA), fp4 or none.
             beta: KL coefficient, or the beta of a preference or distillation loss.
-            lr_scheduler_type: Learning rate schedule: constant, linear or cosine.
+            lr_scheduler_type: Learning rate schedule: constant, linear, cosine or inverse-sqrt.
             warmup_steps: Updates of linear warmup, or a fraction of all if below 1.
             weight_decay: AdamW's weight decay.
             adam_beta1: AdamW's first-moment decay.
@@ -286,7 +290,7 @@ class PairsPhase(Method):
             early_stopping: Ends the phase when a metric stops improving.
             task: Training data of this phase. Evaluators use the recipe's top-level task.
             peft_config: A peft.LoraConfig, in place of lora.
-            quantization_config: A transformers.BitsAndBytesConfig for NF4, in place of quantization.
+            quantization_config: A transformers.BitsAndBytesConfig for 4 bits, in place of quantization.
             per_device_train_batch_size, gradient_accumulation_steps: Their product is the examples or
                 completions of an update on any cluster, in place of batch_size or problems.
             reward_weights: One weight per reward.
@@ -309,6 +313,7 @@ class RlPhase(Method):
     selector = param("selector", "Selects the completions to train on.")
     epochs = param("epochs", "Number of passes over each batch of rollouts (PPO epochs).")
     mini_batches = param("mini_batches", "Number of mini-batches per pass, one optimizer update each.")
+    split_groups = param("split_groups", "Draws mini-batches from single completions instead of whole groups, so that an update can be smaller than a group. Advantages still come from whole groups.")
     objective = param("objective", "Loss function.")
     reference = param("reference", "Reference model for the KL penalty or a pairwise loss.")
     correction = param("correction", "Importance sampling correction for the mismatch between sampler and trainer probabilities.")
@@ -336,6 +341,7 @@ class RlPhase(Method):
         max_completion_length: int | None = None,
         max_tokens: int | None = None,
         lora: bool | int | Mapping[str, Any] | None = None,
+        frozen: str | Sequence[Component] | None = None,
         quantization: str | None = None,
         temperature: float | None = None,
         top_p: float | None = None,
@@ -383,6 +389,7 @@ class RlPhase(Method):
         selector: Component | None = None,
         epochs: int | None = None,
         mini_batches: int | None = None,
+        split_groups: bool | None = None,
         objective: Component | None = None,
         reference: Component | None = None,
         correction: Component | None = None,
@@ -422,7 +429,8 @@ class RlPhase(Method):
             num_generations: Completions per prompt.
             max_completion_length, max_tokens: Maximum completion length in tokens, in training and evaluation.
             lora: Train a LoRA adapter, of rank 16 by default.
-            quantization: Quantization of the frozen base under LoRA: nf4 (QLoRA) or none.
+            frozen: Parameters that are not trained, by parts of their names, such as embed_tokens or layers.0.
+            quantization: Quantization of the frozen base under LoRA: nf4 (QLoRA), fp4 or none.
             temperature: Sampling temperature.
             top_p: Nucleus sampling threshold; 1 disables it.
             top_k: Sample from the k most likely tokens; 0 disables it.
@@ -431,7 +439,7 @@ class RlPhase(Method):
             epsilon: Clip range of the importance ratio, on both sides.
             epsilon_high: Upper clip range, if it differs.
             num_iterations: Passes over each step's completions.
-            lr_scheduler_type: Learning rate schedule: constant, linear or cosine.
+            lr_scheduler_type: Learning rate schedule: constant, linear, cosine or inverse-sqrt.
             warmup_steps: Updates of linear warmup, or a fraction of all if below 1.
             weight_decay: AdamW's weight decay.
             adam_beta1: AdamW's first-moment decay.
@@ -472,6 +480,8 @@ class RlPhase(Method):
             selector: Selects the completions to train on.
             epochs: Number of passes over each batch of rollouts (PPO epochs).
             mini_batches: Number of mini-batches per pass, one optimizer update each.
+            split_groups: Draws mini-batches from single completions instead of whole groups, so that an update can be
+                smaller than a group. Advantages still come from whole groups.
             objective: Loss function.
             reference: Reference model for the KL penalty or a pairwise loss.
             correction: Importance sampling correction for the mismatch between sampler and trainer probabilities.
@@ -487,7 +497,7 @@ class RlPhase(Method):
             environment: An environment's type or keys; "gym" makes environment_factory a Gymnasium-style one.
             max_tool_calling_iterations: Turns whose tool calls are run. By default an episode has up to 10 turns.
             peft_config: A peft.LoraConfig, in place of lora.
-            quantization_config: A transformers.BitsAndBytesConfig for NF4, in place of quantization.
+            quantization_config: A transformers.BitsAndBytesConfig for 4 bits, in place of quantization.
             per_device_train_batch_size, gradient_accumulation_steps: Their product is the examples or
                 completions of an update on any cluster, in place of batch_size or problems.
             reward_weights: One weight per reward.
@@ -524,6 +534,7 @@ class SftPhase(Method):
         max_completion_length: int | None = None,
         max_tokens: int | None = None,
         lora: bool | int | Mapping[str, Any] | None = None,
+        frozen: str | Sequence[Component] | None = None,
         quantization: str | None = None,
         lr_scheduler_type: str | None = None,
         warmup_steps: float | None = None,
@@ -588,8 +599,9 @@ class SftPhase(Method):
             learning_rate: Peak learning rate.
             max_completion_length, max_tokens: Maximum completion length in tokens, in training and evaluation.
             lora: Train a LoRA adapter, of rank 16 by default.
-            quantization: Quantization of the frozen base under LoRA: nf4 (QLoRA) or none.
-            lr_scheduler_type: Learning rate schedule: constant, linear or cosine.
+            frozen: Parameters that are not trained, by parts of their names, such as embed_tokens or layers.0.
+            quantization: Quantization of the frozen base under LoRA: nf4 (QLoRA), fp4 or none.
+            lr_scheduler_type: Learning rate schedule: constant, linear, cosine or inverse-sqrt.
             warmup_steps: Updates of linear warmup, or a fraction of all if below 1.
             weight_decay: AdamW's weight decay.
             adam_beta1: AdamW's first-moment decay.
@@ -630,7 +642,7 @@ class SftPhase(Method):
             environment: An environment's type or keys; "gym" makes environment_factory a Gymnasium-style one.
             max_tool_calling_iterations: Turns whose tool calls are run. By default an episode has up to 10 turns.
             peft_config: A peft.LoraConfig, in place of lora.
-            quantization_config: A transformers.BitsAndBytesConfig for NF4, in place of quantization.
+            quantization_config: A transformers.BitsAndBytesConfig for 4 bits, in place of quantization.
             per_device_train_batch_size, gradient_accumulation_steps: Their product is the examples or
                 completions of an update on any cluster, in place of batch_size or problems.
             reward_weights: One weight per reward.

@@ -118,8 +118,8 @@ class AdaptiveCompute(RlPhase):
     lr_scheduler_type=constant, warmup_steps=0, weight_decay=0, adam_beta1=0.9, adam_beta2=0.999, adam_epsilon=1e-8,
     max_grad_norm=1, eval_steps=20, eval_strategy=20, early_stopping_patience=0, early_stopping_threshold=0,
     last_batch=auto, allocator=fixed, sampler=self-evaluation-examples, composer=weighted-sum, failed_rewards=stop,
-    advantage=none, selector=all, epochs=1, mini_batches=1, objective=raft, reference=auto, correction=auto,
-    task=recipe, completions=drawn.
+    advantage=none, selector=all, epochs=1, mini_batches=1, split_groups=false, objective=raft, reference=auto,
+    correction=auto, task=recipe, completions=drawn.
     """
 
     name = "adaptive-compute"
@@ -151,8 +151,8 @@ class Awr(RlPhase):
     lr_scheduler_type=constant, warmup_steps=0, weight_decay=0, adam_beta1=0.9, adam_beta2=0.999, adam_epsilon=1e-8,
     max_grad_norm=1, eval_steps=20, eval_strategy=20, early_stopping_patience=0, early_stopping_threshold=0,
     last_batch=auto, allocator=fixed, sampler=plain, composer=weighted-sum, failed_rewards=stop, advantage=exponential,
-    selector=all, epochs=1, mini_batches=1, objective=raft, reference=auto, correction=auto, task=recipe,
-    completions=drawn.
+    selector=all, epochs=1, mini_batches=1, split_groups=false, objective=raft, reference=auto, correction=auto,
+    task=recipe, completions=drawn.
     """
 
     name = "awr"
@@ -169,7 +169,8 @@ class B2Diffurl(RlPhase):
     warmup_steps=0, weight_decay=0, adam_beta1=0.9, adam_beta2=0.999, adam_epsilon=1e-8, max_grad_norm=1, eval_steps=20,
     eval_strategy=20, early_stopping_patience=0, early_stopping_threshold=0, last_batch=auto, allocator=fixed,
     sampler=branching, composer=weighted-sum, failed_rewards=stop, advantage=per-prompt, selector=extremes, epochs=2,
-    mini_batches=1, objective=clipped-ratio, reference=auto, correction=auto, task=recipe, completions=drawn.
+    mini_batches=1, split_groups=false, objective=clipped-ratio, reference=auto, correction=auto, task=recipe,
+    completions=drawn.
     """
 
     name = "b2-diffurl"
@@ -186,8 +187,8 @@ class BestOfN(RlPhase):
     lr_scheduler_type=constant, warmup_steps=0, weight_decay=0, adam_beta1=0.9, adam_beta2=0.999, adam_epsilon=1e-8,
     max_grad_norm=1, eval_steps=20, eval_strategy=20, early_stopping_patience=0, early_stopping_threshold=0,
     last_batch=auto, allocator=fixed, sampler=plain, composer=weighted-sum, failed_rewards=stop, advantage=none,
-    selector=best-of-group, epochs=1, mini_batches=1, objective=cross-entropy, reference=auto, correction=auto,
-    task=recipe, completions=drawn.
+    selector=best-of-group, epochs=1, mini_batches=1, split_groups=false, objective=cross-entropy, reference=auto,
+    correction=auto, task=recipe, completions=drawn.
     """
 
     name = "best-of-n"
@@ -204,8 +205,8 @@ class BestOfNNegative(RlPhase):
     lr_scheduler_type=constant, warmup_steps=0, weight_decay=0, adam_beta1=0.9, adam_beta2=0.999, adam_epsilon=1e-8,
     max_grad_norm=1, eval_steps=20, eval_strategy=20, early_stopping_patience=0, early_stopping_threshold=0,
     last_batch=auto, allocator=fixed, sampler=plain, composer=weighted-sum, failed_rewards=stop, advantage=none,
-    selector=best-and-worst, epochs=1, mini_batches=1, objective=redi, reference=auto, correction=auto, task=recipe,
-    completions=drawn.
+    selector=best-and-worst, epochs=1, mini_batches=1, split_groups=false, objective=redi, reference=auto,
+    correction=auto, task=recipe, completions=drawn.
     """
 
     name = "best-of-n-negative"
@@ -222,8 +223,8 @@ class Cispo(RlPhase):
     lr_scheduler_type=constant, warmup_steps=0, weight_decay=0, adam_beta1=0.9, adam_beta2=0.999, adam_epsilon=1e-8,
     max_grad_norm=1, eval_steps=20, eval_strategy=20, early_stopping_patience=0, early_stopping_threshold=0,
     last_batch=auto, allocator=fixed, sampler=plain, composer=weighted-sum, failed_rewards=stop, advantage=group-mean,
-    selector=drop-zero-variance, epochs=1, mini_batches=4, objective=clipped-weight, reference=auto, correction=auto,
-    task=recipe, completions=drawn.
+    selector=drop-zero-variance, epochs=1, mini_batches=4, split_groups=false, objective=clipped-weight, reference=auto,
+    correction=auto, task=recipe, completions=drawn.
     """
 
     name = "cispo"
@@ -241,7 +242,7 @@ class D3s(RlPhase):
     adam_beta2=0.999, adam_epsilon=1e-8, max_grad_norm=1, eval_steps=20, eval_strategy=20, early_stopping_patience=0,
     early_stopping_threshold=0, last_batch=auto, allocator=fixed, sampler=plain, composer=weighted-sum,
     failed_rewards=stop, advantage=informative-tokens, selector=advantage-variance, epochs=1, mini_batches=4,
-    objective=clipped-ratio, reference=auto, correction=auto, task=recipe, completions=drawn.
+    split_groups=false, objective=clipped-ratio, reference=auto, correction=auto, task=recipe, completions=drawn.
     """
 
     name = "d3s"
@@ -259,7 +260,7 @@ class Dapo(RlPhase):
     adam_beta2=0.999, adam_epsilon=1e-8, max_grad_norm=1, eval_steps=20, eval_strategy=20, early_stopping_patience=0,
     early_stopping_threshold=0, last_batch=auto, allocator=dynamic-sampling, sampler=plain, composer=weighted-sum,
     failed_rewards=stop, advantage=group-mean, selector=drop-zero-variance, epochs=1, mini_batches=1,
-    objective=clipped-ratio, reference=auto, correction=auto, task=recipe, completions=drawn.
+    split_groups=false, objective=clipped-ratio, reference=auto, correction=auto, task=recipe, completions=drawn.
     """
 
     name = "dapo"
@@ -277,7 +278,8 @@ class Ddpo(RlPhase):
     warmup_steps=0, weight_decay=0, adam_beta1=0.9, adam_beta2=0.999, adam_epsilon=1e-8, max_grad_norm=1, eval_steps=20,
     eval_strategy=20, early_stopping_patience=0, early_stopping_threshold=0, last_batch=auto, allocator=fixed,
     sampler=sde, composer=weighted-sum, failed_rewards=stop, advantage=per-prompt, selector=all, epochs=1,
-    mini_batches=4, objective=clipped-ratio, reference=auto, correction=auto, task=recipe, completions=drawn.
+    mini_batches=4, split_groups=false, objective=clipped-ratio, reference=auto, correction=auto, task=recipe,
+    completions=drawn.
     """
 
     name = "ddpo"
@@ -294,8 +296,8 @@ class Directional(RlPhase):
     lr_scheduler_type=constant, warmup_steps=0, weight_decay=0, adam_beta1=0.9, adam_beta2=0.999, adam_epsilon=1e-8,
     max_grad_norm=1, eval_steps=20, eval_strategy=20, early_stopping_patience=0, early_stopping_threshold=0,
     last_batch=auto, allocator=fixed, sampler=plain, composer=directional, failed_rewards=stop, advantage=none,
-    selector=best-of-group, epochs=1, mini_batches=1, objective=raft, reference=auto, correction=auto, task=recipe,
-    completions=drawn.
+    selector=best-of-group, epochs=1, mini_batches=1, split_groups=false, objective=raft, reference=auto,
+    correction=auto, task=recipe, completions=drawn.
     """
 
     name = "directional"
@@ -312,7 +314,8 @@ class Distillation(RlPhase):
     lr_scheduler_type=constant, warmup_steps=0, weight_decay=0, adam_beta1=0.9, adam_beta2=0.999, adam_epsilon=1e-8,
     max_grad_norm=1, eval_steps=20, eval_strategy=20, early_stopping_patience=0, early_stopping_threshold=0,
     last_batch=auto, allocator=fixed, sampler=plain, composer=none, failed_rewards=stop, advantage=none, selector=all,
-    epochs=1, mini_batches=1, objective=divergence, reference=model, correction=none, task=recipe, completions=drawn.
+    epochs=1, mini_batches=1, split_groups=false, objective=divergence, reference=model, correction=none, task=recipe,
+    completions=drawn.
     """
 
     name = "distillation"
@@ -359,7 +362,7 @@ class DrGrpo(RlPhase):
     adam_beta2=0.999, adam_epsilon=1e-8, max_grad_norm=1, eval_steps=20, eval_strategy=20, early_stopping_patience=0,
     early_stopping_threshold=0, last_batch=auto, allocator=fixed, sampler=plain, composer=weighted-sum,
     failed_rewards=stop, advantage=group-mean, selector=drop-zero-variance, epochs=1, mini_batches=1,
-    objective=clipped-ratio, reference=auto, correction=auto, task=recipe, completions=drawn.
+    split_groups=false, objective=clipped-ratio, reference=auto, correction=auto, task=recipe, completions=drawn.
     """
 
     name = "dr-grpo"
@@ -378,7 +381,7 @@ class EconProverHeads(RlPhase):
     adam_beta2=0.999, adam_epsilon=1e-8, max_grad_norm=1, eval_steps=20, eval_strategy=20, early_stopping_patience=0,
     early_stopping_threshold=0, last_batch=auto, allocator=fixed, sampler=econ-prover, composer=weighted-sum,
     failed_rewards=stop, advantage=group-mean, selector=drop-zero-variance, epochs=1, mini_batches=1,
-    objective=clipped-ratio, reference=auto, correction=auto, task=query, completions=drawn.
+    split_groups=false, objective=clipped-ratio, reference=auto, correction=auto, task=query, completions=drawn.
     """
 
     name = "econ-prover-heads"
@@ -427,8 +430,8 @@ class EefExplore(RlPhase):
     num_iterations=1, lr_scheduler_type=constant, warmup_steps=0, weight_decay=0, adam_beta1=0.9, adam_beta2=0.999,
     adam_epsilon=1e-8, max_grad_norm=1, eval_steps=0, eval_strategy=0, early_stopping_patience=0,
     early_stopping_threshold=0, last_batch=auto, allocator=expert-restarts, sampler=plain, composer=weighted-sum,
-    failed_rewards=stop, advantage=none, selector=none, epochs=1, mini_batches=1, objective=clipped-ratio,
-    reference=auto, correction=auto, task=recipe, completions=drawn.
+    failed_rewards=stop, advantage=none, selector=none, epochs=1, mini_batches=1, split_groups=false,
+    objective=clipped-ratio, reference=auto, correction=auto, task=recipe, completions=drawn.
     """
 
     name = "eef-explore"
@@ -460,7 +463,8 @@ class FlowGrpo(RlPhase):
     warmup_steps=0, weight_decay=0, adam_beta1=0.9, adam_beta2=0.999, adam_epsilon=1e-8, max_grad_norm=1, eval_steps=20,
     eval_strategy=20, early_stopping_patience=0, early_stopping_threshold=0, last_batch=auto, allocator=fixed,
     sampler=sde, composer=weighted-sum, failed_rewards=stop, advantage=group-mean, selector=drop-zero-variance,
-    epochs=1, mini_batches=1, objective=gaussian-kl, reference=auto, correction=auto, task=recipe, completions=drawn.
+    epochs=1, mini_batches=1, split_groups=false, objective=gaussian-kl, reference=auto, correction=auto, task=recipe,
+    completions=drawn.
     """
 
     name = "flow-grpo"
@@ -479,7 +483,7 @@ class GRa(RlPhase):
     adam_beta2=0.999, adam_epsilon=1e-8, max_grad_norm=1, eval_steps=20, eval_strategy=20, early_stopping_patience=0,
     early_stopping_threshold=0, last_batch=auto, allocator=fixed, sampler=plain, composer=gated-by-priority,
     failed_rewards=stop, advantage=group-mean, selector=drop-zero-variance, epochs=1, mini_batches=1,
-    objective=clipped-ratio, reference=auto, correction=auto, task=recipe, completions=drawn.
+    split_groups=false, objective=clipped-ratio, reference=auto, correction=auto, task=recipe, completions=drawn.
     """
 
     name = "g-ra"
@@ -496,7 +500,8 @@ class G2rpo(RlPhase):
     warmup_steps=0, weight_decay=0, adam_beta1=0.9, adam_beta2=0.999, adam_epsilon=1e-8, max_grad_norm=1, eval_steps=20,
     eval_strategy=20, early_stopping_patience=0, early_stopping_threshold=0, last_batch=auto, allocator=fixed,
     sampler=granular, composer=weighted-sum, failed_rewards=stop, advantage=granular, selector=drop-zero-variance,
-    epochs=1, mini_batches=1, objective=gaussian-kl, reference=auto, correction=auto, task=recipe, completions=drawn.
+    epochs=1, mini_batches=1, split_groups=false, objective=gaussian-kl, reference=auto, correction=auto, task=recipe,
+    completions=drawn.
     """
 
     name = "g2rpo"
@@ -515,7 +520,7 @@ class Grpo(RlPhase):
     adam_beta2=0.999, adam_epsilon=1e-8, max_grad_norm=1, eval_steps=20, eval_strategy=20, early_stopping_patience=0,
     early_stopping_threshold=0, last_batch=auto, allocator=fixed, sampler=plain, composer=weighted-sum,
     failed_rewards=stop, advantage=group-mean, selector=drop-zero-variance, epochs=1, mini_batches=1,
-    objective=clipped-ratio, reference=auto, correction=auto, task=recipe, completions=drawn.
+    split_groups=false, objective=clipped-ratio, reference=auto, correction=auto, task=recipe, completions=drawn.
     """
 
     name = "grpo"
@@ -533,7 +538,8 @@ class Gspo(RlPhase):
     adam_beta2=0.999, adam_epsilon=1e-8, max_grad_norm=1, eval_steps=20, eval_strategy=20, early_stopping_patience=0,
     early_stopping_threshold=0, last_batch=auto, allocator=fixed, sampler=plain, composer=weighted-sum,
     failed_rewards=stop, advantage=group-mean, selector=drop-zero-variance, epochs=1, mini_batches=4,
-    objective=clipped-sequence-ratio, reference=auto, correction=auto, task=recipe, completions=drawn.
+    split_groups=false, objective=clipped-sequence-ratio, reference=auto, correction=auto, task=recipe,
+    completions=drawn.
     """
 
     name = "gspo"
@@ -550,7 +556,7 @@ class GuiG1(RlPhase):
     epsilon_high=0.2, num_iterations=1, lr_scheduler_type=constant, warmup_steps=0, weight_decay=0, adam_beta1=0.9,
     adam_beta2=0.999, adam_epsilon=1e-8, max_grad_norm=1, eval_steps=20, eval_strategy=20, early_stopping_patience=0,
     early_stopping_threshold=0, last_batch=auto, allocator=fixed, sampler=plain, composer=weighted-sum,
-    failed_rewards=stop, advantage=group-mean, selector=channel-weight, epochs=1, mini_batches=1,
+    failed_rewards=stop, advantage=group-mean, selector=channel-weight, epochs=1, mini_batches=1, split_groups=false,
     objective=clipped-ratio, reference=auto, correction=auto, task=recipe, completions=drawn.
     """
 
@@ -568,8 +574,8 @@ class Gvm(RlPhase):
     num_iterations=1, lr_scheduler_type=constant, warmup_steps=0, weight_decay=0, adam_beta1=0.9, adam_beta2=0.999,
     adam_epsilon=1e-8, max_grad_norm=1, eval_steps=20, eval_strategy=20, early_stopping_patience=0,
     early_stopping_threshold=0, last_batch=auto, allocator=gradient-variance, sampler=plain, composer=weighted-sum,
-    failed_rewards=stop, advantage=none, selector=above-threshold, epochs=1, mini_batches=4, objective=raft-plus-plus,
-    reference=auto, correction=auto, task=recipe, completions=drawn.
+    failed_rewards=stop, advantage=none, selector=above-threshold, epochs=1, mini_batches=4, split_groups=false,
+    objective=raft-plus-plus, reference=auto, correction=auto, task=recipe, completions=drawn.
     """
 
     name = "gvm"
@@ -586,7 +592,8 @@ class Hicogen(RlPhase):
     warmup_steps=0, weight_decay=0, adam_beta1=0.9, adam_beta2=0.999, adam_epsilon=1e-8, max_grad_norm=1, eval_steps=20,
     eval_strategy=20, early_stopping_patience=0, early_stopping_threshold=0, last_batch=auto, allocator=fixed,
     sampler=sde, composer=hierarchical, failed_rewards=stop, advantage=group-mean, selector=drop-zero-variance,
-    epochs=1, mini_batches=1, objective=gaussian-kl, reference=auto, correction=auto, task=recipe, completions=drawn.
+    epochs=1, mini_batches=1, split_groups=false, objective=gaussian-kl, reference=auto, correction=auto, task=recipe,
+    completions=drawn.
     """
 
     name = "hicogen"
@@ -602,8 +609,8 @@ class InstructVideo(RlPhase):
     num_generations=1, num_iterations=1, lr_scheduler_type=constant, warmup_steps=0, weight_decay=0, adam_beta1=0.9,
     adam_beta2=0.999, adam_epsilon=1e-8, max_grad_norm=1, eval_steps=20, eval_strategy=20, early_stopping_patience=0,
     early_stopping_threshold=0, last_batch=auto, allocator=fixed, sampler=editing, composer=weighted-sum,
-    failed_rewards=stop, advantage=none, selector=all, epochs=1, mini_batches=1, objective=cross-entropy,
-    reference=auto, correction=auto, task=recipe, completions=drawn.
+    failed_rewards=stop, advantage=none, selector=all, epochs=1, mini_batches=1, split_groups=false,
+    objective=cross-entropy, reference=auto, correction=auto, task=recipe, completions=drawn.
     """
 
     name = "instruct-video"
@@ -678,7 +685,8 @@ class LightIf(RlPhase):
     adam_beta2=0.999, adam_epsilon=1e-8, max_grad_norm=1, eval_steps=20, eval_strategy=20, early_stopping_patience=0,
     early_stopping_threshold=0, last_batch=auto, allocator=fixed, sampler=plain, composer=cosine-length,
     failed_rewards=stop, advantage=group-mean, selector=drop-zero-variance, epochs=1, mini_batches=4,
-    objective=adaptive-entropy-bonus, reference=auto, correction=auto, task=recipe, completions=drawn.
+    split_groups=false, objective=adaptive-entropy-bonus, reference=auto, correction=auto, task=recipe,
+    completions=drawn.
     """
 
     name = "light-if"
@@ -695,8 +703,8 @@ class Luce(RlPhase):
     lr_scheduler_type=constant, warmup_steps=0, weight_decay=0, adam_beta1=0.9, adam_beta2=0.999, adam_epsilon=1e-8,
     max_grad_norm=1, eval_steps=20, eval_strategy=20, early_stopping_patience=0, early_stopping_threshold=0,
     last_batch=auto, allocator=fixed, sampler=plain, composer=weighted-sum, failed_rewards=stop, advantage=none,
-    selector=luce, epochs=1, mini_batches=1, objective=cross-entropy, reference=auto, correction=auto, task=recipe,
-    completions=drawn.
+    selector=luce, epochs=1, mini_batches=1, split_groups=false, objective=cross-entropy, reference=auto,
+    correction=auto, task=recipe, completions=drawn.
     """
 
     name = "luce"
@@ -758,8 +766,8 @@ class MultiTurn(RlPhase):
     epsilon_high=0.2, num_iterations=1, lr_scheduler_type=constant, warmup_steps=0, weight_decay=0, adam_beta1=0.9,
     adam_beta2=0.999, adam_epsilon=1e-8, max_grad_norm=1, eval_steps=20, eval_strategy=20, early_stopping_patience=0,
     early_stopping_threshold=0, last_batch=auto, allocator=fixed, sampler=plain, composer=weighted-sum,
-    failed_rewards=stop, advantage=gae, selector=all, epochs=1, mini_batches=1, objective=actor-critic, reference=auto,
-    correction=auto, task=recipe, completions=drawn.
+    failed_rewards=stop, advantage=gae, selector=all, epochs=1, mini_batches=1, split_groups=false,
+    objective=actor-critic, reference=auto, correction=auto, task=recipe, completions=drawn.
     """
 
     name = "multi-turn"
@@ -777,8 +785,8 @@ class Oni(RlPhase):
     epsilon_high=0.2, num_iterations=1, lr_scheduler_type=constant, warmup_steps=0, weight_decay=0, adam_beta1=0.9,
     adam_beta2=0.999, adam_epsilon=1e-8, max_grad_norm=1, eval_steps=20, eval_strategy=20, early_stopping_patience=0,
     early_stopping_threshold=0, last_batch=auto, allocator=fixed, sampler=plain, composer=weighted-sum,
-    failed_rewards=stop, advantage=gae, selector=all, epochs=1, mini_batches=1, objective=actor-critic, reference=auto,
-    correction=auto, task=recipe, completions=drawn.
+    failed_rewards=stop, advantage=gae, selector=all, epochs=1, mini_batches=1, split_groups=false,
+    objective=actor-critic, reference=auto, correction=auto, task=recipe, completions=drawn.
     """
 
     name = "oni"
@@ -822,7 +830,7 @@ class PfPpo(RlPhase):
     epsilon_high=0.2, num_iterations=1, lr_scheduler_type=constant, warmup_steps=0, weight_decay=0, adam_beta1=0.9,
     adam_beta2=0.999, adam_epsilon=1e-8, max_grad_norm=1, eval_steps=20, eval_strategy=20, early_stopping_patience=0,
     early_stopping_threshold=0, last_batch=auto, allocator=fixed, sampler=plain, composer=weighted-sum,
-    failed_rewards=stop, advantage=group-mean, selector=policy-filtration, epochs=1, mini_batches=4,
+    failed_rewards=stop, advantage=group-mean, selector=policy-filtration, epochs=1, mini_batches=4, split_groups=false,
     objective=clipped-ratio, reference=auto, correction=auto, task=recipe, completions=drawn.
     """
 
@@ -840,8 +848,8 @@ class PfPpoCritic(RlPhase):
     epsilon_high=0.2, num_iterations=1, lr_scheduler_type=constant, warmup_steps=0, weight_decay=0, adam_beta1=0.9,
     adam_beta2=0.999, adam_epsilon=1e-8, max_grad_norm=1, eval_steps=20, eval_strategy=20, early_stopping_patience=0,
     early_stopping_threshold=0, last_batch=auto, allocator=fixed, sampler=plain, composer=weighted-sum,
-    failed_rewards=stop, advantage=gae, selector=policy-filtration, epochs=1, mini_batches=4, objective=actor-critic,
-    reference=auto, correction=auto, task=recipe, completions=drawn.
+    failed_rewards=stop, advantage=gae, selector=policy-filtration, epochs=1, mini_batches=4, split_groups=false,
+    objective=actor-critic, reference=auto, correction=auto, task=recipe, completions=drawn.
     """
 
     name = "pf-ppo-critic"
@@ -874,8 +882,8 @@ class Ppo(RlPhase):
     epsilon_high=0.2, num_iterations=4, lr_scheduler_type=constant, warmup_steps=0, weight_decay=0, adam_beta1=0.9,
     adam_beta2=0.999, adam_epsilon=1e-8, max_grad_norm=1, eval_steps=20, eval_strategy=20, early_stopping_patience=0,
     early_stopping_threshold=0, last_batch=auto, allocator=fixed, sampler=plain, composer=weighted-sum,
-    failed_rewards=stop, advantage=gae, selector=all, epochs=4, mini_batches=1, objective=actor-critic, reference=auto,
-    correction=auto, task=recipe, completions=drawn.
+    failed_rewards=stop, advantage=gae, selector=all, epochs=4, mini_batches=1, split_groups=false,
+    objective=actor-critic, reference=auto, correction=auto, task=recipe, completions=drawn.
     """
 
     name = "ppo"
@@ -892,8 +900,8 @@ class Raft(RlPhase):
     lr_scheduler_type=constant, warmup_steps=0, weight_decay=0, adam_beta1=0.9, adam_beta2=0.999, adam_epsilon=1e-8,
     max_grad_norm=1, eval_steps=20, eval_strategy=20, early_stopping_patience=0, early_stopping_threshold=0,
     last_batch=auto, allocator=fixed, sampler=plain, composer=weighted-sum, failed_rewards=stop, advantage=none,
-    selector=best-of-group, epochs=1, mini_batches=1, objective=raft, reference=auto, correction=auto, task=recipe,
-    completions=drawn.
+    selector=best-of-group, epochs=1, mini_batches=1, split_groups=false, objective=raft, reference=auto,
+    correction=auto, task=recipe, completions=drawn.
     """
 
     name = "raft"
@@ -910,8 +918,8 @@ class RaftPlusPlus(RlPhase):
     epsilon_high=0.2, num_iterations=1, lr_scheduler_type=constant, warmup_steps=0, weight_decay=0, adam_beta1=0.9,
     adam_beta2=0.999, adam_epsilon=1e-8, max_grad_norm=1, eval_steps=20, eval_strategy=20, early_stopping_patience=0,
     early_stopping_threshold=0, last_batch=auto, allocator=fixed, sampler=plain, composer=weighted-sum,
-    failed_rewards=stop, advantage=none, selector=above-threshold, epochs=1, mini_batches=4, objective=raft-plus-plus,
-    reference=auto, correction=auto, task=recipe, completions=drawn.
+    failed_rewards=stop, advantage=none, selector=above-threshold, epochs=1, mini_batches=4, split_groups=false,
+    objective=raft-plus-plus, reference=auto, correction=auto, task=recipe, completions=drawn.
     """
 
     name = "raft-plus-plus"
@@ -928,8 +936,8 @@ class Rdd(RlPhase):
     epsilon_high=0.2, num_iterations=1, lr_scheduler_type=constant, warmup_steps=0, weight_decay=0, adam_beta1=0.9,
     adam_beta2=0.999, adam_epsilon=1e-8, max_grad_norm=1, eval_steps=20, eval_strategy=20, early_stopping_patience=0,
     early_stopping_threshold=0, last_batch=auto, allocator=fixed, sampler=plain, composer=weighted-sum,
-    failed_rewards=stop, advantage=gae, selector=all, epochs=1, mini_batches=1, objective=actor-critic, reference=auto,
-    correction=auto, task=recipe, completions=drawn.
+    failed_rewards=stop, advantage=gae, selector=all, epochs=1, mini_batches=1, split_groups=false,
+    objective=actor-critic, reference=auto, correction=auto, task=recipe, completions=drawn.
     """
 
     name = "rdd"
@@ -962,8 +970,8 @@ class Reinforce(RlPhase):
     lr_scheduler_type=constant, warmup_steps=0, weight_decay=0, adam_beta1=0.9, adam_beta2=0.999, adam_epsilon=1e-8,
     max_grad_norm=1, eval_steps=20, eval_strategy=20, early_stopping_patience=0, early_stopping_threshold=0,
     last_batch=auto, allocator=fixed, sampler=plain, composer=weighted-sum, failed_rewards=stop, advantage=running-mean,
-    selector=all, epochs=1, mini_batches=1, objective=policy-gradient, reference=auto, correction=auto, task=recipe,
-    completions=drawn.
+    selector=all, epochs=1, mini_batches=1, split_groups=false, objective=policy-gradient, reference=auto,
+    correction=auto, task=recipe, completions=drawn.
     """
 
     name = "reinforce"
@@ -980,8 +988,8 @@ class ReinforceAda(RlPhase):
     num_iterations=1, lr_scheduler_type=constant, warmup_steps=0, weight_decay=0, adam_beta1=0.9, adam_beta2=0.999,
     adam_epsilon=1e-8, max_grad_norm=1, eval_steps=20, eval_strategy=20, early_stopping_patience=0,
     early_stopping_threshold=0, last_batch=auto, allocator=adaptive-sampling, sampler=plain, composer=weighted-sum,
-    failed_rewards=stop, advantage=group-mean, selector=max-variance, epochs=1, mini_batches=4, objective=clipped-ratio,
-    reference=auto, correction=auto, task=recipe, completions=drawn.
+    failed_rewards=stop, advantage=group-mean, selector=max-variance, epochs=1, mini_batches=4, split_groups=false,
+    objective=clipped-ratio, reference=auto, correction=auto, task=recipe, completions=drawn.
     """
 
     name = "reinforce-ada"
@@ -997,8 +1005,8 @@ class ReinforcePlusPlus(RlPhase):
     epsilon_high=0.2, num_iterations=1, lr_scheduler_type=constant, warmup_steps=0, weight_decay=0, adam_beta1=0.9,
     adam_beta2=0.999, adam_epsilon=1e-8, max_grad_norm=1, eval_steps=20, eval_strategy=20, early_stopping_patience=0,
     early_stopping_threshold=0, last_batch=auto, allocator=fixed, sampler=plain, composer=weighted-sum,
-    failed_rewards=stop, advantage=batch-mean, selector=all, epochs=1, mini_batches=1, objective=clipped-ratio,
-    reference=auto, correction=auto, task=recipe, completions=drawn.
+    failed_rewards=stop, advantage=batch-mean, selector=all, epochs=1, mini_batches=1, split_groups=false,
+    objective=clipped-ratio, reference=auto, correction=auto, task=recipe, completions=drawn.
     """
 
     name = "reinforce-plus-plus"
@@ -1016,7 +1024,7 @@ class ReinforceRej(RlPhase):
     adam_beta2=0.999, adam_epsilon=1e-8, max_grad_norm=1, eval_steps=20, eval_strategy=20, early_stopping_patience=0,
     early_stopping_threshold=0, last_batch=auto, allocator=fixed, sampler=plain, composer=weighted-sum,
     failed_rewards=stop, advantage=constant-baseline, selector=drop-zero-variance, epochs=1, mini_batches=1,
-    objective=clipped-ratio, reference=auto, correction=auto, task=recipe, completions=drawn.
+    split_groups=false, objective=clipped-ratio, reference=auto, correction=auto, task=recipe, completions=drawn.
     """
 
     name = "reinforce-rej"
@@ -1034,7 +1042,7 @@ class Rere(RlPhase):
     adam_beta2=0.999, adam_epsilon=1e-8, max_grad_norm=1, eval_steps=20, eval_strategy=20, early_stopping_patience=0,
     early_stopping_threshold=0, last_batch=auto, allocator=fixed, sampler=label-beams, composer=weighted-sum,
     failed_rewards=stop, advantage=group-mean, selector=drop-zero-variance, epochs=1, mini_batches=1,
-    objective=clipped-ratio, reference=auto, correction=auto, task=recipe, completions=drawn.
+    split_groups=false, objective=clipped-ratio, reference=auto, correction=auto, task=recipe, completions=drawn.
     """
 
     name = "rere"
@@ -1051,8 +1059,8 @@ class Rescore(RlPhase):
     epsilon_high=0.2, num_iterations=1, lr_scheduler_type=constant, warmup_steps=0, weight_decay=0, adam_beta1=0.9,
     adam_beta2=0.999, adam_epsilon=1e-8, max_grad_norm=1, eval_steps=0, eval_strategy=0, early_stopping_patience=0,
     early_stopping_threshold=0, last_batch=auto, allocator=fixed, sampler=plain, composer=weighted-sum,
-    failed_rewards=stop, advantage=none, selector=none, epochs=1, mini_batches=1, objective=clipped-ratio,
-    reference=auto, correction=auto, task=query, completions=given.
+    failed_rewards=stop, advantage=none, selector=none, epochs=1, mini_batches=1, split_groups=false,
+    objective=clipped-ratio, reference=auto, correction=auto, task=query, completions=given.
     """
 
     name = "rescore"
@@ -1082,7 +1090,7 @@ class Rl(RlPhase):
     adam_beta2=0.999, adam_epsilon=1e-8, max_grad_norm=1, eval_steps=20, eval_strategy=20, early_stopping_patience=0,
     early_stopping_threshold=0, last_batch=auto, allocator=fixed, sampler=plain, composer=weighted-sum,
     failed_rewards=stop, advantage=group-mean, selector=drop-zero-variance, epochs=1, mini_batches=1,
-    objective=clipped-ratio, reference=auto, correction=auto, task=recipe, completions=drawn.
+    split_groups=false, objective=clipped-ratio, reference=auto, correction=auto, task=recipe, completions=drawn.
     """
 
     name = "rl"
@@ -1099,7 +1107,7 @@ class Rloo(RlPhase):
     adam_beta2=0.999, adam_epsilon=1e-8, max_grad_norm=1, eval_steps=20, eval_strategy=20, early_stopping_patience=0,
     early_stopping_threshold=0, last_batch=auto, allocator=fixed, sampler=plain, composer=weighted-sum,
     failed_rewards=stop, advantage=leave-one-out, selector=drop-zero-variance, epochs=1, mini_batches=1,
-    objective=clipped-ratio, reference=auto, correction=auto, task=recipe, completions=drawn.
+    split_groups=false, objective=clipped-ratio, reference=auto, correction=auto, task=recipe, completions=drawn.
     """
 
     name = "rloo"
@@ -1117,8 +1125,8 @@ class Rlvr(RlPhase):
     epsilon_high=0.2, num_iterations=4, lr_scheduler_type=constant, warmup_steps=0, weight_decay=0, adam_beta1=0.9,
     adam_beta2=0.999, adam_epsilon=1e-8, max_grad_norm=1, eval_steps=20, eval_strategy=20, early_stopping_patience=0,
     early_stopping_threshold=0, last_batch=auto, allocator=fixed, sampler=plain, composer=weighted-sum,
-    failed_rewards=stop, advantage=gae, selector=all, epochs=4, mini_batches=1, objective=actor-critic, reference=auto,
-    correction=auto, task=recipe, completions=drawn.
+    failed_rewards=stop, advantage=gae, selector=all, epochs=4, mini_batches=1, split_groups=false,
+    objective=actor-critic, reference=auto, correction=auto, task=recipe, completions=drawn.
     """
 
     name = "rlvr"
@@ -1136,7 +1144,7 @@ class Rpo(RlPhase):
     adam_beta1=0.9, adam_beta2=0.999, adam_epsilon=1e-8, max_grad_norm=1, eval_steps=20, eval_strategy=20,
     early_stopping_patience=0, early_stopping_threshold=0, last_batch=auto, allocator=fixed, sampler=with-reference,
     composer=weighted-sum, failed_rewards=stop, advantage=none, selector=reference-pairs, epochs=1, mini_batches=1,
-    objective=rpo, reference=auto, correction=auto, task=recipe, completions=drawn.
+    split_groups=false, objective=rpo, reference=auto, correction=auto, task=recipe, completions=drawn.
     """
 
     name = "rpo"
@@ -1154,8 +1162,8 @@ class Rso(RlPhase):
     num_iterations=1, lr_scheduler_type=constant, warmup_steps=0, weight_decay=0, adam_beta1=0.9, adam_beta2=0.999,
     adam_epsilon=1e-8, max_grad_norm=1, eval_steps=20, eval_strategy=20, early_stopping_patience=0,
     early_stopping_threshold=0, last_batch=auto, allocator=fixed, sampler=plain, composer=weighted-sum,
-    failed_rewards=stop, advantage=none, selector=rejection-sampling, epochs=1, mini_batches=1, objective=dpo,
-    reference=auto, correction=auto, task=recipe, completions=drawn.
+    failed_rewards=stop, advantage=none, selector=rejection-sampling, epochs=1, mini_batches=1, split_groups=false,
+    objective=dpo, reference=auto, correction=auto, task=recipe, completions=drawn.
     """
 
     name = "rso"
@@ -1171,8 +1179,8 @@ class Sample(RlPhase):
     epsilon_high=0.2, num_iterations=1, lr_scheduler_type=constant, warmup_steps=0, weight_decay=0, adam_beta1=0.9,
     adam_beta2=0.999, adam_epsilon=1e-8, max_grad_norm=1, eval_steps=0, eval_strategy=0, early_stopping_patience=0,
     early_stopping_threshold=0, last_batch=auto, allocator=fixed, sampler=plain, composer=weighted-sum,
-    failed_rewards=stop, advantage=none, selector=none, epochs=1, mini_batches=1, objective=clipped-ratio,
-    reference=auto, correction=auto, task=recipe, completions=drawn.
+    failed_rewards=stop, advantage=none, selector=none, epochs=1, mini_batches=1, split_groups=false,
+    objective=clipped-ratio, reference=auto, correction=auto, task=recipe, completions=drawn.
     """
 
     name = "sample"
@@ -1189,8 +1197,8 @@ class Score(RlPhase):
     epsilon_high=0.2, num_iterations=1, lr_scheduler_type=constant, warmup_steps=0, weight_decay=0, adam_beta1=0.9,
     adam_beta2=0.999, adam_epsilon=1e-8, max_grad_norm=1, eval_steps=0, eval_strategy=0, early_stopping_patience=0,
     early_stopping_threshold=0, last_batch=auto, allocator=fixed, sampler=plain, composer=weighted-sum,
-    failed_rewards=stop, advantage=none, selector=none, epochs=1, mini_batches=1, objective=clipped-ratio,
-    reference=auto, correction=auto, task=recipe, completions=given.
+    failed_rewards=stop, advantage=none, selector=none, epochs=1, mini_batches=1, split_groups=false,
+    objective=clipped-ratio, reference=auto, correction=auto, task=recipe, completions=given.
     """
 
     name = "score"
@@ -1222,8 +1230,8 @@ class Selm(RlPhase):
     lr_scheduler_type=cosine, warmup_steps=48, weight_decay=0, adam_beta1=0.9, adam_beta2=0.999, adam_epsilon=1e-8,
     max_grad_norm=1, eval_steps=1, eval_strategy=1, early_stopping_patience=0, early_stopping_threshold=0,
     last_batch=auto, allocator=fixed, sampler=plain, composer=weighted-sum, failed_rewards=stop, advantage=none,
-    selector=best-and-worst, epochs=1, mini_batches=160, objective=selm, reference=periodic, correction=auto,
-    task=recipe, completions=drawn.
+    selector=best-and-worst, epochs=1, mini_batches=160, split_groups=false, objective=selm, reference=periodic,
+    correction=auto, task=recipe, completions=drawn.
     """
 
     name = "selm"
@@ -1285,7 +1293,7 @@ class SparkCoevo(RlPhase):
     adam_beta2=0.999, adam_epsilon=1e-8, max_grad_norm=1, eval_steps=20, eval_strategy=20, early_stopping_patience=0,
     early_stopping_threshold=0, last_batch=auto, allocator=fixed, sampler=plain, composer=weighted-sum,
     failed_rewards=stop, advantage=group-mean, selector=drop-zero-variance, epochs=1, mini_batches=1,
-    objective=clipped-ratio, reference=auto, correction=auto, task=judgements, completions=drawn.
+    split_groups=false, objective=clipped-ratio, reference=auto, correction=auto, task=judgements, completions=drawn.
     """
 
     name = "spark-coevo"
@@ -1303,7 +1311,7 @@ class SparkPairwise(RlPhase):
     adam_beta2=0.999, adam_epsilon=1e-8, max_grad_norm=1, eval_steps=20, eval_strategy=20, early_stopping_patience=0,
     early_stopping_threshold=0, last_batch=auto, allocator=fixed, sampler=plain, composer=weighted-sum,
     failed_rewards=stop, advantage=group-mean, selector=drop-zero-variance, epochs=1, mini_batches=1,
-    objective=clipped-ratio, reference=auto, correction=auto, task=judgements, completions=drawn.
+    split_groups=false, objective=clipped-ratio, reference=auto, correction=auto, task=judgements, completions=drawn.
     """
 
     name = "spark-pairwise"
@@ -1321,7 +1329,7 @@ class SparkReflect(RlPhase):
     adam_beta2=0.999, adam_epsilon=1e-8, max_grad_norm=1, eval_steps=20, eval_strategy=20, early_stopping_patience=0,
     early_stopping_threshold=0, last_batch=auto, allocator=fixed, sampler=plain, composer=weighted-sum,
     failed_rewards=stop, advantage=group-mean, selector=drop-zero-variance, epochs=1, mini_batches=1,
-    objective=clipped-ratio, reference=auto, correction=auto, task=query, completions=drawn.
+    split_groups=false, objective=clipped-ratio, reference=auto, correction=auto, task=query, completions=drawn.
     """
 
     name = "spark-reflect"
@@ -1354,7 +1362,7 @@ class Spct(RlPhase):
     adam_beta2=0.999, adam_epsilon=1e-8, max_grad_norm=1, eval_steps=20, eval_strategy=20, early_stopping_patience=0,
     early_stopping_threshold=0, last_batch=auto, allocator=fixed, sampler=plain, composer=weighted-sum,
     failed_rewards=stop, advantage=group-mean, selector=drop-zero-variance, epochs=1, mini_batches=1,
-    objective=clipped-ratio, reference=auto, correction=auto, task=judgements, completions=drawn.
+    split_groups=false, objective=clipped-ratio, reference=auto, correction=auto, task=judgements, completions=drawn.
     """
 
     name = "spct"
@@ -1388,7 +1396,7 @@ class ToolRl(RlPhase):
     adam_beta2=0.999, adam_epsilon=1e-8, max_grad_norm=1, eval_steps=20, eval_strategy=20, early_stopping_patience=0,
     early_stopping_threshold=0, last_batch=auto, allocator=fixed, sampler=plain, composer=weighted-sum,
     failed_rewards=stop, advantage=group-mean, selector=drop-zero-variance, epochs=1, mini_batches=4,
-    objective=clipped-ratio, reference=auto, correction=auto, task=recipe, completions=drawn.
+    split_groups=false, objective=clipped-ratio, reference=auto, correction=auto, task=recipe, completions=drawn.
     """
 
     name = "tool-rl"
@@ -1405,7 +1413,8 @@ class TreeRpo(RlPhase):
     weight_decay=0, adam_beta1=0.9, adam_beta2=0.999, adam_epsilon=1e-8, max_grad_norm=1, eval_steps=20,
     eval_strategy=20, early_stopping_patience=0, early_stopping_threshold=0, last_batch=auto, allocator=fixed,
     sampler=noise-tree, composer=weighted-sum, failed_rewards=stop, advantage=group-mean, selector=drop-zero-variance,
-    epochs=1, mini_batches=1, objective=tree-rpo, reference=auto, correction=auto, task=recipe, completions=drawn.
+    epochs=1, mini_batches=1, split_groups=false, objective=tree-rpo, reference=auto, correction=auto, task=recipe,
+    completions=drawn.
     """
 
     name = "tree-rpo"
@@ -1439,7 +1448,7 @@ class UnifiedRewardThink(RlPhase):
     adam_beta2=0.999, adam_epsilon=1e-8, max_grad_norm=1, eval_steps=20, eval_strategy=20, early_stopping_patience=0,
     early_stopping_threshold=0, last_batch=auto, allocator=fixed, sampler=plain, composer=weighted-sum,
     failed_rewards=stop, advantage=group-mean, selector=drop-zero-variance, epochs=1, mini_batches=1,
-    objective=clipped-ratio, reference=auto, correction=auto, task=query, completions=drawn.
+    split_groups=false, objective=clipped-ratio, reference=auto, correction=auto, task=query, completions=drawn.
     """
 
     name = "unified-reward-think"
@@ -1503,8 +1512,8 @@ class WReinforce(RlPhase):
     epsilon_high=0.2, num_iterations=1, lr_scheduler_type=constant, warmup_steps=0, weight_decay=0, adam_beta1=0.9,
     adam_beta2=0.999, adam_epsilon=1e-8, max_grad_norm=1, eval_steps=20, eval_strategy=20, early_stopping_patience=0,
     early_stopping_threshold=0, last_batch=auto, allocator=fixed, sampler=plain, composer=weighted-sum,
-    failed_rewards=stop, advantage=sign-weighted, selector=all, epochs=1, mini_batches=4, objective=clipped-ratio,
-    reference=auto, correction=auto, task=recipe, completions=drawn.
+    failed_rewards=stop, advantage=sign-weighted, selector=all, epochs=1, mini_batches=4, split_groups=false,
+    objective=clipped-ratio, reference=auto, correction=auto, task=recipe, completions=drawn.
     """
 
     name = "w-reinforce"

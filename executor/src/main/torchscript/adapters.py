@@ -6,8 +6,9 @@ import torch
 from torch import Tensor
 
 from cpu_kernels import has_kernels
+from dropout import masked, rescaled
 from matrix import Factors
-from products import add_scaled, matmul
+from products import add_matmul, add_scaled, matmul
 from weights import cut
 
 
@@ -59,9 +60,16 @@ def replace_whole(weights: Tensor, adapter: Tensor, wholes: Tensor, to: torch.dt
         w.copy_(own.to(to))
 
 
-def values_gradient(dadapter: Tensor, wholes: Tensor) -> List[Tensor]:
-    """Views for the gradients of the value head [n, H] and its bias [n], as far as the model has them."""
-    return cut(dadapter, wholes[:, 3:])
+def whole_gradients(dadapter: Tensor, wholes: Tensor, weights: int) -> List[Tensor]:
+    """Where the gradients of a model's weights are added, and lastly that of its LM head; empty for frozen ones.
+
+    wholes [n, 4]: for each tensor that the adapter trains whole, its index in that list, and where it lies in the adapter.
+    """
+    found = [torch.empty([0])] * (weights + 1)
+    indices: List[int] = wholes[:, 0].tolist()
+    for index, view in zip(indices, cut(dadapter, wholes[:, 1:])):
+        found[index] = view
+    return found
 
 
 def no_adapters(layers: int) -> List[List[LowRank]]:
@@ -89,15 +97,23 @@ def by_matrix(dadapter: Tensor, cuts: Tensor, rows: Tensor, scale: float, layers
 def low_rank_backward(x: Tensor, dy: Tensor, factors: Factors, adapters: List[LowRank]) -> Tensor:
     """For y = x (W + scale B A)ᵀ: adds dL/dA = scale (dy B)ᵀ x and dL/dB = scale dyᵀ (x Aᵀ), and returns scale dy B.
 
-    The factors join all the adapters of a fused matrix, so that x is read twice however many there are.
+    The factors join all the adapters of a fused matrix, so that x is read twice however many there are. With
+    dropout, x is what remains of it, and the result includes dropout's scale.
     """
-    dlow = matmul(dy, factors.b)
+    x, dlow = masked(x, factors.dropout), rescaled(matmul(dy, factors.b), factors.dropout)
     das = matmul(transposed_factor(dlow), x).chunk(len(adapters))
-    lows = transposed_factor(matmul(x, factors.a.t())).chunk(len(adapters))
+    lows = transposed_factor(rescaled(matmul(x, factors.a.t()), factors.dropout)).chunk(len(adapters))
     for i, to in enumerate(adapters):
         to.da.add_(das[i])
         add_scaled(to.db, matmul(lows[i], dy.narrow(1, to.first, to.db.size(0))).t(), to.scale)
     return dlow
+
+
+def add_input_gradient(dx: Tensor, dlow: Tensor, factors: Factors) -> Tensor:
+    """Adds the update's share of dL/dx to dx [R, M] and returns that, given the result of low_rank_backward()."""
+    if factors.dropout is None:
+        return add_matmul(dx, dlow, factors.a)
+    return dx.add_(masked(matmul(dlow, factors.a), factors.dropout))
 
 
 def transposed_factor(x: Tensor) -> Tensor:

@@ -9,7 +9,7 @@ from typing import Dict, List
 import torch
 from torch import Tensor
 
-from adapters import add_adapter, by_matrix, joined_factors, replace_whole, values_gradient
+from adapters import add_adapter, by_matrix, joined_factors, replace_whole, whole_gradients
 from attention import unpack, unpack_runs
 from decoding import append_tokens, feed_tokens, next_tokens, prefill_pools, prefill_prompts
 from divergence import teacher_tensors
@@ -21,7 +21,7 @@ from layers import rms_norm
 from matrix import Matrix, product
 from model import Decoder, decoder
 from onednn import reordered
-from operands import add_copies, for_decoding, no_operands, with_scratch
+from operands import add_copies, for_decoding, no_operands, only_head, with_scratch
 from optimizer import add_gradient, measure_gradient, update_shard
 from recording import begin_recording, end_recording, forget, replay
 from reuse import keeping
@@ -29,7 +29,7 @@ from sampling import Sampling, filter_scores, sample
 from scoring import scored, write_scores
 from slots import copy_slots, empty_slots
 from spans import unpack_spans
-from training import all_weights, backward, forward, frozen, layers_forward
+from training import Gradients, all_weights, backward, forward, layers_forward
 from weights import cut, dtype
 
 # ---- weights: FlatVector, ParameterLayout, Adapter
@@ -74,6 +74,11 @@ def zero(flat: Tensor) -> None:
 
 def factors(adapter: Tensor, cuts: Tensor, joins: Tensor, scale: Tensor, like: Tensor) -> List[Tensor]:
     return joined_factors(adapter, cuts, joins, float(scale), like.dtype)
+
+
+def rounded_views(adapter: Tensor, cuts: Tensor, number: Tensor, like: Tensor) -> List[Tensor]:
+    """views() of float32, rounded to a type, and held in that of another tensor. Only rounding copies them."""
+    return [view.to(dtype(int(number))).to(like.dtype) for view in cut(adapter, cuts)]
 
 
 def adapt(weights: Tensor, adapter: Tensor, cuts: Tensor, transposed: Tensor, wholes: Tensor, scale: float, number: int) -> None:
@@ -191,17 +196,18 @@ def adapter_backward_pass(
     dadapter: Tensor,  # as the adapter: gets the gradient of the loss added
     cuts: Tensor,  # see by_matrix(), as rows
     rows: Tensor,
-    wholes: Tensor,  # see replace_whole()
+    wholes: Tensor,  # see whole_gradients()
     frequencies: Tensor,
     numbers: Tensor,
     reals: Tensor,  # [3]: eps, temperature, scale
 ) -> Tensor:
-    """backward_pass() for an adapter alone: no weight of the model has a gradient but the values' rows."""
+    """backward_pass() for an adapter alone: its factors, and the weights that it trains whole."""
     model = decoder(weights, with_scratch(extras), frequencies, numbers, float(reals[0]))
     adapters = by_matrix(dadapter, cuts, rows, float(reals[2]), len(model.layers))
+    dweights = whole_gradients(dadapter, wholes, len(weights))
     backward(
         model,
-        frozen(model, adapters, values_gradient(dadapter, wholes)),
+        Gradients(decoder(dweights[:-1], only_head(dweights[-1]), frequencies, numbers, float(reals[0])), adapters),
         unpack(plan, sizes, frequencies),
         scored(selected, float(reals[1]), extras),
         saved,

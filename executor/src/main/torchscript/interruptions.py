@@ -9,13 +9,14 @@ from typing import List, Optional
 import torch
 from torch import Tensor
 
+from adapters import add_input_gradient
 from batch import Batch, packed_rows
 from blocks import attention_of
 from cpu_kernels import kernel_activate_backward, kernel_norm_backward
 from layers import norm_rows
-from matrix import input_gradient
+from matrix import Factors, input_gradient
 from packed_attention import packed_attention_backward
-from products import add_matmul, as_matrix, with_contiguous_rows
+from products import as_matrix, with_contiguous_rows
 from tape import (
     Graph,
     Net,
@@ -98,5 +99,5 @@ def product_backward(use: Use, dy: Tensor, net: Net, trained: Trained) -> Tensor
     if use.name in trained.gradients:
         add_weight_gradient(use, dy, trained.gradients)
     if lora is not None:
-        add_matmul(dx, add_adapter_gradient(use, dy, trained), lora.a)
+        add_input_gradient(dx, add_adapter_gradient(use, dy, trained), Factors(lora.a, lora.b, use.dropout))
     return dx

@@ -6,13 +6,13 @@ import torch
 import torch.nn.functional as F
 from torch import Tensor
 
-from adapters import LowRank, low_rank_backward
+from adapters import LowRank, add_input_gradient, low_rank_backward
 from cpu_kernels import has_kernels, has_row_kernels, kernel_activate_backward, kernel_norm_backward
 from head import add_outer
 from layers import norm_rows, normalized, rms_norm, rotate_back_into, swiglu, weighted
 from matrix import Matrix, input_gradient
 from model import Config, Layer
-from products import add_column_sums, add_matmul
+from products import add_column_sums
 
 
 class NormInput(NamedTuple):
@@ -61,10 +61,10 @@ def linear_backward(x: Tensor, dy: Tensor, w: Matrix, dw: Matrix, dbias: Optiona
     returns dL/dx = dy W + (dy B) A.
     """
     add_outer(dw.weight, dy, x)
-    if dbias is not None:
+    if dbias is not None and dbias.numel() > 0:
         add_column_sums(dbias, dy)
     dx, lora = input_gradient(dy, w), w.lora
-    return dx if lora is None else add_matmul(dx, low_rank_backward(x, dy, lora, adapters), lora.a)
+    return dx if lora is None else add_input_gradient(dx, low_rank_backward(x, dy, lora, adapters), lora)
 
 
 def swiglu_backward(gate_up: Tensor, dy: Tensor, w: Layer, dw: Layer, adapters: List[LowRank]) -> Tensor:

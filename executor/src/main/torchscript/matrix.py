@@ -7,6 +7,7 @@ import torch.nn.functional as F
 from torch import Tensor
 
 from cpu_kernels import has_kernels, kernel_product
+from dropout import Dropout, masked, rescaled
 from onednn import reordered, reordered_linear, reordered_linear_add
 from products import add_matmul, as_matrix, matmul, with_contiguous_axis
 from stored import Stored, block_rows, expand_into, read_rows, stored, upload
@@ -17,6 +18,7 @@ class Factors(NamedTuple):
 
     a: Tensor  # [r, M]
     b: Tensor  # [N, r]
+    dropout: Optional[Dropout]  # of the input of A, in a training pass
 
 
 class Matrix(NamedTuple):
@@ -46,7 +48,7 @@ def as_float32(w: Matrix) -> Matrix:
         return w
     lora = w.lora
     if lora is not None:
-        lora = Factors(lora.a.float(), lora.b.float())
+        lora = Factors(lora.a.float(), lora.b.float(), lora.dropout)
     return Matrix(w.weight.float(), w.parts, lora, False, w.blockwise, False, None)
 
 
@@ -105,7 +107,7 @@ def kernel_linear(x: Tensor, w: Matrix, bias: Optional[Tensor]) -> Tensor:
     rows, y, lora = with_contiguous_axis(as_matrix(x)), as_matrix(out), w.lora
     multiply_parts(y, rows, w.parts, bias)
     if lora is not None:
-        add_matmul(y, matmul(rows, lora.a.t()), lora.b.t())
+        add_matmul(y, rescaled(matmul(masked(rows, lora.dropout), lora.a.t()), lora.dropout), lora.b.t())
     return out
 
 
@@ -139,7 +141,9 @@ def product(x: Tensor, w: Matrix, bias: Optional[Tensor]) -> Tensor:
     if w.kernels:
         return kernel_linear(x, w, bias)
     lora = w.lora
-    update = linear(linear(x, lora.a, None), lora.b, None) if lora is not None else None
+    update: Optional[Tensor] = None
+    if lora is not None:
+        update = linear(rescaled(linear(masked(x, lora.dropout), lora.a, None), lora.dropout), lora.b, None)
     if w.blockwise:
         return plus(blockwise_linear(x, w.parts, update), bias)
     if not w.late_bias:

@@ -7,6 +7,8 @@ path, and an index among the weights on the tuned path.
     levels            those of FourBit for each format, [formats, 256, 2]
     lora, offload     present for a LoRA policy and its base; present if checkpointed inputs move to the host
     reused            with reused_rows: see Reused
+    head              the LM head, if an adapter trains it or the embeddings that it was tied to
+    dropout           in a pass with dropout: see matrix_dropout(); with dropout_keys: those of the tokens [T]
     NAME.a, NAME.b    see Factors
     NAME.0, NAME.1    the values of a matrix's parts, if its weight is empty
     NAME.0.scales     of a 4-bit part, with NAME.0.size: its rows, its columns and its format's index
@@ -20,6 +22,7 @@ import torch.nn.functional as F
 from torch import Tensor
 
 from cpu_kernels import has_kernels
+from dropout import Dropout, matrix_dropout
 from matrix import Factors, Matrix, expanded, plain
 from onednn import reordered
 from stored import FourBit, Stored, stored
@@ -29,17 +32,21 @@ class Operands(NamedTuple):
     extras: Dict[str, Tensor]
     copies: Dict[str, Matrix]  # see add_copies(); empty unless libtorch decodes on a CPU
     kernels: bool  # the model computes with the CPU kernels, and may then hold any weight in 16 bits
+    row_keys: Optional[Tensor]  # in a pass with dropout: see Dropout.rows
 
 
 def without_copies(extras: Dict[str, Tensor]) -> Operands:
     copies: Dict[str, Matrix] = {}
-    return Operands(extras, copies, has_kernels(extras["dtype"]))
+    keys: Optional[Tensor] = None
+    if "dropout_keys" in extras:
+        keys = extras["dropout_keys"].int().to(device=extras["dtype"].device, non_blocking=True)
+    return Operands(extras, copies, has_kernels(extras["dtype"]), keys)
 
 
 def for_libtorch(extras: Dict[str, Tensor]) -> Operands:
     """Operands that never use the CPU kernels, so that autograd can follow all products."""
     copies: Dict[str, Matrix] = {}
-    return Operands(extras, copies, False)
+    return Operands(extras, copies, False, None)
 
 
 def with_scratch(extras: Dict[str, Tensor]) -> Operands:
@@ -58,6 +65,11 @@ def no_operands() -> Operands:
     return for_libtorch(extras)
 
 
+def only_head(head: Tensor) -> Operands:
+    """no_operands(), with an LM head in place of that among the weights."""
+    return for_libtorch({"head": head})
+
+
 def for_decoding(extras: Dict[str, Tensor], copies: Dict[str, Matrix]) -> Operands:
     """Where the base has copies, the adapter gets exact ones in oneDNN's layout."""
     if len(copies) == 0:
@@ -69,7 +81,11 @@ def for_decoding(extras: Dict[str, Tensor], copies: Dict[str, Matrix]) -> Operan
             padding = max(0, 32 - a.size(0)) if a.dtype == torch.float32 else 0
             own[name] = reordered(F.pad(a, [0, 0, 0, padding]))
             own[name[:-1] + "b"] = reordered(F.pad(extras[name[:-1] + "b"], [0, padding]))
-    return Operands(own, copies, False)
+    if "head" in extras:
+        # The given copies are shared by all adapters of the base.
+        copies = copies.copy()
+        copies["lm_head"] = plain(reordered(extras["head"]))
+    return Operands(own, copies, False, None)
 
 
 def matrix_of(operands: Operands, name: str, weight: Tensor, transposed: bool) -> Matrix:
@@ -77,7 +93,11 @@ def matrix_of(operands: Operands, name: str, weight: Tensor, transposed: bool) -
     extras = operands.extras
     lora: Optional[Factors] = None
     if name + ".a" in extras:
-        lora = Factors(extras[name + ".a"], extras[name + ".b"])
+        a, keys = extras[name + ".a"], operands.row_keys
+        dropout: Optional[Dropout] = None
+        if keys is not None:
+            dropout = matrix_dropout(keys, extras["dropout"], name, a.size(1))
+        lora = Factors(a, extras[name + ".b"], dropout)
     late_bias = "lora" in extras and weight.dtype == torch.bfloat16
     parts: List[Stored] = []
     if name in operands.copies:
@@ -92,7 +112,8 @@ def matrix_of(operands: Operands, name: str, weight: Tensor, transposed: bool) -
 
 
 def head_matrix(operands: Operands, weight: Tensor) -> Matrix:
-    """The LM head, which has no adapter and is never quantized."""
+    """The LM head, which has no low-rank update and is never quantized."""
+    weight = operands.extras.get("head", weight)
     if operands.kernels:
         return Matrix(operands.extras["dtype"], [stored(weight)], None, False, False, True, None)
     return operands.copies.get("lm_head", plain(weight))

@@ -11,6 +11,7 @@ import torch
 from torch import Tensor
 
 from adapters import LowRank, low_rank_backward
+from dropout import Dropout, dropout_keys
 from head import add_outer
 from matrix import Factors, Matrix, product
 from operands import Operands, matrix_of, no_operands
@@ -25,8 +26,9 @@ class Use(NamedTuple):
     name: str  # of the weight; empty if there is none
     x: Tensor  # the input, which requires a gradient only in an interruption
     leaf: Tensor  # has the gradient of the output
-    number: float  # attention's layer, a norm's offset, or the number of an activation function or a branch
+    number: float  # attention's layer, a norm's offset, dropout's rate, or the number of an activation function or a branch
     version: int  # of x, which counts its changes in place
+    dropout: Optional[Dropout]  # of a linear layer's adapter
 
 
 class Net(NamedTuple):
@@ -73,6 +75,24 @@ def with_tape(net: Net, tape: List[Use]) -> Net:
     return Net(net.weights, net.settings, net.dtype, tape, net.operands)
 
 
+def for_tokens(net: Net, tokens: Tensor) -> Net:
+    """The net for inputs that have a row for each of some tokens, given their indices [n], so that dropout follows them."""
+    keys = net.operands.row_keys
+    return net if keys is None else with_row_keys(net, keys.index_select(0, tokens))
+
+
+def for_entries(net: Net, entries: Tensor) -> Net:
+    """As for_tokens(), for rows that belong to no token, but to the entries [n] of a table."""
+    keys = net.operands.row_keys
+    if keys is None:
+        return net
+    return with_row_keys(net, dropout_keys(entries, int(net.operands.extras["dropout"][1])).to(device=keys.device))
+
+
+def with_row_keys(net: Net, keys: Tensor) -> Net:
+    return with_operands(net, Operands(net.operands.extras, net.operands.copies, net.operands.kernels, keys))
+
+
 def use_kinds() -> List[str]:
     return ["param", "lookup", "dense", "transposed", "causal", "bidirectional", "rms", "layer_norm", "activation", "branch"]
 
@@ -101,7 +121,7 @@ def param(net: Net, name: str) -> Tensor:
     weight, tape = net.weights[name].float(), net.tape
     if tape is not None:
         weight = weight.detach().requires_grad_(True)
-        tape.append(Use("param", name, weight.detach(), weight, 0.0, 0))
+        tape.append(Use("param", name, weight.detach(), weight, 0.0, 0, None))
     return weight
 
 
@@ -129,27 +149,37 @@ def multiply(x: Tensor, net: Net, module: str, kind: str) -> Tensor:
     name = module + ".weight"
     # An adapter's classification head stays float32 in a bfloat16 model.
     x = x.to(torch.promote_types(net.dtype, net.weights[name].dtype))
-    w = module_matrix(net, module, kind)
+    keys = net.operands.row_keys
+    if keys is not None and keys.size(0) * x.size(-1) != x.numel():
+        # The architecture has not said whose rows these are, so their masks depend on the batch.
+        net = for_entries(net, torch.arange(x.numel() // x.size(-1)))
+    w, bias = module_matrix(net, module, kind), net.weights.get(module + ".bias")
+    lora = w.lora
+    dropout = lora.dropout if lora is not None else None
     if w.kernels:
-        return interrupt(net, kind, name, x, product(x.detach(), w, net.weights.get(module + ".bias")), 0.0)
-    return record(net, kind, name, x, product(x, w, net.weights.get(module + ".bias")).float())
+        return interrupt(net, kind, name, x, product(x.detach(), w, bias), rate_of(dropout), dropout)
+    return record(net, kind, name, x, product(x, w, bias).float(), dropout)
 
 
-def record(net: Net, kind: str, name: str, x: Tensor, y: Tensor) -> Tensor:
+def rate_of(dropout: Optional[Dropout]) -> float:
+    return dropout.rate if dropout is not None else 0.0
+
+
+def record(net: Net, kind: str, name: str, x: Tensor, y: Tensor, dropout: Optional[Dropout] = None) -> Tensor:
     """Records the use of a weight that turned x into y, and returns y."""
     tape = net.tape
     if tape is not None:
-        tape.append(Use(kind, name, x.detach(), gradient_leaf(y), 0.0, 0))
+        tape.append(Use(kind, name, x.detach(), gradient_leaf(y), rate_of(dropout), 0, dropout))
     return y
 
 
-def interrupt(net: Net, kind: str, name: str, x: Tensor, y: Tensor, number: float) -> Tensor:
+def interrupt(net: Net, kind: str, name: str, x: Tensor, y: Tensor, number: float, dropout: Optional[Dropout] = None) -> Tensor:
     """As record(), for a y that autograd has not followed from x."""
     tape = net.tape
     if tape is not None:
         source = x if x.requires_grad else x.detach().requires_grad_(True)
         version = torch.ops.aten._version(x) if torch.is_grad_enabled() else 0
-        tape.append(Use(kind, name, source, gradient_leaf(y), number, version))
+        tape.append(Use(kind, name, source, gradient_leaf(y), number, version, dropout))
     return y
 
 
@@ -215,7 +245,7 @@ def add_adapter_gradient(use: Use, dy: Tensor, trained: Trained) -> Tensor:
     assert use.kind in ["dense", "transposed"], use.name + " is a LoRA target, so only dense() may use it"
     a, b = sibling(use, "lora_A.weight"), sibling(use, "lora_B.weight")
     x = as_matrix(use.x.detach())
-    factors = Factors(trained.weights[a].type_as(x), (trained.weights[b] * trained.scale).type_as(x))
+    factors = Factors(trained.weights[a].type_as(x), (trained.weights[b] * trained.scale).type_as(x), use.dropout)
     return low_rank_backward(
         x, as_matrix(dy).type_as(x), factors, [LowRank(0, trained.gradients[a], trained.gradients[b], trained.scale)]
     )
@@ -234,6 +264,9 @@ def push_graph(saved: List[Tensor], graph: Graph, indices: Dict[str, int]) -> No
     """Only tensors can pass through Java between the two passes, so kinds and names become indices."""
     codes: List[float] = []
     for use in graph.tape:
+        dropout = use.dropout
+        if dropout is not None:
+            saved.extend([dropout.columns, dropout.rows])
         saved.extend([use.x, use.leaf])
         codes.extend([float(use_kinds().index(use.kind)), float(indices.get(use.name, -1)), use.number, float(use.version)])
     saved.extend([graph.x, graph.out, torch.tensor(codes)])
@@ -245,7 +278,10 @@ def pop_graph(saved: List[Tensor], names: List[str]) -> Graph:
     tape: List[Use] = []
     while len(codes) > 0:
         version, number, index, kind = int(codes.pop()), codes.pop(), int(codes.pop()), use_kinds()[int(codes.pop())]
-        leaf = saved.pop()
-        tape.append(Use(kind, names[index] if index >= 0 else "", saved.pop(), leaf, number, version))
+        leaf, source = saved.pop(), saved.pop()
+        dropout: Optional[Dropout] = None
+        if number > 0 and kind in ["dense", "transposed"]:
+            dropout = Dropout(saved.pop(), saved.pop(), number)
+        tape.append(Use(kind, names[index] if index >= 0 else "", source, leaf, number, version, dropout))
     tape.reverse()
     return Graph(x, out, tape)

@@ -13,7 +13,7 @@ from attention import Attention, PackedBatch, attend, layer_attention
 from head import lm_head
 from layer_gradients import heads_backward_into, linear_backward, norm_backward, norm_input, norm_output, swiglu_backward
 from layers import head_norms, rms_norm, rotary_angles, rotate_back_into, scaled, swiglu
-from matrix import plain, product
+from matrix import product
 from model import Decoder, Layer, heads_in_float32, in_float32, uploaded_layer
 from packed_attention import has_packed_attention, packed_attention, packed_attention_backward, packed_type
 from products import plus_scaled
@@ -42,17 +42,6 @@ class Gradients(NamedTuple):
 
 def all_weights(gradients: Decoder) -> Gradients:
     return Gradients(gradients, no_adapters(len(gradients.layers)))
-
-
-def frozen(model: Decoder, adapters: List[List[LowRank]], dhead: List[Tensor]) -> Gradients:
-    """Only adapters are trained, and the value head, whose gradients go to dhead."""
-    e = torch.empty([0])
-    m = plain(e)
-    layer = Layer(e, m, m, e, m, m, None, None, None, None, e, e)
-    dvalues = dhead[0] if len(dhead) > 0 else e
-    dbias = dhead[1] if len(dhead) > 1 else None
-    layers = [layer] * len(model.layers)
-    return Gradients(Decoder(e, layers, e, m, dvalues, dbias, e, model.config, False, None, None), adapters)
 
 
 def heads_of(model: Decoder) -> Heads:

@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import copy
 import json
+import re
 from importlib import import_module
 from pathlib import Path
 from typing import Any
@@ -38,6 +39,17 @@ def active(model: Any) -> list[str]:
     return list(model.active_adapters if is_peft(model) else model.active_adapters())
 
 
+def active_config(model: Any) -> Any:
+    """Returns the configuration of the first active adapter."""
+    return model.peft_config[active(model)[0]]
+
+
+def parameters(model: Any) -> dict[str, Any]:
+    """Returns the active adapter's parameters, by the names that they are saved under, without PEFT's prefix."""
+    own = re.compile(rf"(?:(\.lora_[AB])|\.modules_to_save)\.{re.escape(active(model)[0])}(?=\.)")
+    return {own.sub(r"\1", name): parameter for name, parameter in base(model).named_parameters() if own.search(name)}
+
+
 def trainable_config(model: Any) -> Any:
     """Returns the active adapter's configuration. Raises Error if the engine cannot train it as PEFT would."""
     name, *others = active(model)
@@ -61,7 +73,7 @@ def is_configured_as(model: Any, saved: dict[str, Any] | None) -> bool:
 
 def splits_base(model: Any) -> bool:
     """Returns whether the initialization moved part of the base's weights into the adapter, which PEFT repeats on loading."""
-    return str(model.peft_config[active(model)[0]].init_lora_weights).lower().startswith(_SPLITTING_INITS)
+    return str(active_config(model).init_lora_weights).lower().startswith(_SPLITTING_INITS)
 
 
 def saved_in(model: Any, folder: Path) -> Path:
@@ -82,7 +94,7 @@ def save(model: Any, folder: Path) -> Path:
 
 def save_config(model: Any, folder: Path) -> None:
     """Writes the active adapter's configuration as PEFT does, with its original base and initialization."""
-    config = copy.copy(model.peft_config[active(model)[0]])
+    config = copy.copy(active_config(model))
     config.inference_mode = True
     config.save_pretrained(str(folder))
 

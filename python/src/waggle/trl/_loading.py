@@ -10,7 +10,7 @@ from waggle._params import may_be_hub_id
 from waggle._trl import quantization_keys, skipped_modules
 from waggle.errors import Error
 from waggle.estimator import Method
-from waggle.trl import _adapters
+from waggle.trl import _adapters, _trainable
 from waggle.trl._changes import base_tensors, changed_weights
 from waggle.trl._fields import honored, without_effect
 from waggle.trl._models import origin
@@ -50,6 +50,7 @@ def translate(plan: Plan) -> None:
     _convert(plan, "quantization_config", "quantization", quantized)
     lora = plan.given.get("peft_config")
     _convert(plan, "peft_config", "lora", _LORA_DEFAULTS | lora if isinstance(lora, dict) else lora)
+    _trainable.translate(plan)
     if _adapters.has_adapter(model) and "peft_config" in plan.given:
         plan.refuse("peft_config", "the model has an adapter already; remove it, or pass model.merge_and_unload()")
     # TRL copies only a PeftModel's adapter for the reference. For any other object, it loads the base again.

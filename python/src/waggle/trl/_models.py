@@ -21,13 +21,13 @@ from huggingface_hub import try_to_load_from_cache
 from waggle._download import download
 from waggle._params import may_be_hub_id
 from waggle.errors import Error
-from waggle.trl import _adapters, _names
+from waggle.trl import _adapters, _names, _trainable
 from waggle.trl._changes import base_tensors, changed_settings, changed_weights, is_same_tokenizer
 
 _COPY = "from-memory-"
 _WEIGHT_FILES = ["model*.safetensors", "adapter_model.safetensors"]
 _SETTINGS_FILES = ["config.json", "generation_config.json", _adapters.CONFIG, "model.safetensors.index.json", "waggle_*"]
-# An adapter brings its own head and tokenizer, and is trained without dropout, so it fits a base that differs in these.
+# An adapter brings its own head and tokenizer, and its base has no dropout, so it fits a base that differs in these.
 _HEADS = ("score.", "classifier.")
 _ADAPTER_KEYS = re.compile(r"[a-z]+_token_id|id2label|label2id|problem_type|pretraining_tp|.*(dropout|pdrop).*")
 
@@ -42,7 +42,7 @@ class Source:
         dtype: Of a model object, such as "bfloat16".
         quantization_config: What a model object was loaded with.
         adapter: The configuration of a PeftModel.
-        frozen: The parameters that the script froze; of a PeftModel, those of its adapter.
+        frozen: What the script froze, as a value of the model's key `frozen`; of a PeftModel, only within its adapter.
         original: The Hub id or folder that a trained adapter can name as its base, in place of a saved copy.
     """
 
@@ -96,7 +96,8 @@ def _of_any(model: Any, tokenizer: Any, scratch: Path) -> Source:
         raise Error(
             "Invalid model: it has LoRA layers but is no PeftModel (pass the result of get_peft_model, or the adapter's folder)"
         )
-    return _of_object(model, tokenizer, scratch)
+    found = _of_object(model, tokenizer, scratch)
+    return replace(found, frozen=_trainable.frozen(dict(model.named_parameters())))
 
 
 def rebase(folder: str | Path, base: str) -> None:
@@ -147,7 +148,6 @@ def _of_object(model: Any, tokenizer: Any, scratch: Path) -> Source:
         name,
         str(model.dtype).removeprefix("torch."),
         getattr(model.config, "quantization_config", None),
-        frozen=tuple(key for key, parameter in model.named_parameters() if not parameter.requires_grad),
     )
     weights = changed_weights(model, folder) if folder else ["its weights"]
     settings = changed_settings(model, folder) if folder else []
@@ -175,15 +175,16 @@ def _of_adapted(model: Any, tokenizer: Any, scratch: Path) -> Source:
     base = _of_object(inner, tokenizer, scratch)
     unfrozen = [name for name, tensor in base_tensors(inner).items() if tensor.requires_grad]
     if unfrozen:
-        raise Error(f"Invalid model: {unfrozen[0]} is trainable beside the adapter (freeze it, or train without LoRA)")
+        raise Error(
+            f"Invalid model: {unfrozen[0]} is trainable beside the adapter (freeze it, or name its module in modules_to_save)"
+        )
 
     def write(copy: Path) -> None:
         with tempfile.TemporaryDirectory(dir=scratch) as saved:
             _copy_model(_adapters.save(model, Path(saved)), copy)
         rebase(copy, base.path)
 
-    (active,) = _adapters.active(model)
-    frozen = tuple(name for name in base.frozen if ".lora_" in name and f".{active}." in name)
+    frozen = _trainable.frozen(_adapters.parameters(model))
     return replace(base, path=_saved(scratch, write, "the adapter is in memory"), adapter=config, frozen=frozen)
 
 

@@ -51,7 +51,9 @@ FIELDS = (
     honored("top_entropy_quantile", "the advantage `top-entropy-tokens`"),
     honored("entropy_coef", "the objective `entropy-bonus`; not with `top_entropy_quantile`"),
     honored("sync_ref_model ref_model_sync_steps ref_model_mixup_alpha", "`reference: periodic`; alpha must be 1"),
-    honored("disable_dropout", "dropout is always off; a model that would have it gets a warning"),
+    honored(
+        "disable_dropout", "turns off `lora_dropout`, which RL never applies; a model's own dropout is always off, with a warning"
+    ),
     honored("router_aux_loss_coef", "only 0; a model whose own coefficient would apply gets a warning"),
     without_effect("label_smoothing_factor", "only SFT reads it", "dpo kto reward grpo rloo distillation"),
     without_effect(

@@ -33,7 +33,7 @@ def differences(plan: Plan, config: Mapping[str, Any]) -> Iterator[RunWarning]:
     rates = [name for name, rate in config.items() if re.search("dropout|pdrop", name) and rate]
     if rates and not getattr(plan.args, "disable_dropout", False):
         yield Kind.DROPOUT_NOT_APPLIED.of(
-            f"The model's dropout ({', '.join(rates)}) has no effect: Waggle trains without dropout"
+            f"The model's dropout ({', '.join(rates)}) has no effect: Waggle applies only LoRA's dropout"
         )
     if config.get("router_aux_loss_coef") and getattr(plan.args, "router_aux_loss_coef", 0) is None:
         yield Kind.ROUTER_LOSS_NOT_APPLIED.of(

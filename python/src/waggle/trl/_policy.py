@@ -18,7 +18,7 @@ from waggle._params import PathLike
 from waggle._warnings import Kind, hint, warn
 from waggle.errors import Error
 from waggle.model import Model
-from waggle.trl import _adapters, _loading, _models, _objects
+from waggle.trl import _adapters, _loading, _models, _objects, _trainable
 from waggle.trl._changes import is_resized, restore_nf4_layout
 from waggle.trl._folder import Folder
 from waggle.trl._plan import Plan
@@ -65,11 +65,10 @@ class Policy:
             model = _objects.base(self.plan)
         named = _loading.with_revision(self.plan, self.name) if _loading.is_name(model) else model
         source = _models.source(named, self.tokenizer, scratch)
-        if source.frozen and (source.adapter is not None or not self.is_adapter):
-            raise Error(
-                f"Invalid model: {source.frozen[0]} is frozen (all weights or a whole adapter are trained;"
-                " pass peft_config, or load an adapter with is_trainable=True)"
-            )
+        if source.adapter is None and self.is_adapter:
+            # A new adapter is trained, whatever its base has frozen.
+            return replace(source, frozen=())
+        _trainable.require_any(model)
         return source
 
     @property
@@ -200,6 +199,9 @@ class Policy:
             _adapters.save_config(self._held, local)
         elif self.is_adapter and self.source and self.source.original:
             _models.rebase(local, self.source.original)
+        if self.is_adapter and (rate := _trainable.configured_dropout(self.plan)):
+            # As in TRL, disable_dropout leaves the saved configuration as it was given.
+            _adapters.configure(local, lora_dropout=rate)
 
 
 class _WithoutTorch:

@@ -14,7 +14,7 @@ from waggle._messages import KEYWORD
 from waggle._params import PathLike, plain
 from waggle._tables import any_session
 from waggle.errors import Error
-from waggle.trl import _adapters, _batches, _stored_inputs
+from waggle.trl import _adapters, _batches, _stored_inputs, _trainable
 from waggle.trl._folder import Folder, storage
 from waggle.trl._models import Source
 from waggle.trl._plan import Plan
@@ -125,6 +125,7 @@ def overrides(run: Folder, step: int, plan: Plan) -> list[str]:
     if _adapters.is_configured_as(plan.given["model"], (checkpoint(run, step) / "policy").read(_adapters.CONFIG)):
         stored.pop("lora", None)
     _batches.keep_whole_groups(stored, wanted)
+    _trainable.resume_without_dropout(stored, wanted)
     different = [key for key in sorted(stored | wanted) if stored.get(key) != wanted.get(key)]
     if changed := [key for key in different if key not in _FREE + _MEMORY]:
         changes = "; ".join(f"{key} was {stored.get(key)}, and is now {wanted.get(key)}" for key in changed)

@@ -38,6 +38,7 @@ from waggle.trl import (
     _support,
     _table,
     _teacher,
+    _trainable,
 )
 from waggle.trl._accelerator import Accelerator
 from waggle.trl._configs import CONFIGS
@@ -290,7 +291,11 @@ class Trainer(Outputs):
         )
         keywords = plan.keywords | ({} if source.adapter is None else {"lora": None})
         keywords |= _teacher.keywords(plan, self._scratch)
-        settings = data.settings | plan.settings | ({} if source.adapter is None else {"models.policy.adapter": "kept"})
+        settings = data.settings | plan.settings
+        if source.adapter is not None:
+            settings["models.policy.adapter"] = _trainable.kept_adapter(plan)
+        if source.frozen:
+            settings["models.policy.frozen"] = list(source.frozen)
         # Not part of the plan, because a resumed run may change it.
         settings["validation.before-training"] = "always" if self.args.eval_on_start else "never"
         # By default, a run is named after its folder, which here is always "run". MLflow's experiment must keep that name.

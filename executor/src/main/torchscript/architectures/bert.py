@@ -6,9 +6,9 @@ from torch import Tensor
 from attention import attention
 from batch import Batch, packed_rows
 from blocks import attend_unpadded, attention_of, heads
-from encoder import after_attention, embeddings, head_rows, padding_mask, unpadded
+from encoder import after_attention, embeddings, first_tokens, head_rows, padding_mask, unpadded
 from packed_attention import has_packed_attention
-from tape import Net, dense, setting
+from tape import Net, dense, for_tokens, setting
 
 
 def embed(net: Net, batch: Batch) -> Tensor:
@@ -40,5 +40,6 @@ def self_attention(x: Tensor, net: Net, i: int, batch: Batch) -> Tensor:
 
 def finish(x: Tensor, net: Net, batch: Batch) -> Tensor:
     """First tokens [R, H] -> logits [R, labels]."""
+    net = for_tokens(net, first_tokens(batch))
     pooled = dense(x, net, "pooler.dense")
     return dense(pooled.relu() if setting(net, "relu_pooler") > 0 else pooled.tanh(), net, "classifier")

@@ -6,8 +6,8 @@ from torch import Tensor
 
 from batch import Batch
 from blocks import attention_of, heads, layer_norm
-from encoder import after_attention, embeddings, head_rows, is_padding, padded, padding_mask, still_needed, unpadded
-from tape import Net, dense, has, lookup, param, setting
+from encoder import after_attention, embeddings, first_tokens, head_rows, is_padding, padded, padding_mask, still_needed, unpadded
+from tape import Net, dense, for_entries, for_tokens, has, lookup, param, setting
 
 
 def embed(net: Net, batch: Batch) -> Tensor:
@@ -32,16 +32,18 @@ def layer(x: Tensor, net: Net, i: int, batch: Batch) -> Tensor:
 
 def finish(x: Tensor, net: Net, batch: Batch) -> Tensor:
     """First tokens [R, H] -> logits [R, labels]."""
+    net = for_tokens(net, first_tokens(batch))
     return dense(gelu_or_tanh(dense(x, net, "pooler.dense"), net, "pooler_hidden_act"), net, "classifier")
 
 
 def position_scores(content: Tensor, sign: int, net: Net, module: str, i: int) -> Tensor:
     """[R, heads, P, D] -> [R, heads, P, P]: at (a, b), token a times the projected embedding of the distance sign (a - b)."""
     P = content.size(2)
-    table = lookup(buckets(sign * (P - 1 - torch.arange(2 * P)), net).to(content.device), net, "encoder.rel_embeddings")
+    entries = buckets(sign * (P - 1 - torch.arange(2 * P)), net)
+    table = lookup(entries.to(content.device), net, "encoder.rel_embeddings")
     if has(net, "encoder.LayerNorm.weight"):
         table = layer_norm(table, net, "encoder.LayerNorm")
-    by_distance = content @ heads(dense(table, net, module), net, i).permute(1, 2, 0)
+    by_distance = content @ heads(dense(table, for_entries(net, entries), module), net, i).permute(1, 2, 0)
     # Rows that are one value shorter shift row a by a columns. Unlike gather, this has a deterministic gradient on a GPU.
     return torch.unflatten(by_distance.flatten(2).narrow(2, P - 1, P * (2 * P - 1)), 2, [P, 2 * P - 1]).narrow(3, 0, P)
 

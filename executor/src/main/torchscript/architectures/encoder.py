@@ -6,7 +6,7 @@ from torch import Tensor
 from attention import pick
 from batch import Batch, packed_rows
 from blocks import activate, heads, layer_norm
-from tape import Net, dense, has, lookup, setting
+from tape import Net, dense, for_tokens, has, lookup, setting
 
 
 def embeddings(positions: Tensor, net: Net, batch: Batch) -> Tensor:
@@ -51,15 +51,23 @@ def head_rows(x: Tensor, net: Net, module: str, i: int, batch: Batch) -> Tensor:
 
 def still_needed(x: Tensor, net: Net, i: int, batch: Batch) -> Tensor:
     """[T, N] unchanged, or in the last layer [R, N]: the classifier reads only each sequence's first token."""
-    if i + 1 < int(setting(net, "layers")):
-        return x
+    return torch.embedding(x, first_tokens(batch)) if is_last(net, i) else x
+
+
+def is_last(net: Net, i: int) -> bool:
+    return i + 1 == int(setting(net, "layers"))
+
+
+def first_tokens(batch: Batch) -> Tensor:
+    """The index of each sequence's first token, [R]."""
     rows = packed_rows(batch)
-    return torch.embedding(x, rows.to_rows[:: rows.root_length])
+    return rows.to_rows[:: rows.root_length]
 
 
 def after_attention(x: Tensor, attended: Tensor, net: Net, i: int, batch: Batch) -> Tensor:
     """The rest of a post-norm layer, from its input [T, H] and attention's output [T, H], for the tokens still needed."""
     prefix = "encoder.layer." + str(i) + "."
+    net = for_tokens(net, first_tokens(batch)) if is_last(net, i) else net
     projected = dense(still_needed(attended, net, i, batch), net, prefix + "attention.output.dense")
     x = layer_norm(still_needed(x, net, i, batch) + projected, net, prefix + "attention.output.LayerNorm")
     expanded = activate(dense(x, net, prefix + "intermediate.dense"), net)

@@ -7,7 +7,7 @@ from torch import Tensor
 
 from batch import Batch
 from blocks import attend, branches, gated_mlp, heads, rms, rope
-from tape import Net, dense, layer_setting, lookup, setting
+from tape import Net, dense, for_tokens, layer_setting, lookup, setting
 
 
 def embed(net: Net, batch: Batch) -> Tensor:
@@ -39,12 +39,16 @@ def mixture(x: Tensor, net: Net, module: str, per_token: int) -> Tensor:
     order = chosen.flatten().argsort(stable=True)
     routed = x.unsqueeze(1).expand(-1, per_token, -1).flatten(0, 1).index_select(0, order)
     counts: List[int] = torch.bincount(chosen.flatten().cpu()).tolist()
+    tokens = torch.floor_divide(order, per_token).split(counts)
     outputs: List[Tensor] = []
     for expert, rows in enumerate(branches(routed, counts, net)):
         count = rows.size(0)
         if count > 0:
             # Products of fewer than four rows round differently, which would make a token depend on its batch.
             padded = torch.constant_pad_nd(rows, [0, 0, 0, -count % 4])
-            outputs.append(gated_mlp(padded, net, module + ".experts." + str(expert))[:count])
+            own = (
+                net if net.operands.row_keys is None else for_tokens(net, torch.constant_pad_nd(tokens[expert], [0, -count % 4]))
+            )
+            outputs.append(gated_mlp(padded, own, module + ".experts." + str(expert))[:count])
     by_token = torch.cat(outputs).index_select(0, order.argsort()).view(x.size(0), per_token, -1)
     return (by_token * shares.unsqueeze(2)).sum(1)

@@ -7,6 +7,7 @@ from pathlib import Path
 import numpy as np
 import pytest
 import torch
+from py4j.java_gateway import JavaObject
 from safetensors.numpy import load_file
 
 from architectures.engine import Engine
@@ -39,10 +40,12 @@ def assert_same_outputs(waggle: SharedJvm, folder: Path, cases: list[Row], quant
             assert row[key] == pytest.approx(case[key], abs=TOLERANCE), key
 
 
-def assert_same_gradients(waggle: SharedJvm, folder: Path, case: Row, file: Path, quantization: str = "auto") -> None:
+def assert_same_gradients(
+    waggle: SharedJvm, folder: Path, case: Row, file: Path, quantization: str = "auto", dropout: JavaObject | None = None
+) -> None:
     """Compares every trained tensor's gradient: absolutely, and relative to the tensor's largest value if that is below 1."""
     with closing(Engine(waggle, folder, quantization)) as engine:
-        actual = engine.gradients(case)
+        actual = engine.gradients(case, dropout)
     expected = load_file(file)
     assert actual.keys() == expected.keys()
     for name, gradient in expected.items():

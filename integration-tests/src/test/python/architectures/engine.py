@@ -29,9 +29,13 @@ def floats(waggle: SharedJvm, values: JavaObject) -> np.ndarray:
 class Engine:
     """A model or an adapter, open in float32."""
 
-    def __init__(self, waggle: SharedJvm, folder: Path, quantization: str = "auto") -> None:
+    def __init__(self, waggle: SharedJvm, folder: Path, quantization: str = "auto", checkpointing: bool = False) -> None:
         self._array, self._jvm, self._engine = waggle.array, waggle.jvm, waggle.jvm.org.waggle.executor.engine
-        self._open = read_model(waggle, folder, quantization).open(self._engine.ComputeSettings.cpu(1, HEAD_CHUNK_TOKENS))
+        settings = self._engine.ComputeSettings.cpu(1, HEAD_CHUNK_TOKENS)
+        if checkpointing:
+            changed = getattr(self._jvm.org.waggle.common.data.Records, "with")
+            settings = changed(settings, "activations", self._engine.Activations.RECOMPUTED)
+        self._open = read_model(waggle, folder, quantization).open(settings)
 
     def close(self) -> None:
         self._open.close()
@@ -46,16 +50,34 @@ class Engine:
             draws = [session.step(slots, uniforms, settings) for _ in range(steps)]
         return list(zip(*(zip(draw.tokens(), draw.logpPolicy(), strict=True) for draw in draws), strict=True))
 
-    def gradients(self, case: Row) -> dict[str, np.ndarray]:
+    def matrix_names(self) -> dict[str, str]:
+        """Returns the name under which the scripts know each module's matrix: on the tuned path, the index of its group."""
+        shape = self._open.spec().shape()
+        is_tuned = shape.getClass().getSimpleName() == "DecoderShape"
+        return {
+            one.module(): str(index) if is_tuned else shape.network().nameInScript(one.name()).removesuffix(".weight")
+            for index, group in enumerate(shape.layout().groups())
+            for one in group
+            if one.isLinear()
+        }
+
+    def logp(self, ids: list[int], dropout: JavaObject | None = None) -> list[float]:
+        """Returns the log-probability of each token but the first."""
+        return list(self._open.policy().score(self._dropping(self._batch(ids[:1], ids[1:]), dropout), 1.0).logp())
+
+    def gradients(self, case: Row, dropout: JavaObject | None = None) -> dict[str, np.ndarray]:
         """Returns the flattened gradient of a case's reward or mean negative log-probability, by parameter."""
         with closing(self._open.policy().accumulator()) as accumulator:
             for batch, loss in self._reward(case) if "reward" in case else self._likelihood(case["ids"]):
-                accumulator.add(batch, 1.0, loss)
+                accumulator.add(self._dropping(batch, dropout), 1.0, loss)
             size = self._open.spec().parameters()
             buffer = self._jvm.java.nio.ByteBuffer.allocate(4 * size)
             buffer.asFloatBuffer().put(accumulator.slice(0, size))
         flat = np.frombuffer(buffer.array(), ">f4")
         return {parameter.name(): flat[parameter.offset() :][: parameter.size()] for parameter in self._open.spec().trained()}
+
+    def _dropping(self, batch: JavaObject, dropout: JavaObject | None) -> JavaObject:
+        return batch if dropout is None else getattr(batch, "with")(dropout)
 
     def _likelihood(self, ids: list[int]) -> list[tuple[JavaObject, JavaObject]]:
         """Two micro-batches: the first third of the tokens, then the rest as one of two completions of a shared prompt."""

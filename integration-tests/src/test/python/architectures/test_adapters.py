@@ -7,6 +7,7 @@ import numpy as np
 import pytest
 import torch
 from peft import LoraConfig, PeftModel, get_peft_model
+from safetensors.numpy import load_file, save_file
 from transformers import AutoModelForCausalLM, AutoTokenizer
 
 from architectures.assertions import assert_same_gradients, assert_same_outputs, recomputed
@@ -19,6 +20,7 @@ from support.cli import from_jsonl
 
 # One decoder of each model_type.
 FAMILIES = list({variant.model_type: name for name, variant in DECODERS.items() if not variant.minimal}.values())
+WEIGHTS = "adapter_model.safetensors"
 TEXT_LAYERS = r".*language_model.*_proj(_.+)?"
 TARGETS = {"qwen3-moe": ["q_proj", "v_proj"], "qwen3.5-multimodal": TEXT_LAYERS, "gemma3-multimodal": TEXT_LAYERS}
 
@@ -60,6 +62,55 @@ def test_outputs_and_gradients_agree(waggle, name, targets, quantization, folder
     backward(model, case)
     model.save_pretrained(tmp_path / "gradients")
     assert_same_gradients(waggle, adapter, case, tmp_path / "gradients" / "adapter_model.safetensors", quantization)
+
+
+@pytest.mark.filterwarnings("ignore:Model has `tie_word_embeddings", "ignore:Input and output embeddings")
+@pytest.mark.parametrize(
+    ("name", "options", "quantization"),
+    [
+        # Llama has its own LM head; Phi-3 with LongRoPE, Gemma and GPT-2 tie it.
+        ("llama", dict(modules_to_save=["embed_tokens", "lm_head", "norm", "input_layernorm"]), "none"),
+        ("llama", dict(modules_to_save=["embed_tokens", "lm_head"]), "nf4"),
+        *(
+            (name, dict(modules_to_save=saved), "none")
+            for name in ("phi3-longrope", "gemma3")
+            for saved in (["embed_tokens"], ["lm_head"], ["embed_tokens", "lm_head"])
+        ),
+        *((name, dict(modules_to_save=["lm_head"], ensure_weight_tying=True), "none") for name in ("phi3-longrope", "gemma3")),
+        ("qwen3-yarn", dict(modules_to_save=["q_norm", "post_attention_layernorm"]), "none"),
+        ("gpt2", dict(modules_to_save=["wte", "wpe", "lm_head", "ln_f"]), "nf4"),
+        ("gemma3-multimodal", dict(modules_to_save=["embed_tokens", "lm_head"], target_modules=TEXT_LAYERS), "none"),
+        ("llama-classifier", dict(modules_to_save=["embed_tokens", "score"]), "none"),
+        ("bert", dict(modules_to_save=["word_embeddings", "LayerNorm"]), "none"),
+        ("llama", dict(target_modules=["q_proj", "down_proj"], layers_to_transform=[1]), "none"),
+        ("gpt2", dict(target_modules=["attn.c_proj"], layers_to_transform=0), "none"),
+    ],
+)
+def test_saved_modules_and_chosen_layers_agree(waggle, name, options, quantization, folder, golden, tmp_path):
+    adapter, case = tmp_path / "adapter", golden["cases"][-1]
+    model = save_adapter(name, folder, adapter, quantization, **{"target_modules": "all-linear"} | options)
+    cases = recomputed(model, [case])
+
+    assert_same_outputs(waggle, adapter, cases, quantization)
+    if name in DECODERS:
+        with closing(Engine(waggle, adapter, quantization)) as engine:
+            [steps] = engine.greedy([case["ids"][:5]], 4)
+        [decoded] = recomputed(model, [{"ids": case["ids"][:5] + [token for token, _ in steps]}])
+        assert [logp for _, logp in steps] == pytest.approx(decoded["logp"][-4:], abs=TOLERANCE)
+    if quantization == "none":
+        waggle("export", adapter, "--out", tmp_path / "merged", "--dtype", "float32")
+        waggle("export", adapter, "--out", tmp_path / "exported", "--adapter-only")
+        assert load_file(tmp_path / "exported" / WEIGHTS).keys() == load_file(adapter / WEIGHTS).keys()
+        for exported in (load(name, tmp_path / "merged"), PeftModel.from_pretrained(load(name, folder), tmp_path / "exported")):
+            key = "reward" if "reward" in case else "logp"
+            assert recomputed(exported, [case])[0][key] == pytest.approx(cases[0][key], abs=TOLERANCE)
+    backward(model, case)
+    model.save_pretrained(tmp_path / "gradients")
+    if options.get("ensure_weight_tying"):
+        gradients = load_file(tmp_path / "gradients" / WEIGHTS)
+        del gradients["base_model.model.lm_head.weight"]
+        save_file(gradients, tmp_path / "gradients" / WEIGHTS)
+    assert_same_gradients(waggle, adapter, case, tmp_path / "gradients" / WEIGHTS, quantization)
 
 
 @pytest.mark.parametrize("quantization", ["none", "nf4"])

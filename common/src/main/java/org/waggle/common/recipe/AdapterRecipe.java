@@ -11,13 +11,36 @@ import org.waggle.common.spi.Component;
 
 /** Selects full fine-tuning or an adapter. */
 public sealed interface AdapterRecipe extends Component {
+    /** Returns the probability with which supervised phases zero each input of the adapter. */
+    default double dropout() {
+        return 0;
+    }
+
+    private static void checkDropout(double rate) {
+        // The engine takes it as float32.
+        Check.that(rate >= 0 && (float) rate < 1, "dropout", rate, "must be in [0, 1)");
+    }
+
     /** Full fine-tuning. */
     @Doc("Full fine-tuning: all weights are trained.")
     record None() implements AdapterRecipe {}
 
     /** Continues training the adapter that an earlier phase or run saved in the model's folder. */
     @Doc("Continues training the adapter stored in the model's folder.")
-    record Kept() implements AdapterRecipe {}
+    record Kept(
+            @Later @Default("0") @Doc("LoRA dropout in supervised phases, in [0, 1). The folder's rate is not used.")
+            double dropout)
+            implements AdapterRecipe {
+        /** Continues without dropout. */
+        public Kept() {
+            this(0);
+        }
+
+        /** Checks the range. */
+        public Kept {
+            checkDropout(dropout);
+        }
+    }
 
     /**
      * A low-rank adapter (LoRA, arXiv:2106.09685): each target matrix W is used as W + alpha / rank × B A, where A has
@@ -39,7 +62,29 @@ public sealed interface AdapterRecipe extends Component {
             @Later
             @Default("uniform")
             @Doc("Initialization of A: uniform (Kaiming), or gaussian with standard deviation 1 / rank. B starts at 0.")
-            Init init)
+            Init init,
+
+            @Later
+            @Default("0")
+            @Doc(
+                    "Probability that an input of A is zeroed in supervised phases, in [0, 1). RL and evaluation have no dropout.")
+            double dropout,
+
+            @Later
+            @Default("[]")
+            @Doc("Layers whose targets are adapted, counted from 0 (PEFT's layers_to_transform); empty for all.")
+            List<Integer> layers,
+
+            @Later
+            @Default("[]")
+            @Doc("Modules that are trained in full and saved with the adapter: embeddings, lm_head or norms.")
+            List<String> modulesToSave,
+
+            @Later
+            @Default("false")
+            @Doc("Whether tied embeddings stay tied to the LM head if modules-to-save names either. Otherwise only the"
+                    + " named ones are trained, separately.")
+            boolean ensureWeightTying)
             implements AdapterRecipe {
         /** The distribution of the initial values of LoRA's down-projection matrix A. */
         public enum Init {
@@ -54,12 +99,31 @@ public sealed interface AdapterRecipe extends Component {
             this(rank, alpha, targets, Init.UNIFORM);
         }
 
+        /** An adapter on all layers, without dropout or fully trained modules. */
+        public Lora(int rank, double alpha, List<String> targets, Init init) {
+            this(rank, alpha, targets, init, 0, List.of(), List.of(), false);
+        }
+
         /** Checks every range. */
         public Lora {
             Check.that(rank >= 1, "rank", rank, "must be >= 1");
             Check.that(alpha > 0 && Double.isFinite(alpha), "alpha", alpha, "must be > 0");
             Check.that(!targets.isEmpty(), "targets", targets, "must name at least one target module");
             targets = List.copyOf(new TreeSet<>(targets));
+            checkDropout(dropout);
+            Check.that(layers.stream().allMatch(layer -> layer >= 0), "layers", layers, "must be >= 0");
+            layers = List.copyOf(new TreeSet<>(layers));
+            modulesToSave = List.copyOf(new TreeSet<>(modulesToSave));
+        }
+
+        /** Returns a copy with another dropout rate. */
+        public Lora withDropout(double rate) {
+            return new Lora(rank, alpha, targets, init, rate, layers, modulesToSave, ensureWeightTying);
+        }
+
+        /** Returns a copy on other layers. */
+        public Lora withLayers(List<Integer> others) {
+            return new Lora(rank, alpha, targets, init, dropout, others, modulesToSave, ensureWeightTying);
         }
 
         /** Returns alpha / rank, the scale of the product B A. */

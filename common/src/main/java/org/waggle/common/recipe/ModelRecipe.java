@@ -24,12 +24,20 @@ public sealed interface ModelRecipe extends Serializable {
      */
     default Pretrained asTrained(String folder) {
         boolean isWhole = adapter() instanceof AdapterRecipe.None;
-        return new Pretrained(folder, prompts(), isWhole ? adapter() : new AdapterRecipe.Kept());
+        AdapterRecipe adapter =
+                isWhole ? adapter() : new AdapterRecipe.Kept(adapter().dropout());
+        return new Pretrained(
+                folder, prompts(), adapter, EncoderInput.AUTO, false, "", Quantization.AUTO, "", "", frozen());
     }
 
     /** Returns the adapter settings; full fine-tuning by default. */
     default AdapterRecipe adapter() {
         return new AdapterRecipe.None();
+    }
+
+    /** Returns the names that select the parameters which training leaves unchanged; none by default. */
+    default List<String> frozen() {
+        return List.of();
     }
 
     /**
@@ -156,11 +164,33 @@ public sealed interface ModelRecipe extends Serializable {
             String padToken,
 
             @Later @Default("''") @Doc("Text of a Jinja chat template in place of the model's. Saved with the model.")
-            String chatTemplate)
+            String chatTemplate,
+
+            @Later
+            @Default("[]")
+            @Doc(
+                    "Parameters that are not trained, by consecutive parts of their names, such as [embed_tokens, layers.0];"
+                            + " * stands for any one part. With LoRA, those of the adapter.")
+            List<String> frozen)
             implements ModelRecipe {
         /** Checks that the path is not blank. */
         public Pretrained {
             Check.that(!path.isBlank(), "path", "''", "must be a model folder");
+            frozen = List.copyOf(frozen);
+        }
+
+        /** Creates settings that freeze no parameter. */
+        public Pretrained(
+                String path,
+                PromptRecipe prompts,
+                AdapterRecipe adapter,
+                EncoderInput input,
+                boolean truncate,
+                String eosToken,
+                Quantization quantization,
+                String padToken,
+                String chatTemplate) {
+            this(path, prompts, adapter, input, truncate, eosToken, quantization, padToken, chatTemplate, List.of());
         }
 
         /** Creates settings that keep the tokenizer's padding token and chat template. */

@@ -21,7 +21,7 @@ public enum ModelWarning implements WarningKind {
     ADAPTER_MODULE_SCALE(
             "A module of an adapter has its own LoRA scale, which is multiplied into its B matrix. The outputs equal PEFT's, but further training takes steps of another size there."),
     UNKNOWN_LORA_TARGETS(
-            "Some LoRA targets match no linear layer, and are skipped. Check their spelling against the [model's modules](../guides/models.md#lora-targets)."),
+            "Some LoRA targets match no linear layer, or some `modules-to-save` no module, and are skipped. Check their spelling against the [model's modules](../guides/models.md#lora-targets)."),
     UNPAIRED_EXPERT_TARGETS(
             "LoRA adapts only one of the experts' `gate_proj` and `up_proj`, which PEFT fuses, so PEFT cannot load the adapter. Target both or neither, or merge it with `waggle export`."),
     MERGE_ROUNDING(

@@ -5,7 +5,7 @@ public enum ScriptWarning implements WarningKind {
     SETTING_WITHOUT_EFFECT("A keyword, a config field or an environment variable does nothing in Waggle. [The table of "
             + "fields](trl-fields.md#without-effect) says why. Remove it."),
     DROPOUT_NOT_APPLIED(
-            "The adapter or the model's config asks for dropout, but Waggle trains without it. Set the rate "
+            "The model's config asks for dropout, but Waggle has only LoRA's; or a resumed run began without that. Set the rate "
                     + "to 0, and watch the validation loss for overfitting."),
     ROUTER_LOSS_NOT_APPLIED(
             "The model's config has a load-balancing loss for its experts, which TRL would add and Waggle "

@@ -2,10 +2,13 @@ package org.waggle.driver.loop;
 
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import java.util.function.BiFunction;
+import org.waggle.common.data.Seed;
 import org.waggle.common.data.WeightedSums;
 import org.waggle.common.failure.FailureKind;
 import org.waggle.common.failure.RunException;
+import org.waggle.common.recipe.ModelRecipe;
 import org.waggle.common.recipe.OptimizerRecipe;
 import org.waggle.common.spi.Objective;
 import org.waggle.driver.phase.TextPhase;
@@ -13,6 +16,7 @@ import org.waggle.driver.plan.Experience;
 import org.waggle.driver.plan.Step;
 import org.waggle.driver.stage.GradientStage;
 import org.waggle.driver.stage.GradientStage.Gradient;
+import org.waggle.driver.stage.GradientStage.NodeWork;
 import org.waggle.driver.stage.RunContext;
 import org.waggle.driver.stage.ShardUpdate;
 import org.waggle.driver.stage.UpdateStage;
@@ -23,6 +27,8 @@ import org.waggle.executor.engine.ParameterLayout.Parameter;
 import org.waggle.executor.gradient.GradientWorker;
 import org.waggle.executor.gradient.GradientWorker.Ratios;
 import org.waggle.executor.gradient.SamplerMismatch;
+import org.waggle.executor.model.lora.FrozenParameters;
+import org.waggle.executor.optimizer.FlatRange;
 import org.waggle.executor.optimizer.LearningRate;
 
 /** One update: gradient → shuffle by shard → global norm → AdamW. */
@@ -31,6 +37,7 @@ public final class Learner {
     private final GradientStage gradientStage;
     private final UpdateStage updateStage;
     private final ShardLayout layout;
+    private final List<List<FlatRange>> frozen;
 
     /** Creates the learner for a run. */
     public Learner(RunContext context, UpdateStage updateStage) {
@@ -38,6 +45,13 @@ public final class Learner {
         this.gradientStage = new GradientStage(context);
         this.updateStage = updateStage;
         this.layout = context.shardLayout();
+        this.frozen = context.each(node -> frozenRanges(context, node));
+    }
+
+    private static List<FlatRange> frozenRanges(RunContext context, int node) {
+        ModelRecipe model = Objects.requireNonNull(
+                context.recipe().model(context.nodeRecipes().get(node).model()));
+        return new FrozenParameters(model.frozen(), context.specs().get(node).trained()).ranges();
     }
 
     /**
@@ -63,12 +77,13 @@ public final class Learner {
             List<Double> norms = norms(step, gradient);
             Policies next = updateStage.run(
                     ShardUpdate.of(
-                            recipes,
-                            rates,
-                            norms,
-                            layout,
-                            context.specs(),
-                            step.phase().objective().valueLearningRate()),
+                                    recipes,
+                                    rates,
+                                    norms,
+                                    layout,
+                                    context.specs(),
+                                    step.phase().objective().valueLearningRate())
+                            .sparing(frozen),
                     gradient,
                     policies);
             return new Learned(next, report(gradient, rates, norms));
@@ -77,7 +92,7 @@ public final class Learner {
 
     private Gradient gradient(Step step, int update, Experience experience, Policies policies) {
         BiFunction<Objective, Policies, Gradient> gradient = (objective, at) -> gradientStage.run(
-                workers(objective, step, update, experience),
+                work(workers(objective, step, update, experience), step, update),
                 update,
                 experience,
                 at,
@@ -107,6 +122,14 @@ public final class Learner {
 
     private static long plannedUpdates(Step step) {
         return (long) step.phase().steps() * step.phase().updatesPerStep();
+    }
+
+    private List<NodeWork> work(List<GradientWorker> workers, Step step, int update) {
+        Seed seed = context.seed().at("dropout").at(step.number()).at(update);
+        return context.each(node -> new NodeWork(
+                workers.get(node),
+                new AdapterDropout(context.recipe(), context.specs().get(node)).in(step.phase(), seed.at(node)),
+                frozen.get(node)));
     }
 
     private List<GradientWorker> workers(Objective objective, Step step, int update, Experience experience) {

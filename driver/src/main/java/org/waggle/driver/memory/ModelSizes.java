@@ -19,8 +19,15 @@ import org.waggle.executor.policy.ModelSpec;
  *
  * @param values number of parameters, excluding any adapter
  * @param trained number of trained parameters: the adapter's, or all
+ * @param adapter what an adapter has besides its factors
  */
-record ModelSizes(long values, long trained, Matrices linear, Matrices quantized, Map<Precision, GpuMemory> gpu) {
+record ModelSizes(
+        long values,
+        long trained,
+        AdapterSizes adapter,
+        Matrices linear,
+        Matrices quantized,
+        Map<Precision, GpuMemory> gpu) {
     private static final Pattern AFTER_LAYER = Pattern.compile("(?<=\\d)\\..*");
 
     /** The parameter count of a set of matrices: in total, and in the largest layer. */
@@ -43,6 +50,7 @@ record ModelSizes(long values, long trained, Matrices linear, Matrices quantized
         return new ModelSizes(
                 layout.size(),
                 spec.parameters(),
+                AdapterSizes.of(spec),
                 Matrices.of(linear),
                 Matrices.of(linear.stream().filter(spec::isQuantized).toList()),
                 Stream.of(Precision.values())

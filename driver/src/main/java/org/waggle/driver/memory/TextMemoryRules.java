@@ -43,6 +43,12 @@ record TextMemoryRules(TextShape shape) implements MemoryRules {
                 weights.isAdapted()
                         ? weights.decodingCopy(When.ALWAYS)
                         : weights.decodingCopy(When.GENERATION).sharedAs(""),
+                new MemoryPart(
+                        When.GENERATION,
+                        MemoryPart.Owner.PROCESS,
+                        "adapter's head packed for decoding",
+                        weights.headDecodingCopy(),
+                        ""),
                 plan.ofRolloutLane("KV cache", cache, "at most: %d slots of %,d tokens".formatted(slots, tokens)),
                 plan.ofRolloutLane("prefill and sampling", plan.device().isGpu() ? working : 0, "at most"),
                 plan.ofRolloutLane("expanded base weights", expanded(weights, Activations.RECOMPUTED), "at most"));

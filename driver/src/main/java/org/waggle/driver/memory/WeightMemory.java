@@ -69,8 +69,12 @@ record WeightMemory(BaseModel base, Precision precision, Offload offload, Device
 
     Version adapter() {
         // Joining the adapters of fused projections pads their copy with zeros.
-        double bytes =
-                (double) sizes().trained() * (Float.BYTES + 2 * computed().bytes());
+        long copied = sizes().adapter().copied();
+        double joined = 2.0 * (sizes().trained() - copied) * computed().bytes();
+        double rounded = precision == Precision.FLOAT32
+                ? 0
+                : (double) copied * computed().bytes();
+        double bytes = (double) sizes().trained() * Float.BYTES + joined + rounded;
         return new Version("adapter", bytes, "float32, and a copy to compute with");
     }
 
@@ -108,6 +112,13 @@ record WeightMemory(BaseModel base, Precision precision, Offload offload, Device
                 "weights packed for decoding, %d bits".formatted(Byte.SIZE * bytes),
                 device.isGpu() || usesKernels() ? 0 : Math.max(0, values) * bytes,
                 "");
+    }
+
+    /** Returns the bytes of the decoding copy of an adapter's own LM head, which lasts as long as its sessions. */
+    double headDecodingCopy() {
+        return device.isGpu() || usesKernels()
+                ? 0
+                : (double) sizes().adapter().head() * computed().bytes();
     }
 
     /** Bounds the bytes of the frozen matrices that a lane has dequantized, converted or uploaded at once. */

@@ -21,6 +21,7 @@ import org.waggle.common.storage.JsonLinesLog;
 import org.waggle.common.storage.Storage;
 import org.waggle.common.warning.SetupWarning;
 import org.waggle.driver.dataset.tables.ReferenceCheck;
+import org.waggle.driver.loop.AdapterDropout;
 import org.waggle.driver.loop.Learner;
 import org.waggle.driver.loop.Phases;
 import org.waggle.driver.loop.TrainingLoop;
@@ -260,6 +261,7 @@ public final class TrainingRun {
     private Session session(Recipe own) {
         List<Model> models = Models.ofRun(own, storage, folder);
         models.stream().flatMap(model -> model.hints().stream()).distinct().forEach(console::warn);
+        AdapterDropout.notes(own, models).forEach(console::note);
         StateStorage stateStorage = placement.holding(spark);
         StoredCode code = new StoredCode(storage, folder);
         code.store(recipe);

@@ -1,5 +1,6 @@
 package org.waggle.driver.stage;
 
+import java.io.Serializable;
 import java.util.Comparator;
 import java.util.Iterator;
 import java.util.List;
@@ -18,7 +19,9 @@ import org.waggle.driver.state.Policies;
 import org.waggle.driver.state.ReducedShard;
 import org.waggle.driver.state.ShardLayout;
 import org.waggle.driver.state.StateStorage;
+import org.waggle.executor.engine.Dropout;
 import org.waggle.executor.gradient.GradientWorker;
+import org.waggle.executor.optimizer.FlatRange;
 import scala.Tuple2;
 
 /**
@@ -41,22 +44,25 @@ public final class GradientStage {
     }
 
     /**
+     * How one node's gradient is computed in an update.
+     *
+     * @param frozen where the gradient is set to 0, which keeps those parameters out of its norm and of Adam's step
+     */
+    public record NodeWork(GradientWorker worker, Dropout dropout, List<FlatRange> frozen) implements Serializable {}
+
+    /**
      * Computes the gradient of one update and waits for it.
      *
-     * @param workers each node's gradient worker, [nodes]
+     * @param nodes how each node's gradient is computed, [nodes]
      * @param update update within the step, from 0
      * @param reference the objective's reference policy
      */
     public Gradient run(
-            List<GradientWorker> workers,
-            int update,
-            Experience experience,
-            Policies policies,
-            ReferenceRecipe reference) {
+            List<NodeWork> nodes, int update, Experience experience, Policies policies, ReferenceRecipe reference) {
         GatherRdd.Lanes lanes = context.lanes().inTasksOf(context.engine().lanesPerTask());
         return reduce(policies, transfer -> {
             GradientTask task = new GradientTask(
-                    List.copyOf(workers),
+                    List.copyOf(nodes),
                     PolicyGather.of(context, policies),
                     LaneReference.of(context, policies, reference),
                     context.shardLayout(),

@@ -26,7 +26,6 @@ import org.waggle.driver.state.StateStorage;
 import org.waggle.driver.state.WeightShard;
 import org.waggle.executor.engine.GradientAccumulator;
 import org.waggle.executor.engine.Policy;
-import org.waggle.executor.gradient.GradientWorker;
 import org.waggle.executor.optimizer.GradientValues;
 import scala.Tuple2;
 
@@ -34,10 +33,10 @@ import scala.Tuple2;
  * One task of the {@link GradientStage}. It computes the gradients of its lanes, as many at once as it has GPUs, adds
  * them in lane order on the first one's device, and returns the sum as one part of each shard.
  *
- * @param workers each node's gradient worker, [nodes]
+ * @param nodes how each node's gradient is computed, [nodes]
  */
 record GradientTask(
-        List<GradientWorker> workers,
+        List<GradientStage.NodeWork> nodes,
         PolicyGather policy,
         LaneReference reference,
         ShardLayout layout,
@@ -64,6 +63,7 @@ record GradientTask(
             return Collections.emptyIterator();
         }
         Sum sum = sum(lanes, open);
+        nodes.get(node).frozen().forEach(range -> sum.gradient().zero(range.from(), range.to()));
         return layout.shardsOf(node)
                 .map(shard -> new Tuple2<>(shard, transfer.leave(shard, part(firstLane, shard, sum))))
                 .iterator();
@@ -83,8 +83,9 @@ record GradientTask(
                 trained -> reference.use(node, weights, (@Nullable Policy other) -> {
                     GradientAccumulator gradient = trained.policy().accumulator();
                     open.add(gradient);
-                    WeightedSums metrics = workers.get(node).run(items, gradient, other);
-                    double tokens = (double) workers.get(node).tokens(items);
+                    GradientStage.NodeWork own = nodes.get(node);
+                    WeightedSums metrics = own.worker().run(items, gradient, other, own.dropout());
+                    double tokens = (double) own.worker().tokens(items);
                     return new Sum(gradient, metrics.add(GradientStage.TOKENS, tokens, 0));
                 }));
     }

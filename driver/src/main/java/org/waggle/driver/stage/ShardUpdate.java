@@ -3,6 +3,7 @@ package org.waggle.driver.stage;
 import java.io.Serializable;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.stream.IntStream;
 import org.waggle.common.architecture.Weight.Role;
 import org.waggle.common.recipe.OptimizerRecipe;
 import org.waggle.driver.state.ReducedShard;
@@ -63,6 +64,14 @@ public record ShardUpdate(
                     valueRate == 0 ? 1 : valueRate / recipes.get(node).learningRate()));
         }
         return new ShardUpdate(optimizers, scales, learningRates, heads, layout);
+    }
+
+    /** Returns this update without weight decay in some ranges of whole parameters, [nodes][ranges]. */
+    public ShardUpdate sparing(List<List<FlatRange>> frozen) {
+        List<AdamW> spared = IntStream.range(0, optimizers.size())
+                .mapToObj(node -> optimizers.get(node).sparing(frozen.get(node)))
+                .toList();
+        return new ShardUpdate(spared, scales, learningRates, heads, layout);
     }
 
     private static long headFrom(ModelSpec spec) {

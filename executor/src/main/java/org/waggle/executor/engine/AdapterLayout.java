@@ -2,7 +2,9 @@ package org.waggle.executor.engine;
 
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
+import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.LongStream;
 import java.util.stream.Stream;
@@ -13,11 +15,14 @@ import org.waggle.executor.engine.ParameterLayout.Parameter;
 
 /**
  * The layout of a LoRA adapter's parameters in one flat float32 vector: A and then B for each target, in the order of
- * the base model's vector. Names and shapes follow PEFT.
+ * the base model's vector, then the parameters that are trained in full, of which a value head comes last. Names and
+ * shapes follow PEFT.
  */
 public final class AdapterLayout {
     /** PEFT's prefix for the base model's parameter names. */
     public static final String PREFIX = "base_model.model.";
+
+    private static final Pattern LAYER = Pattern.compile("\\.(\\d{1,9})\\.");
 
     /**
      * An adapted matrix of the base model and its LoRA factors.
@@ -29,12 +34,13 @@ public final class AdapterLayout {
     public record Target(Parameter base, Parameter a, Parameter b) {}
 
     /**
-     * A value head parameter, which is trained in full and initialized from the base model.
+     * A parameter of a value head or of {@link SavedModules}, which is trained in full and initialized from the base
+     * model.
      *
      * @param base its location in the base model's vector
      * @param own its location in the adapter's vector
      */
-    private record Whole(Parameter base, Parameter own) {}
+    public record Whole(Parameter base, Parameter own) {}
 
     private final List<Target> targets = new ArrayList<>();
     private final List<Whole> wholes = new ArrayList<>();
@@ -45,15 +51,28 @@ public final class AdapterLayout {
     /** Computes the adapter layout for a model. */
     public static AdapterLayout of(ModelShape shape, Lora lora) {
         AdapterLayout layout = new AdapterLayout();
-        for (Parameter parameter : shape.layout().parameters()) {
-            if (parameter.isLinear()
-                    && lora.targets().stream().anyMatch(target -> ("." + parameter.module()).endsWith("." + target))) {
-                layout.add(parameter, lora.rank());
-            } else if (parameter.isValueHead()) {
-                layout.addWhole(parameter);
-            }
-        }
+        List<Parameter> parameters = shape.layout().parameters();
+        parameters.stream()
+                .filter(parameter -> parameter.isLinear() && isTarget(parameter.module(), lora))
+                .forEach(parameter -> layout.add(parameter, lora.rank()));
+        new SavedModules(shape, lora).copied().forEach(layout::addWhole);
+        parameters.stream().filter(Parameter::isValueHead).forEach(layout::addWhole);
         return layout;
+    }
+
+    private static boolean isTarget(String module, Lora lora) {
+        return lora.targets().stream().anyMatch(target -> ("." + module).endsWith("." + target))
+                && isIn(lora.layers(), module);
+    }
+
+    /** Returns whether a module is in one of some layers. An empty list stands for the whole model. */
+    public static boolean isIn(List<Integer> layers, String module) {
+        return layers.isEmpty() || layer(module).filter(layers::contains).isPresent();
+    }
+
+    /** Returns the layer that a module is in: as in PEFT, the first number in its name. */
+    public static Optional<Integer> layer(String module) {
+        return LAYER.matcher(module).results().findFirst().map(number -> Integer.valueOf(number.group(1)));
     }
 
     /** Returns the full names of the modules that LoRA can adapt. */
@@ -75,6 +94,11 @@ public final class AdapterLayout {
     /** Returns the adapted matrices, in the order of both flat vectors. */
     public List<Target> targets() {
         return List.copyOf(targets);
+    }
+
+    /** Returns the parameters that are trained in full, in the order of the adapter's vector. */
+    public List<Whole> wholes() {
+        return List.copyOf(wholes);
     }
 
     /** Number of values of the flat vector. */
@@ -107,7 +131,7 @@ public final class AdapterLayout {
     }
 
     /** Returns (offset, rows, columns) of each fully trained matrix in the base and in the adapter, [matrices * 6]. */
-    public long[] wholes() {
+    public long[] wholeCuts() {
         return cuts(wholes.stream().flatMap(whole -> Stream.of(whole.base(), whole.own())));
     }
 

@@ -90,6 +90,14 @@ public record DeviceValues(Name vector, long from, int length) implements Gradie
         return flat().slice(from, from + length);
     }
 
+    /** Sets these values to 0, in place. */
+    public void zero() {
+        try (PtNDManager scope = flat().scope();
+                TorchArguments arguments = new TorchArguments()) {
+            flat().run("zero", arguments.tensor(tensor(scope)));
+        }
+    }
+
     /** Adds other values, from any device, to these, elementwise and in place. */
     public void add(DeviceValues others) {
         try (PtNDManager scope = flat().scope();

@@ -36,6 +36,13 @@ public interface GradientAccumulator extends AutoCloseable {
         }
     }
 
+    /** Zeroes the range [from, to) of the sum. */
+    default void zero(long from, long to) {
+        for (long first = from; first < to; first += Integer.MAX_VALUE) {
+            onDevice(first, Math.min(to, first + Integer.MAX_VALUE)).zero();
+        }
+    }
+
     /** Returns the number of values. */
     long size();
 

@@ -21,6 +21,7 @@ public final class TokenBatch {
     private final Source source;
     private final boolean returnsHiddenStates;
     private final Optional<Teacher> teacher;
+    private final Dropout dropout;
 
     /**
      * Completions that share a prompt.
@@ -59,9 +60,11 @@ public final class TokenBatch {
         this.source = Source.NONE;
         this.returnsHiddenStates = false;
         this.teacher = Optional.empty();
+        this.dropout = Dropout.NONE;
     }
 
-    private TokenBatch(TokenBatch tokens, Source source, boolean returnsHiddenStates, Optional<Teacher> teacher) {
+    private TokenBatch(
+            TokenBatch tokens, Source source, boolean returnsHiddenStates, Optional<Teacher> teacher, Dropout dropout) {
         this.families = tokens.families;
         this.plan = tokens.plan;
         this.sizes = tokens.sizes;
@@ -70,6 +73,7 @@ public final class TokenBatch {
         this.source = source;
         this.returnsHiddenStates = returnsHiddenStates;
         this.teacher = teacher;
+        this.dropout = dropout;
     }
 
     /**
@@ -77,7 +81,17 @@ public final class TokenBatch {
      * than token ids.
      */
     public TokenBatch with(Source other) {
-        return new TokenBatch(this, other, returnsHiddenStates, teacher);
+        return new TokenBatch(this, other, returnsHiddenStates, teacher, dropout);
+    }
+
+    /** Returns a copy of this batch whose passes apply dropout to the inputs of a text model's adapter. */
+    public TokenBatch with(Dropout other) {
+        return new TokenBatch(this, source, returnsHiddenStates, teacher, other);
+    }
+
+    /** Returns the dropout of this batch's passes. */
+    public Dropout dropout() {
+        return dropout;
     }
 
     /**
@@ -85,12 +99,12 @@ public final class TokenBatch {
      * hidden states to {@link TokenScores#values}, and backpropagates their derivatives.
      */
     public TokenBatch withHiddenStates() {
-        return new TokenBatch(this, source, true, teacher);
+        return new TokenBatch(this, source, true, teacher, dropout);
     }
 
     /** Returns a copy of this batch whose scores include {@link TokenScores#teacher}. Only language models take it. */
     public TokenBatch withTeacher(Teacher other) {
-        return new TokenBatch(this, source, returnsHiddenStates, Optional.of(other));
+        return new TokenBatch(this, source, returnsHiddenStates, Optional.of(other), dropout);
     }
 
     /** Returns the model that the policy is compared with on this batch, if any. */

@@ -19,6 +19,7 @@ import org.waggle.common.recipe.Components;
 import org.waggle.common.spi.DivergenceObjective;
 import org.waggle.common.spi.ItemLoss;
 import org.waggle.common.spi.Objective;
+import org.waggle.executor.engine.Dropout;
 import org.waggle.executor.engine.GradientAccumulator;
 import org.waggle.executor.engine.Policy;
 import org.waggle.executor.engine.Teacher;
@@ -72,6 +73,12 @@ public record GradientWorker(
      * @return metrics, including {@code loss}
      */
     public WeightedSums run(List<TrainingItem> items, GradientAccumulator gradient, @Nullable Policy reference) {
+        return run(items, gradient, reference, Dropout.NONE);
+    }
+
+    /** Adds the gradient of the items with dropout, which the reference policy's passes do not have. */
+    public WeightedSums run(
+            List<TrainingItem> items, GradientAccumulator gradient, @Nullable Policy reference, Dropout dropout) {
         Policy policy = gradient.policy();
         Set<GroupId> learning = groupsWithGradient(items);
         Map<Boolean, List<TrainingItem>> byGradient =
@@ -80,7 +87,7 @@ public record GradientWorker(
                 byGradient.getOrDefault(true, List.of()),
                 policy,
                 reference,
-                (tokens, loss) -> gradient.add(tokens, temperature, loss));
+                (tokens, loss) -> gradient.add(tokens.with(dropout), temperature, loss));
         return sums.add(evaluate(byGradient.getOrDefault(false, List.of()), policy, reference));
     }
 

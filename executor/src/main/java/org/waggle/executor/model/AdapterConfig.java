@@ -19,10 +19,14 @@ import org.waggle.common.failure.RunException;
 import org.waggle.common.recipe.AdapterRecipe.Lora;
 import org.waggle.common.storage.Storage;
 import org.waggle.common.storage.UserEnvironment;
+import org.waggle.executor.engine.ModelShape;
 import org.waggle.executor.engine.ParameterLayout.Parameter;
 import org.waggle.executor.hub.HubId;
+import org.waggle.executor.model.lora.LoraCheck;
 import org.waggle.executor.model.lora.LoraTargets;
+import org.waggle.executor.model.lora.PaddedAdapter;
 import org.waggle.executor.policy.Modality;
+import org.waggle.executor.policy.ModelSpec;
 
 /**
  * PEFT's {@code adapter_config.json}.
@@ -67,7 +71,7 @@ public record AdapterConfig(JsonNode root, String path) {
             "target_modules",
             "exclude_modules",
             "layers_pattern",
-            "layers_to_transform",
+            AdapterModules.LAYERS,
             "use_rslora",
             "inference_mode",
             "init_lora_weights",
@@ -82,6 +86,7 @@ public record AdapterConfig(JsonNode root, String path) {
             "megatron_config",
             "merge_weights",
             "ensure_weight_tying",
+            "modules_to_tie",
             // PEFT corrects it to what the base model's layers need.
             "fan_in_fan_out");
 
@@ -92,6 +97,8 @@ public record AdapterConfig(JsonNode root, String path) {
             + " path_initial_model_for_weight_conversion, or merge it where it was trained";
 
     private static final String SAVED = "modules_to_save";
+    private static final String DROPOUT = "lora_dropout";
+    private static final String TYING = "ensure_weight_tying";
 
     /** The module names under which PEFT saves a classification head, across architectures. */
     private static final Set<String> HEADS = Set.of("score", "classifier", "pre_classifier", "pooler");
@@ -151,25 +158,60 @@ public record AdapterConfig(JsonNode root, String path) {
      * Returns the adapter's LoRA settings.
      *
      * @param adapted full names of the modules that the adapter has tensors for
-     * @throws RunException if such a module is not a target of the base model, or rank or alpha is out of range
+     * @throws RunException if such a module is not a target of the base model, or a setting is out of range
      */
-    Lora lora(LoraTargets ofBase, Set<String> adapted) {
-        List<String> targets = ofBase.ofAdapter(adapted, names("target_modules"));
-        ofBase.findError("targets", targets).ifPresent(message -> {
-            throw RunException.input("Cannot read %s: %s", path, message);
-        });
+    Lora lora(ModelShape base, Set<String> adapted) {
+        List<Integer> layers = modules().layers(adapted);
         try {
-            return new Lora(modules().largestRank(), modules().alpha(), targets);
+            Lora lora = new Lora(
+                    modules().largestRank(),
+                    modules().alpha(),
+                    LoraTargets.of(base).in(layers).ofAdapter(adapted, names("target_modules")),
+                    Lora.Init.UNIFORM,
+                    root.path(DROPOUT).asDouble(),
+                    layers,
+                    names(SAVED).stream().filter(name -> !HEADS.contains(name)).toList(),
+                    root.path(TYING).asBoolean());
+            new LoraCheck(base, lora).findError("").ifPresent(message -> {
+                throw RunException.input("Cannot read %s: %s", path, message);
+            });
+            return lora;
         } catch (IllegalArgumentException e) {
             throw RunException.input("Cannot read %s: %s", path, String.valueOf(e.getMessage()));
         }
+    }
+
+    /** Returns a model whose adapter has another dropout rate. */
+    static ModelSpec withDropout(ModelSpec spec, double rate) {
+        Map<String, String> files = new TreeMap<>(spec.files());
+        files.computeIfPresent(
+                FILE,
+                (name, json) ->
+                        ((ObjectNode) parsed(json, name)).put(DROPOUT, rate).toPrettyString() + "\n");
+        return spec.with(((Lora) spec.adapter()).withDropout(rate), files);
+    }
+
+    /**
+     * Returns a model whose adapter, on some layers, is padded to the plain one on all that this configuration
+     * describes.
+     */
+    Model padded(Model model) {
+        Map<String, String> files = new TreeMap<>(model.spec().files());
+        files.put(FILE, root.toPrettyString() + "\n");
+        Lora own = (Lora) model.spec().adapter();
+        ModelSpec spec = model.spec().with(new Lora(own.rank(), own.alpha(), names("target_modules")), files);
+        return new Model(
+                spec,
+                new PaddedAdapter(model.weights(), model.spec().trained(), spec.trained()),
+                model.base(),
+                model.hints());
     }
 
     private boolean isSupported(String key) {
         JsonNode value = root.path(key);
         return isOff(value)
                 || switch (key) {
-                    case SAVED -> value.isArray() && HEADS.containsAll(names(key));
+                    case SAVED -> value.isArray();
                     case PARAMETERS ->
                         value.isArray()
                                 && names(key).stream()
@@ -259,14 +301,8 @@ public record AdapterConfig(JsonNode root, String path) {
         root.put("inference_mode", true);
         root.put("init_lora_weights", true);
         root.put("lora_alpha", lora.alpha());
-        root.put("lora_dropout", 0.0);
-        if (modality.isClassifier()) {
-            parameters.stream()
-                    .filter(Parameter::isValueHead)
-                    .map(parameter -> savedModule(parameter.module()))
-                    .distinct()
-                    .forEach(root.putArray(SAVED)::add);
-        }
+        root.put(DROPOUT, lora.dropout());
+        putScope(root, lora, modality);
         root.put("peft_type", TYPE);
         root.put("r", lora.rank());
         base.hub().ifPresent(id -> root.put("revision", id.revision()));
@@ -275,6 +311,24 @@ public record AdapterConfig(JsonNode root, String path) {
         root.put("use_dora", false);
         root.put("use_rslora", false);
         return root.toPrettyString() + "\n";
+    }
+
+    /** Adds the layers that the adapter covers and the modules that it trains in full, unless they are the default. */
+    private static void putScope(ObjectNode root, Lora lora, Modality modality) {
+        Stream<String> heads = modality.shape().layout().parameters().stream()
+                .filter(parameter -> modality.isClassifier() && parameter.isValueHead())
+                .map(parameter -> savedModule(parameter.module()));
+        List<String> saved =
+                Stream.concat(heads, lora.modulesToSave().stream()).distinct().toList();
+        if (!saved.isEmpty()) {
+            saved.forEach(root.putArray(SAVED)::add);
+        }
+        if (lora.ensureWeightTying()) {
+            root.put(TYING, true);
+        }
+        if (!lora.layers().isEmpty()) {
+            lora.layers().forEach(root.putArray(AdapterModules.LAYERS)::add);
+        }
     }
 
     /**

@@ -24,7 +24,9 @@ import org.waggle.common.warning.Warning;
 import org.waggle.common.weights.WeightFiles;
 import org.waggle.executor.engine.AdapterLayout;
 import org.waggle.executor.engine.ModelShape;
+import org.waggle.executor.engine.ParameterLayout;
 import org.waggle.executor.engine.ParameterLayout.Parameter;
+import org.waggle.executor.engine.SavedModules;
 import org.waggle.executor.engine.config.ClassifierConfig;
 import org.waggle.executor.hub.HubId;
 import org.waggle.executor.model.lora.LoraTargets;
@@ -67,17 +69,17 @@ record AdapterFolder(Storage storage, Path folder, String baseRevision) {
         LoraTargets targets = LoraTargets.of(shape);
         AdapterTensors stored = adapter.tensors(tensors());
         Set<String> tensors = stored.unstacked(
-                MultimodalNames.ofAdapter(tensorsBeyond(base), shape),
+                MultimodalNames.ofAdapter(tensors(), shape),
                 targets.modules().stream()
                         .flatMap(module -> Stream.of(A, B).map(matrix -> AdapterLayout.PREFIX + module + matrix)));
-        Lora lora = adapter.lora(targets, adapted(tensors));
+        Lora lora = adapter.lora(shape, adapted(tensors));
         OwnTokenizer tokenizer = new OwnTokenizer(folder, own(), base.spec().files()).within(shape);
         ModelSpec spec = base.spec()
                 .with(
                         lora,
                         AdapterConfig.beside(
                                 tokenizer.files(), lora, place, base.spec().modality()));
-        requireTargetsAlone(tensors, spec.trained(), adapter.modules());
+        requireTargetsAlone(tensors, repeated(base, lora), spec.trained(), adapter.modules());
         TokenizerCache.prompts(spec);
         Model model = new Model(
                 spec,
@@ -115,11 +117,13 @@ record AdapterFolder(Storage storage, Path folder, String baseRevision) {
                 .flatMap(Optional::stream);
     }
 
-    /** Returns the adapter's tensors, without those that repeat the base model's. */
-    private Set<String> tensorsBeyond(Model base) {
+    /** Returns the adapter's tensors that repeat the base model's, or its own tied embeddings. */
+    private Set<String> repeated(Model base, Lora lora) {
         try (WeightFiles files = WeightFiles.open(storage, weights())) {
-            Set<String> names = new TreeSet<>(files.names());
-            names.removeAll(BaseCopies.in(files, base));
+            Set<String> names = new TreeSet<>(BaseCopies.in(files, base));
+            new SavedModules(base.spec().shape(), lora)
+                    .sharedCopy()
+                    .ifPresent(embeddings -> names.add(AdapterLayout.PREFIX + ParameterLayout.HEAD));
             return names;
         }
     }
@@ -272,16 +276,18 @@ record AdapterFolder(Storage storage, Path folder, String baseRevision) {
      * Rejects missing and extra tensors. Extra ones would be silently ignored: biases, a head, or the full embeddings
      * that PEFT saves after tokens are added.
      */
-    private void requireTargetsAlone(Set<String> tensors, List<Parameter> parameters, AdapterModules modules) {
+    private void requireTargetsAlone(
+            Set<String> tensors, Set<String> repeated, List<Parameter> parameters, AdapterModules modules) {
         Set<String> further = new TreeSet<>(tensors);
         Set<String> missing = new TreeSet<>();
         for (Parameter parameter : parameters) {
-            if (!further.remove(parameter.name())
-                    && (parameter.isValueHead() || !modules.omits(AdapterTensors.module(parameter.name())))) {
-                missing.add(parameter.name());
+            String name = parameter.name();
+            boolean isFactor = name.endsWith(A) || name.endsWith(B);
+            if (!further.remove(name) && !(isFactor && modules.omits(AdapterTensors.module(name)))) {
+                missing.add(name);
             }
         }
-        further.removeIf(tensor -> tensor.endsWith(FOR_GRADIENTS));
+        further.removeIf(tensor -> tensor.endsWith(FOR_GRADIENTS) || repeated.contains(tensor));
         refuse("it has", further);
         if (!tensors.isEmpty()) {
             refuse("it lacks", missing);
@@ -292,7 +298,7 @@ record AdapterFolder(Storage storage, Path folder, String baseRevision) {
         if (!tensors.isEmpty()) {
             throw RunException.input(
                     "Cannot read %s: %s %s (must contain exactly the LoRA A and B matrices of its target"
-                            + " modules; %s)",
+                            + " modules, and its modules_to_save; %s)",
                     weights(), what, ShortList.of(tensors, 1), AdapterConfig.MERGE);
         }
     }

@@ -1,14 +1,15 @@
 package org.waggle.executor.model;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
+import java.util.Set;
 import java.util.regex.PatternSyntaxException;
 import java.util.stream.Stream;
 import java.util.stream.StreamSupport;
 import org.waggle.common.failure.RunException;
+import org.waggle.executor.engine.AdapterLayout;
 
 /**
  * What PEFT's configuration says about single modules, which are given by their full names. The engine has one rank and
@@ -20,8 +21,7 @@ import org.waggle.common.failure.RunException;
 record AdapterModules(JsonNode root, String path) {
     static final String RANKS = "rank_pattern";
     static final String ALPHAS = "alpha_pattern";
-
-    private static final Pattern LAYER = Pattern.compile("\\.(\\d+)\\.");
+    static final String LAYERS = "layers_to_transform";
 
     /** Returns whether all modules have the default rank and alpha. */
     boolean isUniform() {
@@ -52,14 +52,22 @@ record AdapterModules(JsonNode root, String path) {
         boolean isSelective = targets.isTextual() ? !targets.asText().equals("all-linear") : !targets.isEmpty();
         return (isSelective && !selects("target_modules", module))
                 || selects("exclude_modules", module)
-                || omitsLayer(module);
+                || !AdapterLayout.isIn(listedLayers(), module);
     }
 
-    private boolean omitsLayer(String module) {
-        String key = "layers_to_transform";
-        Matcher layer = LAYER.matcher(module);
-        return values(key).findAny().isPresent()
-                && !(layer.find() && values(key).map(JsonNode::asText).anyMatch(layer.group(1)::equals));
+    /** Returns the layers of the adapted modules if the configuration limits the adapter to some; else none. */
+    List<Integer> layers(Set<String> adapted) {
+        // PEFT adapts a module that is listed by its full name in any layer.
+        return !listedLayers().isEmpty()
+                        && adapted.stream().allMatch(module -> AdapterLayout.isIn(listedLayers(), module))
+                ? adapted.stream()
+                        .flatMap(module -> AdapterLayout.layer(module).stream())
+                        .toList()
+                : List.of();
+    }
+
+    private List<Integer> listedLayers() {
+        return values(LAYERS).map(JsonNode::asInt).toList();
     }
 
     private int defaultRank() {

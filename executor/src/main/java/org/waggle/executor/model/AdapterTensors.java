@@ -20,7 +20,7 @@ import org.waggle.executor.engine.ParameterLayout.Parameter;
 import org.waggle.executor.policy.InitialWeights;
 
 /**
- * Reads PEFT's tensors as LoRA matrices A and B of one rank and scale, in every layer.
+ * Reads PEFT's tensors as LoRA matrices A and B of one rank and scale, in each of the adapter's layers.
  *
  * <p>A smaller rank is padded with zeros, and a module without an adapter is all zeros. That leaves B A unchanged, and
  * the zeros get no gradient. A module's own scale is multiplied into its B.
@@ -157,6 +157,10 @@ record AdapterTensors(StoredTensors file, Set<String> parameters, AdapterModules
      */
     private record Slice(Parameter target, Parameter source, int first, int stride, int rows, int columns, float scale)
             implements Serializable {
+        boolean isWhole() {
+            return !target.name().endsWith(AdapterFolder.A) && !target.name().endsWith(AdapterFolder.B);
+        }
+
         float value(float[] stored, long index) {
             int row = (int) (index / width(target));
             int column = (int) (index % width(target));
@@ -175,7 +179,11 @@ record AdapterTensors(StoredTensors file, Set<String> parameters, AdapterModules
                     long offset = slice.target().offset();
                     long begin = Math.max(from, offset);
                     long end = Math.min(from + length, offset + slice.target().size());
-                    if (begin < end) {
+                    if (begin < end && slice.isWhole()) {
+                        // Embeddings are too large to read whole for each range.
+                        files.read(slice.source().name(), begin - offset, values, (int) (begin - from), (int)
+                                (end - from));
+                    } else if (begin < end) {
                         float[] tensor = tensors.computeIfAbsent(slice.source(), source -> tensor(files, source));
                         for (long i = begin; i < end; i++) {
                             values[(int) (i - from)] = slice.value(tensor, i - offset);

@@ -17,7 +17,7 @@ import org.waggle.executor.engine.TextShape;
 import org.waggle.executor.engine.WeightSource;
 import org.waggle.executor.engine.config.ClassifierConfig;
 import org.waggle.executor.engine.config.PlainLlama;
-import org.waggle.executor.model.lora.LoraTargets;
+import org.waggle.executor.model.lora.LoraCheck;
 import org.waggle.executor.policy.DummyModel;
 import org.waggle.executor.policy.InitialWeights;
 import org.waggle.executor.policy.ModelSpec;
@@ -139,7 +139,7 @@ public record Model(ModelSpec spec, InitialWeights weights, InitialWeights base,
                 new RandomAdapter(
                         spec.shape(), lora, weights, runSeed.at("adapter").at(spec.name())),
                 base,
-                Stream.concat(hints.stream(), LoraTargets.of(spec.shape()).hint(lora.targets()).stream())
+                Stream.concat(hints.stream(), new LoraCheck(spec.shape(), lora).hints().stream())
                         .toList());
     }
 

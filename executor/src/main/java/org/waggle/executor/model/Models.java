@@ -3,6 +3,7 @@ package org.waggle.executor.model;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.TreeMap;
 import java.util.stream.Stream;
 import org.apache.hadoop.fs.Path;
@@ -20,13 +21,16 @@ import org.waggle.common.recipe.ModelRecipe.RandomLlama;
 import org.waggle.common.recipe.PhaseRecipe;
 import org.waggle.common.recipe.PromptRecipe;
 import org.waggle.common.recipe.Recipe;
+import org.waggle.common.recipe.RolloutsRecipe;
 import org.waggle.common.spi.Objective;
 import org.waggle.common.storage.Storage;
 import org.waggle.executor.engine.ScoredToken;
-import org.waggle.executor.model.lora.LoraTargets;
+import org.waggle.executor.model.lora.FrozenParameters;
+import org.waggle.executor.model.lora.LoraCheck;
 import org.waggle.executor.model.unread.GenerationSettings;
 import org.waggle.executor.policy.Modality;
 import org.waggle.executor.policy.ModelSpec;
+import org.waggle.executor.policy.RandomAdapter;
 import org.waggle.executor.policy.ValueHead;
 import org.waggle.executor.tokenizer.Tokenizer;
 
@@ -60,18 +64,18 @@ public final class Models {
 
     /**
      * Like {@link #ofNodes}, for a run that may be resuming. A resumed run keeps its checkpoint's tokenizer, even if an
-     * adapter's tokenizer differs from its base model's.
+     * adapter's tokenizer differs from its base model's, and the layers of its checkpoint's adapter.
      */
     public static List<Model> ofRun(Recipe recipe, Storage storage, RunFolder folder) {
         List<Model> models = ofNodes(recipe, storage, RewardModels.scoredToken(storage, folder));
-        if (models.stream().allMatch(model -> model.hints().isEmpty())) {
+        if (models.stream().allMatch(model -> model.hints().isEmpty() && !adaptsSomeLayers(model))) {
             return models;
         }
         CheckpointStore store = new CheckpointStore(storage, folder.checkpoints());
         return store.latestIntact(message -> {})
                 .map(manifest -> store.folder(manifest.step()))
                 .map(saved -> models.stream()
-                        .map(model -> withSavedTokenizer(model, storage, saved))
+                        .map(model -> withSavedLayers(withSavedTokenizer(model, storage, saved), storage, saved))
                         .toList())
                 .orElse(models);
     }
@@ -87,6 +91,24 @@ public final class Models {
                 : model;
     }
 
+    private static boolean adaptsSomeLayers(Model model) {
+        return model.spec().adapter() instanceof Lora lora && !lora.layers().isEmpty();
+    }
+
+    /**
+     * Earlier releases padded a stored adapter to all layers, and the optimizer state of their runs has that layout.
+     */
+    private static Model withSavedLayers(Model model, Storage storage, Path checkpoint) {
+        ModelFolder saved =
+                new ModelFolder(storage, new Path(checkpoint, model.spec().name()));
+        if (!adaptsSomeLayers(model) || model.weights() instanceof RandomAdapter || !saved.has(AdapterConfig.FILE)) {
+            return model;
+        }
+        AdapterConfig config = AdapterConfig.read(
+                saved.text(AdapterConfig.FILE), saved.folder().toString());
+        return config.root().has(AdapterModules.LAYERS) ? model : config.padded(model);
+    }
+
     private static Model open(String name, Recipe recipe, Storage storage) {
         ModelRecipe model = recipe.model(name);
         if (model == null) {
@@ -94,6 +116,7 @@ public final class Models {
         }
         Model opened = open(name, model, recipe, storage);
         requireFits(recipe, opened.spec().modality());
+        requireTrainable(name, model, opened.spec(), recipe);
         if (opened.spec().isEncoder() && trains(name, recipe).anyMatch(Objective::readsHiddenStates)) {
             throw RunException.input(
                     "Invalid objective: it reads hidden states, and models.%s is an encoder (use a decoder, or the objective bradley-terry)",
@@ -101,6 +124,26 @@ public final class Models {
         }
         return RewardModels.withAttributes(opened, trains(name, recipe).toList())
                 .withHints(GenerationSettings.ignoredIn(recipe, opened.spec()));
+    }
+
+    private static void requireTrainable(String name, ModelRecipe model, ModelSpec spec, Recipe recipe) {
+        if (!model.frozen().isEmpty()) {
+            refuse(new FrozenParameters(model.frozen(), spec.trained()).findError("models.%s.frozen".formatted(name)));
+        }
+        if (recipe.rollouts() instanceof RolloutsRecipe.Vllm
+                && spec.adapter() instanceof Lora lora
+                && !lora.modulesToSave().isEmpty()) {
+            throw RunException.input(
+                    "Invalid models.%s.adapter: it trains %s in full, which vLLM cannot load with an adapter (remove"
+                            + " modules-to-save, or generate with rollouts: local)",
+                    name, lora.modulesToSave());
+        }
+    }
+
+    private static void refuse(Optional<String> error) {
+        error.ifPresent(message -> {
+            throw RunException.input("%s", message);
+        });
     }
 
     private static void requireFits(Recipe recipe, Modality model) {
@@ -231,12 +274,8 @@ public final class Models {
                                 + " existing adapter with waggle export)",
                         opened.spec().name(), recipe.path());
             }
-            LoraTargets.of(opened.spec().shape())
-                    .findError(
-                            "models.%s.adapter.targets".formatted(opened.spec().name()), lora.targets())
-                    .ifPresent(message -> {
-                        throw RunException.input("%s", message);
-                    });
+            refuse(new LoraCheck(opened.spec().shape(), lora)
+                    .findError("models.%s.adapter.".formatted(opened.spec().name())));
             return opened.withAdapter(lora, source, seed);
         }
         if (recipe.adapter() instanceof Kept && !(opened.spec().adapter() instanceof Lora)) {
@@ -244,6 +283,13 @@ public final class Models {
                     "Invalid models.%s.adapter: kept (must have an adapter in %s; lora adds one)",
                     opened.spec().name(), recipe.path());
         }
-        return opened;
+        double dropout = recipe.adapter().dropout();
+        return dropout == 0
+                ? opened
+                : new Model(
+                        AdapterConfig.withDropout(opened.spec(), dropout),
+                        opened.weights(),
+                        opened.base(),
+                        opened.hints());
     }
 }

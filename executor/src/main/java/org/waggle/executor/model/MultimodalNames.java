@@ -39,7 +39,7 @@ final class MultimodalNames {
     private static final Pattern TEXT = Pattern.compile("(base_model\\.model\\.|)model\\.(?:language_model\\.)?(.+)");
 
     private static final Pattern ADAPTED =
-            Pattern.compile("^base_model\\.model\\.(language_model\\.)?model\\.(?=layers\\.)");
+            Pattern.compile("^base_model\\.model\\.(language_model\\.)?model\\.(?=(layers|embed_tokens|norm)\\.)");
 
     private static final Pattern TRAINED =
             Pattern.compile("^((model\\.)?language_model|model\\.(embed_tokens|layers|norm)|lm_head|score)\\.");

@@ -7,8 +7,9 @@ import org.waggle.executor.engine.ModelShape;
 import org.waggle.executor.engine.ParameterLayout.Parameter;
 
 /**
- * Initial LoRA weights, which leave the model's output unchanged: A follows {@link Lora.Init}, B is zero, and any value
- * head is copied from the base. Values are seeded by parameter name and index, so they don't depend on sharding.
+ * Initial LoRA weights, which leave the model's output unchanged: A follows {@link Lora.Init}, B is zero, and what is
+ * trained in full is copied from the base. Values are seeded by parameter name and index, so they don't depend on
+ * sharding.
  */
 public record RandomAdapter(ModelShape shape, Lora lora, InitialWeights base, Seed seed) implements InitialWeights {
     private static final String A = ".lora_A.weight";
@@ -32,13 +33,18 @@ public record RandomAdapter(ModelShape shape, Lora lora, InitialWeights base, Se
                             };
                 }
             }
-            if (parameter.isValueHead() && begin < end) {
-                // The value head is at the end of both flat vectors.
-                long toBase = shape.layout().size() - layout.size();
-                float[] own = base.read(begin + toBase, (int) (end - begin));
-                System.arraycopy(own, 0, values, (int) (begin - from), own.length);
-            }
         }
+        layout.wholes().forEach(whole -> copy(whole, from, values));
         return values;
+    }
+
+    private void copy(AdapterLayout.Whole whole, long from, float[] values) {
+        long offset = whole.own().offset();
+        long begin = Math.max(from, offset);
+        long end = Math.min(from + values.length, offset + whole.own().size());
+        if (begin < end) {
+            float[] own = base.read(whole.base().offset() + begin - offset, (int) (end - begin));
+            System.arraycopy(own, 0, values, (int) (begin - from), own.length);
+        }
     }
 }

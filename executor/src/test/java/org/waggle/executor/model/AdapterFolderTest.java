@@ -67,7 +67,7 @@ class AdapterFolderTest {
                 "monteclora_config | {\"num_samples\": 8}",
                 "arrow_config | {\"top_k\": 3}",
                 "rank_pattern | {\"q_proj\": 0}",
-                "modules_to_save | [\"lm_head\"]",
+                "modules_to_save | \"lm_head\"",
                 "trainable_token_indices | [0]",
                 "bias | \"lora_only\"",
                 "use_something_newer | true",
@@ -93,7 +93,6 @@ class AdapterFolderTest {
                 "loftq_config | {\"loftq_bits\": 4}",
                 "auto_mapping | {\"base_model_class\": \"Qwen3ForCausalLM\", \"unsloth_fixed\": true}",
                 "exclude_modules | [\"lm_head\"]",
-                "lora_dropout | 0.1",
                 "target_modules | \"all-linear\"",
                 "target_modules | \".*\\\\.layers\\\\..*_proj\"",
                 "target_modules | [\"q_proj\", \"v_proj\", \"down_proj\", \"c_attn\"]",
@@ -103,6 +102,20 @@ class AdapterFolderTest {
     void whatTellsOfTrainingOrNamesTheTargetsOtherwiseChangesNothing(String key, String value) throws IOException {
         configure(key, value);
         assertThat(open().spec().adapter()).isEqualTo(new Lora(4, 8, List.of("down_proj", "q_proj", "v_proj")));
+    }
+
+    @Test
+    void theDropoutRateIsKept() throws IOException {
+        configure("lora_dropout", "0.1");
+        assertThat(open().spec().files().get(AdapterConfig.FILE)).contains("\"lora_dropout\" : 0.1");
+    }
+
+    @ParameterizedTest
+    @CsvSource({"embed_tokens, it lacks base_model.model.model.embed_tokens.weight", "mlp, it selects the linear layer"
+    })
+    void aModuleToSaveMustBeStoredAndNotLinear(String module, String message) throws IOException {
+        configure("modules_to_save", "[\"%s\"]".formatted(module));
+        assertThatThrownBy(this::open).isInstanceOf(RunException.class).hasMessageContaining(message);
     }
 
     @Test
@@ -131,7 +144,7 @@ class AdapterFolderTest {
                 .isInstanceOf(RunException.class)
                 .hasMessageContaining("adapter_model.safetensors: it has " + tensor)
                 .hasMessageContaining(
-                        "(must contain exactly the LoRA A and B matrices of its target modules; merge it");
+                        "(must contain exactly the LoRA A and B matrices of its target modules, and its modules_to_save; merge it");
     }
 
     @Test

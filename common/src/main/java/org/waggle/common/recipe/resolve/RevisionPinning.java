@@ -25,7 +25,8 @@ record RevisionPinning(Recipe recipe, ResolutionContext context) implements Unar
                     model.eosToken(),
                     model.quantization(),
                     model.padToken(),
-                    model.chatTemplate());
+                    model.chatTemplate(),
+                    model.frozen());
         }
         if (component instanceof ReferenceRecipe.Model reference) {
             return new ReferenceRecipe.Model(context.pinned(reference.model()), reference.quantization());

@@ -84,6 +84,13 @@ public record Setting(List<String> names, Class<?> type, Scope scope, List<Strin
             List.of("adapter"),
             "Train a LoRA adapter, of rank 16 by default.");
 
+    static final Setting FROZEN = new Setting(
+            List.of("frozen"),
+            List.class,
+            Scope.MODEL,
+            List.of("frozen"),
+            "Parameters that are not trained, by parts of their names, such as embed_tokens or layers.0.");
+
     static final Setting TRUNCATION = run(
             "truncation-mode",
             String.class,
@@ -106,6 +113,7 @@ public record Setting(List<String> names, Class<?> type, Scope scope, List<Strin
             phase("num-generations", int.class, "allocator.group-size", "Completions per prompt."),
             MAX_TOKENS,
             LORA,
+            FROZEN,
             new Setting(
                     List.of("quantization"),
                     String.class,

@@ -15,6 +15,7 @@ import org.waggle.common.recipe.yaml.YamlNode;
 final class SettingValues {
     private static final Map<Setting, UnaryOperator<YamlNode>> CONVERSIONS = Map.ofEntries(
             Map.entry(Setting.LORA, SettingValues::adapter),
+            Map.entry(Setting.FROZEN, SettingValues::names),
             Map.entry(Setting.TEXT_FIELD, value -> ShortForms.map("text", value)),
             Map.entry(Setting.REPORT_TO, SettingValues::trackers),
             Map.entry(Setting.ALLOW_WARNINGS, SettingValues::names),

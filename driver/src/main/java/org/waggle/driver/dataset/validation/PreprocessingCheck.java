@@ -37,8 +37,9 @@ record PreprocessingCheck(RowTask settings, RequiredColumns required, ModelSpec 
         if (settings.preprocessing() instanceof Preprocessing.Trl rules) {
             require(!trainsVerifier() && task instanceof RowTask, "preprocessing", ONLY_TEXT);
             requireOneReading();
-            boolean hasParts =
-                    (!required.reply() || required.label()) && required.consumers().sampledTokens(Split.TRAIN) == 0 && !model.isClassifier();
+            boolean hasParts = (!required.reply() || required.label())
+                    && required.consumers().sampledTokens(Split.TRAIN) == 0
+                    && !model.isClassifier();
             String forPairs = "it is for a policy's preference pairs (set task.max-tokens and task.truncate)";
             require(rules.maxPromptTokens() == 0 || hasParts, "preprocessing.max-prompt-tokens", forPairs);
             require(rules.maxCompletionTokens() == 0 || hasParts, "preprocessing.max-completion-tokens", forPairs);

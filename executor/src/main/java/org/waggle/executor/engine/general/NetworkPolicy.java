@@ -5,10 +5,12 @@ import ai.djl.pytorch.engine.PtNDArray;
 import ai.djl.pytorch.engine.PtNDManager;
 import java.util.LinkedHashMap;
 import java.util.Map;
+import java.util.Optional;
 import org.waggle.common.failure.RunException;
 import org.waggle.common.recipe.AdapterRecipe.Lora;
 import org.waggle.executor.engine.EncoderTokens;
 import org.waggle.executor.engine.FlatVector;
+import org.waggle.executor.engine.PackedTokens;
 import org.waggle.executor.engine.ParameterLayout;
 import org.waggle.executor.engine.Policy;
 import org.waggle.executor.engine.TokenBatch;
@@ -43,7 +45,7 @@ final class NetworkPolicy extends GeneratingPolicy {
         for (int i = 0; i < tensors.weights().size(); i++) {
             weights.put(layout().parameters().get(i).name(), tensors.weights().get(i));
         }
-        this.namedWeights = renamed(weights);
+        this.namedWeights = renamed(weights, shape.lmHead());
         NetworkSettings numbers = new NetworkSettings(shape.network(), settings());
         numbers.values().forEach((key, values) -> scriptSettings.put(key, Tensors.doubles(manager, values)));
         float[] inverse = numbers.frequencies();
@@ -114,7 +116,14 @@ final class NetworkPolicy extends GeneratingPolicy {
 
     @Override
     protected Map<String, PtNDArray> extras(TokenBatch batch, PtNDManager scope) {
-        return Map.of();
+        if (!batch.dropout().isOn()) {
+            return Map.of();
+        }
+        if (!shape.isEncoder()) {
+            return dropout(batch.dropout(), batch.plan(), batch.sizes(), scope);
+        }
+        PackedTokens packed = EncoderTokens.of(batch).packed();
+        return dropout(batch.dropout(), packed.plan(), packed.sizes(), scope);
     }
 
     @Override
@@ -138,19 +147,21 @@ final class NetworkPolicy extends GeneratingPolicy {
         ParameterLayout layout = adapter == null ? layout() : adapter.layout().withoutPrefix();
         // Only an adapter's values are read, but DJL cannot pass an empty dictionary.
         FlatVector values = adapter == null ? gradient : adapter.values();
-        NDList trained = TorchScript.dictionary("trained", renamed(values.named(layout, owner)));
+        Optional<String> head = shape.lmHead().filter(name -> adapter == null || !adapter.untiesHead());
+        NDList trained = TorchScript.dictionary("trained", renamed(values.named(layout, owner), head));
         return new Backward(
                 "backward_pass",
-                trained.addAll(TorchScript.dictionary("gradients", renamed(gradient.named(layout, owner)))));
+                trained.addAll(TorchScript.dictionary("gradients", renamed(gradient.named(layout, owner), head))));
     }
 
-    /** Returns parameters by their names in the script. */
-    private Map<String, PtNDArray> renamed(Map<String, PtNDArray> stored) {
-        String head = shape.lmHead().orElse("");
+    /**
+     * Returns parameters by their names in the script, where the one that is named {@code head} is also the LM head.
+     */
+    private Map<String, PtNDArray> renamed(Map<String, PtNDArray> stored, Optional<String> head) {
         Map<String, PtNDArray> named = new LinkedHashMap<>();
         stored.forEach((name, view) -> {
             named.put(shape.network().nameInScript(name), view);
-            if (name.equals(head)) {
+            if (head.equals(Optional.of(name))) {
                 // A second view, because a tensor can carry only one name to the script.
                 named.put(ParameterLayout.HEAD, view.reshape(view.getShape()));
             }

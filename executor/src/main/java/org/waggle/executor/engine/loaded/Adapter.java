@@ -3,19 +3,26 @@ package org.waggle.executor.engine.loaded;
 import ai.djl.ndarray.NDList;
 import ai.djl.pytorch.engine.PtNDArray;
 import ai.djl.pytorch.engine.PtNDManager;
+import java.util.HashMap;
 import java.util.Iterator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.function.IntFunction;
 import java.util.stream.IntStream;
+import java.util.stream.LongStream;
+import org.waggle.common.architecture.Weight.Role;
 import org.waggle.common.data.Precision;
 import org.waggle.common.recipe.AdapterRecipe.Lora;
 import org.waggle.executor.engine.AdapterLayout;
+import org.waggle.executor.engine.AdapterLayout.Whole;
 import org.waggle.executor.engine.ComputeSettings;
 import org.waggle.executor.engine.FlatVector;
 import org.waggle.executor.engine.ModelShape;
 import org.waggle.executor.engine.ParameterLayout;
+import org.waggle.executor.engine.ParameterLayout.Parameter;
+import org.waggle.executor.engine.SavedModules;
 import org.waggle.executor.engine.runtime.Tensors;
 import org.waggle.executor.engine.runtime.TorchArguments;
 import org.waggle.executor.engine.runtime.TorchRuntime;
@@ -23,6 +30,7 @@ import org.waggle.executor.engine.runtime.TorchRuntime;
 /** A LoRA adapter in native memory. Its values are float32, whatever the model computes in. */
 public final class Adapter {
     private final AdapterLayout layout;
+    private final SavedModules saved;
     private final FlatVector values;
     private final PtNDArray cuts;
     private final PtNDArray transposed;
@@ -34,13 +42,14 @@ public final class Adapter {
     /** Allocates a zeroed adapter for the caller to fill. {@code manager} owns its memory. */
     Adapter(ModelShape shape, Lora lora, ComputeSettings settings, PtNDManager manager) {
         this.layout = AdapterLayout.of(shape, lora);
+        this.saved = new SavedModules(shape, lora);
         this.manager = manager;
         this.threads = settings.threads();
         this.values = new FlatVector(manager, threads, Precision.FLOAT32, layout.size());
         long[] table = layout.cuts();
         this.cuts = Tensors.longs(manager, table, table.length / 9, 9);
         this.transposed = Tensors.longs(manager, layout.transposed(), table.length / 9);
-        long[] trained = layout.wholes();
+        long[] trained = layout.wholeCuts();
         this.wholes = Tensors.longs(manager, trained, trained.length / 6, 6);
         this.scale = lora.scale();
     }
@@ -87,6 +96,49 @@ public final class Adapter {
         return factors;
     }
 
+    /** Returns whether the LM head and the embeddings differ, although the base ties them. */
+    public boolean untiesHead() {
+        return saved.untiedHead().isPresent();
+    }
+
+    /**
+     * Returns the adapter's copies of {@link SavedModules#copied}, by the parameters that they replace.
+     *
+     * @param precision the base's, to which they are rounded
+     * @param like a tensor with the dtype to compute in
+     */
+    Map<Parameter, PtNDArray> copies(Precision precision, PtNDArray like) {
+        List<Whole> copied = layout.wholes().stream()
+                .filter(whole -> !whole.base().isValueHead())
+                .toList();
+        Map<Parameter, PtNDArray> copies = new HashMap<>();
+        if (!copied.isEmpty()) {
+            long[] table = copied.stream().flatMapToLong(Adapter::cut).toArray();
+            NDList arguments = new NDList(
+                    values.tensor(),
+                    Tensors.longs(manager, table, copied.size(), 3),
+                    Tensors.doubles(manager, Tensors.dtypeCode(precision)),
+                    like);
+            Iterator<PtNDArray> views = TorchRuntime.instance()
+                    .script()
+                    .besideBackwardPasses()
+                    .withoutGradients(threads, "rounded_views", arguments, manager)
+                    .iterator();
+            copied.forEach(whole -> copies.put(whole.base(), views.next()));
+        }
+        return copies;
+    }
+
+    /** Returns whether the adapter's copy of a parameter serves as the LM head. */
+    boolean isHead(Parameter copied) {
+        return copied.role() == Role.LM_HEAD || saved.sharedCopy().equals(Optional.of(copied));
+    }
+
+    private static LongStream cut(Whole whole) {
+        return LongStream.of(
+                whole.own().offset(), whole.own().rows(), whole.own().columns());
+    }
+
     /** Returns the parameters that replace the base's value head. They stay float32, so no update is rounded away. */
     List<PtNDArray> valueHead() {
         ParameterLayout own = layout.withoutPrefix();
@@ -121,7 +173,20 @@ public final class Adapter {
     public NDList forGradient(FlatVector gradient, ParameterLayout base, PtNDManager owner) {
         long[] rows = layout.places(base);
         PtNDArray places = Tensors.longs(owner, rows, rows.length / 2, 2);
-        return new NDList(gradient.tensor(), cuts, places, wholes);
+        long[] table = layout.wholes().stream()
+                .flatMapToLong(whole -> indices(whole.base(), base)
+                        .flatMap(index -> LongStream.concat(LongStream.of(index), cut(whole))))
+                .toArray();
+        return new NDList(gradient.tensor(), cuts, places, Tensors.longs(owner, table, table.length / 4, 4));
+    }
+
+    /** Returns the places of a fully trained parameter in the list of {@code whole_gradients} in adapters.py. */
+    private LongStream indices(Parameter parameter, ParameterLayout base) {
+        LongStream group =
+                LongStream.of(base.groups().indexOf(List.of(parameter))).filter(index -> index >= 0);
+        return isHead(parameter)
+                ? LongStream.concat(group, LongStream.of(base.groups().size()))
+                : group;
     }
 
     /** Returns the LoRA scaling factor of the product B A. */

@@ -8,6 +8,7 @@ import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.function.Consumer;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
@@ -91,11 +92,26 @@ public final class PolicyTensors implements AutoCloseable {
         return new PolicyTensors(shape, convention, settings, base.retain()).filled(true, own -> {
             Adapter added = new Adapter(shape, lora, settings, own.manager);
             added.values().load(source);
-            base.weights().subList(0, layout.valueHeadGroup()).forEach(own::add);
+            own.addBody(added);
             added.valueHead().stream().map(LoadedWeight::whole).forEach(own::add);
             own.extras.putAll(added.factors(layout, this::name, own.computeType()));
             own.adapter = added;
         });
+    }
+
+    /** Adds the weights before the value head, and the LM head if it is no longer what the base would use. */
+    private void addBody(Adapter added) {
+        Map<Parameter, PtNDArray> copies = added.copies(settings.precision(), computeType());
+        for (int group = 0; group < layout.valueHeadGroup(); group++) {
+            PtNDArray copy = copies.get(first(group));
+            add(copy == null ? base.weights().get(group) : LoadedWeight.whole(copy));
+        }
+        copies.entrySet().stream()
+                .filter(copy -> added.isHead(copy.getKey()))
+                .map(Map.Entry::getValue)
+                .findFirst()
+                .or(() -> added.untiesHead() ? Optional.of(lmHead()) : Optional.empty())
+                .ifPresent(head -> extras.put("head", view(head, head.getShape())));
     }
 
     private PolicyTensors filled(boolean forLora, Consumer<PolicyTensors> fill) {
@@ -179,14 +195,15 @@ public final class PolicyTensors implements AutoCloseable {
         return matrices;
     }
 
-    /** Returns the LM head, tied or not. */
+    /** Returns the base's LM head, tied or not. An adapter's own is among the {@link #extras}. */
     public PtNDArray lmHead() {
         String tied = shape.tiedHead().orElse("");
-        return weights.get(IntStream.range(0, weights.size())
+        int head = IntStream.range(0, weights.size())
                 .filter(group -> first(group).role() == Role.LM_HEAD
                         || first(group).name().equals(tied))
                 .findFirst()
-                .orElseThrow());
+                .orElseThrow();
+        return base.weights().get(head).weight();
     }
 
     /** See {@link Policy#trainedWeights}. */

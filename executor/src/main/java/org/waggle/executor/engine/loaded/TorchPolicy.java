@@ -14,6 +14,7 @@ import org.jspecify.annotations.Nullable;
 import org.waggle.common.data.TrainingSequence;
 import org.waggle.common.failure.RunException;
 import org.waggle.executor.engine.ComputeSettings;
+import org.waggle.executor.engine.Dropout;
 import org.waggle.executor.engine.FlatVector;
 import org.waggle.executor.engine.GradientAccumulator;
 import org.waggle.executor.engine.ParameterLayout;
@@ -89,6 +90,14 @@ public abstract class TorchPolicy implements Policy {
         return new NDList(parameters())
                 .addAll(TorchScript.dictionary("extras", extras(batch, scope)))
                 .addAll(TorchScript.dictionary("extras", TeacherExtras.of(batch, scope)));
+    }
+
+    /** Returns the extras of a pass with dropout, over the tokens of a packed plan with these sizes. */
+    protected static Map<String, PtNDArray> dropout(Dropout dropout, int[] plan, int[] sizes, PtNDManager scope) {
+        int[] keys = dropout.keys(plan, sizes);
+        return Map.of(
+                "dropout", Tensors.doubles(scope, dropout.settings()),
+                "dropout_keys", Tensors.longs(scope, keys, keys.length));
     }
 
     /** Returns the script's argument {@code reals}: floating-point settings, including the temperature. */

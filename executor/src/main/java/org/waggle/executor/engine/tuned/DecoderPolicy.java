@@ -116,6 +116,9 @@ final class DecoderPolicy extends GeneratingPolicy {
 
     @Override
     protected Map<String, PtNDArray> extras(TokenBatch batch, PtNDManager scope) {
+        if (batch.dropout().isOn()) {
+            return dropout(batch.dropout(), batch.plan(), batch.sizes(), scope);
+        }
         return rolloutActivations().map(kept -> kept.extras(batch, scope)).orElse(Map.of());
     }
 

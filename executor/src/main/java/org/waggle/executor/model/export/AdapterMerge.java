@@ -2,6 +2,7 @@ package org.waggle.executor.model.export;
 
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.stream.Collectors;
 import org.waggle.common.recipe.AdapterRecipe.Lora;
 import org.waggle.common.weights.Dtype;
@@ -11,11 +12,15 @@ import org.waggle.common.weights.WeightFilesWriter;
 import org.waggle.executor.engine.AdapterLayout;
 import org.waggle.executor.engine.LowRankUpdate;
 import org.waggle.executor.engine.ParameterLayout.Parameter;
+import org.waggle.executor.engine.SavedModules;
 import org.waggle.executor.model.Model;
 
 /** Writes W + scale B A one matrix at a time. The sum is computed in float32, and rounded once. Single use. */
 final class AdapterMerge {
+    private final Model model;
     private final List<Parameter> parameters;
+    private final Optional<Parameter> untiedHead;
+    private final Map<Parameter, Parameter> wholes;
     private final Map<Parameter, AdapterLayout.Target> targets;
     private final WeightStream base;
     private final WeightStream adapter;
@@ -25,7 +30,11 @@ final class AdapterMerge {
 
     AdapterMerge(Model model, Lora lora) {
         AdapterLayout layout = AdapterLayout.of(model.spec().shape(), lora);
+        this.model = model;
         this.parameters = model.spec().shape().layout().parameters();
+        this.untiedHead = new SavedModules(model.spec().shape(), lora).untiedHead();
+        this.wholes =
+                layout.wholes().stream().collect(Collectors.toMap(AdapterLayout.Whole::base, AdapterLayout.Whole::own));
         this.targets =
                 layout.targets().stream().collect(Collectors.toMap(AdapterLayout.Target::base, target -> target));
         this.base = new WeightStream(model.base(), parameters);
@@ -34,7 +43,7 @@ final class AdapterMerge {
     }
 
     /**
-     * Writes every parameter of the model.
+     * Writes every parameter of the model, and then an LM head that the adapter has untied.
      *
      * @return the share of the update U that survives rounding: (round(W + U) − round(W)) · U / (U · U)
      */
@@ -43,12 +52,21 @@ final class AdapterMerge {
             AdapterLayout.Target target = targets.get(parameter);
             if (target != null) {
                 merge(target, dtypes.tensor(parameter), writer);
+            } else if (wholes.containsKey(parameter)) {
+                base.skip(parameter.size());
+                whole(parameter).copy(dtypes.tensor(parameter), writer);
             } else {
-                // A head is trained whole, and ends both vectors.
-                (parameter.isValueHead() ? adapter : base).copy(dtypes.tensor(parameter), writer);
+                base.copy(dtypes.tensor(parameter), writer);
             }
         }
+        untiedHead.ifPresent(head -> whole(head).copy(dtypes.tensor(head), writer));
         return squaredNorm == 0 ? 1 : projection / squaredNorm;
+    }
+
+    /** Reads the adapter's copy of a parameter, or else the base's values. */
+    private WeightStream whole(Parameter parameter) {
+        Parameter copy = wholes.get(parameter);
+        return copy == null ? WeightStream.of(model.base(), parameter) : WeightStream.of(model.weights(), copy);
     }
 
     private void merge(AdapterLayout.Target target, TensorSpec tensor, WeightFilesWriter writer) {

@@ -8,6 +8,7 @@ import java.util.Optional;
 import java.util.TreeMap;
 import java.util.function.Consumer;
 import java.util.function.Function;
+import java.util.stream.Stream;
 import org.apache.hadoop.fs.Path;
 import org.waggle.common.failure.RunException;
 import org.waggle.common.recipe.AdapterRecipe.Lora;
@@ -17,7 +18,10 @@ import org.waggle.common.warning.Warning;
 import org.waggle.common.weights.Dtype;
 import org.waggle.common.weights.WeightFiles;
 import org.waggle.common.weights.WeightFilesWriter;
+import org.waggle.executor.engine.AdapterLayout;
+import org.waggle.executor.engine.ParameterLayout;
 import org.waggle.executor.engine.ParameterLayout.Parameter;
+import org.waggle.executor.engine.SavedModules;
 import org.waggle.executor.engine.config.ModelConfig;
 import org.waggle.executor.model.FrozenTensors;
 import org.waggle.executor.model.Model;
@@ -106,6 +110,12 @@ public record ModelExport(Storage storage, Path folder, ExportDtype dtype, Conte
      */
     private static Map<String, byte[]> smallFiles(ModelSpec spec, Function<String, TensorDtypes> dtypes) {
         Map<String, byte[]> files = new TreeMap<>(ModelFolder.whole(spec));
+        if (untiedHead(spec).isPresent()) {
+            files.computeIfPresent(
+                    ModelFolder.CONFIG,
+                    (name, json) -> ModelConfig.untied(new String(json, StandardCharsets.UTF_8))
+                            .getBytes(StandardCharsets.UTF_8));
+        }
         List<String> weightFiles = new ArrayList<>(List.of(spec.weightsFile()));
         weightFiles.addAll(spec.modality().frozen().keySet());
         for (String file : weightFiles) {
@@ -120,12 +130,39 @@ public record ModelExport(Storage storage, Path folder, ExportDtype dtype, Conte
         return files;
     }
 
+    private static Optional<SavedModules> savedModules(ModelSpec spec) {
+        return spec.adapter() instanceof Lora lora
+                ? Optional.of(new SavedModules(spec.shape(), lora))
+                : Optional.empty();
+    }
+
+    private static Optional<Parameter> untiedHead(ModelSpec spec) {
+        return savedModules(spec).flatMap(SavedModules::untiedHead);
+    }
+
+    /** Returns an adapter's embeddings under the name of the LM head, if they are tied. PEFT needs both in the file. */
+    private static Optional<Parameter> tiedHead(ModelSpec spec) {
+        return savedModules(spec)
+                .flatMap(SavedModules::sharedCopy)
+                .flatMap(embeddings -> spec.published().stream()
+                        .filter(own -> own.name().equals(AdapterLayout.PREFIX + embeddings.name()))
+                        .findFirst())
+                .map(own -> new Parameter(
+                        AdapterLayout.PREFIX + ParameterLayout.HEAD, own.shape(), own.offset(), own.role()));
+    }
+
+    private static List<Parameter> with(List<Parameter> parameters, Optional<Parameter> last) {
+        return Stream.concat(parameters.stream(), last.stream()).toList();
+    }
+
     private void writeAdapter(Model model, TensorDtypes dtypes) {
         List<Parameter> parameters = model.spec().published();
+        Optional<Parameter> tied = tiedHead(model.spec());
         // PEFT reads no shards.
         try (WeightFilesWriter writer = WeightFilesWriter.create(
-                storage, folder, WeightFiles.ADAPTER, dtypes.tensors(parameters), Long.MAX_VALUE)) {
+                storage, folder, WeightFiles.ADAPTER, dtypes.tensors(with(parameters, tied)), Long.MAX_VALUE)) {
             copy(model.weights(), parameters, dtypes, writer);
+            tied.ifPresent(head -> WeightStream.of(model.weights(), head).copy(dtypes.tensor(head), writer));
             writer.finish();
         }
     }
@@ -138,7 +175,7 @@ public record ModelExport(Storage storage, Path folder, ExportDtype dtype, Conte
                 storage,
                 folder,
                 spec.weightsFile(),
-                frozen.after(dtypes.tensors(parameters)),
+                frozen.after(dtypes.tensors(with(parameters, untiedHead(spec)))),
                 WeightFilesWriter.LARGEST_FILE_BYTES)) {
             double kept = 1;
             if (spec.adapter() instanceof Lora lora) {

@@ -28,6 +28,18 @@ final class WeightStream {
         this.size = parameters.stream().mapToLong(Parameter::size).sum();
     }
 
+    /** Reads only one parameter of a flat vector. */
+    static WeightStream of(InitialWeights weights, Parameter parameter) {
+        return new WeightStream((from, length) -> weights.read(parameter.offset() + from, length), List.of(parameter));
+    }
+
+    /** Passes over the next {@code count} values. */
+    void skip(long count) {
+        int buffered = (int) Math.min(count, buffer.remaining());
+        buffer.position(buffer.position() + buffered);
+        read += count - buffered;
+    }
+
     /** Returns the next {@code count} values of the flat weight vector. */
     float[] next(long count) {
         Objects.checkFromIndexSize(read - buffer.remaining(), count, size);

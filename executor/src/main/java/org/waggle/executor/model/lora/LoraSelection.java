@@ -75,7 +75,8 @@ public record LoraSelection(ModelShape shape, String rule) {
                 .filter(selects)
                 .findFirst()
                 .ifPresent(module -> {
-                    throw invalid("%s cannot be adapted; leave it out, or train all weights".formatted(module));
+                    throw invalid("%s cannot be adapted; leave it out, or train it in full with modules-to-save"
+                            .formatted(module));
                 });
     }
 

@@ -28,6 +28,13 @@ public record LoraTargets(List<String> modules) {
         return new LoraTargets(AdapterLayout.modules(shape));
     }
 
+    /** Returns the modules in some layers; all for an empty list. */
+    public LoraTargets in(List<Integer> layers) {
+        return new LoraTargets(modules.stream()
+                .filter(module -> AdapterLayout.isIn(layers, module))
+                .toList());
+    }
+
     /** Returns the sorted names of all linear layers, except the router of a mixture of experts. */
     public List<String> allLinear() {
         return names().stream().filter(name -> !isRouter(name)).toList();

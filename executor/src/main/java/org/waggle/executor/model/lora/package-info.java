@@ -1,4 +1,4 @@
-/** Selects the linear layers that a LoRA adapter adapts. */
+/** Selects what is trained: the layers that a LoRA adapter adapts, and the parameters that stay frozen. */
 @NullMarked
 package org.waggle.executor.model.lora;
 

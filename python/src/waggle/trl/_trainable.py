@@ -1,0 +1,74 @@
+"""Which of a model's parameters are trained, and whether its adapter has dropout."""
+
+from __future__ import annotations
+
+import re
+from collections.abc import Mapping
+from typing import Any
+
+from waggle._warnings import Kind, warn
+from waggle.errors import Error
+from waggle.trl import _adapters
+from waggle.trl._plan import Plan
+
+# The parts of a multimodal model that Waggle never trains.
+_TOWERS = {"visual", "vision_tower", "multi_modal_projector"}
+# transformers 5 stacks the experts' matrices, which the engine holds one by one.
+_STACKED = re.compile(r"(.*\.experts)\.(gate_up|down)_proj")
+
+
+def configured_dropout(plan: Plan) -> float:
+    """Returns the lora_dropout of the trainer's peft_config or of its model's adapter; 0 without either."""
+    model, config = plan.given.get("model"), plan.given.get("peft_config")
+    if _adapters.has_adapter(model):
+        config = _adapters.active_config(model)
+    keys = config if isinstance(config, dict) else getattr(config, "__dict__", {})
+    return float(keys.get("lora_dropout") or keys.get("dropout") or 0)
+
+
+def translate(plan: Plan) -> None:
+    """Applies disable_dropout to the adapter of a peft_config."""
+    if _is_disabled(plan) and isinstance(plan.keywords.get("lora"), dict):
+        plan.keywords["lora"].pop("dropout", None)
+
+
+def kept_adapter(plan: Plan) -> dict[str, Any]:
+    """Returns the recipe's adapter for a model that has one already."""
+    return {"type": "kept", "dropout": 0 if _is_disabled(plan) else configured_dropout(plan)}
+
+
+def _is_disabled(plan: Plan) -> bool:
+    return bool(getattr(plan.args, "disable_dropout", False))
+
+
+def resume_without_dropout(stored: dict[str, Any], wanted: dict[str, Any]) -> None:
+    """Removes dropout from the wanted settings if a run began without it, as all runs of earlier releases did."""
+    before, now = stored.get("lora"), wanted.get("lora")
+    if isinstance(before, dict) and isinstance(now, dict) and "dropout" not in before and now.pop("dropout", 0):
+        warn(Kind.DROPOUT_NOT_APPLIED.of("lora_dropout has no effect: the run began without dropout, and continues so"))
+
+
+def frozen(parameters: Mapping[str, Any]) -> tuple[str, ...]:
+    """Returns the value of a model's key `frozen`: the largest modules or parameters in which nothing requires a gradient."""
+    mixed = {prefix for name, tensor in parameters.items() if tensor.requires_grad for prefix in _prefixes(name)}
+    largest = {next((prefix for prefix in _prefixes(name) if prefix not in mixed), "") for name in parameters} - {""}
+    return tuple(sorted(own for name in largest if _TOWERS.isdisjoint(name.split(".")) for own in _unstacked(name)))
+
+
+def require_any(model: Any) -> None:
+    """Raises Error if a model object has no parameter to train."""
+    if hasattr(model, "parameters") and not any(tensor.requires_grad for tensor in model.parameters()):
+        raise Error(
+            "Invalid model: all its parameters are frozen (unfreeze some, pass peft_config, or load an adapter with"
+            " is_trainable=True)"
+        )
+
+
+def _prefixes(name: str) -> list[str]:
+    parts = name.split(".")
+    return [".".join(parts[:end]) for end in range(1, len(parts) + 1)]
+
+
+def _unstacked(name: str) -> list[str]:
+    stacked = _STACKED.fullmatch(name)
+    return [f"{stacked[1]}.*.{matrix}_proj" for matrix in stacked[2].split("_")] if stacked else [name]
