@@ -130,8 +130,8 @@ def test_a_trl_script_hears_exactly_what_changed(spark, tmp_path, monkeypatch, c
     monkeypatch.setitem(globals(), "WEIGHT", 2.0)
     (data, code), again = resumed(table.limit(3), length)
     assert data.startswith("changed-data-ignored: train_dataset is not the one that")
-    assert code.startswith("changed-code-ignored: length has changed since")
-    assert "(it uses WEIGHT, which changed). Resuming continues with the stored code" in code
+    assert code.startswith("changed-code-used: length has changed since")
+    assert "(it uses WEIGHT, which changed). It runs in the script, so resuming continues with the new code" in code
     assert [f"{one.name}: {one}" for one in again.warnings if one.name.startswith("changed")] == [data, code]
 
     (rewards, model), _ = resumed(PROMPTS, [lambda completions, **others: []], shutil.copytree(BASE, tmp_path / "other"))

@@ -72,13 +72,13 @@ def test_history_has_each_step_once_after_an_error_an_interrupt_and_a_rollback(s
     callback = At(
         {
             1: use_trainers,
-            2: lambda kwargs: kwargs["model"].generate(),
+            2: lambda kwargs: kwargs["optimizer"].step(),
             3: lambda _: signal.raise_signal(signal.SIGINT),
             4: lose_state,
         }
     )
     trainer = trainer_with(tmp_path, callback)
-    with pytest.raises(waggle.Error, match=r"Cannot give At\.on_step_end the model: .*checkpoint-STEP in on_save"):
+    with pytest.raises(waggle.Error, match=r"Cannot give At\.on_step_end the optimizer: .*on_log gets learning_rate"):
         trainer.train()
     assert "Stopped with a checkpoint after step 2" in capsys.readouterr().out
     with pytest.raises(KeyboardInterrupt):

@@ -182,12 +182,11 @@ def test_a_model_object_is_trained_in_place(tmp_path):
 
     class Sampling(TrainerCallback):
         def on_train_begin(self, args, state, control, **others):
-            with pytest.raises(waggle.Error, match="it has the initial weights"):
-                model.save_pretrained(tmp_path / "early")
-            model(tokens)
+            assert model(tokens).logits.equal(reference(tokens).logits)
+            raise InterruptedError
 
     trainer.add_callback(Sampling)
-    with pytest.raises(waggle.Error, match="it has the initial weights"):
+    with pytest.raises(InterruptedError):
         trainer.train()
     with pytest.raises(waggle.Error, match="before its first checkpoint"):
         trainer.save_model()

@@ -84,6 +84,11 @@ class Environment:
         return bool(self.tools) or self.environment_factory is not None
 
     @property
+    def members(self) -> list[Any]:
+        """The tools and factories."""
+        return [*(self.tools or ()), *([] if self.environment_factory is None else [self.environment_factory])]
+
+    @property
     def has_problems(self) -> bool:
         """Whether it may generate its own problems, which tools alone cannot."""
         return self.environment_factory is not None or (self.environment is not None and not self.tools)

@@ -14,7 +14,7 @@ import hashlib
 import re
 import sys
 import sysconfig
-from collections.abc import Iterator
+from collections.abc import Iterator, Sequence
 from pathlib import Path, PurePath
 from types import CodeType, FunctionType, MethodType, ModuleType, SimpleNamespace
 from typing import Any, TypedDict
@@ -49,6 +49,37 @@ def fingerprint(name: str, value: Any) -> Fingerprint:
     walk.digest(type(value).__call__)
     place = [str(getattr(value, attribute, "")) for attribute in ("__module__", "__qualname__")]
     return {"name": name, "place": place if look_up(place) is value else [], "parts": parts, "keywords": sorted(walk.keywords)}
+
+
+def mentions(function: Any, word: str) -> bool:
+    """Returns whether a function, or code that it uses, has a parameter, a variable or a string of this name."""
+    walk = _walked(function)
+    codes = [value for value in walk.values() if isinstance(value, CodeType)]
+    return word in walk.keywords or any(word in (*code.co_varnames, *code.co_consts) for code in codes)
+
+
+def shares_state(function: Any, others: Sequence[Any]) -> bool:
+    """Returns whether a function uses an object that may change, or a variable that is assigned, together with other code."""
+    if not others:
+        return False
+    own, theirs = _walked(function), _walked(list(others))
+    objects = {id(value) for value in own.values() if _may_change(value)}
+    is_assigned = own.loaded & theirs.assigned or own.assigned & theirs.loaded
+    return bool(is_assigned) or any(id(value) in objects for value in theirs.values())
+
+
+def _walked(value: Any) -> _Walk:
+    walk = _Walk()
+    walk.digest(value)
+    walk.digest(type(value).__call__)
+    walk.variables()
+    return walk
+
+
+def _may_change(value: Any) -> bool:
+    if callable(value):
+        return _is_own((value if isinstance(value, type) else type(value)).__module__)
+    return not isinstance(value, tuple | frozenset | CodeType | ModuleType | re.Pattern)
 
 
 def look_up(place: list[str]) -> Any:
@@ -86,6 +117,13 @@ class _Walk:
         self._read: set[str] = set()
         self._depth = 0
         self.keywords: set[str] = set()
+        # The names of global and enclosing variables.
+        self.loaded: set[str] = set()
+        self.assigned: set[str] = set()
+
+    def values(self) -> list[Any]:
+        """Returns all that the walk has met, apart from plain values."""
+        return [value for value, _ in self._digests.values()]
 
     def variables(self) -> dict[str, str]:
         """Hashes the global variables and attributes that the walk has met, and those that they use in turn."""
@@ -145,6 +183,9 @@ class _Walk:
             self.keywords.update(_reward_keywords(code))
             return [function.__qualname__, held]
         for instruction in _instructions(code):
+            action, _, place = instruction.opname.partition("_")
+            if place == "GLOBAL" or (place == "DEREF" and instruction.argval in code.co_freevars):
+                (self.loaded if action == "LOAD" else self.assigned).add(instruction.argval)
             if instruction.opname in ("LOAD_ATTR", "LOAD_METHOD"):
                 self._read.add(instruction.argval)
             elif instruction.opname == "LOAD_GLOBAL" and instruction.argval in scope:

@@ -1,7 +1,8 @@
 """Pickles Python callables so that executors can run them.
 
 A pickle file starts with one line of JSON, which the JVM reads without unpickling anything: the interpreter, the user's
-modules whose sources the run stores with the function, and the fingerprints that resuming compares.
+modules whose sources the run stores with the function, and the fingerprints that resuming compares. The file of a function
+that runs in the script has only that line if the function cannot be pickled.
 """
 
 from __future__ import annotations
@@ -24,6 +25,7 @@ import sys
 import textwrap
 import threading
 from collections.abc import Callable, Iterable
+from dataclasses import dataclass
 from pathlib import Path
 from types import BuiltinMethodType, CodeType, FunctionType, MethodType, ModuleType
 from typing import Any, get_type_hints
@@ -33,7 +35,7 @@ from pyspark import cloudpickle as _cloudpickle
 
 from waggle import _broadcasts
 from waggle._fingerprints import Fingerprint, fingerprint, is_installed
-from waggle._warnings import Kind, warn
+from waggle._warnings import Kind, RunWarning, warn
 
 cloudpickle: Any = _cloudpickle  # It has no type annotations.
 
@@ -94,25 +96,59 @@ class Bundle:
         return _written(self._members, folder, "environment", ", ".join(self._members))
 
 
+@dataclass(frozen=True)
+class Pickle:
+    """The result of pickling a reward function, or the members of a bundle.
+
+    Attributes:
+        failure: Why it cannot be pickled, in which case the content is empty.
+        warnings: What the executors' copy lacks.
+    """
+
+    manifest: dict[str, Any]
+    content: bytes = b""
+    failure: str | None = None
+    warnings: tuple[RunWarning, ...] = ()
+
+    @classmethod
+    def of(cls, value: Any) -> Pickle:
+        """Pickles a function, or a bundle's dict."""
+        is_bundle = isinstance(value, dict)
+        known = {"fingerprints": fingerprints(value.values() if is_bundle else [value])}
+        try:
+            pickler = _pickled(value, has_tools=is_bundle)
+        except Exception as failure:
+            unsent = {"roots": [], "unsent": str(failure), "needs_trainer": isinstance(failure, _DriverOnlyError)}
+            return cls(unsent | known, failure=str(failure))
+        manifest = pickler.manifest() | ({"bundle": True} if is_bundle else {}) | known
+        return cls(manifest, pickler.output.getvalue(), warnings=tuple(pickler.warnings))
+
+    def write(self, folder: Path, stem: str, channel: str | None = None) -> str:
+        """Writes the file and returns its path. A channel is given for a function that runs in the script."""
+        content = json.dumps(self.manifest | ({"channel": channel} if channel else {})).encode() + b"\n" + self.content
+        file = folder / f"{stem}-{hashlib.sha256(content).hexdigest()[:12]}.pkl"
+        file.write_bytes(content)
+        return str(file)
+
+
 def _written(value: Any, folder: Path, stem: str, shown: str) -> str:
-    try:
-        pickler = _pickled(value, has_tools=isinstance(value, dict))
-    except Exception as failure:
+    pickled = Pickle.of(value)
+    if pickled.failure is not None:
         raise TypeError(
-            f"Cannot send {shown} to the executors: {failure} (create clients, locks and files inside "
+            f"Cannot send {shown} to the executors: {pickled.failure} (create clients, locks and files inside "
             "the function or in a module that it imports, and use no SparkSession or DataFrame in it)"
-        ) from None
-    manifest = pickler.manifest() | ({"bundle": True} if isinstance(value, dict) else {})
-    manifest["fingerprints"] = fingerprints(value.values() if isinstance(value, dict) else [value])
-    content = json.dumps(manifest).encode() + b"\n" + pickler.output.getvalue()
-    file = folder / f"{stem}-{hashlib.sha256(content).hexdigest()[:12]}.pkl"
-    file.write_bytes(content)
-    return str(file)
+        )
+    for warning in pickled.warnings:
+        warn(warning)
+    return pickled.write(folder, stem)
 
 
 def stored(value: Any) -> dict[str, str]:
     """Returns a JSON value with the pickle, which includes what the value uses of the user's own modules."""
-    return {_STORED: base64.b64encode(_pickled(value, has_tools=True).output.getvalue()).decode()}
+    pickler = _pickled(value, has_tools=True)
+    for warning in pickler.warnings:
+        warn(warning)
+    return {_STORED: base64.b64encode(pickler.output.getvalue()).decode()}
 
 
 def is_stored(value: Any) -> bool:
@@ -151,7 +187,10 @@ def _is_own(name: str, module: object) -> bool:
 
 
 class _Pickler(cloudpickle.CloudPickler):  # type: ignore[misc]
-    """Pickles a value, and records the modules and source lines that it uses."""
+    """Pickles a value, and records the modules and source lines that it uses.
+
+    It refuses an object whose class has a reason in `_why_not_sent`, such as a trainer, of which a copy would be useless.
+    """
 
     def __init__(self, value: Any, own: dict[str, ModuleType], has_tools: bool, output: io.BytesIO | None = None) -> None:
         self.output = output or io.BytesIO()
@@ -160,9 +199,12 @@ class _Pickler(cloudpickle.CloudPickler):  # type: ignore[misc]
         self._has_tools = has_tools
         self._modules: set[str] = set()
         self._lines: dict[str, dict[int, str]] = {}
+        self.warnings: list[RunWarning] = []
         self.dump(value)
 
     def reducer_override(self, value: Any) -> Any:
+        if isinstance(reason := getattr(type(value), "_why_not_sent", None), str):
+            raise _DriverOnlyError(reason)
         if isinstance(value, pyspark.Broadcast):
             return _broadcasts.reduced(value)
         if value is pyspark.Broadcast or value is pyspark.SparkFiles:
@@ -207,7 +249,7 @@ class _Pickler(cloudpickle.CloudPickler):  # type: ignore[misc]
             if type(value) is ModuleType:  # After `import urllib.parse`, the variable is `urllib`.
                 state["_cloudpickle_submodules"] += _submodules(value)
         if omitted:
-            warn(
+            self.warnings.append(
                 Kind.GLOBALS_NOT_SENT.of(
                     f"Code that {function.__name__} evaluates cannot use the global variables {', '.join(omitted)}: they exceed "
                     "1 MB, cannot be pickled, are a library's objects, or are named like secrets. If it needs one, name it in"

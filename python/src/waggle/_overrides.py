@@ -3,7 +3,6 @@
 from __future__ import annotations
 
 from collections.abc import Callable, Iterator, Mapping
-from pathlib import Path
 from typing import Any
 
 from pyspark.sql import SparkSession
@@ -13,6 +12,7 @@ from waggle._functions import Bundle
 from waggle._jvm import java
 from waggle._keys import Spelling, as_json
 from waggle._messages import KEYWORD
+from waggle._reward_process import Placement
 from waggle._rewards import channels
 from waggle.errors import Error
 
@@ -23,9 +23,9 @@ def override(keyword: str, path: str, value: Any) -> str:
 
 
 def overrides(
-    spark: SparkSession, method: str, params: Mapping[str, Any], environment: Environment, scratch: Path
+    spark: SparkSession, method: str, params: Mapping[str, Any], environment: Environment, placement: Placement
 ) -> Iterator[str]:
-    """Yields the overrides in order. Python code is written to the scratch folder."""
+    """Yields the overrides in order. Python code is written to the placement's folder."""
     waggle = java(spark).org.waggle
     training = waggle.driver.table.TableTraining
     kebab = Spelling.of(spark).kebab
@@ -39,7 +39,7 @@ def overrides(
         yield override("model", "models.policy.path", training.model(spark._jsparkSession, model))
     else:
         yield override("model", "models.policy", kebab(model))
-    rewards, entry = _entries(values.pop("reward", []), environment, scratch)
+    rewards, entry = _entries(values.pop("reward", []), environment, placement)
     named = list(rewards)
     if environment.has_reward() and "environment" not in map(_type, rewards.values()):
         rewards.setdefault("environment", "environment")
@@ -91,13 +91,13 @@ def _with_step_size(params: Mapping[str, Any], method_defaults: Callable[[], dic
     return ({"split_groups": True} if size % group else {}) | values | {target: sampled // group}
 
 
-def _entries(reward: Any, environment: Environment, scratch: Path) -> tuple[dict[str, Any], Any]:
+def _entries(reward: Any, environment: Environment, placement: Placement) -> tuple[dict[str, Any], Any]:
     """Returns the recipe's rewards and environment. With one file, they run in one process, as they do in TRL."""
     if not environment.has_code:
-        return channels(reward, scratch), environment.environment
+        return channels(reward, placement.folder, placement), environment.environment
     code = Bundle()
-    entry, rewards = environment.entry(code), channels(reward, code)
-    shared = {"file": code.write(scratch)} | {key: value for key, value in entry.items() if key == "executable"}
+    entry, rewards = environment.entry(code), channels(reward, code, placement)
+    shared = {"file": code.write(placement.folder)} | {key: value for key, value in entry.items() if key == "executable"}
     return {name: shared | keys if _type(keys) == "trl" else keys for name, keys in rewards.items()}, entry | shared
 
 

@@ -87,6 +87,7 @@ class LabelledPhase(Method):
         gradient_accumulation_steps: int | None = None,
         reward_funcs: Rewards | None = None,
         reward_weights: Sequence[float] | None = None,
+        reward_process: str | None = None,
         output_dir: PathLike | None = None,
         inputCol: str | None = None,
         outputCol: str | None = None,
@@ -152,6 +153,8 @@ class LabelledPhase(Method):
             per_device_train_batch_size, gradient_accumulation_steps: Their product is the examples or
                 completions of an update on any cluster, in place of batch_size or problems.
             reward_weights: One weight per reward.
+            reward_process: Where reward functions run: "script", "executors", or by default "auto", which
+                chooses the script only for those that cannot be sent.
             output_dir: The run folder; a number is appended if it already holds a run.
             inputCol: The prompt column; inferred by default.
             outputCol: The column that the fitted model adds.
@@ -230,6 +233,7 @@ class PairsPhase(Method):
         gradient_accumulation_steps: int | None = None,
         reward_funcs: Rewards | None = None,
         reward_weights: Sequence[float] | None = None,
+        reward_process: str | None = None,
         output_dir: PathLike | None = None,
         inputCol: str | None = None,
         outputCol: str | None = None,
@@ -294,6 +298,8 @@ class PairsPhase(Method):
             per_device_train_batch_size, gradient_accumulation_steps: Their product is the examples or
                 completions of an update on any cluster, in place of batch_size or problems.
             reward_weights: One weight per reward.
+            reward_process: Where reward functions run: "script", "executors", or by default "auto", which
+                chooses the script only for those that cannot be sent.
             output_dir: The run folder; a number is appended if it already holds a run.
             inputCol: The prompt column; inferred by default.
             outputCol: The column that the fitted model adds.
@@ -409,6 +415,7 @@ class RlPhase(Method):
         gradient_accumulation_steps: int | None = None,
         reward_funcs: Rewards | None = None,
         reward_weights: Sequence[float] | None = None,
+        reward_process: str | None = None,
         output_dir: PathLike | None = None,
         inputCol: str | None = None,
         outputCol: str | None = None,
@@ -501,6 +508,8 @@ class RlPhase(Method):
             per_device_train_batch_size, gradient_accumulation_steps: Their product is the examples or
                 completions of an update on any cluster, in place of batch_size or problems.
             reward_weights: One weight per reward.
+            reward_process: Where reward functions run: "script", "executors", or by default "auto", which
+                chooses the script only for those that cannot be sent.
             output_dir: The run folder; a number is appended if it already holds a run.
             inputCol: The prompt column; inferred by default.
             outputCol: The column that the fitted model adds.
@@ -580,6 +589,7 @@ class SftPhase(Method):
         gradient_accumulation_steps: int | None = None,
         reward_funcs: Rewards | None = None,
         reward_weights: Sequence[float] | None = None,
+        reward_process: str | None = None,
         output_dir: PathLike | None = None,
         inputCol: str | None = None,
         outputCol: str | None = None,
@@ -646,6 +656,8 @@ class SftPhase(Method):
             per_device_train_batch_size, gradient_accumulation_steps: Their product is the examples or
                 completions of an update on any cluster, in place of batch_size or problems.
             reward_weights: One weight per reward.
+            reward_process: Where reward functions run: "script", "executors", or by default "auto", which
+                chooses the script only for those that cannot be sent.
             output_dir: The run folder; a number is appended if it already holds a run.
             inputCol: The prompt column; inferred by default.
             outputCol: The column that the fitted model adds.

@@ -4,17 +4,27 @@ from __future__ import annotations
 
 import itertools
 import re
-from collections.abc import Callable, Mapping, Sequence
+from collections.abc import Callable, Container, Mapping, Sequence
 from pathlib import Path, PurePath
-from typing import Any
+from typing import Any, Protocol
+
+from pyspark.ml import Transformer
 
 from waggle import _functions
 from waggle._functions import Bundle, is_stored, restored, reward_entry, reward_name
 from waggle._params import ArgumentError, PathLike, absolute, plain
+from waggle._reward_process import Placement
 from waggle._tables import any_session
-from waggle.model import Model
 
-Reward = PathLike | Mapping[str, Any] | Model | Callable[..., Any]
+
+class FittedModel(Protocol):
+    """A waggle.Model, whose own methods take rewards."""
+
+    @property
+    def path(self) -> str: ...
+
+
+Reward = PathLike | Mapping[str, Any] | FittedModel | Callable[..., Any]
 Rewards = Reward | Sequence[Reward]
 
 
@@ -30,7 +40,7 @@ def checked(reward: Any) -> Any:
 
 
 def _checked(reward: Any) -> Any:
-    if isinstance(reward, Model):
+    if isinstance(reward, Transformer) and hasattr(reward, "path"):
         return {"type": "model", "model": reward.path}
     if hasattr(reward, "save_pretrained"):
         raise ArgumentError(f"Invalid reward: a {type(reward).__name__} (pass the reward model's Hub id or folder)")
@@ -48,25 +58,43 @@ def stored(reward: Any) -> Any:
     return _functions.stored(reward) if callable(reward) else reward
 
 
-def channels(reward: Any, code: Path | Bundle) -> dict[str, Any]:
+def channels(reward: Any, code: Path | Bundle, placement: Placement | None = None) -> dict[str, Any]:
     """Returns recipe entries by unique names, in the given order.
 
-    Functions are written to a folder, or added to a bundle; their entries then lack the file.
+    Functions for the executors are written to a folder, or added to a bundle; their entries then lack the file.
     """
     if isinstance(reward, dict) and not is_stored(reward):
         return {"reward": reward}
     entries: dict[str, Any] = {}
-    for one in reward if isinstance(reward, list) else [reward]:
-        name, entry = _channel(restored(one), code)
-        names = itertools.chain([name], (f"{name}-{number}" for number in itertools.count(2)))
-        entries[next(free for free in names if free not in entries)] = entry
+    for one in map(restored, reward if isinstance(reward, list) else [reward]):
+        if callable(one):
+            name = _free(reward_name(one), entries)
+            entries[name] = (placement and placement.script_entry(name, one)) or _sent(one, code)
+        else:
+            name, entry = _channel(one)
+            entries[_free(name, entries)] = entry
     return entries
 
 
-def _channel(reward: Any, code: Path | Bundle) -> tuple[str, Any]:
-    if callable(reward):
-        entry = {"type": "trl", "function": code.add(reward)} if isinstance(code, Bundle) else reward_entry(reward, code)
-        return reward_name(reward), entry
+def functions(reward: Any) -> dict[str, Callable[..., Any]]:
+    """Returns the functions among a reward or a list of them, by the names that `channels` gives."""
+    found: dict[str, Callable[..., Any]] = {}
+    for one in reward if isinstance(reward, list | tuple) else [reward]:
+        if callable(one) and not hasattr(one, "save_pretrained"):
+            found[_free(reward_name(one), found)] = one
+    return found
+
+
+def _free(name: str, taken: Container[str]) -> str:
+    names = itertools.chain([name], (f"{name}-{number}" for number in itertools.count(2)))
+    return next(free for free in names if free not in taken)
+
+
+def _sent(function: Callable[..., Any], code: Path | Bundle) -> dict[str, str]:
+    return {"type": "trl", "function": code.add(function)} if isinstance(code, Bundle) else reward_entry(function, code)
+
+
+def _channel(reward: Any) -> tuple[str, Any]:
     if isinstance(reward, dict):
         return str(reward.get("function") or reward.get("type", "reward")), reward
     # The name that a recipe's `rewards: VALUE` gives.

@@ -8,6 +8,7 @@ from typing import Any
 
 from pyspark.sql import SparkSession
 
+from waggle import _rewards
 from waggle._keys import Spelling, as_json
 from waggle._params import ArgumentError, plain
 
@@ -27,8 +28,6 @@ def sampler_spec(spark: SparkSession, sampler: Sampler | None, labels: Sequence[
 
 def reward_spec(spark: SparkSession, reward: Any, folder: Path) -> str:
     """Returns the JVM's YAML for a reward as trainers take it, or an empty string for None. Code is written to the folder."""
-    from waggle import _rewards  # It imports Model, which imports this module.
-
     return "" if reward is None else _yaml(spark, "reward", {"rewards": _rewards.channels(_rewards.checked(reward), folder)})
 
 

@@ -5,8 +5,8 @@ from __future__ import annotations
 import io
 import json
 import zipfile
-from collections.abc import Iterable
-from typing import Any
+from collections.abc import Callable, Iterable
+from typing import Any, cast
 
 from pyspark.sql import SparkSession
 
@@ -15,8 +15,23 @@ from waggle._functions import fingerprints, is_stored
 from waggle._jvm import hadoop_settings, java, translated
 from waggle._warnings import Kind, warn
 
+# For a function's part and a hash that a training in this process left it with, the hashes that it had before.
+_EARLIER: dict[tuple[str, str, str], set[str]] = {}
 
-def stored(spark: SparkSession, run: str) -> list[Fingerprint]:
+
+class Stored(Fingerprint):
+    """A function of a run.
+
+    Attributes:
+        channel: Its reward channel if it runs in the script; otherwise empty.
+        needs_trainer: Whether it uses a trainer of waggle.trl, or its model.
+    """
+
+    channel: str
+    needs_trainer: bool
+
+
+def stored(spark: SparkSession, run: str) -> list[Stored]:
     """Returns the fingerprints of a run's pickled code. Earlier releases recorded none. Nothing is unpickled."""
     waggle = java(spark).org.waggle
     storage = waggle.common.storage.Storage(hadoop_settings(spark))
@@ -28,11 +43,13 @@ def stored(spark: SparkSession, run: str) -> list[Fingerprint]:
     return [one for archive in archives for one in _recorded(archive)]
 
 
-def _recorded(archive: bytes) -> list[Fingerprint]:
+def _recorded(archive: bytes) -> list[Stored]:
     try:
-        return list(json.loads(zipfile.ZipFile(io.BytesIO(archive)).read("manifest.json")).get("fingerprints", []))
+        manifest = json.loads(zipfile.ZipFile(io.BytesIO(archive)).read("manifest.json"))
     except (zipfile.BadZipFile, KeyError):
         return []  # The run reports the damage when it reads the archive.
+    placement = {"channel": manifest.get("channel", ""), "needs_trainer": manifest.get("needs_trainer", False)}
+    return [cast(Stored, one | placement) for one in manifest.get("fingerprints", [])]
 
 
 def given(rewards: Any, tools: Any, environment_factory: Any) -> list[Fingerprint]:
@@ -48,21 +65,50 @@ def redefined(earlier: Iterable[Fingerprint]) -> list[Fingerprint]:
     return [fingerprint(one["name"], found) for one in earlier if (found := look_up(one["place"])) is not None]
 
 
-def warn_of_changes(run: str, earlier: list[Fingerprint], now: Iterable[Fingerprint], remedy: str) -> None:
-    """Warns of each function that differs from all stored ones of its name."""
+def in_script(earlier: Iterable[Stored]) -> dict[str, Callable[..., Any]]:
+    """Returns, by channel, what the script has now defined for the functions that ran in it and need no trainer."""
+    found = {one["channel"]: look_up(one["place"]) for one in earlier if one["channel"] and not one["needs_trainer"]}
+    return {channel: function for channel, function in found.items() if callable(function)}
+
+
+def accept_state(before: Iterable[Fingerprint], after: Iterable[Fingerprint]) -> None:
+    """Records what a training did to the variables of the script's functions, such as filling a list. That is no edit."""
+    for earlier, now in zip(before, after, strict=True):
+        for part, digest in now["parts"].items():
+            if (first := earlier["parts"].get(part, digest)) != digest:
+                _EARLIER.setdefault((now["name"], part, digest), set()).update(_versions(now["name"], part, first))
+
+
+def _versions(function: str, part: str, digest: str) -> set[str]:
+    return {digest, *_EARLIER.get((function, part, digest), ())}
+
+
+def warn_of_changes(
+    run: str, earlier: list[Stored], now: Iterable[Fingerprint], remedy: str, *, calls_script: bool = True
+) -> None:
+    """Warns of each function that differs from all stored ones of its name.
+
+    Args:
+        remedy: How to train with new code that resuming ignores.
+        calls_script: Whether resuming calls the script's own functions where the run did.
+    """
     for function in now:
-        changes = [_changed_parts(one, function) for one in earlier if one["name"] == function["name"]]
+        namesakes = [one for one in earlier if one["name"] == function["name"]]
+        changes = [_changed_parts(one, function) for one in namesakes]
         if changes and all(changes):
             used = [name for name in min(changes, key=len) if name != OWN]
             where = f" (it uses {', '.join(used)}, which changed)" if used else ""
-            warn(
-                Kind.CHANGED_CODE_IGNORED.of(
-                    f"{function['name']} has changed since {run} started{where}. Resuming continues with the stored code"
-                    f" (to use the new code, {remedy})"
-                )
-            )
+            changed = f"{function['name']} has changed since {run} started{where}"
+            if calls_script and any(one["channel"] for one in namesakes):
+                warn(Kind.CHANGED_CODE_USED.of(f"{changed}. It runs in the script, so resuming continues with the new code"))
+            else:
+                ignored = f"{changed}. Resuming continues with the stored code (to use the new code, {remedy})"
+                warn(Kind.CHANGED_CODE_IGNORED.of(ignored))
 
 
 def _changed_parts(earlier: Fingerprint, now: Fingerprint) -> list[str]:
     """A variable that the script has not assigned yet is no change."""
-    return sorted(name for name, digest in now["parts"].items() if earlier["parts"].get(name, digest) != digest)
+    parts = now["parts"].items()
+    return sorted(
+        part for part, digest in parts if earlier["parts"].get(part, digest) not in _versions(now["name"], part, digest)
+    )

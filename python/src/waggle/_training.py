@@ -11,10 +11,11 @@ from contextlib import closing, contextmanager
 
 from pyspark.sql import SparkSession
 
-from waggle import _stored_code, _warnings
+from waggle import _rewards, _stored_code, _warnings
 from waggle._jvm import JavaObject, hadoop_settings, java, translated
 from waggle._messages import KEYWORD, Interface
 from waggle._params import PathLike, absolute, plain
+from waggle._script import Script
 from waggle._settings import CommonSettings
 from waggle._steps import Steps
 from waggle._tables import any_session
@@ -68,6 +69,7 @@ def resume(
     max_steps: int | None = None,
     strict: bool | None = None,
     allow_warnings: str | Sequence[str] | None = None,
+    reward: _rewards.Rewards | None = None,
 ) -> Model:
     """Resumes a run from its latest checkpoint, with the settings, data and code that it stored.
 
@@ -76,6 +78,8 @@ def resume(
     Args:
         num_train_epochs, max_steps: A new total length for a run of one phase, which may have finished.
         strict, allow_warnings: Replace the run's own, as for an estimator.
+        reward: The reward functions that ran in the script, in their order. By default they are looked up by name, and the
+            executors call the stored copy of any that is missing.
     """
     spark = any_session()
     setting = java(spark).org.waggle.common.recipe.resolve.Setting
@@ -88,11 +92,20 @@ def resume(
     with _warnings.collected(_warnings.current()):
         folder = absolute(spark, run)
         stored = _stored_code.stored(spark, folder)
-        _stored_code.warn_of_changes(folder, stored, _stored_code.redefined(stored), "fit a trainer in another run folder")
-        return resumed(run, overrides)
+        given = _rewards.functions(reward)
+        if unknown := given.keys() - {one["channel"] for one in stored}:
+            raise Error(f"Invalid reward: {', '.join(sorted(unknown))} (must be a function that {folder} ran in the script)")
+        now = _stored_code.given(reward, None, None) + _stored_code.redefined(
+            one for one in stored if one["channel"] not in given
+        )
+        _stored_code.warn_of_changes(folder, stored, now, "fit a trainer in another run folder")
+        others = {channel: one for channel, one in _stored_code.in_script(stored).items() if channel not in given}
+        return resumed(run, Script(functions=given | others), overrides)
 
 
-def resumed(run: PathLike, overrides: Sequence[str] = (), follow: Follow | None = None, interface: Interface = COMMON) -> Model:
+def resumed(
+    run: PathLike, script: Script, overrides: Sequence[str] = (), follow: Follow | None = None, interface: Interface = COMMON
+) -> Model:
     """Resumes a run, with overrides of the recipe keys that may change."""
     spark = any_session()
     folder = absolute(spark, run)
@@ -100,7 +113,7 @@ def resumed(run: PathLike, overrides: Sequence[str] = (), follow: Follow | None 
         java(spark).org.waggle.driver.table.TableTraining.resume, spark._jsparkSession, folder, [*overrides]
     )
     with exclusive():
-        return train(spark, folder, start, follow, interface)
+        return train(spark, folder, start, follow, interface, script)
 
 
 def train(
@@ -109,6 +122,7 @@ def train(
     start: Callable[[JavaObject, JavaObject, JavaObject], str],
     follow: Follow | None,
     interface: Interface,
+    script: Script,
 ) -> Model:
     """Calls start with a RunConsole, a StopSignal and a StepListener, and returns the model of the run that it wrote.
 
@@ -118,10 +132,10 @@ def train(
         folder: The run folder as the JVM reads it: a relative path starts at the JVM's working directory.
         follow: Steers the run from this thread. If it raises, the run stops with a checkpoint.
         interface: The names that the run's warnings use.
+        script: Has the reward functions that the run calls on this thread. If one raises, the run stops as for follow.
     """
     jvm = java(spark)
     stop = Stop(spark)
-    channel = jvm.org.waggle.driver.table.StepChannel()
     storage = jvm.org.waggle.common.storage.Storage(hadoop_settings(spark))
     collector = _warnings.current()
     with translated():
@@ -139,16 +153,23 @@ def train(
             console.record(jvm.org.waggle.common.warning.Warning(warning.name, warning.message), 0)
 
     def interrupt() -> None:
-        with closing(channel):
+        with closing(channel), closing(script.channel):
             stop.request()
 
     def page() -> str:
         return str(jvm.org.waggle.driver.table.TableTraining.page(spark._jsparkSession, folder))
 
-    with watched(logged, interrupt, page, channel.ask) as ask:
-        if follow:
-            follow(Steps(ask, jvm, storage, jvm.org.waggle.common.checkpoint.RunFolder(written)))
-        channel.close()
+    def ask(request: str) -> str:
+        if script.is_calling:
+            raise Error("Cannot evaluate or save in a reward function: the step has not ended (do so in a callback)")
+        return reply(request)
+
+    with script.serving(spark) as is_done:
+        channel = jvm.org.waggle.driver.table.StepChannel(script.channel)
+        with watched(logged, interrupt, page, channel.ask, is_done) as reply:
+            if follow:
+                follow(Steps(ask, jvm, storage, jvm.org.waggle.common.checkpoint.RunFolder(written)))
+            channel.close()
     model = Model(
         written.toUri().getPath() if written.toUri().getScheme() == "file" and ":" not in folder else written.toString()
     )

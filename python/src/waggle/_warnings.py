@@ -67,6 +67,7 @@ class Kind(enum.Enum):
     TRACKER_SKIPPED = enum.auto()
     CHANGED_DATA_IGNORED = enum.auto()
     CHANGED_CODE_IGNORED = enum.auto()
+    CHANGED_CODE_USED = enum.auto()
     CHANGED_MODEL_IGNORED = enum.auto()
     RESUMED_WITHOUT_COMPARISON = enum.auto()
     SAVING_WILL_FAIL = enum.auto()

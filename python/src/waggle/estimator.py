@@ -19,7 +19,7 @@ from pyspark.ml.param import Param
 from pyspark.ml.util import DefaultParamsReader, MLReadable, MLWritable, MLWriter
 from pyspark.sql import DataFrame, SparkSession
 
-from waggle import _environments, _functions, _peft, _rewards, _stored_code, _trl, _warnings
+from waggle import _environments, _functions, _peft, _reward_process, _rewards, _stored_code, _trl, _warnings
 from waggle._environments import Environment, with_prompts
 from waggle._held_out import each, held_out_keys
 from waggle._images import image_column
@@ -28,6 +28,7 @@ from waggle._messages import Interface
 from waggle._overrides import override, overrides
 from waggle._params import ArgumentError, AssignableParams, PathLike, absolute, alias, located, param, plain
 from waggle._saving import ParamsReader, ParamsWriter
+from waggle._script import Script
 from waggle._settings import CommonSettings
 from waggle._tables import any_session, data_frame, has_splits, splits
 from waggle._training import COMMON, Follow, exclusive, train
@@ -59,6 +60,7 @@ class _Job(NamedTuple):
     training: JavaObject  # A TableTraining.
     table: DataFrame | None
     needs_no_prompts: bool
+    script: Script
 
 
 class RecipeSettings(dict[str, Any]):
@@ -98,12 +100,15 @@ class Method(Estimator[Model], CommonSettings, AssignableParams, MLReadable["Met
     name = ""
     # The warnings that setting a keyword raised, with the value that it got. Each fit gives them to its run.
     _raised: Mapping[str, tuple[Any, list[_warnings.RunWarning]]] = {}
+    # A trainer of waggle.trl brings its own. Otherwise each fit has a new one.
+    _script: Script | None = None
 
     base_model = param("base_model", "The model to train.", _model)
     teacher_model = param("teacher_model", CommonSettings.teacher_model.doc, _model)
     reward = param("reward", "A reward or a list of rewards.", _rewards.checked)
     reward_funcs = alias("reward")
     reward_weights = param("reward_weights", "One weight per reward.")
+    reward_process = param("reward_process", "Where reward functions run: auto, script or executors.", _reward_process.checked)
     tools = param("tools", "Functions that the policy may call.", _environments.checked_tools)
     environment_factory = param("environment_factory", "Creates an environment's instances.", _environments.checked_factory)
     environment = param("environment", "An environment's type or keys.", _environments.checked_keys)
@@ -282,7 +287,7 @@ class Method(Estimator[Model], CommonSettings, AssignableParams, MLReadable["Met
         interface = interface or Interface(self._keywords() or COMMON.keywords)
         with (
             _warnings.collected(_warnings.current()) as collector,
-            self._job(dataset, run, held_out) as (spark, job, table, needs_no_prompts),
+            self._job(dataset, run, held_out) as (spark, job, table, needs_no_prompts, script),
         ):
             for warning in self._keyword_warnings():
                 collector.add(warning)
@@ -290,7 +295,7 @@ class Method(Estimator[Model], CommonSettings, AssignableParams, MLReadable["Met
             start = (
                 functools.partial(job.train, spark._jsparkSession) if table is None else functools.partial(job.fit, table._jdf)
             )
-            model = train(spark, job.run(), start, follow, interface).setParams(outputCol=self._values().get("outputCol"))
+            model = train(spark, job.run(), start, follow, interface, script).setParams(outputCol=self._values().get("outputCol"))
         model._needs_no_prompts = needs_no_prompts
         return model
 
@@ -331,8 +336,12 @@ class Method(Estimator[Model], CommonSettings, AssignableParams, MLReadable["Met
             values = _with_paths(spark, values)
             if table is not None and prompts is not None and (images := image_column(table, values.get("base_model"))):
                 task.append(override("table", "task.columns.completion", images))
-            job = training("{}", [*task, *overrides(spark, self.name, values, environment, Path(scratch))], folder)
-            yield _Job(spark, job, table, needs_no_prompts)
+            script = self._script or Script()
+            prefers_script = script.is_preferred and spark._jsc.isLocal()
+            process = values.pop("reward_process", "auto")
+            placement = _reward_process.Placement(process, prefers_script, environment.members, Path(scratch), script.functions)
+            job = training("{}", [*task, *overrides(spark, self.name, values, environment, placement)], folder)
+            yield _Job(spark, job, table, needs_no_prompts, script)
 
     def save(self, path: PathLike) -> None:
         """Saves the trainer's Params, including its reward functions, tools and environment."""

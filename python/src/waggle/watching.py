@@ -33,9 +33,17 @@ class Screen(Protocol):
         """Shows the final output."""
 
 
+def _is_done(work: Future[str], seconds: float) -> bool:
+    return bool(wait([work], seconds).done)
+
+
 @contextmanager
 def watched(
-    train: Callable[[str], str], stop: Callable[[], Any], page: Callable[[], str], ask: Callable[[str], str]
+    train: Callable[[str], str],
+    stop: Callable[[], Any],
+    page: Callable[[], str],
+    ask: Callable[[str], str],
+    is_done: Callable[[Future[str], float], bool] = _is_done,
 ) -> Iterator[Callable[[str], str]]:
     """Trains on another thread, since only this one receives KeyboardInterrupt. The context waits for the end.
 
@@ -44,6 +52,7 @@ def watched(
         stop: Stops the training early; called on any exception.
         page: Returns the report as HTML; empty before the first step.
         ask: Sends the training a request and waits for the reply, which is empty once it has ended.
+        is_done: Waits some seconds for work, and returns whether it has ended. It may serve the training meanwhile.
 
     Yields:
         A version of ask that shows the progress while it waits, and raises the training's error.
@@ -60,7 +69,7 @@ def watched(
 
         def result(work: Future[str]) -> str:
             while True:
-                done, _ = wait([work], timeout=0.2)
+                done = is_done(work, 0.2)
                 screen.show(for_python(lines.read()))
                 if done:
                     return work.result()

@@ -11,8 +11,8 @@ from waggle.trl._state import TrainerControl, TrainerState
 class TrainerCallback:
     """Receives a trainer's events on the thread that called it, while the run waits.
 
-    A method may change control, or return a new one. It gets the keyword arguments of transformers, but model,
-    optimizer, lr_scheduler and the data loaders are placeholders, which raise Error when they are used.
+    A method may change control, or return a new one. It gets the keyword arguments of transformers. The model receives the
+    current weights when it is used. optimizer, lr_scheduler and the data loaders are placeholders, which raise Error then.
     """
 
     def on_init_end(self, args: Any, state: TrainerState, control: TrainerControl, **kwargs: Any) -> Any:

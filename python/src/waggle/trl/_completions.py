@@ -2,20 +2,18 @@
 
 from __future__ import annotations
 
-from typing import TYPE_CHECKING, Any
+from typing import Any
 
 from waggle.trl._callbacks import TrainerCallback
+from waggle.trl._flow import Steered
 from waggle.trl._state import TrainerControl, TrainerState
 from waggle.trl._wandb import WandbCallback
-
-if TYPE_CHECKING:
-    from waggle.trl._events import Events
 
 
 class CompletionsCallback(TrainerCallback):
     """Prints the completions of each logged step, and sends them to W&B as the table "completions"."""
 
-    def __init__(self, trainer: Events, wandb: WandbCallback | None) -> None:
+    def __init__(self, trainer: Steered, wandb: WandbCallback | None) -> None:
         self._trainer = trainer
         self._wandb = wandb
 

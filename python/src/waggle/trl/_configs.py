@@ -192,6 +192,8 @@ class OnlineConfig(SamplingConfig):
     use_transformers_continuous_batching: bool = False
     transformers_continuous_batching_config: dict[str, Any] | str | None = None
     use_transformers_paged: bool = False
+    # Waggle's own.
+    reward_process: str = "auto"
     # Fields of earlier releases.
     max_prompt_length: int | None = None
     vllm_device: str | None = None

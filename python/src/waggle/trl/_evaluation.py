@@ -57,19 +57,27 @@ def evaluate(estimator: Method, dataset: DataFrame | None, *, run: str | None = 
     """
     begun = time.monotonic()
     # The dataset is also the training table, which is read only for its columns.
-    with estimator._job(dataset, None, dataset) as (spark, training, table, _), ThreadPoolExecutor(1) as pool:
+    with (
+        estimator._job(dataset, None, dataset) as (spark, training, table, _, script),
+        ThreadPoolExecutor(1) as pool,
+        script.serving(spark) as is_done,
+    ):
         if table is None:
             raise Error("Missing value: eval_dataset")
         driver = java(spark).org.waggle.driver
         stop = Stop(spark)
         evaluation = driver.table.TableEvaluation(training, run)
         tokens = evaluation.trainedTokens(spark._jsparkSession)
+        channel = script.channel
+        # On another thread, so that this one can call reward functions and receive KeyboardInterrupt.
+        work = pool.submit(lambda: evaluation.of(table._jdf, stop.for_this_thread(), channel))
         try:
-            # On another thread, so that this one can receive KeyboardInterrupt.
-            means = dict(pool.submit(lambda: evaluation.of(table._jdf, stop.for_this_thread())).result())
-        except KeyboardInterrupt:
+            while not is_done(work, 1):
+                pass
+        except BaseException:
             stop.request()
             raise
+        means = dict(work.result())
     if not means.keys() - {"skipped"}:
         raise Error("Cannot evaluate eval_dataset: it has no usable rows")
     return {f"eval/{name}": mean for name, mean in means.items()} | {

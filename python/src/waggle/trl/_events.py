@@ -28,6 +28,7 @@ class Events(ABC):
     # The warnings that this trainer has shown. Each training records them again.
     _shown: set[RunWarning]
     _running: Flow | None = None
+    _why_not_sent = "it uses the trainer"
 
     def _init_events(self, kind: str, callbacks: Iterable[Any] | None) -> None:
         self._kind = kind
@@ -86,7 +87,14 @@ class Events(ABC):
     def _export_checkpoint(self, step: int) -> None:
         """Writes checkpoint-N for a step that the run has saved."""
 
+    @abstractmethod
+    def _expire_model(self) -> None:
+        """Notes that a step has changed the weights."""
+
+    @abstractmethod
+    def _model_for_callbacks(self) -> Any:
+        """Returns the model object, or a stand-in that creates it on first use."""
+
     def _fire(self, event: str, **given: Any) -> None:
-        self.control = self.callback_handler.call_event(
-            event, self.args, self.state, self.control, processing_class=self._tokenizer, **given
-        )
+        given |= {"model": self._model_for_callbacks(), "processing_class": self._tokenizer}
+        self.control = self.callback_handler.call_event(event, self.args, self.state, self.control, **given)

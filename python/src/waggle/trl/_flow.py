@@ -7,22 +7,46 @@ import math
 import os
 import re
 import time
+from collections.abc import Iterable
 from contextlib import closing
-from typing import TYPE_CHECKING, Any
+from typing import Any, Protocol
 
 from waggle._held_out import set_names
 from waggle._steps import Steps
 from waggle.errors import Error
 from waggle.trl import _logs
 from waggle.trl._callbacks import gain, watched_metric
+from waggle.trl._handler import CallbackHandler
 from waggle.trl._history import History
 from waggle.trl._plan import SAMPLING
 from waggle.trl._state import TrainerControl, TrainerState, TrainOutput
 
-if TYPE_CHECKING:
-    from waggle.trl._events import Events
-
 _EVALUATED = re.compile(r"eval_(.*_)?runtime")
+
+
+class Steered(Protocol):
+    """What a flow and the built-in callbacks need of a trainer. `Events` describes the members."""
+
+    args: Any
+    eval_dataset: Any
+    state: TrainerState
+    control: TrainerControl
+    callback_handler: CallbackHandler
+    _kind: str
+    _running: Flow | None
+
+    @property
+    def _counts_tokens(self) -> bool: ...
+
+    def log(self, logs: dict[str, float]) -> None: ...
+
+    def _fire(self, event: str, **given: Any) -> None: ...
+
+    def _evaluated(self, entries: Iterable[dict[str, float]]) -> dict[str, float]: ...
+
+    def _export_checkpoint(self, step: int) -> None: ...
+
+    def _expire_model(self) -> None: ...
 
 
 class Flow:
@@ -35,7 +59,7 @@ class Flow:
 
     steps: Steps
 
-    def __init__(self, trainer: Events) -> None:
+    def __init__(self, trainer: Steered) -> None:
         self._trainer = trainer
         self._args = trainer.args
         self._sets = set_names(trainer._dataset("eval_dataset"))
@@ -172,6 +196,7 @@ class Flow:
             begun = time.monotonic()
             if (line := self.steps.train()) is None:
                 return False
+            trainer._expire_model()
             line["time/step"] = time.monotonic() - begun
             self._trained.append({"loss": line.get("loss", 0)})
             ends_epoch = self._advance(line)

@@ -3,8 +3,6 @@
 from __future__ import annotations
 
 import inspect
-import sys
-from contextlib import suppress
 from typing import Any, NoReturn
 
 from waggle._warnings import Kind, warn
@@ -14,10 +12,8 @@ from waggle.trl._state import TrainerControl, TrainerState
 # These happen within Spark tasks.
 _UNDELIVERED = ("on_substep_end", "on_pre_optimizer_step", "on_optimizer_step", "on_prediction_step")
 
-_LOAD = "load OUTPUT_DIR/checkpoint-STEP in on_save"
 _RATE = "on_log gets learning_rate and grad_norm"
 _INSTEAD = {
-    "model": _LOAD,
     "optimizer": _RATE,
     "lr_scheduler": _RATE,
     "train_dataloader": "use the dataset, or state.max_steps",
@@ -100,28 +96,7 @@ class CallbackHandler:
 def warn_of_limits(callback: Any) -> None:
     """Warns of what a callback expects and will not get."""
     name = type(callback).__name__
-    methods = {
-        key: value for base in type(callback).__mro__ if base.__name__ != "TrainerCallback" for key, value in vars(base).items()
-    }
+    methods = {key for base in type(callback).__mro__ if base.__name__ != "TrainerCallback" for key in vars(base)}
     if missed := [event for event in _UNDELIVERED if event in methods]:
         message = f"{name} will not get {', '.join(missed)}: only Spark's executors see them (use on_step_end or on_evaluate)"
         warn(Kind.CALLBACK_EVENT_NOT_DELIVERED.of(message))
-    if _refers_to_torch_module(callback, list(methods.values())):
-        warn(
-            Kind.CALLBACK_HOLDS_MODEL.of(
-                f"{name} refers to a PyTorch model, which keeps its old weights during training ({_LOAD})"
-            )
-        )
-
-
-def _refers_to_torch_module(callback: Any, members: list[Any]) -> bool:
-    """A callback that generates with the script's own model object would silently see the untrained weights."""
-    if (torch := sys.modules.get("torch")) is None:
-        return False
-    values = list(getattr(callback, "__dict__", {}).values())
-    for function in filter(inspect.isfunction, members):
-        # A variable of an enclosing function may not be assigned yet.
-        with suppress(ValueError):
-            used = inspect.getclosurevars(inspect.unwrap(function))
-            values += [*used.globals.values(), *used.nonlocals.values()]
-    return any(isinstance(value, torch.nn.Module) for value in values)

@@ -152,6 +152,12 @@ class Outputs(Events):
                 commit_message=message,
             )
 
+    def _expire_model(self) -> None:
+        self._policy.expire()
+
+    def _model_for_callbacks(self) -> Any:
+        return self._policy.lazily()
+
     def _export_checkpoint(self, step: int) -> None:
         """Writes checkpoint-N, and removes those whose steps the run no longer keeps."""
         folder = self._output / f"checkpoint-{self.state.global_step}"

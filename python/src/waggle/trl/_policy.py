@@ -8,8 +8,8 @@ import os
 import shutil
 import tempfile
 import uuid
-from collections.abc import Iterator
-from contextlib import ExitStack, contextmanager
+from collections.abc import Callable, Iterator
+from contextlib import closing, contextmanager, nullcontext
 from dataclasses import replace
 from pathlib import Path
 from typing import Any
@@ -20,6 +20,7 @@ from waggle.errors import Error
 from waggle.model import Model
 from waggle.trl import _adapters, _loading, _models, _objects, _trainable
 from waggle.trl._changes import is_resized, restore_nf4_layout
+from waggle.trl._current_model import CurrentModel, LazyModel
 from waggle.trl._folder import Folder
 from waggle.trl._plan import Plan
 
@@ -45,6 +46,7 @@ class Policy:
         # The trained model's tokenizer and Waggle's settings, which an object does not save.
         self._files: dict[str, bytes] = {}
         self._changed_base: str | None = None
+        self._current: CurrentModel | None = None
 
     @property
     def name(self) -> str:
@@ -77,14 +79,36 @@ class Policy:
         return given if self._object is None and not _loading.is_name(given) else self._object
 
     @contextmanager
-    def outdated(self) -> Iterator[None]:
-        """Makes the script's model object fail if it is run or saved, as by a callback that samples from it during training."""
-        with ExitStack() as hooks:
-            if self._held is not None:
-                embeddings = self._held.get_input_embeddings()
-                hooks.enter_context(embeddings.register_forward_pre_hook(_refuse_use))
-                hooks.enter_context(embeddings.register_state_dict_pre_hook(_refuse_use))
-            yield
+    def following(self, weights: Callable[[], str | None]) -> Iterator[None]:
+        """Makes the model object load a run's weights when it is used, and keeps it from being sent to the executors.
+
+        Args:
+            weights: Returns the folder of the latest step's weights; None if the object is up to date.
+        """
+
+        def receive(folder: str) -> None:
+            self._update(_objects.base(self.plan) if self._held is None else self._held, folder)
+
+        with closing(CurrentModel(lambda: self._held, weights, receive)) as self._current:
+            try:
+                self.expire()
+                yield
+            finally:
+                self._current = None
+
+    def expire(self) -> None:
+        """Notes that a step has changed the weights."""
+        if self._current:
+            self._current.expire()
+
+    def lazily(self) -> Any:
+        """Returns what `load` would, but defers loading a name or adding an adapter until the result is used."""
+        return self._held if self._is_complete else LazyModel(self.load)
+
+    @property
+    def _is_complete(self) -> bool:
+        """Whether there is a model object, with its adapter if one is trained."""
+        return self._object is not None or (self._held is not None and "peft_config" not in self.plan.given)
 
     def adopt(self, trained: Model) -> None:
         """Takes a run's result, and updates the objects that the script holds, as training in TRL does."""
@@ -97,6 +121,10 @@ class Policy:
         """Returns the model as a transformers or PEFT object; without those libraries, one that can only be saved."""
         if not all(map(importlib.util.find_spec, ("torch", "transformers", *["peft"] * self.is_adapter))):
             return _WithoutTorch(self)
+        if self._current and self._is_complete:
+            return self._held
+        if self._current:
+            self._current.refresh()
         if self._object is None and self.trained:
             self._update(_objects.base(self.plan))
         elif self._object is None:
@@ -110,13 +138,15 @@ class Policy:
             self._update(None)
         return self.tokenizer
 
-    def _update(self, model: Any) -> None:
+    def _update(self, model: Any, weights: str | None = None) -> None:
+        """Gives the objects the contents of a model's folder, by default the trained one."""
+        weights = weights or (self.trained.path if self.trained else None)
         is_changed = any(map(self.plan.is_set, ("eos_token", "pad_token", "chat_template_path")))
-        if self.trained is None or (model is None and (self.tokenizer is None or not is_changed)):
+        if weights is None or (model is None and (self.tokenizer is None or not is_changed)):
             return
         with tempfile.TemporaryDirectory() as name:
             export = Path(name)
-            self._export(self.trained.path, export)
+            self._export(weights, export)
             if is_changed:
                 self.tokenizer = _objects.tokenizer(self.plan) if self.tokenizer is None else self.tokenizer
                 _objects.update_tokenizer(self.tokenizer, export)
@@ -137,6 +167,8 @@ class Policy:
             weights = local
             if checkpoint:
                 self._export((checkpoint / "policy").uri, local)
+            elif self._current and (latest := self._current.folder()):
+                self._export(latest, local)
             elif self._object is None and self.trained:
                 self._export(self.trained.path, local)
             else:
@@ -185,7 +217,8 @@ class Policy:
         return adapter
 
     def _export(self, path: str, local: Path) -> None:
-        dtype = _loading.dtype(self.plan).replace("auto", "base")
+        with self._current.paused() if self._current else nullcontext():
+            dtype = _loading.dtype(self.plan).replace("auto", "base")
         if self.is_adapter:
             # PEFT holds adapters in float32, and TRL casts those of a quantized model.
             dtype = "bfloat16" if _loading.quantization(self.plan) and self.plan.args.bf16 else "float32"
@@ -218,10 +251,6 @@ class _WithoutTorch:
         raise AttributeError(
             f"Cannot use trainer.model.{name}: it needs torch, transformers and, for LoRA, peft (or use trainer.spark_model)"
         )
-
-
-def _refuse_use(*arguments: Any) -> None:
-    raise Error("Cannot use the model object during training: it has the initial weights (load a checkpoint in on_save)")
 
 
 def name_of(model: Any) -> str:

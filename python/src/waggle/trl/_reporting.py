@@ -5,17 +5,15 @@ from __future__ import annotations
 import importlib.util
 import os
 from numbers import Real
-from typing import TYPE_CHECKING, Any
+from typing import Any
 
 from waggle._warnings import Kind, warn
 from waggle.trl._callbacks import TrainerCallback
 from waggle.trl._completions import CompletionsCallback
 from waggle.trl._fields import honored, refused, without_effect
+from waggle.trl._flow import Steered
 from waggle.trl._plan import Plan
 from waggle.trl._wandb import WandbCallback
-
-if TYPE_CHECKING:
-    from waggle.trl._events import Events
 
 FIELDS = (
     honored(
@@ -78,7 +76,7 @@ def translate(plan: Plan) -> None:
         )
 
 
-def callbacks(trainer: Events) -> list[TrainerCallback]:
+def callbacks(trainer: Steered) -> list[TrainerCallback]:
     """Returns the callbacks that a trainer's config asks for."""
     names = _destinations(trainer.args)
     wandb = WandbCallback(trainer) if "wandb" in names else None

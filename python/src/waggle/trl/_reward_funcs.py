@@ -2,15 +2,22 @@
 
 from __future__ import annotations
 
+from collections.abc import Callable
 from typing import Any
 
-from waggle._rewards import NamedModel
+from waggle._reward_process import CHOICES
+from waggle._rewards import NamedModel, functions
+from waggle._script import Script
 from waggle.trl import _models
 from waggle.trl._fields import honored
 from waggle.trl._loading import is_name
 from waggle.trl._plan import Plan
+from waggle.trl._state import TrainerState
 
 FIELDS = (
+    honored(
+        "reward_process", "[where reward functions run](../guides/rewards.md#in-the-script): `auto`, `script` or `executors`"
+    ),
     honored("reward_weights", "`composer.weights`"),
     honored("max_tool_calling_iterations", "`environment.max-tool-calling-iterations`; if unset, an episode has up to 10 turns"),
 )
@@ -27,16 +34,34 @@ def translate(plan: Plan) -> None:
         plan.refuse("reward_weights", f"must have one weight for each of {count} reward functions")
     if len(_listed(plan, "reward_processing_classes")) not in (0, count):
         plan.refuse("reward_processing_classes", f"must have one entry for each of {count} reward functions")
+    if plan.args.reward_process not in CHOICES:
+        plan.refuse("reward_process", 'use "auto", "script" or "executors"')
+    elif plan.is_set("reward_process"):
+        plan.keywords["reward_process"] = plan.args.reward_process
     plan.keywords["reward_weights"] = plan.args.reward_weights
+
+
+def script(plan: Plan, state: Callable[[], TrainerState], *, resumes: bool = False) -> Script:
+    """Returns the Script of a training or an evaluation. The estimator of a new run chooses its functions."""
+    if not plan.is_online:
+        return Script()
+    args = plan.args
+    return Script(
+        is_preferred=True,
+        # Before the first training has begun, the trainer does not know its length.
+        state=lambda: state() if state().max_steps else None,
+        eval_batch_size=args.per_device_eval_batch_size * args.num_devices,
+        functions=functions(_listed(plan, "reward_funcs")) if resumes and args.reward_process != "executors" else {},
+    )
 
 
 def rewards(plan: Plan, scratch: str) -> list[Any]:
     """Returns the estimator's rewards. A reward model that was changed in memory is saved in the scratch folder."""
-    functions = _listed(plan, "reward_funcs")
-    tokenizers = _listed(plan, "reward_processing_classes") or [None] * len(functions)
+    given = _listed(plan, "reward_funcs")
+    tokenizers = _listed(plan, "reward_processing_classes") or [None] * len(given)
     return [
         _named(reward, tokenizer, scratch) if is_name(reward) or hasattr(reward, "save_pretrained") else reward
-        for reward, tokenizer in zip(functions, tokenizers, strict=True)
+        for reward, tokenizer in zip(given, tokenizers, strict=True)
     ]
 
 

@@ -40,7 +40,16 @@ _FREE = (
 # These may change too, but otherwise keep what the run chose for "auto".
 _MEMORY = tuple(f"engine.{key}" for key in ("slots", "micro-batch-tokens", "head-chunk-tokens", "offload", "deterministic"))
 # Code is compared separately, trackers' names often hold the time, and each start has its own rule for warnings.
-_NOT_COMPARED = ("tools", "environment_factory", "report_to", "trackers", "strict", "allow_warnings", "warnings")
+_NOT_COMPARED = (
+    "reward_process",
+    "tools",
+    "environment_factory",
+    "report_to",
+    "trackers",
+    "strict",
+    "allow_warnings",
+    "warnings",
+)
 
 
 def _numbered(output: Folder) -> dict[int, Folder]:

@@ -17,6 +17,7 @@ from waggle import _stored_code
 from waggle._fingerprints import fingerprint
 from waggle._functions import reward_name
 from waggle._images import with_encoded_images
+from waggle._rewards import functions as functions_of
 from waggle._tables import any_session, data_frame, is_distributed, local_rows
 from waggle._warnings import Kind, hint, warn
 from waggle.trl._folder import Folder
@@ -91,7 +92,11 @@ def _warn_of_code(run: Folder, before: Mapping[str, list[str]], after: Mapping[s
             )
         )
     given = _stored_code.given(*(plan.given.get(name) for name in _CODE))
-    _stored_code.warn_of_changes(str(run), _stored_code.stored(any_session(), run.uri), given, _REMEDY)
+    stored, process = _stored_code.stored(any_session(), run.uri), getattr(plan.args, "reward_process", "auto")
+    _stored_code.warn_of_changes(str(run), stored, given, _REMEDY, calls_script=process != "executors")
+    if process == "script" and functions_of(plan.given.get("reward_funcs")).keys() - {one["channel"] for one in stored}:
+        message = f'reward_process="script" has no effect on the functions that {run} started with on the executors'
+        warn(Kind.SETTING_WITHOUT_EFFECT.of(f"{message} (to move them, {_REMEDY})"))
 
 
 def _warn_of_model(run: Folder, source: Mapping[str, Any], model: str) -> None:

@@ -15,6 +15,7 @@ from pyspark.sql import DataFrame
 from waggle._jvm import is_running
 from waggle._messages import Interface
 from waggle._params import PathLike
+from waggle._script import Script
 from waggle._training import resumed
 from waggle._trl import unknown_keywords
 from waggle._warnings import Collector, Kind, collected, hint, warn
@@ -93,9 +94,7 @@ class Trainer(Outputs):
 
     @property
     def model(self) -> Any:
-        """The model as a transformers or PEFT object, with the trained weights. A name is loaded on first use."""
-        if self._running:
-            raise Error("Cannot use trainer.model during training: the weights are on the executors (call save_model)")
+        """The model as a transformers or PEFT object, with the current weights. A name is loaded on first use."""
         return self._policy.load()
 
     @model.setter
@@ -133,7 +132,7 @@ class Trainer(Outputs):
 
         Args:
             resume_from_checkpoint: True for the latest checkpoint in output_dir, or a checkpoint-N folder. The run
-                continues with its stored data and reward functions, and warns if the script's differ. Its length may
+                continues with its stored data, and warns if the script's data or functions differ. Its length may
                 change, and settings that do not affect what it learns, such as save_steps.
         """
         with collected(Collector(self._shown)):
@@ -147,9 +146,10 @@ class Trainer(Outputs):
         if self.args.push_to_hub:
             self._open_repository()
         start = self.args.resume_from_checkpoint if resume_from_checkpoint is None else resume_from_checkpoint
-        flow, run = self._resuming(plan, start) if start else self._starting(plan)
+        script = _reward_funcs.script(plan, lambda: self.state, resumes=bool(start))
+        flow, run = self._resuming(plan, start, script) if start else self._starting(plan, script)
         try:
-            with self._policy.outdated():
+            with self._policy.following(script.weights):
                 trained = run()
         except (Exception, KeyboardInterrupt) as failure:
             if type(failure) is Error:
@@ -168,7 +168,7 @@ class Trainer(Outputs):
         self._policy.adopt(trained)
         return flow.end()
 
-    def _starting(self, plan: Plan) -> tuple[Flow, Callable[[], Model]]:
+    def _starting(self, plan: Plan, script: Script) -> tuple[Flow, Callable[[], Model]]:
         if self._policy.trained is not None and plan.has_reference:
             raise Error(
                 "Cannot train again: the reference model would change (raise num_train_epochs or max_steps and pass"
@@ -184,20 +184,21 @@ class Trainer(Outputs):
         source = self._policy.current(self._scratch)
         _omitted.warn_of_differences(plan, source.path)
         estimator, data = self._estimator(plan, source, self._dataset("train_dataset"), self._dataset("eval_dataset"))
+        estimator._script = script
         if self.args.eval_on_start and self._dataset("eval_dataset") is None:
             raise Error("Missing value: eval_dataset (eval_on_start needs one)")
         flow = self._flow()
         self._policy.source, self._run = source, _runs.create(self._output, plan, source)
         return flow, lambda: estimator._fit(data.train, self._run.uri, data.held_out, flow.follow, self._interface)
 
-    def _resuming(self, plan: Plan, start: bool | PathLike) -> tuple[Flow, Callable[[], Model]]:
+    def _resuming(self, plan: Plan, start: bool | PathLike, script: Script) -> tuple[Flow, Callable[[], Model]]:
         run, step = _runs.find(self._output, start)
         overrides = _runs.overrides(run, step, plan)
         _runs.warn_of_changes(run, plan)
         self._run = _runs.continued(self._output, run, step)
         self._policy.source = _runs.source(self._run)
         flow = self._flow()
-        return flow, lambda: resumed(self._run.uri, overrides, flow.follow, self._interface)
+        return flow, lambda: resumed(self._run.uri, script, overrides, flow.follow, self._interface)
 
     @property
     def _interface(self) -> Interface:
@@ -238,7 +239,9 @@ class Trainer(Outputs):
             estimator, data = self._estimator(plan, source, dataset, dataset)
             # evaluate() takes a dict of datasets apart.
             table = cast("DataFrame | None", data.held_out)
-            return _evaluation.evaluate(estimator, table, run=policy.trained.path if policy.trained else None)
+            estimator._script = _reward_funcs.script(plan, lambda: self.state)
+            with policy.following(lambda: None):
+                return _evaluation.evaluate(estimator, table, run=policy.trained.path if policy.trained else None)
 
     @property
     def _scratch(self) -> str:

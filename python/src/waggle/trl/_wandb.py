@@ -6,15 +6,13 @@ import importlib
 import json
 import os
 import re
-from typing import TYPE_CHECKING, Any
+from typing import Any
 
 from waggle._warnings import Kind, warn
 from waggle.errors import Error
 from waggle.trl._callbacks import TrainerCallback
+from waggle.trl._flow import Steered
 from waggle.trl._state import TrainerControl, TrainerState
-
-if TYPE_CHECKING:
-    from waggle.trl._events import Events
 
 # Identifies the W&B run, in the same form as the recipe's tracker does.
 _FILE = "wandb/run.json"
@@ -28,7 +26,7 @@ _URL = re.compile(r"(\w+://)(?:[^/\s]*@)?([^?\s]*)\S*")
 class WandbCallback(TrainerCallback):
     """Logs to the script's W&B run, or else opens one. It stays open until wandb.finish() or the end of the script."""
 
-    def __init__(self, trainer: Events) -> None:
+    def __init__(self, trainer: Steered) -> None:
         self._trainer = trainer
         self._wandb: Any = importlib.import_module("wandb")
         self._configured: Any = None

@@ -50,7 +50,7 @@ def test_a_saved_reward_uses_broadcasts_and_added_files(spark, models, shared, t
     on_driver = waggle.Model.load(shutil.move(shared / "run", tmp_path))
     assert [row.reward for row in on_driver.rollouts.select("reward").collect()] == [54321] * 4
     with pytest.raises(TypeError, match="broadcast variable that was destroyed"):
-        trainer.fit(ROWS, run=shared / "again")
+        trainer.setParams(reward_process="executors").fit(ROWS, run=shared / "again")
 
 
 def test_an_action_reports_a_file_that_was_not_added(spark, models, tmp_path):

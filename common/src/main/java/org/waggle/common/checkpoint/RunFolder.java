@@ -235,4 +235,9 @@ public record RunFolder(Path root) {
     public Path published() {
         return new Path(root, "published");
     }
+
+    /** The weights that a training script last asked for. */
+    public Path currentWeights() {
+        return new Path(root, "current-weights");
+    }
 }

@@ -9,9 +9,9 @@ public enum ResumeWarning implements WarningKind {
             + "resumed run continues with the stored code. To use the new code, start another run; for a `.py`"
             + " file, you can also delete its archive in `reward-code/`."),
     CHANGED_CODE_USED(
-            "The file of a reward of `type: python` was edited after the run started. Such a file is imported at "
-                    + "each start, so the run continues with the new code. To train on one reward throughout, restore the "
-                    + "file or start another run."),
+            "A reward that runs in the script, or the file of one of `type: python`, was edited after the run started."
+                    + " The run continues with the new code. To train on one reward throughout, restore it or start"
+                    + " another run."),
     CHANGED_MODEL_IGNORED(
             "A script resumes a run that started from another model than the one that it now passes. The run"
                     + " continues from its own checkpoint. To train the other model, do not resume."),

@@ -44,8 +44,8 @@ public enum ScriptWarning implements WarningKind {
             "A callback has a method for an event that happens only on the executors, and is never called. "
                     + "Use `on_step_end` or `on_evaluate`."),
     CALLBACK_HOLDS_MODEL(
-            "A callback refers to a PyTorch model, which keeps its initial weights until training ends. Load"
-                    + " the checkpoint in `on_save` instead."),
+            "A callback or a reward changed or froze weights of the model object. That object is a copy, so"
+                    + " training does not see the change. Make it before `train()`."),
     CALLBACK_STATE_UNUSED(
             "The checkpoint has the state of a callback that the resuming trainer lacks. Pass that callback "
                     + "again if it is still needed."),

@@ -46,6 +46,8 @@ public enum TrainingWarning implements WarningKind {
             "Tools ran in the order of their calls, where TRL runs async tools last. Set `environment.async-calls: last`."),
     TRL_MODULE_STATE(
             "A tool changes a global variable, of which each worker process has a copy. Keep the state in an environment class, or set `environment.workers: 1`."),
+    REWARD_KEEPS_STATE(
+            "A reward function on the executors changes a variable, such as a list or a counter. Each executor has its own copy, which the script never sees and a resumed run starts anew. Run it [in the script](../guides/rewards.md#in-the-script), or record values with `log_extra`."),
     TRL_MALFORMED_CALLS(
             "An episode went on after a malformed tool call, where TRL ends it. Set `episodes.malformed-calls: end`."),
     TRL_CONTROL_TOKENS(

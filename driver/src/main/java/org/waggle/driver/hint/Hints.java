@@ -124,7 +124,7 @@ public final class Hints {
 
     private Stream<Hint> candidates(RecentMetrics recent) {
         Stream<Hint> differences = Stream.of(TrlDifference.values()).map(DiffersFromTrl::new);
-        return Stream.of(ofTools(recent), ALL.stream(), ofRecipe.stream(), differences)
+        return Stream.of(ofTools(recent), ALL.stream(), ofRecipe.stream(), differences, RewardKeepsState.of(recent))
                 .flatMap(hints -> hints);
     }
 

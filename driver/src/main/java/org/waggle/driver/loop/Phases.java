@@ -93,9 +93,11 @@ public final class Phases {
 
     /** With {@code rollouts.staleness: 1}, starts sampling the phase's next step from the policies of this one. */
     Lookahead sampleAhead(Step step, Policies policies) {
-        return context.recipe().rollouts().staleness() == 0 || step.isLastOfPhase()
-                ? Lookahead.NONE
-                : source(step).sampleAhead(step.next(), policies, states);
+        if (context.recipe().rollouts().staleness() == 0 || step.isLastOfPhase()) {
+            return Lookahead.NONE;
+        }
+        context.code().script().weights().beforeOverlappedUpdate();
+        return source(step).sampleAhead(step.next(), policies, states);
     }
 
     private ExperienceSource source(Step step) {

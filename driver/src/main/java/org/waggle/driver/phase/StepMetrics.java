@@ -4,6 +4,7 @@ import java.util.IntSummaryStatistics;
 import java.util.List;
 import java.util.Map;
 import java.util.OptionalDouble;
+import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.regex.Pattern;
@@ -82,8 +83,7 @@ public final class StepMetrics {
     public static SortedMap<String, Double> of(PhaseRecipe phase, List<GroupSummary> batch) {
         SortedMap<String, Double> metrics = of(batch);
         if (!phase.isRewarded()) {
-            List.of("reward/mean", "reward/std", "reward_std", "frac_reward_zero_std")
-                    .forEach(metrics::remove);
+            metrics.keySet().removeAll(Set.of("reward/mean", "reward/std", "reward_std", "frac_reward_zero_std"));
             metrics.remove("reward/dropped", 0.0);
         }
         return metrics;

@@ -20,10 +20,14 @@ import org.waggle.common.spi.Reward;
 import org.waggle.common.spi.Task;
 import org.waggle.common.warning.SetupWarning;
 import org.waggle.common.warning.Warning;
+import org.waggle.driver.memory.RunMemory;
 import org.waggle.driver.phase.RunRules;
+import org.waggle.driver.script.ScriptChannel;
+import org.waggle.driver.script.ScriptFunctions;
 import org.waggle.executor.evaluator.EvaluatorTask;
 import org.waggle.executor.guard.Guarded;
 import org.waggle.executor.policy.ModelSpec;
+import org.waggle.executor.python.PythonCode;
 import org.waggle.executor.python.WorkerProgram;
 import org.waggle.executor.reward.external.PlannedCall;
 import org.waggle.executor.reward.external.PythonFunction;
@@ -77,6 +81,12 @@ public record RewardCheck(List<Use> uses, long seed, int timeoutSeconds, boolean
                 part.engine().componentTimeoutSeconds(),
                 RunRules.of(model).scoresMedia(),
                 part.hasEnvironment());
+    }
+
+    /** Calls {@link ScriptFunctions#requireCopies} for the calling thread's script. */
+    static String requireCopies(Recipe recipe, Map<String, PythonCode> code) {
+        return new ScriptFunctions(ScriptChannel.ofThisThread())
+                .requireCopies(recipe, code, RunMemory.searchesWithRewards(recipe));
     }
 
     /**

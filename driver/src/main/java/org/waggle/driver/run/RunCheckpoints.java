@@ -113,6 +113,16 @@ final class RunCheckpoints {
                 state);
     }
 
+    /** Lets the run's script ask for the weights after a step. */
+    void offer(int step, Policies policies) {
+        context.code().script().weights().offer(() -> {
+            context.describe("step %d · weights".formatted(step));
+            storage.delete(folder.currentWeights());
+            return stage.saveModels(new Path(folder.currentWeights(), "step-" + step), policies)
+                    .toString();
+        });
+    }
+
     /** Commits a checkpoint atomically, then prunes old checkpoints and rollouts. */
     void publish(Manifest draft, OptionalInt best, Lengths lengths) {
         ObjectNode state = draft.state().deepCopy();
@@ -122,6 +132,7 @@ final class RunCheckpoints {
         }
         lease.check();
         store.commit(draft.withState(state));
+        context.code().script().answered().forgetUpTo(draft.step());
         store.prune(context.recipe().checkpoints().keepLast(), best, lasting);
         int kept = context.recipe().checkpoints().keepRollouts();
         if (kept > 0 && !draft.onlyForRecovery()) {

@@ -35,6 +35,7 @@ import org.waggle.driver.plan.Step;
 import org.waggle.driver.progress.ProgressDisplay;
 import org.waggle.driver.progress.RunConsole;
 import org.waggle.driver.recovery.StateProtection;
+import org.waggle.driver.script.ScriptChannel;
 import org.waggle.driver.spark.StageClock;
 import org.waggle.driver.stage.GradientStage;
 import org.waggle.driver.stage.StopSignal;
@@ -183,6 +184,7 @@ final class RunJournal implements Journal {
         StepMetrics.addLogged(experience.batch(), numbers);
         consumed(step, experience);
         Ending ending = new Ending(step, policies, experience, numbers);
+        checkpoints.offer(step.number(), policies);
         listener.after(ending);
         ending.complete();
         stop.release();
@@ -224,7 +226,9 @@ final class RunJournal implements Journal {
         @Override
         public void evaluate() {
             if (!evaluated) {
-                numbers.putAll(evaluation.after(step, policies));
+                // A script that was interrupted calls no more rewards, but its step must still be saved.
+                ScriptChannel script = evaluation.context().code().script();
+                script.unlessClosed(() -> evaluation.after(step, policies)).ifPresent(numbers::putAll);
                 evaluated = true;
             }
         }

@@ -34,6 +34,7 @@ import org.waggle.driver.phase.RunRules;
 import org.waggle.driver.plan.Lengths;
 import org.waggle.driver.progress.RunWarnings;
 import org.waggle.driver.progress.StrictWarnings;
+import org.waggle.driver.script.ScriptFunctions;
 import org.waggle.driver.spark.GpuSize;
 import org.waggle.driver.spark.HadoopSettings;
 import org.waggle.driver.spark.OnExecutor;
@@ -42,6 +43,7 @@ import org.waggle.executor.inference.EpisodeRunner;
 import org.waggle.executor.model.Models;
 import org.waggle.executor.model.RewardModels;
 import org.waggle.executor.policy.ModelSpec;
+import org.waggle.executor.python.PythonCode;
 import org.waggle.executor.reward.external.PythonFunction;
 
 /**
@@ -153,8 +155,8 @@ public record RunSetup(JavaSparkContext spark, Recipe recipe, String yaml, Log l
     }
 
     /**
-     * Checks the Python rewards on an executor. Only those of the first phase must load, since a later one may import
-     * what the run has yet to write.
+     * Checks the Python rewards where they will run. Only those of the first phase must load, since a later one may
+     * import what the run has yet to write.
      */
     private List<Warning> checkRewards(Storage storage, Recipe opened) {
         if (Components.find(recipe, PythonFunction.class).isEmpty()) {
@@ -162,10 +164,16 @@ public record RunSetup(JavaSparkContext spark, Recipe recipe, String yaml, Log l
         }
         List<Warning> warnings = new ArrayList<>();
         String first = recipe.phases().get(0).name();
-        try (RunCode code = new RunCode(spark, recipe, StoredCode.originals(recipe))) {
+        Map<String, PythonCode> originals = StoredCode.originals(recipe);
+        RewardCheck.requireCopies(recipe, originals);
+        try (RunCode code = new RunCode(spark, recipe, originals)) {
+            ScriptFunctions script = new ScriptFunctions(code.script());
             for (Recipe part : opened.parts()) {
                 ModelSpec model = Models.ofNodes(part, storage).get(0).spec();
-                RewardCheck check = RewardCheck.of(part, model, Map.of(), code::beforeTraining);
+                RewardCheck.of(part, model, Map.of(), all -> script.inScript(code.beforeTraining(all)))
+                        .run(any -> true);
+                RewardCheck check =
+                        RewardCheck.of(part, model, Map.of(), all -> script.onExecutors(code.beforeTraining(all)));
                 warnings.addAll(OnExecutor.run(spark, () -> check.run(first::equals)));
             }
         }

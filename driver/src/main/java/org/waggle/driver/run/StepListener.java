@@ -3,6 +3,7 @@ package org.waggle.driver.run;
 import java.util.Map;
 import org.waggle.driver.plan.Schedule;
 import org.waggle.driver.plan.Step;
+import org.waggle.driver.script.ScriptChannel;
 
 /** Observes and steers a run. It is called on the training thread, so the run waits for it. */
 public interface StepListener {
@@ -14,6 +15,11 @@ public interface StepListener {
      * after a rollback.
      */
     default void start(Schedule schedule, int finished) {}
+
+    /** Returns the script whose reward functions the run calls. */
+    default ScriptChannel script() {
+        return ScriptChannel.none();
+    }
 
     /** Called after a step has made its updates. The run then does any evaluation or checkpoint that is still due. */
     void after(Paused paused);

@@ -4,6 +4,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.time.InstantSource;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.stream.Collectors;
 import org.apache.hadoop.fs.Path;
@@ -53,6 +54,7 @@ import org.waggle.driver.state.StateStorage;
 import org.waggle.driver.track.Trackers;
 import org.waggle.executor.model.Model;
 import org.waggle.executor.model.Models;
+import org.waggle.executor.python.PythonCode;
 import org.waggle.executor.vllm.NoServerException;
 
 /** Starts or resumes a run, and writes its recipe, metrics, rollouts, checkpoints and report to its folder. */
@@ -155,6 +157,7 @@ public final class TrainingRun {
             });
             throw e;
         } finally {
+            listener.script().weights().ifWritten(() -> storage.delete(folder.currentWeights()));
             trackers.end(end, resume.command(), console);
         }
     }
@@ -265,11 +268,14 @@ public final class TrainingRun {
         StateStorage stateStorage = placement.holding(spark);
         StoredCode code = new StoredCode(storage, folder);
         code.store(recipe);
+        Map<String, PythonCode> stored = code.read(recipe);
+        String copies = RewardCheck.requireCopies(recipe, stored);
+        console.note(begunAfter < 0 ? copies : "");
         Recipe opened = RunData.opened(spark, own, folder, console);
         ReferenceCheck.warnings(opened, storage, folder).stream()
                 .map(SetupWarning.REFERENCE_QUERIES::of)
                 .forEach(console::warn);
-        return Session.open(spark, opened, models, stop, stateStorage, new RunCode(spark, recipe, code.read(recipe)))
+        return Session.open(spark, opened, models, stop, stateStorage, new RunCode(spark, recipe, stored))
                 .reusing(placement.reuse())
                 .withServers(folder);
     }
@@ -309,6 +315,7 @@ public final class TrainingRun {
         Schedule schedule = new Schedule(recipe, lengths);
         SampleStore store = new SampleStore(session.context(), folder.rollouts(), session.storage());
         store.deleteAfter(finished);
+        checkpoints.offer(finished, start.policies());
         try (JsonLinesLog log = JsonLinesLog.resume(storage, folder.metrics(), finished);
                 ResidentMemory memory = ResidentMemory.watched();
                 ProgressDisplay display = display(new Progress(finished, schedule.size()))) {

@@ -24,6 +24,7 @@ import org.waggle.driver.state.TrainedWeightsWriter;
 import org.waggle.driver.state.WeightShard;
 import org.waggle.executor.model.FloatBytes;
 import org.waggle.executor.model.FrozenTensors;
+import org.waggle.executor.model.ModelFolder;
 import org.waggle.executor.model.StoredWeights;
 import org.waggle.executor.model.export.FrozenFiles;
 import org.waggle.executor.policy.InitialWeights;
@@ -61,6 +62,16 @@ public final class CheckpointStage {
         policies.reference().ifPresent(reference -> files.addAll(saveWeights(folder, REFERENCE, reference)));
         files.addAll(saveMoments(folder, policies.optimizer()));
         return files;
+    }
+
+    /** Writes only the models, as a checkpoint has them, and returns the first node's folder. */
+    public Path saveModels(Path folder, Policies policies) {
+        saveWeights(folder, "", master(policies));
+        ModelSpec spec = context.specs().get(0);
+        Path model = new Path(folder, spec.name());
+        Storage storage = hadoop.open();
+        ModelFolder.small(spec).forEach((name, bytes) -> storage.replace(new Path(model, name), bytes));
+        return model;
     }
 
     /**

@@ -138,7 +138,9 @@ public final class EvaluationStage {
                 rollouts -> fold(rollouts, worker));
     }
 
-    private static List<Measured> fold(JavaRDD<ArrowBatch> rollouts, EvaluationWorker worker) {
+    private List<Measured> fold(JavaRDD<ArrowBatch> rollouts, EvaluationWorker given) {
+        EvaluationWorker worker = new EvaluationWorker(
+                given.evaluator(), context.code().inScript().evaluation(given.readChannels(), rollouts));
         List<Measured> problems = new ArrayList<>();
         Transfers.collect(rollouts.mapPartitions(
                         batches -> List.of(worker.measure(Batches.rows(batches, GroupCodec::decode)))

@@ -17,6 +17,8 @@ import org.waggle.common.spi.Reward;
 import org.waggle.common.storage.UserEnvironment;
 import org.waggle.driver.plan.Schedule;
 import org.waggle.driver.plan.Step;
+import org.waggle.driver.script.ScriptChannel;
+import org.waggle.driver.script.ScriptScoring;
 import org.waggle.executor.environment.PythonEnvironment;
 import org.waggle.executor.python.PythonCode;
 import org.waggle.executor.python.PythonComponent;
@@ -30,6 +32,7 @@ import org.waggle.executor.reward.external.TrlReward;
 public final class RunCode implements AutoCloseable {
     private final String run = UUID.randomUUID().toString();
     private final Map<String, Broadcast<byte[]>> archives = new TreeMap<>();
+    private final ScriptChannel script = ScriptChannel.ofThisThread();
     private final Schedule schedule;
     private final SparkConf conf;
 
@@ -43,6 +46,15 @@ public final class RunCode implements AutoCloseable {
         code.forEach((file, packed) -> archives.put(file, spark.broadcast(packed.archive())));
         this.schedule = new Schedule(recipe);
         this.conf = spark.getConf();
+    }
+
+    /** Returns the script that started the run. Without one, it has no functions. */
+    public ScriptChannel script() {
+        return script;
+    }
+
+    ScriptScoring inScript() {
+        return new ScriptScoring(script, run);
     }
 
     /** Returns a node's rewards for a training step. */

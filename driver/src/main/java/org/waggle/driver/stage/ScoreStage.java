@@ -43,12 +43,13 @@ public final class ScoreStage {
      */
     public Scored run(List<ScoreWorker> workers, JavaRDD<ArrowBatch> groups) {
         String run = context.run();
+        List<ScoreWorker> answered = context.code().inScript().training(workers, groups);
         JavaRDD<ArrowBatch> scoring = placement.scoring(groups.mapPartitions(batches -> {
             // An executor that only scores opens no policy, which would close the previous reward models.
             PolicyCache.shared().enter(run);
             List<Group> rows = Batches.rows(batches, GroupCodec::decode);
             rows.sort(Comparator.comparing(Group::id));
-            return encoded(ScoreWorker.score(workers, rows)).iterator();
+            return encoded(ScoreWorker.score(answered, rows)).iterator();
         }));
         JavaRDD<ArrowBatch> scored = Transfers.persist(scoring, context.storage());
         return new Scored(scored, summaries(scored), List.of(), () -> {});

@@ -13,6 +13,7 @@ import org.waggle.common.failure.RunException;
 import org.waggle.driver.plan.Schedule;
 import org.waggle.driver.plan.Step;
 import org.waggle.driver.run.StepListener;
+import org.waggle.driver.script.ScriptChannel;
 
 /**
  * Lets another thread steer a run by request and reply, so that Python needs no callback server.
@@ -25,6 +26,7 @@ public final class StepChannel implements StepListener {
 
     private final BlockingQueue<Request> requests = new LinkedBlockingQueue<>();
     private final BlockingQueue<String> replies = new LinkedBlockingQueue<>();
+    private final ScriptChannel script;
     private volatile boolean closed;
 
     // Only the training thread uses these.
@@ -37,6 +39,16 @@ public final class StepChannel implements StepListener {
         EVALUATE,
         SAVE,
         FINISH
+    }
+
+    /** Creates the channel of a script. */
+    public StepChannel(ScriptChannel script) {
+        this.script = script;
+    }
+
+    @Override
+    public ScriptChannel script() {
+        return script;
     }
 
     /**

@@ -16,6 +16,7 @@ import org.waggle.driver.phase.StepMetrics;
 import org.waggle.driver.run.Evaluation;
 import org.waggle.driver.run.ModelLoss;
 import org.waggle.driver.run.Reports;
+import org.waggle.driver.script.ScriptChannel;
 import org.waggle.driver.spark.HadoopSettings;
 import org.waggle.driver.stage.StopSignal;
 import org.waggle.executor.inference.ModelLoader;
@@ -50,6 +51,11 @@ public record TableEvaluation(
                     .forEach((name, measurement) -> means.put(name, measurement.mean()));
             return means;
         });
+    }
+
+    /** As {@link #of(Dataset, StopSignal)}, with the script whose reward functions are called. */
+    public SortedMap<String, Double> of(Dataset<Row> table, StopSignal stop, ScriptChannel script) {
+        return script.attached(() -> of(table, stop));
     }
 
     /** Returns the tokens that the model's run has trained on, which TRL logs with each evaluation; 0 without a run. */

@@ -8,6 +8,7 @@ import java.util.TreeSet;
 import java.util.UUID;
 import java.util.function.Consumer;
 import java.util.function.Function;
+import java.util.function.Supplier;
 import org.apache.hadoop.fs.Path;
 import org.apache.spark.api.java.JavaSparkContext;
 import org.apache.spark.sql.Dataset;
@@ -145,14 +146,14 @@ public record TableTraining(String recipe, List<String> overrides, String run) {
 
     /** Trains on the task that the overrides name, with a listener that sees each step. */
     public String train(SparkSession spark, RunConsole console, StopSignal stop, StepListener listener) {
-        return SparkSessions.within(
-                spark,
-                () -> Termination.delayedFor(
-                                stop,
-                                () -> prepared(spark, console, stop)
-                                        .steeredBy(listener)
-                                        .run())
-                        .summary());
+        Supplier<TrainingRun.Finished> training =
+                () -> prepared(spark, console, stop).steeredBy(listener).run();
+        return within(
+                spark, listener, () -> Termination.delayedFor(stop, training).summary());
+    }
+
+    private static String within(SparkSession spark, StepListener listener, Supplier<String> work) {
+        return SparkSessions.within(spark, () -> listener.script().attached(work));
     }
 
     private TrainingRun prepared(SparkSession spark, RunConsole console, StopSignal stop) {
@@ -216,7 +217,7 @@ public record TableTraining(String recipe, List<String> overrides, String run) {
             StopSignal stop,
             StepListener listener) {
         Versions.requireSupported();
-        return SparkSessions.within(spark, () -> resumed(spark, run, overrides, console, stop, listener));
+        return within(spark, listener, () -> resumed(spark, run, overrides, console, stop, listener));
     }
 
     private static String resumed(

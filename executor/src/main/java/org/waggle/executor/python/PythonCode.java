@@ -156,7 +156,16 @@ public record PythonCode(byte[] archive) implements Serializable {
     /** Returns whether a function of this code may read a keyword; see {@link KeywordSearch}. */
     public boolean mayRead(String function, String keyword) {
         try {
-            return new KeywordSearch(manifest(), entries()).mayRead(function, keyword);
+            return whyNotStored().isPresent() || new KeywordSearch(manifest(), entries()).mayRead(function, keyword);
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+    }
+
+    /** Returns why the archive lacks its function, which then only its script can call; empty if it has it. */
+    public Optional<String> whyNotStored() {
+        try {
+            return Optional.ofNullable(manifest().get("unsent")).map(JsonNode::asText);
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }

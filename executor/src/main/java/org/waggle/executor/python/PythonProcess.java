@@ -54,6 +54,7 @@ public final class PythonProcess {
             "results",
             "forks",
             "remote",
+            "variables",
             "rewards",
             "adapters",
             "schemas",
@@ -105,17 +106,22 @@ public final class PythonProcess {
         try {
             sparkFiles().ifPresent(folder -> python.environment().put("WAGGLE_SPARK_FILES", folder.toString()));
             python.command().addAll(List.of("-u", "-c", source("worker.py")));
-            Map<String, String> modules = new LinkedHashMap<>();
-            for (String module : MODULES) {
-                modules.put("waggle_worker." + module, source("waggle_worker/" + module + ".py"));
-            }
-            return new PythonProcess(python.start(), Json.line(modules) + "\n" + Json.line(code));
+            return new PythonProcess(python.start(), modules() + "\n" + Json.line(code));
         } catch (IOException e) {
             throw new RunException(
                     FailureKind.RESOURCE,
                     "Cannot start Python for %s: %s (see its key executable)".formatted(function, e.getMessage()),
                     e);
         }
+    }
+
+    /** Returns the sources of {@code waggle_worker} as a JSON object by module name, each after those it imports. */
+    public static String modules() throws IOException {
+        Map<String, String> modules = new LinkedHashMap<>();
+        for (String module : MODULES) {
+            modules.put("waggle_worker." + module, source("waggle_worker/" + module + ".py"));
+        }
+        return Json.line(modules);
     }
 
     /** Wraps a forked process as a worker. It has inherited the {@code waggle_worker} modules from its parent. */

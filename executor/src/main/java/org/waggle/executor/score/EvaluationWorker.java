@@ -30,8 +30,13 @@ public record EvaluationWorker(Guarded<Evaluator> evaluator, ChannelWorker chann
 
     /** Scores and evaluates the groups, preserving their order. */
     public List<Measured> measure(List<Group> groups) {
-        ChannelWorker read = evaluator.call("its reward channels", it -> channels.only(it::readsChannel));
+        ChannelWorker read = readChannels();
         return ScoringQueue.score(groups, group -> read, this::measure);
+    }
+
+    /** Returns the channels that the evaluator reads. */
+    public ChannelWorker readChannels() {
+        return evaluator.call("its reward channels", it -> channels.only(it::readsChannel));
     }
 
     private Measured measure(ChannelScores scores) {

@@ -45,6 +45,7 @@ final class PythonClasses {
                 gradient_accumulation_steps: int | None = None,
                 reward_funcs: Rewards | None = None,
                 reward_weights: Sequence[float] | None = None,
+                reward_process: str | None = None,
                 output_dir: PathLike | None = None,
                 inputCol: str | None = None,
                 outputCol: str | None = None,
@@ -61,6 +62,8 @@ final class PythonClasses {
                     per_device_train_batch_size, gradient_accumulation_steps: Their product is the examples or
                         completions of an update on any cluster, in place of batch_size or problems.
                     reward_weights: One weight per reward.
+                    reward_process: Where reward functions run: "script", "executors", or by default "auto", which
+                        chooses the script only for those that cannot be sent.
                     output_dir: The run folder; a number is appended if it already holds a run.
                     inputCol: The prompt column; inferred by default.
                     outputCol: The column that the fitted model adds.

@@ -9,6 +9,7 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.function.Function;
 import java.util.stream.IntStream;
 import org.waggle.common.data.Completion;
 import org.waggle.common.data.Group;
@@ -51,14 +52,30 @@ public record TrlCall(TrlReward reward, WorkerProgram program, TrainerState stat
                 .filter(Objects::nonNull)
                 .map(result -> WorkerMessages.json(reward.toString(), result))
                 .toList();
-        List<JsonNode> results = stored.size() == group.size()
-                ? stored
-                : results(group, request(group, context.seed(), context.optionalColumns()));
+        return scores(
+                stored.size() == group.size()
+                        ? stored
+                        : results(group, request(group, context.seed(), context.optionalColumns())));
+    }
+
+    /** Returns the request that {@link #score} would send to a worker. */
+    public ObjectNode request(Group group, StepContext context) {
+        ObjectNode request = request(group, context.seed(), context.optionalColumns());
+        new TrlArguments(group, reward.messages()).addTo(request);
+        return request;
+    }
+
+    /** Returns the scores in the response to {@link #request(Group, StepContext)}. */
+    Scores scores(Group group, JsonNode response) {
+        return scores(results(new TrlArguments(group, reward.messages()), response));
+    }
+
+    private static Scores scores(List<JsonNode> results) {
         return new Scores(
                 results.stream()
                         .mapToDouble(result -> result.path("score").asDouble(Double.NaN))
                         .toArray(),
-                new double[group.size()][0],
+                new double[results.size()][0],
                 results.stream().map(TrlCall::remark).toList());
     }
 
@@ -89,14 +106,19 @@ public record TrlCall(TrlReward reward, WorkerProgram program, TrainerState stat
 
     @Override
     public Optional<String> mismatch(PlannedCall call) {
+        TrlCall separate = new TrlCall(reward, program.inRun(call.run()), state);
+        return mismatch(call, check -> separate.send("check-trl", check));
+    }
+
+    /** As {@link #mismatch(PlannedCall)}, with the process that answers the check. */
+    public Optional<String> mismatch(PlannedCall call, Function<ObjectNode, JsonNode> process) {
         Group group = call.group();
         ObjectNode request = request(group, new Seed(0), call.optionalColumns());
         new TrlArguments(group, reward.messages()).addTo(request);
         if (call.hasEnvironment()) {
             request.putArray("episodes");
         }
-        TrlCall separate = new TrlCall(reward, program.inRun(call.run()), state);
-        return call.mismatch(request, check -> separate.send("check-trl", check));
+        return call.mismatch(request, process);
     }
 
     /**
@@ -106,7 +128,10 @@ public record TrlCall(TrlReward reward, WorkerProgram program, TrainerState stat
     private List<JsonNode> results(Group group, ObjectNode request) {
         TrlArguments arguments = new TrlArguments(group, reward.messages());
         arguments.addTo(request);
-        JsonNode response = isAsync() ? sendConcurrently("trl-async", request) : send("trl", request);
+        return results(arguments, isAsync() ? sendConcurrently("trl-async", request) : send("trl", request));
+    }
+
+    private static List<JsonNode> results(TrlArguments arguments, JsonNode response) {
         for (TrlDifference difference : arguments.differences()) {
             ((ObjectNode) response.path("metrics"))
                     .putArray(difference.metric())

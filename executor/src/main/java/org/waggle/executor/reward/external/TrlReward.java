@@ -42,7 +42,13 @@ public record TrlReward(
         @Default("text")
         @Doc("text: each message's content is its whole text. trl: reasoning is in reasoning_content, and a tool's list"
                 + " stays a list.")
-        Messages messages)
+        Messages messages,
+
+        @Later
+        @Default("executors")
+        @Doc("executors: one call per group. script: one call per batch in the Python script that trains, if there is"
+                + " one; its reward_process sets this.")
+        Location process)
         implements Reward, PythonComponent, PythonFunction {
     /** The form of the messages in {@code completions}. */
     public enum Messages {
@@ -50,6 +56,19 @@ public record TrlReward(
         TEXT,
         /** Messages are parsed as {@code GRPOTrainer} parses them when it has tools. */
         TRL
+    }
+
+    /** The process in which the function runs. */
+    public enum Location {
+        /** A worker process on each executor. */
+        EXECUTORS,
+        /** The script that started the run; without it, the executors. */
+        SCRIPT
+    }
+
+    /** Creates a reward that runs on the executors. */
+    public TrlReward(String file, String function, String executable, int timeoutSeconds, Messages messages) {
+        this(file, function, executable, timeoutSeconds, messages, Location.EXECUTORS);
     }
 
     /** Creates a reward whose function receives each message's content as unparsed text. */

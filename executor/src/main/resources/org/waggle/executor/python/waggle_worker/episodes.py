@@ -108,6 +108,10 @@ class Episodes:
 
         return slot.thread, call
 
+    def members(self) -> list[Any]:
+        """Returns the tools and factories of the environments that this worker has loaded."""
+        return [member for each in self.definitions.values() for member in (*each.tools, *each.factories.values())]
+
     def instance(self, episode: int) -> Any:
         return self.slots[episode].created().instance
 

@@ -96,9 +96,13 @@ def plain(value: Any) -> Any:
     return value.tolist() if hasattr(value, "tolist") else str(value)
 
 
+def size_of(request: dict[str, Any]) -> int:
+    return len(request["arguments"]["completions"])
+
+
 def trl_keywords(function: Callable[..., Any], request: dict[str, Any], logs: Logs) -> dict[str, Any]:
     """Returns the arguments that GRPOTrainer passes, less those that the function does not take."""
-    columns = columns_of(request, len(request["arguments"]["completions"]))
+    columns = columns_of(request, size_of(request))
     for completion, message, result in request.get("lists", []):
         request["arguments"]["completions"][completion][message]["content"] = decoded(json.loads(result))
     keywords: dict[str, Any] = {name: values for name, values in columns.items() if name not in ("prompt", "completion")}
@@ -132,23 +136,26 @@ def trl_score(value: Any) -> float | None:
 def call_as_trl(function: Callable[..., Any], request: dict[str, Any]) -> dict[str, Any]:
     """Calls a reward of `type: trl`."""
     logs = Logs()
-    return trl_response(MAIN.wait(seeded_call(function, request, logs)), request, logs)
+    return trl_response(MAIN.wait(seeded_call(function, request, logs)), size_of(request), logs)
 
 
 async def await_as_trl(function: Callable[..., Any], request: dict[str, Any]) -> dict[str, Any]:
     logs = Logs()
-    return trl_response(await seeded_call(function, request, logs), request, logs)
+    return trl_response(await seeded_call(function, request, logs), size_of(request), logs)
+
+
+def seed_generators(seed: int) -> None:
+    random.seed(seed)
+    if "numpy" in sys.modules:
+        sys.modules["numpy"].random.seed(seed % 2**32)
 
 
 def seeded_call(function: Callable[..., Any], request: dict[str, Any], logs: Logs) -> Any:
-    random.seed(request["seed"])
-    if "numpy" in sys.modules:
-        sys.modules["numpy"].random.seed(request["seed"] % 2**32)
+    seed_generators(request["seed"])
     return function(**trl_keywords(function, request, logs))
 
 
-def trl_response(result: Any, request: dict[str, Any], logs: Logs) -> dict[str, Any]:
-    size = len(request["arguments"]["completions"])
+def trl_response(result: Any, size: int, logs: Logs) -> dict[str, Any]:
     result = scores_of(result)
     if isinstance(result, (str, Mapping)) or not isinstance(result, Iterable):
         raise UsageError(f"it returned {result!r:.80}, but must return a list with one reward for each completion")

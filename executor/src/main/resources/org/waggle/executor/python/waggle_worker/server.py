@@ -27,9 +27,14 @@ from waggle_worker.rewards import CONVENTIONS
 from waggle_worker.spark_files import configure_on_import
 from waggle_worker.threads import MAIN
 from waggle_worker.user_code import Code
+from waggle_worker.variables import Snapshot, StateWatch
 
 ADVICE = "select one with the key function, as in {type: trl, file: FILE, function: NAME} for TRL's convention"
 EXIT_SECONDS = 10
+# RewardKeepsState.java reads these metrics.
+STATE_METRIC = "differs_from_trl/reward_state/{function}/{variable}"
+
+Note = Callable[[dict[str, Any]], dict[str, Any]]
 
 
 def serve(requests: IO[bytes], responses: IO[str]) -> None:
@@ -43,12 +48,17 @@ def serve(requests: IO[bytes], responses: IO[str]) -> None:
     Server(Code(description), requests, responses).serve()
 
 
+async def noted_later(response: Awaitable[dict[str, Any]], noted: Note) -> dict[str, Any]:
+    return noted(await response)
+
+
 class Server:
     """Loads code and calls rewards on the main thread. Requests are read on another, so that episodes never wait for those."""
 
     def __init__(self, code: Code, requests: IO[bytes], responses: IO[str]) -> None:
         self.code, self.requests, self.responses = code, requests, responses
         self.episodes = Episodes(self.code)
+        self.state = StateWatch()
         self.tasks: set[Any] = set()
         self.writing = threading.Lock()
         self.questions: dict[int, Future[dict[str, Any]]] = {}
@@ -96,7 +106,10 @@ class Server:
             environments = [self.environment(episode) for episode in request.get("episodes", [])]
             if "episodes" in request:
                 request["arguments"]["environments"] = list(environments)
-            response = CONVENTIONS[request["convention"]](self.code.named(request["function"], ADVICE), request)
+            function = self.code.named(request["function"], ADVICE)
+            noted = self.watching(function, request)
+            response = CONVENTIONS[request["convention"]](function, request)
+            response = noted_later(response, noted) if inspect.isawaitable(response) else noted(response)
             write_back(environments)
         except Exception as failure:
             response = error_response(failure)
@@ -106,6 +119,22 @@ class Server:
             task.add_done_callback(self.tasks.discard)
         else:
             self.respond(number, response)
+
+    def watching(self, function: Any, request: dict[str, Any]) -> Note:
+        """Returns what adds a metric to a TRL function's response for each variable that has changed since now."""
+        if request["convention"] not in ("trl", "trl-async"):
+            return lambda response: response
+        before = Snapshot([function])
+
+        def noted(response: dict[str, Any]) -> dict[str, Any]:
+            changed = self.state.changed(before, Snapshot([function]))
+            # Tools run meanwhile, and share their variables with the reward on purpose.
+            of_tools = {place[0] for place in Snapshot(self.episodes.members()).values} if changed else set()
+            for variable in (name for name in changed if name not in of_tools):
+                response["metrics"][STATE_METRIC.format(function=request["function"], variable=variable)] = [1.0]
+            return response
+
+        return noted
 
     def environment(self, episode: dict[str, Any]) -> Any:
         if episode["is_local"]:

@@ -2,8 +2,6 @@
 
 from __future__ import annotations
 
-import collections
-import contextlib
 import functools
 import inspect
 import json
@@ -13,14 +11,13 @@ from typing import Any
 from waggle_worker.errors import UsageError
 from waggle_worker.results import as_json
 from waggle_worker.threads import Abandoned, EpisodeThread
+from waggle_worker.variables import fingerprint, shared_values
 
 # The errors of code that works in TRL, which calls tools on the main thread. The policy must not learn from them.
 WRONG_THREAD = ("signal only works in main thread", "SQLite objects created in a thread", "There is no current event loop in")
 
 # Far more than a model reads, and little enough that the JVM can hold it for all open episodes.
 MAX_CHARACTERS = 1 << 20
-
-CONTAINERS = (list, dict, set, collections.deque, collections.defaultdict, collections.Counter, collections.OrderedDict)
 
 # What a call returned, and what it raised.
 Result = tuple[Any, "BaseException | None"]
@@ -87,28 +84,6 @@ class Tools:
         if isinstance(value, list):
             message["list"] = as_json(value) if len(text) <= MAX_CHARACTERS else ""
         return message
-
-
-def shared_values(function: Any) -> list[Any]:
-    """Returns the global and enclosing variables that a function names."""
-    function = inspect.unwrap(getattr(function, "__func__", function))
-    if not inspect.isfunction(function):
-        return []
-    values = [function.__globals__.get(name) for name in function.__code__.co_names]
-    for cell in function.__closure__ or ():
-        with contextlib.suppress(ValueError):  # It has no value yet.
-            values.append(cell.cell_contents)
-    return values
-
-
-def fingerprint(value: Any, depth: int = 1) -> Any:
-    """Returns a number or string as it is, and a container's size. It takes constant time, and calls no code of the user."""
-    if type(value) in (int, float, bool, str):
-        return value
-    if type(value) not in CONTAINERS:
-        return None
-    is_small_dict = depth > 0 and isinstance(value, dict) and len(value) <= 100
-    return [fingerprint(item, depth - 1) for item in list(value.values())] if is_small_dict else len(value)
 
 
 def bounded(text: str) -> str:

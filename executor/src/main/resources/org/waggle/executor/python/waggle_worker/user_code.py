@@ -57,6 +57,8 @@ class Code:
 
     def named(self, name: str, advice: str) -> Any:
         """Returns an attribute of the file, or a member of the pickle. The advice is shown if the file lacks it."""
+        if "unsent" in self.manifest:
+            raise UsageError(f"only its script can call it; it was not stored, because {self.manifest['unsent']}")
         if self.loaded is None:
             extend_path(self.manifest.get("includes", []))
             self.loaded = self.unpickle() if self.pickled else self.import_file()
