@@ -17,7 +17,7 @@ from waggle._trl import skipped_modules
 _RUNTIME_KEYS = {"architectures", "dtype", "quantization_config", "torch_dtype", "transformers_version", "use_cache"}
 
 
-def restore_nf4_layout(model: Any) -> None:
+def restore_4bit_layout(model: Any) -> None:
     """Undoes the layout that bitsandbytes gives a 4-bit model for inference on a CPU. Call it before reading the state dict.
 
     The library converts the weights back in state_dict, but leaves their scales transposed, which corrupts the model.
@@ -31,7 +31,7 @@ def restore_nf4_layout(model: Any) -> None:
 
 def base_tensors(model: Any) -> dict[str, Any]:
     """Returns a model's state dict as it would be without PEFT's layers."""
-    restore_nf4_layout(model)
+    restore_4bit_layout(model)
     return {
         name.replace(".base_layer.", ".").replace(".original_module.", "."): tensor
         for name, tensor in model.state_dict(keep_vars=True).items()

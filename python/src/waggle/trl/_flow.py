@@ -28,7 +28,6 @@ class Steered(Protocol):
     """What a flow and the built-in callbacks need of a trainer. `Events` describes the members."""
 
     args: Any
-    eval_dataset: Any
     state: TrainerState
     control: TrainerControl
     callback_handler: CallbackHandler
@@ -39,6 +38,8 @@ class Steered(Protocol):
     def _counts_tokens(self) -> bool: ...
 
     def log(self, logs: dict[str, float]) -> None: ...
+
+    def _dataset(self, name: str) -> Any: ...
 
     def _fire(self, event: str, **given: Any) -> None: ...
 

@@ -19,7 +19,7 @@ from waggle._warnings import Kind, hint, warn
 from waggle.errors import Error
 from waggle.model import Model
 from waggle.trl import _adapters, _loading, _models, _objects, _trainable
-from waggle.trl._changes import is_resized, restore_nf4_layout
+from waggle.trl._changes import is_resized, restore_4bit_layout
 from waggle.trl._current_model import CurrentModel, LazyModel
 from waggle.trl._folder import Folder
 from waggle.trl._plan import Plan
@@ -151,7 +151,7 @@ class Policy:
                 self.tokenizer = _objects.tokenizer(self.plan) if self.tokenizer is None else self.tokenizer
                 _objects.update_tokenizer(self.tokenizer, export)
             if model is not None:
-                restore_nf4_layout(model)
+                restore_4bit_layout(model)
                 self._object = _objects.updated(model, export)
                 if self.tokenizer is not None:
                     _objects.stop_at_eos(self._object, self.tokenizer)
@@ -203,7 +203,7 @@ class Policy:
             raise Error("Cannot save the model: it has not been trained (call train first)")
         for name, content in self._files.items():
             (local / name).write_bytes(content)
-        restore_nf4_layout(model)
+        restore_4bit_layout(model)
         model.save_pretrained(str(local))
         # Those files include the model's own tokenizer, which the installed transformers may be unable to load.
         if self.tokenizer is not None or not self._files:

@@ -302,7 +302,7 @@ class Trainer(Outputs):
         # Not part of the plan, because a resumed run may change it.
         settings["validation.before-training"] = "always" if self.args.eval_on_start else "never"
         # By default, a run is named after its folder, which here is always "run". MLflow's experiment must keep that name.
-        if "mlflow" not in keywords.get("report_to", ()):
+        if "mlflow" not in (keywords.get("report_to") or ()):
             settings["name"] = re.sub(r"[^A-Za-z0-9._-]+", "-", self._output.name).strip("._-") or "run"
         rewards = _reward_funcs.rewards(plan, self._scratch)
         return self._method(source.path, rewards or None, settings | (plan.args.recipe_settings or {}), **keywords), data

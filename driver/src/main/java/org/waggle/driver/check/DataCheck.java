@@ -22,7 +22,7 @@ import org.waggle.driver.dataset.snapshot.RowSample;
 import org.waggle.driver.dataset.tables.ReferenceCheck;
 import org.waggle.driver.dataset.tables.TableSnapshots;
 import org.waggle.driver.dataset.validation.RequiredColumns;
-import org.waggle.driver.phase.EnvironmentCheck;
+import org.waggle.driver.environment.EnvironmentCheck;
 import org.waggle.driver.phase.PhaseExamples;
 import org.waggle.driver.phase.PhaseTasks;
 import org.waggle.driver.resolve.LazySpark;

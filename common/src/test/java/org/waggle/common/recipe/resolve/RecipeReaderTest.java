@@ -227,8 +227,9 @@ class RecipeReaderTest {
             assertThat(recipe.phases().get(1).reference()).isEqualTo(new ReferenceRecipe.Initial());
         }
         assertThat(sound.with("reference: none", "reference: first").refusal())
-                .isEqualTo("Unknown reference type: first (known: base, initial, none, periodic), recipe.yaml line 62"
-                        + " (phases[1].reference)");
+                .isEqualTo(
+                        "Unknown reference type: first (known: base, initial, model, none, periodic), recipe.yaml line 62"
+                                + " (phases[1].reference)");
     }
 
     @Test

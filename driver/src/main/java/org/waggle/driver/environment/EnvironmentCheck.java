@@ -1,4 +1,4 @@
-package org.waggle.driver.phase;
+package org.waggle.driver.environment;
 
 import java.io.Serializable;
 import java.util.ArrayList;
