@@ -17,6 +17,7 @@ import waggle
 from pyspark import SparkFiles
 from waggle._environments import Environment
 from waggle._overrides import overrides
+from waggle._reward_process import Placement
 
 MODELS = run_path(str(Path(__file__).parents[2] / "integration-tests/src/test/python/support/tool_models.py"))
 SMALL = {
@@ -215,7 +216,9 @@ def test_json_for_a_server_keeps_its_underscores(spark, tmp_path):
         "recipe_settings": {"environment.reset.more_keys": body, "task": {"held_out": 0, "columns": {"db_id": "x"}}},
     }
 
-    written = [text.partition("=") for text in overrides(spark, "grpo", params, environment, tmp_path)]
+    written = [
+        text.partition("=") for text in overrides(spark, "grpo", params, environment, Placement("auto", False, [], tmp_path, {}))
+    ]
 
     values = {key.split()[-1]: json.loads(value) for key, _, value in written}
     assert values["environment"] == {"type": "openenv", "action-field": "my_text", "reset": body}

@@ -57,7 +57,7 @@ def test_python_and_the_jvm_agree_on_the_names(spark):
     package = spark._jvm.org.waggle.common.warning
     listed = {kind.id() for topic in (package.ScriptWarning, package.ResumeWarning) for kind in topic.values()}
 
-    assert {kind.of("").name for kind in Kind} == listed - {"saved-code-not-loaded", "model-backup-failed", "changed-code-used"}
+    assert {kind.of("").name for kind in Kind} == listed - {"saved-code-not-loaded", "model-backup-failed"}
 
 
 TRL = Interface(list(vars(GRPOConfig())), "recipe_settings")

@@ -176,13 +176,18 @@ class Collation:
 
     @contextmanager
     def _tokenizer_as_in_trl(self) -> Iterator[None]:
-        """TRL gives the script's tokenizer the config's EOS token and chat template at once, and a collator may use them."""
+        """Gives the script's tokenizer the config's EOS token and chat template, and a padding token if it has none."""
         own = getattr(self._tokenizer, "tokenizer", self._tokenizer)
         with ExitStack() as stack:
             for name, value in _examples.replacements(self._plan).items():
                 if value and own is not None:
                     stack.callback(setattr, own, name, getattr(own, name))
                     setattr(own, name, value)
+            tokenizers: list[Any] = [own, getattr(self._plan.given["data_collator"], "tokenizer", None)]
+            for tokenizer in tokenizers:
+                if getattr(tokenizer, "pad_token", "") is None:
+                    stack.callback(setattr, tokenizer, "pad_token", None)
+                    tokenizer.pad_token = self._plan.args.pad_token or tokenizer.eos_token
             yield
 
 

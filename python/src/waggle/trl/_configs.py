@@ -116,8 +116,17 @@ class KTOConfig(Arguments):
     ref_model_mixup_alpha: float = 0.6
     ref_model_sync_steps: int = 512
     # Fields of earlier releases.
-    max_prompt_length: int | None = None
+    base_model_attribute_name: str = "model"
+    generate_during_eval: bool = False
+    is_encoder_decoder: bool | None = None
+    label_pad_token_id: int = -100
     max_completion_length: int | None = None
+    max_prompt_length: int | None = None
+    model_adapter_name: str | None = None
+    padding_value: int | None = None
+    ref_adapter_name: str | None = None
+    ref_model_init_kwargs: dict[str, Any] | str | None = None
+    use_liger_loss: bool = False
 
 
 @dataclass

@@ -15,7 +15,7 @@ FIELDS = (
     honored("per_gpu_train_batch_size", "an earlier name of `per_device_train_batch_size`"),
     honored("max_completion_length", "keeps the start of a longer completion", "dpo"),
     honored("rpo_alpha", "`objective.nll-coefficient`, with the sigmoid loss and one pair for each device", "dpo"),
-    honored("model_adapter_name ref_adapter_name", "the active adapter, and one with the same weights", "dpo"),
+    honored("model_adapter_name ref_adapter_name", "the active adapter, and one with the same weights", "dpo kto"),
     without_effect(
         "jit_mode_eval use_ipex torchdynamo half_precision_backend fp16_opt_level", "the engine has its own kernels and precision"
     ),
@@ -27,12 +27,12 @@ FIELDS = (
     without_effect(
         "label_pad_token_id padding_value use_logits_to_keep use_num_logits_to_keep base_model_attribute_name",
         "the engine has its own kernels and padding",
-        "dpo",
+        "dpo kto",
     ),
-    without_effect("use_liger_loss", "the engine has its own kernels", "dpo grpo"),
-    without_effect("is_encoder_decoder max_target_length", "TRL read them only for encoder-decoder models", "dpo"),
-    without_effect("force_use_ref_model ref_model_init_kwargs", "the reference is the initial model", "dpo"),
-    without_effect("generate_during_eval", "evaluation samples nothing", "dpo"),
+    without_effect("use_liger_loss", "the engine has its own kernels", "dpo kto grpo"),
+    without_effect("is_encoder_decoder max_target_length", "TRL read them only for encoder-decoder models", "dpo kto"),
+    without_effect("force_use_ref_model ref_model_init_kwargs", "the reference is the initial model", "dpo kto"),
+    without_effect("generate_during_eval", "evaluation samples nothing", "dpo kto"),
     without_effect("vllm_dtype vllm_max_model_len vllm_enable_prefix_caching", "the executors generate", "grpo"),
     refused("vllm_guided_decoding_regex", "sampling cannot follow a pattern; reward the format instead", "grpo"),
     refused("reference_free", "use `waggle.Simpo`, which needs no reference model", "dpo"),
@@ -41,13 +41,21 @@ FIELDS = (
 # Arguments that some trainers had, and for which None means that they are left out.
 ARGUMENTS = ("tokenizer", "model_init", "optimizer_cls_and_kwargs", "preprocess_logits_for_metrics")
 
+# The trainers that took settings of their reference model.
+_WITH_REFERENCE = ("dpo", "kto")
+
 FormattingFunc = Callable[[dict[str, Any]], Any]
 
 
 def translate(plan: Plan) -> None:
-    """Sets DPO's limit on completions and its NLL term, and checks how its reference is to be loaded."""
-    if plan.kind != "dpo":
-        return
+    """Sets DPO's limit on completions and its NLL term, and checks how a reference model is to be loaded."""
+    if plan.kind == "dpo":
+        _translate_dpo(plan)
+    if plan.kind in _WITH_REFERENCE:
+        _check_revisions(plan)
+
+
+def _translate_dpo(plan: Plan) -> None:
     args = plan.args
     if args.max_completion_length is not None:
         if not isinstance(args.max_completion_length, int) or args.max_completion_length < 1:
@@ -55,6 +63,10 @@ def translate(plan: Plan) -> None:
         plan.settings["task.preprocessing.max-completion-tokens"] = args.max_completion_length
     if args.rpo_alpha:
         _add_nll(plan)
+
+
+def _check_revisions(plan: Plan) -> None:
+    args = plan.args
     revisions = {
         (keys or {}).get("revision") or "main"
         for keys in (args.model_init_kwargs, args.ref_model_init_kwargs)
@@ -77,8 +89,8 @@ def _add_nll(plan: Plan) -> None:
 
 
 def check_adapter_names(plan: Plan) -> None:
-    """Accepts, before training, one adapter that DPO's script has loaded under two names. The engine makes that copy itself."""
-    if plan.kind != "dpo":
+    """Accepts, before training, one adapter that a script has loaded under two names. The engine makes that copy itself."""
+    if plan.kind not in _WITH_REFERENCE:
         return
     model, trained, reference = plan.given.get("model"), plan.args.model_adapter_name, plan.args.ref_adapter_name
     active = _adapters.active(model) if _adapters.has_adapter(model) else ["default"]

@@ -9,7 +9,7 @@ import shutil
 import tempfile
 import uuid
 from collections.abc import Callable, Iterator
-from contextlib import closing, contextmanager, nullcontext
+from contextlib import AbstractContextManager, closing, contextmanager, nullcontext
 from dataclasses import replace
 from pathlib import Path
 from typing import Any
@@ -152,7 +152,8 @@ class Policy:
                 _objects.update_tokenizer(self.tokenizer, export)
             if model is not None:
                 restore_4bit_layout(model)
-                self._object = _objects.updated(model, export)
+                # PEFT leaves a new adapter in training mode, in which its dropout would make the outputs random.
+                self._object = _objects.updated(model, export).eval()
                 if self.tokenizer is not None:
                     _objects.stop_at_eos(self._object, self.tokenizer)
                 self._changed_base = _models.changed_base(export) if self.is_adapter else None
@@ -173,8 +174,9 @@ class Policy:
                 self._export(self.trained.path, local)
             else:
                 weights = self._save_object(local)
-            if self.is_adapter and self._held is not None and is_resized(self._held, _models.origin(self.name)[0]):
-                _adapters.add_embeddings(self._held, weights)
+            with self._without_loading():
+                if self.is_adapter and self._held is not None and is_resized(self._held, _models.origin(self.name)[0]):
+                    _adapters.add_embeddings(self._held, weights)
             if self.is_adapter and (base := _models.changed_base(weights)):
                 warn(
                     Kind.ADAPTER_NEEDS_CHANGED_BASE.of(
@@ -216,8 +218,12 @@ class Policy:
             _models.rebase(adapter, self._changed_base)
         return adapter
 
+    def _without_loading(self) -> AbstractContextManager[None]:
+        """Lets the block read what training leaves unchanged in the model object, such as its dtype and frozen embeddings."""
+        return self._current.paused() if self._current else nullcontext()
+
     def _export(self, path: str, local: Path) -> None:
-        with self._current.paused() if self._current else nullcontext():
+        with self._without_loading():
             dtype = _loading.dtype(self.plan).replace("auto", "base")
         if self.is_adapter:
             # PEFT holds adapters in float32, and TRL casts those of a quantized model.

@@ -7,10 +7,14 @@ from collections.abc import Mapping
 from dataclasses import dataclass
 from typing import Any
 
+from waggle._held_out import each
 from waggle._warnings import Collector, collected
 from waggle.errors import Error
+from waggle.estimator import Method
 from waggle.trl import _columns, _examples
 from waggle.trl._collation import Collation
+from waggle.trl._data import Data
+from waggle.trl._models import Source
 from waggle.trl._padding import PaddingCollator
 from waggle.trl._plan import Plan
 from waggle.trl._trainer import Trainer
@@ -115,11 +119,24 @@ class CollatingTrainer(Trainer):
         view = self._views.get(id(dataset))
         return view.given if view and view.state == _state(dataset) else dataset
 
+    def _estimator(self, plan: Plan, source: Source, train_dataset: Any, eval_dataset: Any) -> tuple[Method, Data]:
+        """A run reads all datasets in one form. If the script has put prepared rows in place of some, the others follow."""
+        held_out = eval_dataset.values() if isinstance(eval_dataset, Mapping) else [eval_dataset]
+        if len({_is_tokenized(one) for one in (train_dataset, *held_out) if one is not None}) > 1:
+            train_dataset = self._prepared("train_dataset", train_dataset)
+            eval_dataset = each(eval_dataset, lambda one: self._prepared("eval_dataset", one))
+        return super()._estimator(plan, source, train_dataset, eval_dataset)
+
     def _checked_plan(self, eval_dataset: Any) -> Plan:
         plan = super()._checked_plan(eval_dataset)
         if "data_collator" in plan.given:
             plan.collation = Collation(plan, self._policy.tokenizer)
         return plan
+
+
+def _is_tokenized(dataset: Any) -> bool:
+    columns = next(iter(dataset), ()) if isinstance(dataset, list) else getattr(dataset, "column_names", None)
+    return "input_ids" in (getattr(dataset, "columns", ()) if columns is None else columns)
 
 
 def _copy(dataset: Any, examples: list[_examples.Example]) -> Any:

@@ -37,8 +37,10 @@ cases:
     local: true
     recipe:
       task: {path: ../shared/train-*.jsonl, held-out: {type: files, path: ../shared/held-out.jsonl}}
+      models: {policy: ../shared/models/base}
       rewards: {}
-      phases: [{type: distillation, steps: 2, problems: 4, reference: {model: acme/base}, sampler: {settings: {max-tokens: 4}}}]
+      phases:
+        - {type: distillation, steps: 2, problems: 4, reference: {model: acme/base, quantization: fp4}, sampler: {settings: {max-tokens: 4}}}
 
   sql-rewards:
     recipe:

@@ -294,6 +294,29 @@ def test_datasets_and_a_collator_that_are_assigned_later_are_used(sft, tokenizer
     assert labels_of(prepared(ours).train) == [theirs.data_collator([row])["labels"][0].tolist() for row in rows]
 
 
+@pytest.mark.parametrize("name", ["train_dataset", "eval_dataset"])
+def test_one_dataset_can_be_replaced_by_its_prepared_rows(sft, name):
+    def mask(row):
+        return {"labels": [-100] * 4 + row["input_ids"][4:]}
+
+    def eval_loss(library):
+        trainer = sft(None, TEXTS, library, eval_strategy="steps", eval_steps=1, max_steps=1, learning_rate=1e-12)
+        setattr(trainer, name, getattr(trainer, name).map(mask))
+        trainer.train()
+        return next(entry["eval_loss"] for entry in trainer.state.log_history if "eval_loss" in entry)
+
+    assert eval_loss(waggle.trl) == pytest.approx(eval_loss(trl), abs=TOLERANCE)
+
+
+def test_a_padding_collator_needs_no_padding_token(sft, tokenizer, capsys):
+    tokenizer.pad_token = None
+
+    prepared(sft(DataCollatorForSeq2Seq(tokenizer)))
+
+    assert "only pads" in capsys.readouterr().out
+    assert tokenizer.pad_token is None
+
+
 def test_the_collator_cannot_be_replaced_during_training(sft):
     class Replacing(waggle.trl.TrainerCallback):
         def on_train_begin(self, *_, **__):

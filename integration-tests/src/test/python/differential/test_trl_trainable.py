@@ -121,6 +121,13 @@ def test_dpo_has_dropout_only_without_disable_dropout(is_disabled, model, tmp_pa
     assert saved(trainer, 1)[0]["lora_dropout"] == 0.5
 
 
+def test_the_trained_model_object_has_no_active_dropout(model, tmp_path):
+    trainer = trained("DPO", str(model), tmp_path, {}, peft_config=LoraConfig(r=4, lora_dropout=0.5))
+    tokens = torch.tensor([[1, 2, 3]])
+
+    assert torch.equal(trainer.model(tokens).logits, trainer.model(tokens).logits)
+
+
 def test_a_run_that_began_without_dropout_continues_without(model, tmp_path):
     """Earlier releases stored the settings of a rate of 0 for any lora_dropout."""
     weights = saved(trained("SFT", model, tmp_path, SHORT, peft_config={"r": 4}), 2)[1]

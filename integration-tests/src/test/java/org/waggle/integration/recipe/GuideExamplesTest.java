@@ -88,7 +88,8 @@ class GuideExamplesTest {
                         case "questions.jsonl" -> "prompt answer";
                         case "conversations.jsonl" -> "messages";
                         case "preferences.jsonl" -> "prompt chosen rejected";
-                        case "solutions.jsonl" -> "prompt completion label";
+                        case "prompts.jsonl" -> "prompt";
+                        case "solutions.jsonl", "feedback.jsonl" -> "prompt completion label";
                         default -> throw new IllegalArgumentException("Unknown example dataset: " + path);
                     });
         }

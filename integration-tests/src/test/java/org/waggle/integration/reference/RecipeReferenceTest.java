@@ -74,7 +74,8 @@ class RecipeReferenceTest {
         assertThat(String.join("", pages.values()))
                 .containsOnlyOnce("## schedule\n")
                 .containsOnlyOnce("## sampling settings\n")
-                .contains("| `shape` | `constant`, `linear`, `cosine`, `inverse-sqrt` | `constant` | Scheduler type after warmup. |")
+                .contains(
+                        "| `shape` | `constant`, `linear`, `cosine`, `inverse-sqrt` | `constant` | Scheduler type after warmup. |")
                 .contains("| list of integer |");
     }
 
