@@ -41,7 +41,9 @@ class NetworkDecodingTest {
 
     static List<Named<TextShape>> shapes() {
         return List.of(
-                Named.of("qwen3.5", Networks.qwen35("")),
+                // A random head's output can nearly cancel, and a norm with a small epsilon then magnifies its
+                // rounding.
+                Named.of("qwen3.5", Networks.qwen35("'rms_norm_eps': 1e-3,")),
                 Named.of("gpt2", Networks.gpt2("'n_positions': 256,")),
                 family("gemma2", "'sliding_window': 7, 'attn_logit_softcapping': 3, 'final_logit_softcapping': 5"),
                 family("gemma3_text", "'sliding_window': 7, 'sliding_window_pattern': 2"),
