@@ -13,9 +13,20 @@ import torch
 import trl.rewards
 import waggle
 import waggle.trl
-from peft import LoraConfig
+from peft import LoraConfig, get_peft_model
 from transformers import AutoConfig, AutoModelForCausalLM, AutoModelForSequenceClassification
-from waggle.trl import DPOConfig, DPOTrainer, GRPOConfig, GRPOTrainer, RewardTrainer, SFTConfig, SFTTrainer, _former, _libraries
+from waggle.trl import (
+    DPOConfig,
+    DPOTrainer,
+    GRPOConfig,
+    GRPOTrainer,
+    RewardTrainer,
+    SFTConfig,
+    SFTTrainer,
+    _conventions,
+    _former,
+    _libraries,
+)
 
 pytestmark = pytest.mark.usefixtures("spark")
 
@@ -235,3 +246,59 @@ def test_former_dpo_fields_that_cannot_be_honored_are_refused(fields):
     (line,) = refusal(DPOTrainer, BASE, args=DPOConfig(**fields)).splitlines()[1:]
 
     assert line.strip().startswith(f"{next(iter(fields))}=")
+
+
+def adapted(config, is_trained=False):
+    model = get_peft_model(AutoModelForCausalLM.from_pretrained(BASE), config)
+    for name, tensor in model.named_parameters():
+        if is_trained and "lora_B" in name:
+            torch.nn.init.ones_(tensor)
+    return model
+
+
+@pytest.mark.parametrize(
+    ("release", "trainer", "roles", "expected"),
+    [
+        ("0.15.2", SFTTrainer, ["text"], "the EOS token is appended"),
+        ("0.16.1", SFTTrainer, ["prompt", "completion"], "prompts are not trained on"),
+        ("0.19.1", SFTTrainer, ["messages", "completion"], "the header of the assistant's turn"),
+        ("0.19.1", SFTTrainer, ["text"], None),
+        ("0.19.1", DPOTrainer, ["prompt", "chosen", "rejected"], "a prompt starts with a BOS token only"),
+        ("1.20.0", DPOTrainer, ["prompt", "chosen", "rejected"], None),
+    ],
+)
+def test_a_script_is_told_where_its_earlier_trl_would_train_on_other_tokens(
+    release, trainer, roles, expected, monkeypatch, capsys
+):
+    plan = trainer(BASE, train_dataset=TEXTS)._policy.plan
+    monkeypatch.setattr(_libraries, "version", {"trl": release}.get)
+
+    _conventions.note_differences(plan, roles)
+
+    notes = capsys.readouterr().out.splitlines()
+    assert [f"installed TRL {release}, {expected}" in note for note in notes] == ([True] if expected else [])
+
+
+@pytest.mark.parametrize("is_trained", [False, True])
+def test_a_script_is_told_that_its_earlier_trl_would_compare_a_trained_adapter_with_the_base(is_trained, monkeypatch, capsys):
+    plan = GRPOTrainer(adapted(LoraConfig(), is_trained), len, GRPOConfig(beta=0.1), train_dataset=TEXTS)._policy.plan
+    monkeypatch.setattr(_libraries, "version", {"trl": "0.19.1"}.get)
+
+    _conventions.note_differences(plan, ["prompt"])
+
+    assert ("the reference is the model with its initial adapter" in capsys.readouterr().out) == is_trained
+
+
+def test_a_new_adapter_may_be_passed_together_with_its_config():
+    config = LoraConfig(r=2)
+    model = adapted(config)
+
+    assert SFTTrainer(model, train_dataset=TEXTS, peft_config=config).model is model
+    assert "has an adapter already" in refusal(SFTTrainer, model, peft_config=LoraConfig(r=4))
+    assert "has an adapter already" in refusal(SFTTrainer, adapted(config, is_trained=True), peft_config=config)
+
+
+def test_a_part_of_trls_training_loop_is_missing_with_a_reason():
+    for owner in (SFTTrainer, SFTTrainer(BASE, train_dataset=TEXTS)):
+        with pytest.raises(AttributeError, match=r"SFTTrainer of waggle\.trl has no attribute 'compute_loss'.*runs in the JVM"):
+            owner.compute_loss  # noqa: B018

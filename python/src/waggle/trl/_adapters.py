@@ -62,6 +62,16 @@ def trainable_config(model: Any) -> Any:
     return config
 
 
+def is_untrained(model: Any) -> bool:
+    """Returns whether the active adapter's B matrices are still 0."""
+    return not any(tensor.any() for name, tensor in parameters(model).items() if ".lora_B." in name)
+
+
+def is_made_from(model: Any, config: Any) -> bool:
+    """Returns whether a model is what get_peft_model has just returned for a configuration."""
+    return is_peft(model) and active_config(model) == config and is_untrained(model)
+
+
 def is_configured_as(model: Any, saved: dict[str, Any] | None) -> bool:
     """Returns whether a model is an object whose active adapter has the rank, scale and targets of a saved configuration."""
     if saved is None or not has_adapter(model):

@@ -6,9 +6,10 @@ import copy
 import dataclasses
 import inspect
 import re
+from abc import ABCMeta
 from collections.abc import Callable, Mapping
 from pathlib import PurePath
-from typing import Any, cast
+from typing import TYPE_CHECKING, Any, NoReturn, cast
 
 from pyspark.sql import DataFrame
 
@@ -23,6 +24,8 @@ from waggle.errors import Error
 from waggle.estimator import Method
 from waggle.model import Model
 from waggle.trl import (
+    _adapters,
+    _conventions,
     _data,
     _defaults,
     _ending,
@@ -51,7 +54,19 @@ from waggle.trl._policy import Policy, name_of
 from waggle.trl._state import TrainOutput
 
 
-class Trainer(Outputs):
+class _TrainerType(ABCMeta):
+    def __getattr__(cls, name: str) -> NoReturn:
+        raise _missing(cls, name)
+
+
+def _missing(trainer: type, name: str) -> AttributeError:
+    return AttributeError(
+        f"{trainer.__name__} of waggle.trl has no attribute '{name}'. If TRL's has it, it belongs to the training loop, which"
+        " here runs in the JVM (remove this use, or use a callback)"
+    )
+
+
+class Trainer(Outputs, metaclass=_TrainerType):
     """A TRL trainer that trains in the running Spark session, or else in a new local one.
 
     A dataset may also be a Spark or pandas DataFrame or a list of dicts, and peft_config a dict of LoraConfig's keys.
@@ -77,6 +92,9 @@ class Trainer(Outputs):
         args, unknown = _foreign.config(self._kind, given.pop("args") or config(folder))
         self.args = _with_fields(args, former) if former else args
         given["model"] = _names.unambiguous(given["model"], self.args)
+        # Scripts for earlier TRL often apply their peft_config and pass it too, which trained one such adapter.
+        if _adapters.is_made_from(given["model"], given["peft_config"]):
+            given["peft_config"] = None
         self.train_dataset, self.eval_dataset = given.pop("train_dataset"), given.pop("eval_dataset")
         self.accelerator = Accelerator()
         self._given = given
@@ -91,6 +109,14 @@ class Trainer(Outputs):
         _defaults.note_earlier_trl(plan)
         self._policy = Policy(plan, self._tokenizer)
         self._init_events(self._kind, given["callbacks"])
+
+    if not TYPE_CHECKING:  # The type checker would accept any attribute.
+
+        def __getattr__(self, name):
+            # Python also comes here if a property raises AttributeError, whose own message is better.
+            if hasattr(type(self), name):
+                return object.__getattribute__(self, name)
+            raise _missing(type(self), name)
 
     @property
     def model(self) -> Any:
@@ -185,6 +211,7 @@ class Trainer(Outputs):
         _omitted.warn_of_differences(plan, source.path)
         estimator, data = self._estimator(plan, source, self._dataset("train_dataset"), self._dataset("eval_dataset"))
         estimator._script = script
+        _conventions.note_differences(plan, data.settings.get("task.columns", ()))
         if self.args.eval_on_start and self._dataset("eval_dataset") is None:
             raise Error("Missing value: eval_dataset (eval_on_start needs one)")
         flow = self._flow()

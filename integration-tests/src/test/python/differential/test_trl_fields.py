@@ -149,7 +149,7 @@ def test_a_part_that_is_assigned_later_is_refused():
         ({"gradient_accumulation_steps": 2, "num_devices": 3}, 6, 1),
         ({"per_device_train_batch_size": 6}, 3, 1),
         ({"steps_per_generation": 4, "gradient_accumulation_steps": 2, "num_iterations": 3}, 4, 6),
-        ({"per_device_train_batch_size": 1, "steps_per_generation": 4}, 2, 4),
+        ({"per_device_train_batch_size": 1, "steps_per_generation": 16}, 2, 16),
         ({"generation_batch_size": 8, "gradient_accumulation_steps": 2}, 2, 1),
     ],
 )
