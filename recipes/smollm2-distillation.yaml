@@ -1,9 +1,9 @@
-# On-policy distillation of SmolLM2-360M-Instruct into SmolLM2-135M-Instruct. No full run is on record.
+# On-policy distillation of SmolLM2-360M-Instruct into SmolLM2-135M-Instruct.
 #
 #   ./waggle train recipes/smollm2-distillation.yaml
 #
 # The student answers questions about bees; the file's own answers are not used. eval/loss is the reverse KL divergence
-# from the teacher, in nats per token, on the student's answers to held-out questions.
+# from the teacher, in nats per token, on the student's answers to held-out questions. See docs/results/learning.md.
 models: HuggingFaceTB/SmolLM2-135M-Instruct
 task: {path: recipes/data/bees.jsonl, columns: {messages: messages}, held-out: 0.3}
 engine: {precision: float32, gradient-checkpointing: false}
