@@ -12,7 +12,7 @@ from transformers import AutoConfig
 from architectures.generate import load
 from architectures.test_adapters import save_adapter
 from architectures.test_folders import Tensors, sharded_copy
-from architectures.test_quantization import save_nf4
+from architectures.test_quantization import save_4bit
 from support.cli import SharedJvm
 from support.slices import sliced
 
@@ -81,7 +81,7 @@ def test_base_keeps_the_dtype_of_each_tensor(waggle, folder, tmp_path):
 @pytest.mark.parametrize("name", ["llama"])
 def test_base_is_the_dtype_before_quantization(waggle, name, folder, tmp_path):
     # The packed bytes are declared as float32.
-    save_nf4(name, folder, tmp_path / "packed", dtype=torch.bfloat16, bnb_4bit_quant_storage=torch.float32)
+    save_4bit(name, folder, tmp_path / "packed", dtype=torch.bfloat16, bnb_4bit_quant_storage=torch.float32)
 
     export(waggle, tmp_path / "packed", tmp_path / "out", "--dtype", "base")
 
