@@ -25,6 +25,11 @@ def has_adapter(model: Any) -> bool:
     return is_peft(model) or getattr(model, "_hf_peft_config_loaded", False)
 
 
+def uncompiled(model: Any) -> Any:
+    """Returns the model without the wrapper that torch.compile adds."""
+    return getattr(model, "_orig_mod", model)
+
+
 def base(model: Any) -> Any:
     """Returns the transformers model, which keeps its LoRA layers but saves as a full model."""
     inner = model.get_base_model() if is_peft(model) else model

@@ -16,7 +16,6 @@ from waggle.trl._plan import Plan
 # The first release with get_model_status.
 _OLDEST_PEFT = "0.11"
 _DTYPES = ("float32", "bfloat16", "float16")
-_TOKENIZER_FIELDS = ("eos_token", "pad_token", "chat_template_path")
 
 
 def check(plan: Plan) -> None:
@@ -31,7 +30,7 @@ def check(plan: Plan) -> None:
         plan.refuse("model", f"this {kind} has no single score; load it with AutoModelForSequenceClassification and num_labels=1")
     if plan.kind != "reward" and model.get_output_embeddings() is None:
         plan.refuse("model", f"a {kind} predicts no tokens; load it with AutoModelForCausalLM")
-    if _trains_adapter(plan) and (not find_spec("peft") or _libraries.is_older("peft", _OLDEST_PEFT)):
+    if _loading.trains_adapter(plan) and (not find_spec("peft") or _libraries.is_older("peft", _OLDEST_PEFT)):
         plan.refuse("model", f"an object needs PEFT {_OLDEST_PEFT} or later for its adapter (run: pip install -U peft)")
 
 
@@ -44,15 +43,15 @@ def rehearse(plan: Plan, tokenizer: Any) -> None:
         Error: If `train` itself would fail after its last step.
     """
     model = _object(plan)
-    if model is not None and tokenizer is None and any(map(plan.is_set, _TOKENIZER_FIELDS)):
+    if model is not None and tokenizer is None and plan.changes_tokenizer:
         _objects.tokenizer(plan)
-    if model is not None and not _trains_adapter(plan):
+    if model is not None and not _loading.trains_adapter(plan):
         _require_room(sum(tensor.numel() * tensor.element_size() for tensor in model.parameters()))
         _try_saving("the model's generation_config", getattr(model, "generation_config", None))
     if model is not None:
         _try_saving("the tokenizer", tokenizer)
     name, output = getattr(model, "name_or_path", plan.given["model"]), Path(plan.args.output_dir)
-    if _trains_adapter(plan) and name and (output / "config.json").exists() and Path(name).resolve() == output.resolve():
+    if _loading.trains_adapter(plan) and name and (output / "config.json").exists() and Path(name).resolve() == output.resolve():
         warn(
             Kind.SAVING_WILL_FAIL.of(
                 f"save_model() will not put the adapter into {output}, which holds its base model (set another output_dir)"
@@ -62,13 +61,8 @@ def rehearse(plan: Plan, tokenizer: Any) -> None:
 
 def _object(plan: Plan) -> Any:
     """Returns the transformers model within the given object; None for a name, or for what `_support` refuses."""
-    given = plan.given.get("model")
-    model = _adapters.base(getattr(given, "_orig_mod", given))
+    model = _adapters.base(_adapters.uncompiled(plan.given.get("model")))
     return model if hasattr(model, "base_model_prefix") else None
-
-
-def _trains_adapter(plan: Plan) -> bool:
-    return "peft_config" in plan.given or _adapters.has_adapter(plan.given["model"])
 
 
 def _require_room(size: int) -> None:

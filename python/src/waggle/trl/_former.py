@@ -2,12 +2,12 @@
 
 from __future__ import annotations
 
-from collections.abc import Callable
 from contextlib import suppress
 from importlib import import_module
 from typing import Any
 
 from waggle.trl import _adapters
+from waggle.trl._data import FormattingFunc
 from waggle.trl._fields import honored, refused, without_effect
 from waggle.trl._plan import Plan
 
@@ -43,8 +43,6 @@ ARGUMENTS = ("tokenizer", "model_init", "optimizer_cls_and_kwargs", "preprocess_
 
 # The trainers that took settings of their reference model.
 _WITH_REFERENCE = ("dpo", "kto")
-
-FormattingFunc = Callable[[dict[str, Any]], Any]
 
 
 def translate(plan: Plan) -> None:

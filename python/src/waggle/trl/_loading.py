@@ -65,6 +65,11 @@ def check_reference(plan: Plan) -> None:
         plan.refuse("ref_model", "its weights differ from the model's; remove it to use the initial model as the reference")
 
 
+def trains_adapter(plan: Plan) -> bool:
+    """Returns whether an adapter is trained, rather than all weights."""
+    return "peft_config" in plan.given or _adapters.has_adapter(plan.given["model"])
+
+
 def dtype(plan: Plan) -> str:
     """Returns the dtype that TRL would hold the model in; "auto" for that of its files."""
     keys = _keys(plan)

@@ -9,11 +9,9 @@ import re
 from collections.abc import Iterable, Mapping, Sequence
 from typing import Any
 
-from waggle.trl._plan import SAMPLING
+from waggle.trl._plan import ONLINE, SAMPLING
 
 Line = Mapping[str, Any]
-
-ONLINE = ("grpo", "rloo")
 
 # The name of the evaluator that scores an online trainer's eval_dataset.
 EVALUATOR = "held-out"

@@ -89,7 +89,7 @@ def as_fast(tokenizer: Any) -> Iterator[Any]:
 def _of_any(model: Any, tokenizer: Any, scratch: Path) -> Source:
     if isinstance(model, str | os.PathLike):
         return _of_name(os.fspath(model), tokenizer, scratch)
-    model = getattr(model, "_orig_mod", model)  # torch.compile's wrapper
+    model = _adapters.uncompiled(model)
     if _adapters.has_adapter(model):
         return _of_adapted(model, tokenizer, scratch)
     if any(".lora_" in name for name in getattr(model, "state_dict", dict)()):

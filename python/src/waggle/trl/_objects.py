@@ -71,7 +71,7 @@ def with_new_adapter(model: Any, plan: Plan) -> Any:
 def updated(model: Any, export: Path) -> Any:
     """Copies exported weights into a model in place. Returns it, or the PeftModel that now wraps it."""
     if not (export / "adapter_config.json").exists():
-        inner = getattr(model, "_orig_mod", model)  # torch.compile's wrapper
+        inner = _adapters.uncompiled(model)
         # from_pretrained knows which stored tensors are tied, renamed or fused in memory.
         trained = type(inner).from_pretrained(export, **_in_dtype(inner.dtype))
         inner.load_state_dict(trained.state_dict())

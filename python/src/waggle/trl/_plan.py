@@ -9,8 +9,11 @@ from typing import Any
 from waggle.errors import Error
 from waggle.trl._configs import CONFIGS
 
+# The trainers that learn from rewards.
+ONLINE = ("grpo", "rloo")
+
 # The trainers whose datasets hold prompts, for which they sample completions.
-SAMPLING = ("grpo", "rloo", "distillation")
+SAMPLING = (*ONLINE, "distillation")
 
 
 class UnsupportedError(Error, ValueError):
@@ -44,7 +47,7 @@ class Plan:
     @property
     def is_online(self) -> bool:
         """Whether the trainer samples groups of completions, and learns from their rewards."""
-        return self.kind in ("grpo", "rloo")
+        return self.kind in ONLINE
 
     @property
     def samples(self) -> bool:
@@ -55,6 +58,16 @@ class Plan:
     def has_reference(self) -> bool:
         """Whether the loss compares the model with its initial state. In distillation, beta means something else."""
         return self.kind != "distillation" and bool(getattr(self.args, "beta", 0))
+
+    @property
+    def changes_tokenizer(self) -> bool:
+        """Whether the config replaces a special token or the chat template."""
+        return any(map(self.is_set, ("eos_token", "pad_token", "chat_template_path")))
+
+    def listed(self, name: str) -> list[Any]:
+        """Returns an argument that takes one value or several as a list, which is empty if it is left out."""
+        value = self.given.get(name, [])
+        return list(value) if isinstance(value, list | tuple) else [value]
 
     def is_set(self, name: str) -> bool:
         """Returns whether the config has this field, with another value than its default."""

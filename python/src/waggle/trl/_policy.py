@@ -56,7 +56,7 @@ class Policy:
     @property
     def is_adapter(self) -> bool:
         """Whether an adapter is trained, rather than all weights."""
-        return "peft_config" in self.plan.given or _adapters.has_adapter(self.plan.given["model"])
+        return _loading.trains_adapter(self.plan)
 
     def current(self, scratch: str) -> _models.Source:
         """Returns the files of the model as it is now. Their `adapter` is set if training is to continue one."""
@@ -141,7 +141,7 @@ class Policy:
     def _update(self, model: Any, weights: str | None = None) -> None:
         """Gives the objects the contents of a model's folder, by default the trained one."""
         weights = weights or (self.trained.path if self.trained else None)
-        is_changed = any(map(self.plan.is_set, ("eos_token", "pad_token", "chat_template_path")))
+        is_changed = self.plan.changes_tokenizer
         if weights is None or (model is None and (self.tokenizer is None or not is_changed)):
             return
         with tempfile.TemporaryDirectory() as name:

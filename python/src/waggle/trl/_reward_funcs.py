@@ -29,10 +29,10 @@ def translate(plan: Plan) -> None:
         plan.keywords.update(agent, max_tool_calling_iterations=plan.args.max_tool_calling_iterations)
     if not plan.is_online:
         return
-    count = len(_listed(plan, "reward_funcs"))
+    count = len(plan.listed("reward_funcs"))
     if plan.args.reward_weights is not None and len(plan.args.reward_weights) != count:
         plan.refuse("reward_weights", f"must have one weight for each of {count} reward functions")
-    if len(_listed(plan, "reward_processing_classes")) not in (0, count):
+    if len(plan.listed("reward_processing_classes")) not in (0, count):
         plan.refuse("reward_processing_classes", f"must have one entry for each of {count} reward functions")
     if plan.args.reward_process not in CHOICES:
         plan.refuse("reward_process", 'use "auto", "script" or "executors"')
@@ -51,14 +51,14 @@ def script(plan: Plan, state: Callable[[], TrainerState], *, resumes: bool = Fal
         # Before the first training has begun, the trainer does not know its length.
         state=lambda: state() if state().max_steps else None,
         eval_batch_size=args.per_device_eval_batch_size * args.num_devices,
-        functions=functions(_listed(plan, "reward_funcs")) if resumes and args.reward_process != "executors" else {},
+        functions=functions(plan.listed("reward_funcs")) if resumes and args.reward_process != "executors" else {},
     )
 
 
 def rewards(plan: Plan, scratch: str) -> list[Any]:
     """Returns the estimator's rewards. A reward model that was changed in memory is saved in the scratch folder."""
-    given = _listed(plan, "reward_funcs")
-    tokenizers = _listed(plan, "reward_processing_classes") or [None] * len(given)
+    given = plan.listed("reward_funcs")
+    tokenizers = plan.listed("reward_processing_classes") or [None] * len(given)
     return [
         _named(reward, tokenizer, scratch) if is_name(reward) or hasattr(reward, "save_pretrained") else reward
         for reward, tokenizer in zip(given, tokenizers, strict=True)
@@ -70,8 +70,3 @@ def _named(model: Any, tokenizer: Any, scratch: str) -> NamedModel:
     path = NamedModel(source.path)
     path.name = source.name or source.path
     return path
-
-
-def _listed(plan: Plan, name: str) -> list[Any]:
-    value = plan.given.get(name, [])
-    return list(value) if isinstance(value, list | tuple) else [value]

@@ -27,14 +27,13 @@ def check(plan: Plan) -> None:
             f"the oldest supported release is {OLDEST_TRANSFORMERS} (run: pip install 'transformers>={OLDEST_TRANSFORMERS}')",
         )
         return
-    rewards = plan.given.get("reward_funcs", [])
-    scorers = [("reward_funcs", one) for one in (rewards if isinstance(rewards, list | tuple) else [rewards])]
+    scorers = [("reward_funcs", one) for one in plan.listed("reward_funcs")]
     models = [(name, plan.given[name]) for name in ("model", "teacher_model") if name in plan.given]
     for argument, model in models + scorers:
         if _loading.is_name(model):
             objection = _of_name(_loading.with_revision(plan, os.fspath(model)) if argument == "model" else os.fspath(model))
         elif hasattr(model, "config") and (argument == "model" or hasattr(model, "save_pretrained")):
-            objection = _of_object(_adapters.base(getattr(model, "_orig_mod", model)), is_policy=argument == "model")
+            objection = _of_object(_adapters.base(_adapters.uncompiled(model)), is_policy=argument == "model")
         else:
             continue
         if objection:

@@ -255,12 +255,8 @@ class Trainer(Outputs, metaclass=_TrainerType):
             raise Error("Missing value: eval_dataset (pass it to the trainer or to evaluate)")
         with collected(Collector(self._shown)):
             # The metric for the best model may name a dataset of the trainer's dict, and nothing is selected here.
-            plan, policy = (
-                self._checked_plan(
-                    self._dataset("eval_dataset") if isinstance(self._dataset("eval_dataset"), Mapping) else dataset
-                ),
-                self._policy,
-            )
+            own = self._dataset("eval_dataset")
+            plan, policy = self._checked_plan(own if isinstance(own, Mapping) else dataset), self._policy
             plan.settings |= {"checkpoints.best": "", "checkpoints.result": "last"}
             source = policy.source if policy.trained and policy.source else policy.current(self._scratch)
             estimator, data = self._estimator(plan, source, dataset, dataset)
