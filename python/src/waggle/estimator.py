@@ -210,6 +210,13 @@ class Method(Estimator[Model], CommonSettings, AssignableParams, MLReadable["Met
         with self._remembering(param.name):
             super().set(param, value)
 
+    def copy(self: _Self, extra: ParamMap | None = None) -> _Self:
+        """Returns a copy in which `extra` replaces Params, without the warnings about their former values."""
+        copied = super().copy(extra)
+        replaced = {key.name for key in extra or ()}
+        copied._raised = {name: raised for name, raised in self._raised.items() if name not in replaced}
+        return copied
+
     @contextmanager
     def _remembering(self, name: str) -> Iterator[None]:
         with _warnings.collected(_warnings.Collector()) as collector:
@@ -300,7 +307,7 @@ class Method(Estimator[Model], CommonSettings, AssignableParams, MLReadable["Met
         return model
 
     def _keyword_warnings(self) -> list[_warnings.RunWarning]:
-        """Leaves out those about a value that has since been replaced, as by a parameter grid."""
+        """Leaves out those about a value that has since been cleared."""
         values = self._values()
         return [warning for name, (value, raised) in self._raised.items() if values.get(name) == value for warning in raised]
 
