@@ -1,6 +1,7 @@
 """What a TRL script is told before its first step, and which of TRL's imports and names work."""
 
 import dataclasses
+import functools
 import json
 import shutil
 import subprocess
@@ -183,6 +184,18 @@ def test_a_script_that_imported_unsloth_is_told_the_defaults_that_it_left(monkey
     assert "_named" not in vars(assigned)
 
 
+@pytest.mark.filterwarnings("ignore:num_generations=4 does not divide")
+@pytest.mark.parametrize(("accumulation", "is_raised"), [(2, True), (4, False)])
+def test_a_script_that_imported_unsloth_is_told_that_it_raised_the_batch_to_a_group(accumulation, is_raised, monkeypatch):
+    monkeypatch.setitem(sys.modules, "unsloth", types.ModuleType("unsloth"))
+    args = GRPOConfig(per_device_train_batch_size=1, gradient_accumulation_steps=accumulation, num_generations=4)
+
+    with pytest.warns(waggle.RunWarning, match="Unsloth's defaults") as raised:
+        GRPOTrainer(BASE, len, args, train_dataset=TEXTS)
+
+    assert any("per_device_train_batch_size=4" in str(warning.message) for warning in raised) == is_raised
+
+
 def test_a_model_that_unsloth_patched_is_refused_with_its_counterpart(monkeypatch):
     model = AutoModelForCausalLM.from_pretrained(BASE)
     monkeypatch.setattr(type(model).forward, "__module__", "unsloth.models.llama")
@@ -265,6 +278,12 @@ def adapted(config, is_trained=False):
         ("0.19.1", SFTTrainer, ["text"], None),
         ("0.19.1", DPOTrainer, ["prompt", "chosen", "rejected"], "a prompt starts with a BOS token only"),
         ("1.20.0", DPOTrainer, ["prompt", "chosen", "rejected"], None),
+        (
+            "0.14.0",
+            functools.partial(GRPOTrainer, reward_funcs=len),
+            ["prompt"],
+            "per_device_train_batch_size counts completions",
+        ),
     ],
 )
 def test_a_script_is_told_where_its_earlier_trl_would_train_on_other_tokens(
@@ -277,6 +296,48 @@ def test_a_script_is_told_where_its_earlier_trl_would_train_on_other_tokens(
 
     notes = capsys.readouterr().out.splitlines()
     assert [f"installed TRL {release}, {expected}" in note for note in notes] == ([True] if expected else [])
+
+
+@pytest.mark.parametrize(
+    ("release", "roles", "expected"),
+    [
+        ("4.45.2", ["text"], "all tokens of an update have the same weight"),
+        ("4.55.4", ["text"], "the loss is a mean over predicted tokens"),
+        ("4.55.4", ["prompt", "completion"], None),
+        ("5.5.3", ["prompt", "completion"], "the gradient is divided by gradient_accumulation_steps only once"),
+        ("5.5.4", ["prompt", "completion"], None),
+        ("5.11.0", ["text"], None),
+    ],
+)
+def test_a_script_is_told_where_its_earlier_transformers_would_scale_the_loss_otherwise(
+    release, roles, expected, monkeypatch, capsys
+):
+    plan = SFTTrainer(BASE, SFTConfig(gradient_accumulation_steps=2), train_dataset=TEXTS)._policy.plan
+    monkeypatch.setattr(_libraries, "version", {"transformers": release}.get)
+
+    _conventions.note_differences(plan, roles)
+
+    notes = capsys.readouterr().out.splitlines()
+    assert [f"installed transformers {release}, {expected}" in note for note in notes] == ([True] if expected else [])
+
+
+@pytest.mark.parametrize("is_read_by_script", [False, True])
+def test_the_note_about_eos_is_printed_if_rows_are_tokenized_before_the_run(is_read_by_script, tmp_path, monkeypatch, capsys):
+    trainer = SFTTrainer(BASE, SFTConfig(tmp_path, **FAST), train_dataset=TEXTS)
+    pad = trainer.data_collator
+
+    def without_first_label(row):
+        return row | {"labels": [-100, -100, *row["labels"][2:]]}
+
+    if is_read_by_script:
+        trainer.train_dataset = [without_first_label(row) for row in trainer.train_dataset]
+    else:
+        trainer.data_collator = lambda rows: pad([without_first_label(row) for row in rows])
+    monkeypatch.setattr(_libraries, "version", {"trl": "0.15.2"}.get)
+
+    trainer.train()
+
+    assert capsys.readouterr().out.count("installed TRL 0.15.2, the EOS token is appended") == 1
 
 
 @pytest.mark.parametrize("is_trained", [False, True])

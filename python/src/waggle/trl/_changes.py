@@ -15,6 +15,8 @@ from waggle._trl import skipped_modules
 
 # How a model is loaded and run in PyTorch, which says nothing about what it computes.
 _RUNTIME_KEYS = {"architectures", "dtype", "quantization_config", "torch_dtype", "transformers_version", "use_cache"}
+# Where the rules of tokenizers differ: digits, runs of whitespace, line breaks after punctuation, and contractions.
+_SAMPLE = "Why?\n\nSteps:\n\n1. Add  12345 and 6.\n\tI'LL say it's done."
 
 
 def restore_4bit_layout(model: Any) -> None:
@@ -113,6 +115,14 @@ def _settings(config: dict[Any, Any]) -> dict[Any, Any]:
 def is_same_tokenizer(one: Any, other: Any) -> bool:
     """Compares the rules, special tokens and chat templates of two tokenizers."""
     return all(read(one) == read(other) for read in (lambda t: (t.special_tokens_map, t.chat_template), _rules))
+
+
+def follows_file(tokenizer: Any, file: Path) -> bool:
+    """Returns whether a tokenizer splits a sample as a tokenizer.json does. transformers 5 may use its class's rules instead."""
+    stored = import_module("tokenizers").Tokenizer.from_file(str(file))
+    stored.no_padding()
+    stored.no_truncation()
+    return bool(tokenizer.encode(_SAMPLE, add_special_tokens=False) == stored.encode(_SAMPLE, add_special_tokens=False).ids)
 
 
 def _rules(tokenizer: Any) -> object:

@@ -32,7 +32,10 @@ _CHANGED_IN_TRL = """
 
 def warn_of_unsloth(plan: Plan) -> None:
     """Warns if the script has imported Unsloth, which replaces TRL's defaults, and relies on any of them."""
-    if "unsloth" in sys.modules and (different := _different(plan, _of_unsloth(plan))):
+    if "unsloth" not in sys.modules:
+        return
+    left = _left(plan, _of_unsloth(plan))
+    if different := _keywords(left | _raised_batch(plan, vars(plan.args) | left)):
         warn(
             Kind.UNSLOTH_DEFAULTS_DIFFER.of(
                 f"Unsloth's defaults do not apply to waggle.trl. To train as under Unsloth, set {different}"
@@ -51,7 +54,8 @@ def note_earlier_trl(plan: Plan) -> None:
     except (AttributeError, ImportError, RuntimeError):
         return
     defaults = {field.name: field.default for field in theirs if field.name in _CHANGED_IN_TRL.split()}
-    if different := _different(plan, {name: value for name, value in defaults.items() if isinstance(value, str | int | float)}):
+    plain = {name: value for name, value in defaults.items() if isinstance(value, str | int | float)}
+    if different := _keywords(_left(plan, plain)):
         print(f"note: waggle.trl has current TRL's defaults; for those of TRL {_libraries.version('trl')}, set {different}")
 
 
@@ -68,14 +72,25 @@ def _of_unsloth(plan: Plan) -> dict[str, Any]:
     return defaults
 
 
-def _different(plan: Plan, defaults: dict[str, Any]) -> str:
-    """Lists, as keywords, the other defaults of the fields that the script left alone."""
+def _raised_batch(plan: Plan, fields: dict[str, Any]) -> dict[str, Any]:
+    """Where groups do not divide the batch of these fields, Unsloth gives a device one group, and Waggle infers devices."""
+    if not plan.is_online or plan.refusals or fields["steps_per_generation"] or fields["generation_batch_size"]:
+        return {}
+    sampled = fields["per_device_train_batch_size"] * fields["gradient_accumulation_steps"]
+    return {"per_device_train_batch_size": fields["num_generations"]} if sampled % fields["num_generations"] else {}
+
+
+def _left(plan: Plan, defaults: dict[str, Any]) -> dict[str, Any]:
+    """Returns the other defaults of the fields that the script left alone."""
     args, synonyms = plan.args, RENAMED | {"warmup_ratio": "warmup_steps"}
     chosen = {synonyms.get(name, name) for name in [*defaults, *synonyms] if name in args._named or plan.is_set(name)}
     # DPO's loss_type is a list.
-    left = [
-        name
-        for name in defaults
-        if name not in chosen and getattr(args, name, defaults[name]) not in (defaults[name], [defaults[name]])
-    ]
-    return ", ".join(f"{name}={defaults[name]!r}" for name in left)
+    return {
+        name: value
+        for name, value in defaults.items()
+        if name not in chosen and getattr(args, name, value) not in (value, [value])
+    }
+
+
+def _keywords(fields: dict[str, Any]) -> str:
+    return ", ".join(f"{name}={value!r}" for name, value in fields.items())

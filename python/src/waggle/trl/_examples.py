@@ -124,7 +124,7 @@ def _tokenized(plan: Plan, tokenizer: Any, name: str, rows: Iterator[Row], *, ke
         if tokens is None:
             roles = _columns.of_row("sft", plan.args, plain(formatted[0]), is_formatted=formatting_func is not None)
             tokens = _opened(plan, tokenizer, roles, _columns.masks_prompt(plan.args, formatted[0]))
-            eos = tokens.eosToken()
+            eos, plan.text_roles = tokens.eosToken(), tuple(roles)
         read = plain([{column: row.get(column) for column in roles.values()} for row in formatted])
         with translated():
             results = json.loads(tokens.of(name, start, json.dumps(read if keeps_nulls else _without_nulls(read), default=str)))

@@ -17,10 +17,10 @@ def version(package: str) -> str | None:
 
 
 def is_older(package: str, release: str) -> bool:
-    """Returns whether a package is installed in a release before one such as "4.45"."""
+    """Returns whether a package is installed in a release before one such as "4.45" or "5.5.4"."""
     installed = version(package)
     return installed is not None and _numbers(installed) < _numbers(release)
 
 
 def _numbers(release: str) -> list[int]:
-    return [int(number) for number in re.findall(r"\d+", release)[:2]]
+    return [int(number) for number in re.findall(r"\d+", release)[:3]]

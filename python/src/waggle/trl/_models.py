@@ -22,7 +22,7 @@ from waggle._download import download
 from waggle._params import may_be_hub_id
 from waggle.errors import Error
 from waggle.trl import _adapters, _names, _trainable
-from waggle.trl._changes import base_tensors, changed_settings, changed_weights, is_same_tokenizer
+from waggle.trl._changes import base_tensors, changed_settings, changed_weights, follows_file, is_same_tokenizer
 
 _COPY = "from-memory-"
 _WEIGHT_FILES = ["model*.safetensors", "adapter_model.safetensors"]
@@ -127,7 +127,10 @@ def _save_tokenizer(tokenizer: Any, copy: Path) -> None:
 
 
 def _of_name(name: str, tokenizer: Any, scratch: Path) -> Source:
-    if tokenizer is None or _is_own_tokenizer(tokenizer, name):
+    if tokenizer is None:
+        return Source(name, name)
+    if _is_own_tokenizer(tokenizer, name):
+        _note_other_rules(tokenizer, name)
         return Source(name, name)
     folder = Path(name) if os.path.isdir(name) else _download(name)
 
@@ -228,6 +231,12 @@ def _own_tokenizer(name: str) -> Any:
 def _is_own_tokenizer(tokenizer: Any, name: str) -> bool:
     own = _own_tokenizer(name)
     return own is not None and is_same_tokenizer(tokenizer, own)
+
+
+def _note_other_rules(tokenizer: Any, name: str) -> None:
+    folder = _names.local_folder(name)
+    if folder and (file := folder / "tokenizer.json").exists() and not follows_file(tokenizer, file):
+        print(f"note: Waggle follows the tokenizer.json of {name}; the script's tokenizer splits some text differently")
 
 
 def _download(name: str) -> Path:

@@ -32,6 +32,7 @@ class Plan:
         settings: Recipe values by path, such as "phases[0].objective". They take precedence over keywords.
         updates_per_step: Optimizer updates, which TRL calls steps, in each step of the run. Above 1 only in RL.
         collation: The `Collation` that applies the data_collator of an SFT trainer; None without one.
+        text_roles: The roles of the columns that were tokenized for a collator or for the script, before the run read them.
     """
 
     kind: str
@@ -41,6 +42,7 @@ class Plan:
     settings: dict[str, Any] = field(default_factory=dict)
     updates_per_step: int = 1
     collation: Any = None
+    text_roles: tuple[str, ...] = ()
     refusals: list[str] = field(default_factory=list)
     ignored: list[str] = field(default_factory=list)
 

@@ -39,6 +39,7 @@ class CollatingTrainer(Trainer):
     def __init__(self, arguments: Mapping[str, Any]) -> None:
         self._datasets: dict[str, Any] = {}
         self._views: dict[int, _View] = {}
+        self._text_roles: tuple[str, ...] = ()
         super().__init__(arguments)
 
     @property
@@ -102,6 +103,7 @@ class CollatingTrainer(Trainer):
             plan.check()
             rows = dataset if isinstance(dataset, list) else dataset.with_format(None)
             examples = list(_examples.examples(plan, self._policy.tokenizer, name, rows))
+        self._text_roles = plan.text_roles or self._text_roles
         is_changed = any(example.changes or example.is_dropped for example in examples)
         prepared = _copy(dataset, examples) if is_changed else dataset
         if _examples.is_packed(self.args, name):
@@ -129,6 +131,7 @@ class CollatingTrainer(Trainer):
 
     def _checked_plan(self, eval_dataset: Any) -> Plan:
         plan = super()._checked_plan(eval_dataset)
+        plan.text_roles = self._text_roles
         if "data_collator" in plan.given:
             plan.collation = Collation(plan, self._policy.tokenizer)
         return plan

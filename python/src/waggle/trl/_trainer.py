@@ -211,7 +211,7 @@ class Trainer(Outputs, metaclass=_TrainerType):
         _omitted.warn_of_differences(plan, source.path)
         estimator, data = self._estimator(plan, source, self._dataset("train_dataset"), self._dataset("eval_dataset"))
         estimator._script = script
-        _conventions.note_differences(plan, data.settings.get("task.columns", ()))
+        _conventions.note_differences(plan, plan.text_roles or data.settings.get("task.columns", ()))
         if self.args.eval_on_start and self._dataset("eval_dataset") is None:
             raise Error("Missing value: eval_dataset (eval_on_start needs one)")
         flow = self._flow()

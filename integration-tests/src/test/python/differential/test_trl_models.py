@@ -6,7 +6,14 @@ import pytest
 import torch
 from bitsandbytes.functional import _convert_weight_packed_for_cpu, dequantize_4bit
 from peft import AutoPeftModelForCausalLM, IA3Config, LoraConfig, get_peft_model, prepare_model_for_kbit_training
-from transformers import AutoModelForCausalLM, AutoModelForSequenceClassification, AutoTokenizer, BitsAndBytesConfig
+from tokenizers import Tokenizer, normalizers
+from transformers import (
+    AutoModelForCausalLM,
+    AutoModelForSequenceClassification,
+    AutoTokenizer,
+    BitsAndBytesConfig,
+    GPT2Tokenizer,
+)
 from waggle import Error
 from waggle.trl._models import source
 
@@ -81,6 +88,20 @@ def test_generation_also_stops_at_a_changed_eos_token(is_object, tmp_path):
     found = source(model if is_object else tmp_path / "model", tokenizer, tmp_path)
 
     assert load(found.path).generation_config.eos_token_id == [tokenizer.convert_tokens_to_ids("<|im_start|>"), 7, 9]
+
+
+@pytest.mark.parametrize("has_other_rules", [False, True])
+def test_a_script_is_told_if_transformers_replaced_the_rules_of_tokenizer_json(has_other_rules, tmp_path, capsys):
+    folder = shutil.copytree(TINY, tmp_path / "model")
+    # transformers builds this class from the vocabulary and the merges alone.
+    GPT2Tokenizer.from_pretrained(folder).save_pretrained(folder)
+    rules = Tokenizer.from_file(str(folder / "tokenizer.json"))
+    rules.normalizer = normalizers.Lowercase() if has_other_rules else None
+    tokenizer = AutoTokenizer.from_pretrained(folder)
+    (folder / "tokenizer.json").write_text(rules.to_str())
+
+    assert source(folder, tokenizer, tmp_path).path == str(folder)
+    assert ("Waggle follows the tokenizer.json" in capsys.readouterr().out) == has_other_rules
 
 
 def test_a_changed_tokenizer_is_saved_with_the_named_model(tmp_path):
