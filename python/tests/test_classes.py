@@ -143,6 +143,7 @@ def test_unknown_classes_do_not_exist():
         ({"steps": 1, "max_steps": 2}, "Cannot set both steps and max_steps"),
         ({"reward": ["math", 3]}, "Invalid reward: 3"),
         ({"lora": {"use_dora": True}}, "Unsupported LoRA options: use_dora"),
+        ({"undesirable_weight": 3}, 'set objective={"desirable_weight"'),
     ],
 )
 def test_a_bad_keyword_fails_at_once_with_a_pointer(keys, message):

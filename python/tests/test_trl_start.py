@@ -14,7 +14,7 @@ import torch
 import trl.rewards
 import waggle
 import waggle.trl
-from peft import LoraConfig, get_peft_model
+from peft import LoraConfig, PeftModel, get_peft_model
 from transformers import AutoConfig, AutoModelForCausalLM, AutoModelForSequenceClassification
 from waggle.trl import (
     DPOConfig,
@@ -357,6 +357,48 @@ def test_a_new_adapter_may_be_passed_together_with_its_config():
     assert SFTTrainer(model, train_dataset=TEXTS, peft_config=config).model is model
     assert "has an adapter already" in refusal(SFTTrainer, model, peft_config=LoraConfig(r=4))
     assert "has an adapter already" in refusal(SFTTrainer, adapted(config, is_trained=True), peft_config=config)
+
+
+def test_an_adapter_that_peft_rounded_to_the_bases_dtype_may_be_the_reference(tmp_path):
+    adapted(LoraConfig()).save_pretrained(tmp_path)
+    model = PeftModel.from_pretrained(AutoModelForCausalLM.from_pretrained(BASE, dtype="bfloat16"), tmp_path, is_trainable=True)
+    model.load_adapter(str(tmp_path), "reference")
+    copies = [tensor.data for name, tensor in model.named_parameters() if "lora_A.reference" in name]
+    for tensor in copies:
+        tensor.copy_(tensor.bfloat16())
+    args = DPOConfig(ref_adapter_name="reference")
+
+    assert DPOTrainer(model, args=args, train_dataset=TEXTS).model is model
+    copies[0].add_(0.01)
+    assert "must name a copy of the trained adapter" in refusal(DPOTrainer, model, args=args)
+
+
+def test_model_init_kwargs_change_the_model_that_is_trained(tmp_path):
+    args = SFTConfig(tmp_path, model_init_kwargs={"rms_norm_eps": 0.5}, **FAST)
+    trainer = SFTTrainer(BASE, args, train_dataset=TEXTS)
+    batch = trainer.data_collator(trainer.train_dataset)
+    changed, stored = (
+        AutoModelForCausalLM.from_pretrained(BASE, **keys)(**batch).loss.item() for keys in (args.model_init_kwargs, {})
+    )
+
+    loss = trainer.train().training_loss
+    trainer.save_model()
+
+    assert loss == pytest.approx(changed, abs=1e-5)
+    assert loss != pytest.approx(stored, abs=1e-3)
+    assert AutoConfig.from_pretrained(tmp_path).rms_norm_eps == trainer.model.config.rms_norm_eps == 0.5
+
+
+def test_ignore_data_skip_is_refused_only_when_a_run_is_resumed(tmp_path):
+    trainer = SFTTrainer(BASE, SFTConfig(tmp_path, ignore_data_skip=True), train_dataset=TEXTS)
+
+    with pytest.raises(waggle.Error, match="ignore_data_skip=True: a resumed run continues its data"):
+        trainer.train(resume_from_checkpoint=True)
+
+
+def test_a_dataset_of_pytorch_is_refused_in_the_constructor_with_its_counterpart():
+    with pytest.raises(waggle.Error, match=r"train_dataset: rows are stored before training.*range\(len\(dataset\)\)"):
+        SFTTrainer(BASE, train_dataset=torch.utils.data.Subset(TEXTS, [0, 1]))
 
 
 def test_a_part_of_trls_training_loop_is_missing_with_a_reason():

@@ -22,6 +22,7 @@ _POINTERS = {
     "importance_sampling_level": "use Gspo for sequence-level ratios",
     "scale_rewards": 'set advantage={"divide_by_std": "none"} to turn scaling off',
     "delta": 'set objective={"type": "two-sided-clip", "ratio_cap": ...}',
+    "(un)?desirable_weight": 'set objective={"desirable_weight": ..., "undesirable_weight": ...}',
     "entropy_coef": 'set objective={"type": "entropy-bonus", "coefficient": ...}',
     "top_entropy_quantile": 'set advantage="top-entropy-tokens"',
     "mask_truncated_completions": 'set advantage="mask-truncated"',

@@ -17,6 +17,9 @@ class Accelerator:
     def wait_for_everyone(self) -> None:
         """Returns at once."""
 
+    def end_training(self) -> None:
+        """Does nothing, as there is no process group to close."""
+
     def unwrap_model(self, model: Any, **options: Any) -> Any:
         """Returns the model, which nothing wraps."""
         return model

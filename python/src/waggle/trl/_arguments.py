@@ -22,6 +22,9 @@ RENAMED = {
     "vllm_importance_sampling_cap": "vllm_importance_sampling_clip_max",
 }
 
+# HfArgumentParser demands a value for a flag whose default is None. Such a field was a plain switch in some release.
+SWITCH = {"nargs": "?", "const": True}
+
 
 class _Named:
     """Holds the names of the fields that the script passed. A slot keeps them out of vars(args), which scripts log."""
@@ -63,14 +66,14 @@ class Arguments(_Named):
     average_tokens_across_devices: bool = True
     max_grad_norm: float = 1.0
     label_smoothing_factor: float = 0.0
-    bf16: bool | None = None
+    bf16: bool | None = field(default=None, metadata=SWITCH)
     fp16: bool = False
     bf16_full_eval: bool = False
     fp16_full_eval: bool = False
-    tf32: bool | None = None
-    activation_checkpointing: bool | None = None
+    tf32: bool | None = field(default=None, metadata=SWITCH)
+    activation_checkpointing: bool | None = field(default=None, metadata=SWITCH)
     activation_checkpointing_kwargs: dict[str, Any] | str | None = None
-    gradient_checkpointing: bool | None = None
+    gradient_checkpointing: bool | None = field(default=None, metadata=SWITCH)
     gradient_checkpointing_kwargs: dict[str, Any] | str | None = None
     torch_compile: bool = False
     torch_compile_backend: str | None = None
@@ -89,7 +92,7 @@ class Arguments(_Named):
     include_num_input_tokens_seen: str | bool = "no"
     log_level: str = "passive"
     log_level_replica: str = "warning"
-    disable_tqdm: bool | None = None
+    disable_tqdm: bool | None = field(default=None, metadata=SWITCH)
     report_to: None | str | list[str] = "none"  # noqa: RUF036
     run_name: str | None = None
     project: str = "huggingface"
@@ -115,14 +118,14 @@ class Arguments(_Named):
     enable_jit_checkpoint: bool = False
     push_to_hub: bool = False
     hub_token: str | None = field(default=None, repr=False)
-    hub_private_repo: bool | None = None
+    hub_private_repo: bool | None = field(default=None, metadata=SWITCH)
     hub_model_id: str | None = None
     hub_strategy: str = "every_save"
     hub_always_push: bool = False
     hub_revision: str | None = None
     load_best_model_at_end: bool = False
     metric_for_best_model: str | None = None
-    greater_is_better: bool | None = None
+    greater_is_better: bool | None = field(default=None, metadata=SWITCH)
     ignore_data_skip: bool = False
     restore_callback_states_from_checkpoint: bool = False
     full_determinism: bool = False
@@ -142,10 +145,10 @@ class Arguments(_Named):
     label_names: list[str] | None = None
     train_sampling_strategy: str = "random"
     length_column_name: str = "length"
-    ddp_find_unused_parameters: bool | None = None
+    ddp_find_unused_parameters: bool | None = field(default=None, metadata=SWITCH)
     ddp_bucket_cap_mb: int | None = None
-    ddp_broadcast_buffers: bool | None = None
-    ddp_static_graph: bool | None = None
+    ddp_broadcast_buffers: bool | None = field(default=None, metadata=SWITCH)
+    ddp_static_graph: bool | None = field(default=None, metadata=SWITCH)
     ddp_backend: str | None = None
     ddp_timeout: int = 1800
     fsdp: str | None = None
@@ -162,23 +165,23 @@ class Arguments(_Named):
     trust_remote_code: bool = False
     pad_to_multiple_of: int | str | None = "auto"
     # Fields of earlier releases.
-    dispatch_batches: bool | None = None
+    dispatch_batches: bool | None = field(default=None, metadata=SWITCH)
     evaluation_strategy: str | None = None
     fp16_opt_level: str = "O1"
     fsdp_transformer_layer_cls_to_wrap: str | None = None
-    group_by_length: bool | None = None
+    group_by_length: bool | None = field(default=None, metadata=SWITCH)
     half_precision_backend: str = "auto"
     include_inputs_for_metrics: bool = False
     include_tokens_per_second: bool = False
     jit_mode_eval: bool = False
     logging_dir: str | None = None
-    no_cuda: bool | None = None
-    overwrite_output_dir: bool | None = None
+    no_cuda: bool | None = field(default=None, metadata=SWITCH)
+    overwrite_output_dir: bool | None = field(default=None, metadata=SWITCH)
     per_gpu_train_batch_size: int | None = None
-    save_safetensors: bool | None = None
+    save_safetensors: bool | None = field(default=None, metadata=SWITCH)
     torchdynamo: str | None = None
     use_ipex: bool = False
-    use_mps_device: bool | None = None
+    use_mps_device: bool | None = field(default=None, metadata=SWITCH)
     warmup_ratio: float | None = None
     # Waggle's own fields.
     num_devices: int = 1

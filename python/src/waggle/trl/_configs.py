@@ -4,7 +4,7 @@ from dataclasses import dataclass, field
 from typing import Any
 
 from waggle.trl import _libraries
-from waggle.trl._arguments import Arguments
+from waggle.trl._arguments import SWITCH, Arguments
 
 
 @dataclass
@@ -24,8 +24,8 @@ class SFTConfig(Arguments):
     packing: bool = False
     packing_strategy: str = "bfd"
     padding_free: bool = False
-    eval_packing: bool | None = None
-    completion_only_loss: bool | None = None
+    eval_packing: bool | None = field(default=None, metadata=SWITCH)
+    completion_only_loss: bool | None = field(default=None, metadata=SWITCH)
     assistant_only_loss: bool = False
     loss_type: str = "nll"
     activation_offloading: bool = False
@@ -33,10 +33,10 @@ class SFTConfig(Arguments):
     # Fields of earlier releases.
     chars_per_token: float = 3.6
     dataset_batch_size: int | None = None
-    infinite: bool | None = None
+    infinite: bool | None = field(default=None, metadata=SWITCH)
     max_seq_length: int | None = None
     num_of_sequences: int = 1024
-    use_liger: bool | None = None
+    use_liger: bool | None = field(default=None, metadata=SWITCH)
 
     def __post_init__(self) -> None:
         super().__post_init__()
@@ -75,7 +75,7 @@ class DPOConfig(Arguments):
     base_model_attribute_name: str = "model"
     force_use_ref_model: bool = False
     generate_during_eval: bool = False
-    is_encoder_decoder: bool | None = None
+    is_encoder_decoder: bool | None = field(default=None, metadata=SWITCH)
     label_pad_token_id: int = -100
     max_completion_length: int | None = None
     max_prompt_length: int | None = None
@@ -118,7 +118,7 @@ class KTOConfig(Arguments):
     # Fields of earlier releases.
     base_model_attribute_name: str = "model"
     generate_during_eval: bool = False
-    is_encoder_decoder: bool | None = None
+    is_encoder_decoder: bool | None = field(default=None, metadata=SWITCH)
     label_pad_token_id: int = -100
     max_completion_length: int | None = None
     max_prompt_length: int | None = None
@@ -206,7 +206,7 @@ class OnlineConfig(SamplingConfig):
     # Fields of earlier releases.
     max_prompt_length: int | None = None
     vllm_device: str | None = None
-    wandb_log_unique_prompts: bool | None = None
+    wandb_log_unique_prompts: bool | None = field(default=None, metadata=SWITCH)
 
 
 @dataclass

@@ -24,7 +24,10 @@ FIELDS = (
     honored("dataset_text_field", "`task.columns`"),
     honored("dataset_kwargs", "`skip_prepare_dataset`, for rows with `input_ids` or a collator that tokenizes"),
     honored("completion_only_loss assistant_only_loss packing packing_strategy eval_packing", "`task.preprocessing`"),
-    honored("shuffle_dataset train_sampling_strategy data_seed", "sequential order is TRL's; a random order is Waggle's own"),
+    honored(
+        "shuffle_dataset train_sampling_strategy data_seed",
+        "sequential order is TRL's; a shuffle, as always in KTO, is Waggle's own",
+    ),
     honored("chat_template_path chat_template_kwargs eos_token pad_token", "keys of the model; the vocabulary is not extended"),
     honored("remove_unused_columns", "hides the other columns from reward functions and environments", "grpo rloo distillation"),
     honored("remove_unused_columns", "hides the other columns from the collator", "sft"),
@@ -89,6 +92,8 @@ def _unreadable(dataset: Any) -> str | None:
         return f"pass one of its datasets ({', '.join(map(str, dataset))})"
     if any(base.__name__ == "IterableDataset" for base in type(dataset).__mro__):
         return "a stream may not end; pass list(dataset.take(n)), or a Spark DataFrame of its files"
+    if any(base.__module__.startswith("torch.utils.data") for base in type(dataset).__mro__):
+        return "rows are stored before training, and cannot change; pass [dataset[i] for i in range(len(dataset))]"
     return None
 
 
@@ -158,7 +163,7 @@ def _read_columns(kind: str, args: Any, table: DataFrame, roles: dict[str, str])
 
 
 def require_readable(name: str, dataset: Any) -> None:
-    """Raises Error for a stream or a dict of datasets."""
+    """Raises Error for a stream, a dataset of PyTorch or a dict of datasets."""
     if remedy := _unreadable(dataset):
         raise Error(f"Invalid {name}: a {type(dataset).__name__} ({remedy})")
 

@@ -104,7 +104,9 @@ def _are_equal(model: Any, *adapters: str) -> bool:
     read = import_module("peft").get_peft_model_state_dict
     one, other = (read(model, adapter_name=name, save_embedding_layers=False) for name in adapters)
     scales = {(model.peft_config[name].lora_alpha, model.peft_config[name].use_rslora) for name in adapters}
-    return len(scales) == 1 and one.keys() == other.keys() and all(one[key].equal(other[key]) for key in one)
+    # PEFT's load_adapter may round an adapter to the base's dtype, although from_pretrained has kept the same one in float32.
+    are_equal = one.keys() == other.keys() and all(one[key].to(model.dtype).equal(other[key].to(model.dtype)) for key in one)
+    return len(scales) == 1 and are_equal
 
 
 def for_rows(formatting_func: FormattingFunc | None) -> FormattingFunc | None:

@@ -18,7 +18,10 @@ from waggle.trl._plan import Plan
 
 FIELDS = (
     honored("bf16", "`engine.precision`; a model that is loaded in bfloat16 also computes in it"),
-    honored("model_init_kwargs", "`dtype`, `revision` and `quantization_config`; keys that change the model are refused"),
+    honored(
+        "model_init_kwargs",
+        "`dtype`, `revision` and `quantization_config`; with keys that change the model, transformers loads it first",
+    ),
     without_effect("fp16", "only rounding differs: float32 is used instead"),
     without_effect("bf16_full_eval fp16_full_eval cast_lm_head_to_fp32", "only rounding differs: a run has one precision"),
     without_effect("trust_remote_code", "a model's own code never runs; an unknown architecture is an error"),
@@ -90,6 +93,20 @@ def is_partly_quantized(plan: Plan) -> bool:
     return bool(skipped_modules(quantization(plan))) and find_spec("bitsandbytes") is not None
 
 
+def other_keys(plan: Plan) -> dict[str, Any]:
+    """Returns the model_init_kwargs that only transformers can apply, such as other values for config.json."""
+    return {
+        key: value
+        for key, value in _keys(plan).items()
+        if key not in _HONORED_KEYS | IGNORED_KEYS and value is not None and (key, value) != ("num_labels", 1)
+    }
+
+
+def needs_transformers(plan: Plan) -> bool:
+    """Returns whether a model that is given by name must be loaded as an object, whose saved copy the engine then reads."""
+    return is_partly_quantized(plan) or bool(other_keys(plan))
+
+
 def with_revision(plan: Plan, name: str) -> str:
     """Appends the revision of model_init_kwargs to a Hub id."""
     return at_revision(name, _keys(plan).get("revision"))
@@ -115,12 +132,13 @@ def _check_keys(plan: Plan) -> None:
     elif not isinstance(plan.args.model_init_kwargs or {}, dict) or dtype(plan) not in _DTYPES:
         plan.refuse("model_init_kwargs", f"must be a dict, whose dtype is one of {', '.join(_DTYPES)}")
     for key, value in _keys(plan).items():
-        if key in _HONORED_KEYS or value is None or (key, value) == ("num_labels", 1):
-            continue
-        if key in IGNORED_KEYS:
+        if key in IGNORED_KEYS and value is not None:
             plan.ignore(f"model_init_kwargs[{key!r}]")
-        else:
-            plan.refuse(f"model_init_kwargs[{key!r}]", "load the model with transformers, and pass the object")
+    for key in other_keys(plan):
+        if key == "num_labels":
+            plan.refuse(f"model_init_kwargs[{key!r}]", "remove it; a reward model has a single score")
+        elif not (find_spec("transformers") and find_spec("torch")):
+            plan.refuse(f"model_init_kwargs[{key!r}]", "only transformers can apply it (run: pip install transformers torch)")
 
 
 def _convert(plan: Plan, argument: str, keyword: str, value: Any) -> None:

@@ -21,7 +21,7 @@ def base(plan: Plan) -> Any:
         return model
     transformers = import_module("transformers")
     name, revision = _names.for_transformers(os.fspath(model), _revision(plan))
-    keys = _in_dtype(_loading.dtype(plan)) | {"revision": revision, "trust_remote_code": False}
+    keys = _loading.other_keys(plan) | _in_dtype(_loading.dtype(plan)) | {"revision": revision, "trust_remote_code": False}
     if config := _loading.quantization(plan):
         keys["quantization_config"] = transformers.BitsAndBytesConfig(**config) if isinstance(config, dict) else config
     if plan.kind != "reward":

@@ -63,7 +63,7 @@ class Policy:
         if self._object is None and self.trained and self.source:
             return replace(self.source, path=self.trained.path, adapter=self.plan.given.get("peft_config"))
         model = self.plan.given["model"] if self._object is None else self._object
-        if _loading.is_name(model) and _loading.is_partly_quantized(self.plan):
+        if _loading.is_name(model) and _loading.needs_transformers(self.plan):
             model = _objects.base(self.plan)
         named = _loading.with_revision(self.plan, self.name) if _loading.is_name(model) else model
         source = _models.source(named, self.tokenizer, scratch)

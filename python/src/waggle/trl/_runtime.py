@@ -60,9 +60,9 @@ FIELDS = (
         " vllm_importance_sampling_clip_min vllm_importance_sampling_cap",
         "one engine samples and trains; with vLLM servers, set `phases[0].correction` in `recipe_settings`",
     ),
+    without_effect("ignore_data_skip", "TRL reads it only when it resumes, and then it is refused"),
     refused("vllm_structured_outputs_regex", "sampling cannot follow a pattern; reward the format instead"),
     refused("deepspeed", "remove it, and move its optimizer, schedule and batch size to the config; Spark shards the state"),
-    refused("ignore_data_skip", "a resumed run continues its data; to start anew, pass the checkpoint as `model`"),
     refused("enable_jit_checkpoint", "set `save_steps`; Ctrl-C also saves a checkpoint"),
 )
 
@@ -94,3 +94,10 @@ def translate(plan: Plan) -> None:
         plan.refuse("recipe_settings", 'must be a dict, such as {"engine.lanes": 2}')
     if "LOCAL_RANK" in os.environ and (processes := os.environ.get("WORLD_SIZE", "1")) != "1":
         plan.refuse(f"{processes} processes", f"start the script once, with python or spark-submit, and num_devices={processes}")
+
+
+def check_resuming(plan: Plan) -> None:
+    """Raises UnsupportedError for what only a resumed run cannot honor."""
+    if plan.args.ignore_data_skip:
+        plan.refuse("ignore_data_skip", "a resumed run continues its data; remove it, or pass the checkpoint as model")
+    plan.check()

@@ -39,6 +39,7 @@ from waggle.trl import (
     _omitted,
     _reward_funcs,
     _runs,
+    _runtime,
     _support,
     _table,
     _teacher,
@@ -153,6 +154,9 @@ class Trainer(Outputs, metaclass=_TrainerType):
 
     is_local_process_zero = is_world_process_zero
 
+    def end(self) -> None:
+        """Does nothing: there is no process group to close, and the Spark session stays open for the rest of the script."""
+
     def train(self, resume_from_checkpoint: bool | PathLike | None = None) -> TrainOutput:
         """Trains, and updates the model object if the script holds one. Another call continues from the trained weights.
 
@@ -219,6 +223,7 @@ class Trainer(Outputs, metaclass=_TrainerType):
         return flow, lambda: estimator._fit(data.train, self._run.uri, data.held_out, flow.follow, self._interface)
 
     def _resuming(self, plan: Plan, start: bool | PathLike, script: Script) -> tuple[Flow, Callable[[], Model]]:
+        _runtime.check_resuming(plan)
         run, step = _runs.find(self._output, start)
         overrides = _runs.overrides(run, step, plan)
         _runs.warn_of_changes(run, plan)

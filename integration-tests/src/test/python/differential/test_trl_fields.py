@@ -3,6 +3,8 @@
 import dataclasses
 import inspect
 import os
+import re
+from pathlib import Path
 
 import pytest
 import transformers
@@ -68,6 +70,27 @@ def test_defaults_are_accepted_and_trls_own_config_means_the_same(name):
     assert (theirs.keywords, theirs.settings) == (own.keywords | {"gradient_checkpointing": True}, own.settings)
 
 
+@every_trainer
+def test_a_trainer_has_every_attribute_that_trls_own_script_uses(name):
+    script = Path(trl.__file__).with_name("scripts").joinpath(f"{name.lower()}.py").read_text()
+    used = set(re.findall(r"\btrainer\.(\w+)", script))
+
+    assert {"train", "end"} <= used
+    assert used <= set(dir(trainer(name)))
+
+
+@every_trainer
+def test_a_boolean_flag_needs_no_value(name):
+    config = getattr(ours, f"{name}Config")
+    switches = [field.name for field in dataclasses.fields(config) if field.type in (bool, bool | None)]
+    parser = transformers.HfArgumentParser(config)
+
+    bare, absent = (vars(parser.parse_args(line)) for line in ([f"--{switch}" for switch in switches], []))
+
+    assert [switch for switch in switches if bare[switch] is not True] == []
+    assert (absent["bf16"], absent["gradient_checkpointing"]) == (None, None)
+
+
 def test_arguments_of_earlier_releases_are_accepted():
     args = trainer("SFT", transformers.TrainingArguments("out", use_cpu=True), tokenizer=None, max_seq_length=7).args
 
@@ -93,14 +116,14 @@ def test_refusals_come_together():
         def compute_loss(self, model, inputs):
             return 0
 
-    args = ours.DPOConfig(deepspeed="zero.json", model_init_kwargs={"rope_theta": 1})
+    args = ours.DPOConfig(deepspeed="zero.json", model_init_kwargs={"num_labels": 2})
     with pytest.raises(Error) as refusal:
         Weighted("acme/model", "acme/other", args, train_dataset=[], compute_metrics=len, peft_config={"use_dora": True})
 
     assert {line.split(":")[0].strip() for line in str(refusal.value).splitlines()[1:]} == {
         "deepspeed='zero.json'",
         "compute_metrics",
-        "model_init_kwargs['rope_theta']",
+        "model_init_kwargs['num_labels']",
         "peft_config",
         "Weighted.compute_loss",
         "ref_model",
