@@ -134,6 +134,44 @@ def test_an_estimator_keeps_only_what_it_cannot_send_and_may_drop_failures(tmp_p
     assert all("KeyError: 'missing' (test_script_rewards.py line" in row.extra["reward_failure"] for row in rows[4:])
 
 
+def test_a_reward_in_the_script_is_called_once_for_each_node_of_a_swarm(tmp_path):
+    calls = []
+
+    def recorded(completion_ids, number):
+        calls.append(number)
+        return [float(sum(ids)) for ids in completion_ids]
+
+    swarm = {"task.held-out": 0, "nodes": {"a": {}, "b": {}}, "exchange": "share"}
+    model = waggle.Grpo(BASE, recorded, swarm, steps=1, problems=2, reward_process="script", **SIZES).fit(ROWS, tmp_path)
+
+    assert [len(call) for call in calls] == [4, 4]
+    assert {row["exchange/filled"] > 0 for row in model.metrics.collect()} == {True}
+
+
+def test_a_reward_in_the_script_scores_episodes_with_tools(tmp_path):
+    def double(number: int) -> int:
+        """Doubles a number.
+
+        Args:
+            number: The number.
+        """
+        return 2 * number
+
+    seen = []
+
+    def recorded(completions, number, **_):
+        seen.extend(zip(completions, number, strict=True))
+        return [float(index) for index in range(len(number))]
+
+    rows = [row | {"prompt": [{"role": "user", "content": row["prompt"]}]} for row in ROWS]
+    args = GRPOConfig(str(tmp_path), max_steps=1, per_device_train_batch_size=4, shuffle_dataset=False, **SIZES)
+    trainer = GRPOTrainer(BASE, recorded, args, rows, tools=[double])
+    trainer.train()
+
+    assert [(messages[0]["role"], number) for messages, number in seen] == [("assistant", number) for number in (0, 0, 1, 1)]
+    assert rewards_of(trainer.spark_model) == [0, 1, 2, 3]
+
+
 def test_mistakes_are_reported_before_the_first_step(tmp_path):
     lock = threading.Lock()
 

@@ -69,6 +69,28 @@ def test_checkpoints_resume_and_a_rerun_loses_nothing(tmp_path):
     assert sorted(folder.name for folder in tmp_path.glob("run*")) == ["run", "run-2", "run-3"]
 
 
+@pytest.mark.parametrize("kind", ["KTO", "Distillation"])
+def test_kto_and_distillation_resume_to_the_same_weights(kind, tmp_path):
+    fields, arguments = FAST | {"max_steps": 3, "save_strategy": "steps", "save_steps": 1}, {"train_dataset": PAIRS}
+    if kind == "Distillation":
+        teacher = AutoModelForCausalLM.from_pretrained(BASE)
+        teacher.model.norm.weight.data *= 2
+        fields["max_completion_length"] = 4
+        arguments = {"train_dataset": [{"prompt": pair["prompt"]} for pair in PAIRS], "teacher_model": teacher}
+
+    def weights(**start):
+        args = getattr(waggle.trl, f"{kind}Config")(tmp_path, **fields)
+        trainer = getattr(waggle.trl, f"{kind}Trainer")(BASE, args=args, **arguments)
+        trainer.train(**start)
+        trainer.save_model()
+        return (tmp_path / "model.safetensors").read_bytes()
+
+    whole = weights()
+
+    assert whole != (tmp_path / "checkpoint-1/model.safetensors").read_bytes()
+    assert weights(resume_from_checkpoint=tmp_path / "checkpoint-1") == whole
+
+
 def test_rewards_are_normalized_separately_even_if_one_returns_none(tmp_path):
     def number(completions, **_):
         return [100.0 * place for place in range(len(completions))]

@@ -8,9 +8,9 @@ import pytest
 import torch
 import trl
 import waggle.trl
-from peft import LoraConfig, PeftModel, get_peft_model_state_dict
+from peft import LoraConfig, PeftModel, get_peft_model, get_peft_model_state_dict
 from safetensors.torch import load_file
-from transformers import AutoModelForCausalLM, TrainerCallback
+from transformers import AutoModelForCausalLM, BitsAndBytesConfig, TrainerCallback
 
 from differential import trl_script as script
 
@@ -120,6 +120,28 @@ def test_a_callback_sees_the_weights_of_its_steps_checkpoint(given, lora, folder
     assert seen[3]["sum"] == pytest.approx(sum(one.double().sum().item() for one in saved[3].values()), abs=1e-9)
     assert not (output / "run/current-weights").exists()
     assert "callback-holds-model" not in [one.name for one in trainer.warnings]
+
+
+def test_a_reward_runs_the_current_adapter_on_a_4_bit_model(folder, tmp_path):
+    nf4 = BitsAndBytesConfig(load_in_4bit=True, bnb_4bit_quant_type="nf4")
+    model = get_peft_model(AutoModelForCausalLM.from_pretrained(folder, quantization_config=nf4), LoraConfig(r=4))
+    seen = []
+
+    def odd_tokens(completion_ids, **_):
+        with torch.no_grad():
+            seen.append(model(TOKENS).logits)
+        return [float(sum(token % 2 for token in ids)) for ids in completion_ids]
+
+    fields = {"per_device_train_batch_size": 16, "num_generations": 4, "max_completion_length": 6, "save_steps": 1}
+    script.trainer(waggle.trl, "GRPO", tmp_path, fields, model=model, reward_funcs=odd_tokens).train()
+
+    assert len(seen) == 3
+    for step in (1, 2):
+        base = AutoModelForCausalLM.from_pretrained(folder, quantization_config=nf4)
+        with torch.no_grad():
+            expected = PeftModel.from_pretrained(base, tmp_path / f"waggle.trl/checkpoint-{step}")(TOKENS).logits
+        torch.testing.assert_close(seen[step], expected)
+        assert not seen[step].equal(seen[step - 1])
 
 
 def test_an_unused_model_costs_nothing_and_a_changed_one_is_reported(folder, tmp_path):
