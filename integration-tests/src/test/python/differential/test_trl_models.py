@@ -6,13 +6,14 @@ import pytest
 import torch
 from bitsandbytes.functional import _convert_weight_packed_for_cpu, dequantize_4bit
 from peft import AutoPeftModelForCausalLM, IA3Config, LoraConfig, get_peft_model, prepare_model_for_kbit_training
-from tokenizers import Tokenizer, normalizers
+from tokenizers import Tokenizer, models, normalizers
 from transformers import (
     AutoModelForCausalLM,
     AutoModelForSequenceClassification,
     AutoTokenizer,
     BitsAndBytesConfig,
     GPT2Tokenizer,
+    PreTrainedTokenizerFast,
 )
 from waggle import Error
 from waggle.trl._models import source
@@ -102,6 +103,15 @@ def test_a_script_is_told_if_transformers_replaced_the_rules_of_tokenizer_json(h
 
     assert source(folder, tokenizer, tmp_path).path == str(folder)
     assert ("Waggle follows the tokenizer.json" in capsys.readouterr().out) == has_other_rules
+
+
+def test_a_tokenizer_that_knows_only_some_characters_stands_for_its_folder(tmp_path, capsys):
+    folder = shutil.copytree(TINY, tmp_path / "model")
+    digits = Tokenizer(models.WordLevel({digit: int(digit) for digit in "0123456789"}, unk_token="<absent>"))
+    PreTrainedTokenizerFast(tokenizer_object=digits).save_pretrained(folder)
+
+    assert source(folder, AutoTokenizer.from_pretrained(folder), tmp_path).path == str(folder)
+    assert capsys.readouterr().out == ""
 
 
 def test_a_changed_tokenizer_is_saved_with_the_named_model(tmp_path):
