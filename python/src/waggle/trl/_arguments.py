@@ -22,7 +22,7 @@ RENAMED = {
     "vllm_importance_sampling_cap": "vllm_importance_sampling_clip_max",
 }
 
-# HfArgumentParser demands a value for a flag whose default is None. Such a field was a plain switch in some release.
+# HfArgumentParser demands a value for a flag whose default is None. With this, a bare flag such as --bf16 means True.
 SWITCH = {"nargs": "?", "const": True}
 
 
