@@ -54,7 +54,7 @@ public final class Networks {
                 network.build(new Head.LanguageModel(shape.tiedEmbeddings() ? "model.embed_tokens" : "lm_head")));
     }
 
-    /** Random values that depend on the parameters' names, not on their order. Norms are near 1. */
+    /** Random values that depend on the parameters' names, not on their order. Multipliers are near 1. */
     public static float[] values(List<Parameter> parameters) {
         float[] values =
                 new float[(int) parameters.stream().mapToLong(Parameter::size).sum()];
@@ -74,7 +74,7 @@ public final class Networks {
         if (parameter.name().endsWith("A_log")) {
             return -4;
         }
-        return !parameter.isMatrix() && parameter.name().endsWith(".weight") ? 1 : 0;
+        return !parameter.isMatrix() && parameter.name().matches(".*[._](weight|scale|scalar)") ? 1 : 0;
     }
 
     private static void declare(Block.Builder layer, Parameter parameter) {
