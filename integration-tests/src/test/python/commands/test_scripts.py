@@ -7,6 +7,7 @@ import sys
 from pathlib import Path
 
 import pyspark
+import pytest
 
 from support.cli import ROOT, SPARK, run, to_jsonl
 
@@ -32,10 +33,12 @@ NOT_RUN_HERE = {
     "integration-tests/benchmarks/diffusion_step.py": "a timing that needs an idle machine",
     "integration-tests/benchmarks/generation.py": "a timing that needs an idle machine",
     "integration-tests/benchmarks/python_reward.py": "a timing that needs an idle machine",
+    "integration-tests/benchmarks/sandbox.py": "a timing that needs an idle machine",
     "integration-tests/benchmarks/tool_step.py": "a timing that needs an idle machine",
 }
 
 
+@pytest.mark.slice
 def test_every_documented_script_is_accounted_for():
     pages = [*ROOT.glob("*.md"), *(page for folder in ("docs", "deploy", "helm") for page in (ROOT / folder).rglob("*.md"))]
     text = "\n".join(page.read_text(encoding="utf-8") for page in pages)
