@@ -1,6 +1,9 @@
 """The reward `code` on executors that share only one folder."""
 
 import json
+import os
+import shutil
+import signal
 import sys
 
 import pytest
@@ -85,3 +88,21 @@ def test_without_landlock_the_run_does_not_start_and_doctor_names_the_executors(
     findings = json.loads(on_cluster.execute(["doctor", *arguments, "--json"], b"")[1])
     failed = [each["place"] for each in findings if each["subject"] == "sandbox" and each["verdict"] != "ok"]
     assert [place.split()[0] for place in failed] == ["executor"] * EXECUTORS
+
+
+def test_a_run_does_not_resume_on_executors_without_landlock(on_cluster, model, data, shared):
+    (shared / "python").write_text(f'#!/bin/sh\necho $$ >>{shared}/servers\nexec {sys.executable} "$@"\n')
+    (shared / "python").chmod(0o755)
+    reward = json.dumps({"type": "code", "sandbox": {"executable": str(shared / "python")}})
+    short = ["--steps=2", "--problems=2", "--max-tokens=8", "--set=task.held-out=0", "--set=checkpoints={every: 1, keep-last: 2}"]
+    on_cluster("train", "--model", model, "--data", data, "--reward", reward, *short, "--run", shared / "run")
+    shutil.rmtree(shared / "run/checkpoints/step-000002")
+    # Executors would reuse their idle servers.
+    for server in (shared / "servers").read_text().split():
+        os.kill(int(server), signal.SIGKILL)
+    (shared / "python").write_text(WITHOUT_LANDLOCK)
+
+    code, _, message = on_cluster.execute(["train", "--resume", str(shared / "run")], b"")
+
+    assert code == 4, message
+    assert all(part in message for part in ("Landlock is not available", ", on executor "))

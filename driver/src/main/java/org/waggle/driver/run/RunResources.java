@@ -10,6 +10,7 @@ import org.waggle.common.recipe.RolloutsRecipe;
 import org.waggle.common.spi.Resource;
 import org.waggle.common.spi.Resources.Declared;
 import org.waggle.common.storage.Storage;
+import org.waggle.driver.files.ClusterLibraries;
 import org.waggle.driver.files.ClusterResources;
 import org.waggle.driver.files.SharedPaths;
 import org.waggle.driver.plan.Lengths;
@@ -30,6 +31,10 @@ record RunResources(JavaSparkContext spark, RunFolder folder) {
         Recipe recipe = new StoredPaths(storage, folder).resolve(stored);
         requireFolders(recipe);
         List<PhaseRecipe> remaining = remaining(recipe.phases(), lengths, finished);
+        if (finished > 0 && !remaining.isEmpty()) {
+            // The run may be resuming on other machines than those that it began on.
+            new ClusterLibraries(spark).require(List.of(recipe.rewards(), recipe.environment(), remaining));
+        }
         return new ClusterResources(spark, new StoredCode(storage, folder).read(recipe)).prepare(recipe, declared -> {
             if (declared.owner() instanceof ModelRecipe) {
                 // A resumed run reads its trained weights from a checkpoint.
