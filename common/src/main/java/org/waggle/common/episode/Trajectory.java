@@ -70,6 +70,11 @@ public record Trajectory(ObjectNode opening, List<Turn> turns, Map<String, Doubl
         }
     }
 
+    /** Returns the last turn; empty if the episode ended before the first. */
+    public Optional<Turn> lastTurn() {
+        return turns.isEmpty() ? Optional.empty() : Optional.of(turns.get(turns.size() - 1));
+    }
+
     /** Returns the names of the tools that were offered to the policy at the start of the episode. */
     public List<String> tools() {
         return Json.elements(opening.path(Chats.TOOLS))

@@ -1,4 +1,4 @@
-/** Atomic writes, listings and JSON Lines logs on Hadoop file systems. */
+/** Atomic writes, listings and JSON Lines logs on Hadoop file systems, and readers of stored text. */
 @NullMarked
 package org.waggle.common.storage;
 

@@ -51,7 +51,7 @@ final class RemovedTokens {
     /** Special tokens that mark a tool call were read as such. */
     private static boolean endsInCalls(Completion completion) {
         return Trajectory.of(completion)
-                .flatMap(episode -> episode.turns().stream().reduce((earlier, later) -> later))
+                .flatMap(Trajectory::lastTurn)
                 .filter(turn -> !turn.action().calls().isEmpty())
                 .isPresent();
     }

@@ -14,7 +14,6 @@ import org.waggle.common.recipe.NodeRecipe;
 import org.waggle.common.recipe.Recipe;
 import org.waggle.common.spi.Environment;
 import org.waggle.common.spi.Reward;
-import org.waggle.common.storage.UserEnvironment;
 import org.waggle.driver.plan.Schedule;
 import org.waggle.driver.plan.Step;
 import org.waggle.driver.script.ScriptChannel;
@@ -22,6 +21,7 @@ import org.waggle.driver.script.ScriptScoring;
 import org.waggle.executor.environment.PythonEnvironment;
 import org.waggle.executor.python.PythonCode;
 import org.waggle.executor.python.PythonComponent;
+import org.waggle.executor.python.PythonExecutable;
 import org.waggle.executor.python.WorkerProgram;
 import org.waggle.executor.reward.external.BoundPythonReward;
 import org.waggle.executor.reward.external.PythonReward;
@@ -101,11 +101,8 @@ public final class RunCode implements AutoCloseable {
 
     /** Returns the Python interpreter that a component names, else PySpark's; empty for the default. */
     public static String interpreter(PythonComponent component, SparkConf conf) {
-        return component.executable().isBlank()
-                ? conf.get(
-                        "spark.pyspark.python",
-                        UserEnvironment.current().variables().getOrDefault("PYSPARK_PYTHON", ""))
-                : component.executable();
+        return PythonExecutable.configured(component.executable(), conf.get("spark.pyspark.python", ""))
+                .orElse("");
     }
 
     @Override

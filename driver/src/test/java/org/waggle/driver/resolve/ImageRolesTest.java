@@ -17,10 +17,10 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.waggle.common.recipe.Recipe;
 import org.waggle.common.recipe.resolve.RecipeReader;
+import org.waggle.common.storage.CellJson;
 import org.waggle.common.storage.Storage;
 import org.waggle.driver.cli.option.RecipeOptions;
 import org.waggle.driver.dataset.format.DatasetFormats;
-import org.waggle.driver.dataset.schema.RowValues;
 import org.waggle.driver.dataset.schema.Schema;
 import org.waggle.driver.dataset.source.TableSchemaInference;
 import org.waggle.driver.dataset.validation.DataRules;
@@ -56,7 +56,7 @@ class ImageRolesTest {
     }
 
     private static Schema schema(String json) {
-        return new Schema().add(RowValues.parsed(new TextNode(json)));
+        return new Schema().add(CellJson.parsed(new TextNode(json)));
     }
 
     @ParameterizedTest

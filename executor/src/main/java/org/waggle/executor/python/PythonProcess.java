@@ -6,7 +6,6 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import java.io.BufferedReader;
 import java.io.EOFException;
 import java.io.IOException;
-import java.io.InputStream;
 import java.io.Writer;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -15,7 +14,6 @@ import java.util.Deque;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
@@ -28,6 +26,7 @@ import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 import org.waggle.common.failure.FailureKind;
 import org.waggle.common.failure.RunException;
+import org.waggle.common.storage.JarText;
 import org.waggle.common.storage.Json;
 import org.waggle.executor.guard.Background;
 import org.waggle.executor.model.ModelHost;
@@ -106,7 +105,7 @@ public final class PythonProcess {
     public static PythonProcess start(String function, ProcessBuilder python, Map<String, String> code) {
         try {
             sparkFiles().ifPresent(folder -> python.environment().put("WAGGLE_SPARK_FILES", folder.toString()));
-            python.command().addAll(List.of("-u", "-c", source("worker.py")));
+            python.command().addAll(List.of("-u", "-c", JarText.of(PythonProcess.class, "worker.py")));
             return new PythonProcess(python.start(), modules() + "\n" + Json.line(code));
         } catch (IOException e) {
             throw new RunException(
@@ -117,10 +116,10 @@ public final class PythonProcess {
     }
 
     /** Returns the sources of {@code waggle_worker} as a JSON object by module name, each after those it imports. */
-    public static String modules() throws IOException {
+    public static String modules() {
         Map<String, String> modules = new LinkedHashMap<>();
         for (String module : MODULES) {
-            modules.put("waggle_worker." + module, source("waggle_worker/" + module + ".py"));
+            modules.put("waggle_worker." + module, JarText.of(PythonProcess.class, "waggle_worker/" + module + ".py"));
         }
         return Json.line(modules);
     }
@@ -133,12 +132,6 @@ public final class PythonProcess {
     /** Returns the folder in which a worker that starts now finds the files added to the Spark session. */
     static Optional<Path> sparkFiles() {
         return HOST.flatMap(ModelHost::sparkFiles);
-    }
-
-    private static String source(String name) throws IOException {
-        try (InputStream in = PythonProcess.class.getResourceAsStream(name)) {
-            return new String(Objects.requireNonNull(in, name).readAllBytes(), UTF_8);
-        }
     }
 
     /** Sends a request. The response fails if the process ends first. */

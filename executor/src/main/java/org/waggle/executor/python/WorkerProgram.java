@@ -5,7 +5,6 @@ import java.util.Base64;
 import java.util.List;
 import java.util.Map;
 import java.util.UUID;
-import java.util.stream.Stream;
 import org.waggle.common.spi.ResourceFiles;
 import org.waggle.common.storage.UserEnvironment;
 
@@ -97,12 +96,9 @@ public record WorkerProgram(String run, String file, String executable, CodeSour
     }
 
     private ProcessBuilder interpreter(PythonCode fetched) {
-        String python = Stream.of(
-                        executable, UserEnvironment.current().variables().getOrDefault("PYSPARK_PYTHON", ""))
-                .filter(name -> !name.isBlank())
-                .findFirst()
+        String python = PythonExecutable.configured(executable)
                 .or(fetched::driverPython)
-                .orElse("python3");
+                .orElse(PythonExecutable.DEFAULT);
         // As for Spark's own Python workers: output goes to the executor's log, and sets have one order everywhere.
         ProcessBuilder builder =
                 UserEnvironment.current().process(python).redirectError(ProcessBuilder.Redirect.INHERIT);

@@ -1,40 +1,22 @@
 package org.waggle.code;
 
-import com.fasterxml.jackson.core.JsonProcessingException;
-import com.fasterxml.jackson.core.json.JsonReadFeature;
-import com.fasterxml.jackson.databind.DeserializationFeature;
 import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
-import com.fasterxml.jackson.databind.json.JsonMapper;
 import com.fasterxml.jackson.databind.node.MissingNode;
-import com.fasterxml.jackson.databind.node.TextNode;
 import java.util.List;
-import java.util.Map;
-import java.util.TreeMap;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.waggle.common.data.Problem;
 import org.waggle.common.storage.Json;
-import org.waggle.executor.tokenizer.ReservedExtra;
+import org.waggle.executor.task.ProblemColumns;
 
-/** The columns of a programming problem. A role in {@code task.columns} takes precedence over a column of that name. */
+/** The columns of a programming problem. */
 final class CodeRow {
-    /** Accepts single quotes, with which pandas writes a list into a CSV cell. */
-    private static final ObjectMapper JSON = JsonMapper.builder()
-            .enable(DeserializationFeature.FAIL_ON_TRAILING_TOKENS)
-            .enable(JsonReadFeature.ALLOW_SINGLE_QUOTES)
-            .build();
-
     private final Problem problem;
-    private final Map<String, JsonNode> columns = new TreeMap<>(String.CASE_INSENSITIVE_ORDER);
+    private final ProblemColumns columns;
 
     CodeRow(Problem problem) {
         this.problem = problem;
-        ReservedExtra.json(problem, ReservedExtra.COLUMNS)
-                .properties()
-                .forEach(column -> columns.put(column.getKey().strip(), column.getValue()));
-        problem.extra().forEach((role, value) -> columns.put(role, new TextNode(value)));
-        columns.put("answer", new TextNode(problem.answer()));
+        this.columns = new ProblemColumns(problem);
     }
 
     Problem problem() {
@@ -47,7 +29,7 @@ final class CodeRow {
      */
     JsonNode first(String... names) {
         return Stream.of(names)
-                .map(name -> parsed(columns.getOrDefault(name, MissingNode.getInstance())))
+                .map(columns::value)
                 .filter(value -> value.isTextual() ? !value.asText().isBlank() : !value.isEmpty())
                 .findFirst()
                 .orElse(MissingNode.getInstance());
@@ -70,14 +52,5 @@ final class CodeRow {
         return value.isArray()
                 ? Json.elements(value).map(CodeRow::text).collect(Collectors.joining("\n"))
                 : value.asText("");
-    }
-
-    private static JsonNode parsed(JsonNode value) {
-        String text = value.asText().stripLeading();
-        try {
-            return text.startsWith("[") || text.startsWith("{") ? JSON.readTree(text) : value;
-        } catch (JsonProcessingException e) {
-            return value;
-        }
     }
 }

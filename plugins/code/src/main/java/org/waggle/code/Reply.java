@@ -13,7 +13,7 @@ import org.waggle.common.data.Reasoning;
 import org.waggle.common.episode.Trajectory;
 
 /** A text with Python code in Markdown fences, in an {@code <answer>} or {@code <code>} tag, or by itself. */
-record Reply(String text) {
+final class Reply {
     private static final Pattern FENCE = Pattern.compile("(?<!`)(`{3,}+) *+([\\w+#-]*+) *+(?:</\\w+>)?\\s*+$");
     private static final Pattern PYTHON = Pattern.compile("(?i)|py(?:thon)?3?");
     private static final Pattern IMPORT = Pattern.compile("(?:from [\\w.]++ )?import ");
@@ -21,10 +21,16 @@ record Reply(String text) {
     private static final Pattern TRIPLE_QUOTE = Pattern.compile("\"{3}|'{3}");
     private static final Pattern TAG = Pattern.compile("(?m)^ *+<(answer|code)>");
 
+    private final List<String> blocks;
+
+    Reply(String text) {
+        this.blocks = blocks(untagged(text));
+    }
+
     /** Returns the last turn of a completion, without its reasoning. */
     static Reply of(Completion completion) {
         String turn = Trajectory.of(completion)
-                .flatMap(episode -> episode.turns().stream().reduce((earlier, later) -> later))
+                .flatMap(Trajectory::lastTurn)
                 .map(last -> last.action().text())
                 .orElse(completion.text());
         return new Reply(Reasoning.after(Reasoning.split("", turn).content()));
@@ -35,18 +41,17 @@ record Reply(String text) {
      * opened the block.
      */
     Optional<String> lastBlock(Predicate<String> isWanted) {
-        return blocks().stream().filter(isWanted).reduce((earlier, later) -> later);
+        return blocks.stream().filter(isWanted).reduce((earlier, later) -> later);
     }
 
     /** Returns the first fenced block, or else the unfenced code. */
     String firstBlock() {
-        List<String> blocks = blocks();
         return blocks.get(Math.min(1, blocks.size() - 1));
     }
 
     /** Returns a block without its indentation, after any earlier blocks that only import. */
     String withImports(String block) {
-        return blocks().stream()
+        return blocks.stream()
                 .takeWhile(earlier -> !earlier.equals(block))
                 .map(Reply::dedent)
                 .filter(earlier -> earlier.lines()
@@ -55,11 +60,11 @@ record Reply(String text) {
     }
 
     /** Returns the text before the first fence, followed by the blocks of Python. The last may be unclosed. */
-    private List<String> blocks() {
+    private static List<String> blocks(String text) {
         List<StringBuilder> blocks = new ArrayList<>(List.of(new StringBuilder()));
         StringBuilder current = blocks.get(0);
         int openTicks = 0;
-        for (String line : untagged().lines().toList()) {
+        for (String line : text.lines().toList()) {
             Matcher fence = FENCE.matcher(line);
             if (!fence.find()
                     || (openTicks > 0
@@ -98,7 +103,7 @@ record Reply(String text) {
     }
 
     /** Fences take precedence, since the code in them may mention such a tag. */
-    private String untagged() {
+    private static String untagged(String text) {
         Matcher tag = TAG.matcher(text);
         if (text.contains("```") || !tag.find()) {
             return text;

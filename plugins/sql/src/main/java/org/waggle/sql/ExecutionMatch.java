@@ -57,7 +57,7 @@ record ExecutionMatch(
      */
     private static String finalText(Completion completion) {
         return Trajectory.of(completion)
-                .flatMap(episode -> episode.turns().stream().reduce((first, second) -> second))
+                .flatMap(Trajectory::lastTurn)
                 .filter(turn -> !turn.action().calls().isEmpty() || SqlEpisodes.exploredInTags(turn))
                 .map(turn ->
                         turn.action().calls().isEmpty() ? "" : turn.action().text())

@@ -14,6 +14,7 @@ import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.waggle.common.failure.OneLine;
 import org.waggle.common.failure.RunException;
+import org.waggle.common.storage.CellJson;
 import org.waggle.common.storage.Json;
 import org.waggle.driver.dataset.schema.BadRow;
 import org.waggle.driver.dataset.schema.RowValues;
@@ -46,7 +47,7 @@ record AnswerChoices(List<String> texts, List<String> labels) {
     }
 
     private static AnswerChoices ofColumn(RoleValues row) throws BadRow {
-        JsonNode value = RowValues.parsed(row.value(RowTask.CHOICES));
+        JsonNode value = CellJson.parsed(row.value(RowTask.CHOICES));
         if (value.path("text").isArray()) {
             return of(
                     Json.elements(value.path("text")),

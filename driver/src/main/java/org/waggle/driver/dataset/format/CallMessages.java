@@ -5,9 +5,9 @@ import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import java.util.List;
 import java.util.Set;
+import org.waggle.common.storage.CellJson;
 import org.waggle.common.storage.Json;
 import org.waggle.driver.dataset.schema.BadRow;
-import org.waggle.driver.dataset.schema.RowValues;
 
 /** Reads tool calls that are written as JSON with a name and arguments, in place of a message's text. */
 final class CallMessages {
@@ -19,7 +19,7 @@ final class CallMessages {
 
     /** Returns the calls in a call, a list of calls or the JSON text of either; none for any other value. */
     static List<JsonNode> calls(JsonNode value) {
-        JsonNode parsed = RowValues.parsed(value);
+        JsonNode parsed = CellJson.parsed(value);
         List<JsonNode> calls = parsed.isArray() ? Json.elements(parsed).toList() : List.of(parsed);
         return calls.stream().allMatch(call -> call.has("name")) ? calls : List.of();
     }

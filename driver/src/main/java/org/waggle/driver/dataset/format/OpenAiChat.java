@@ -8,9 +8,9 @@ import java.util.Map;
 import java.util.function.Predicate;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
+import org.waggle.common.storage.CellJson;
 import org.waggle.common.storage.Json;
 import org.waggle.driver.dataset.schema.BadRow;
-import org.waggle.driver.dataset.schema.RowValues;
 import org.waggle.executor.image.ImageFile;
 import org.waggle.executor.image.ImageMessages;
 import org.waggle.executor.task.RowTask;
@@ -94,7 +94,7 @@ record OpenAiChat() implements DatasetFormat {
      */
     static void refusePartialMasks(JsonNode turns, String column) throws BadRow {
         boolean isList = turns.isArray() || RowMessages.isConversation(turns);
-        for (JsonNode turn : isList ? RowValues.parsed(turns) : List.of(turns)) {
+        for (JsonNode turn : isList ? CellJson.parsed(turns) : List.of(turns)) {
             for (Map.Entry<String, JsonNode> field : turn.properties()) {
                 if (field.getValue().isArray()
                         && Json.elements(field.getValue()).anyMatch(OpenAiChat::isMasked)

@@ -10,6 +10,7 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.waggle.common.data.Chat;
 import org.waggle.common.episode.Chats;
+import org.waggle.common.storage.CellJson;
 import org.waggle.common.storage.Json;
 import org.waggle.driver.dataset.schema.BadRow;
 import org.waggle.driver.dataset.schema.RowValues;
@@ -142,7 +143,7 @@ record PromptParts(RoleValues row, AnswerChoices choices) {
             RowMessages.list(tools, row.column(role))
                     .forEach(tool -> definitions.add(role.equals(RowTask.TOOLS) ? tool : Xlam.schema(tool)));
         }
-        JsonNode variables = RowValues.parsed(row.value(RowTask.TEMPLATE_VARIABLES));
+        JsonNode variables = CellJson.parsed(row.value(RowTask.TEMPLATE_VARIABLES));
         if (!variables.isObject() && !RowValues.isEmpty(variables)) {
             if (row.column(RowTask.TEMPLATE_VARIABLES).strip().equalsIgnoreCase(THINKING)) {
                 return chat.set(THINKING, Schema.typed(variables));

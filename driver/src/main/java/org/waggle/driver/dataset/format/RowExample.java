@@ -4,6 +4,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
+import org.waggle.common.storage.CellJson;
 import org.waggle.common.storage.Json;
 import org.waggle.driver.dataset.schema.BadRow;
 import org.waggle.driver.dataset.schema.RowValues;
@@ -137,7 +138,7 @@ final class RowExample {
 
     /** Rejects a pair of JSON objects that hold conversations, which would otherwise be split in mid-JSON. */
     private void refuseNestedConversations() throws BadRow {
-        JsonNode side = RowValues.parsed(row.value(RowTask.CHOSEN));
+        JsonNode side = CellJson.parsed(row.value(RowTask.CHOSEN));
         String chosen = row.column(RowTask.CHOSEN);
         for (String key : RowValues.names(side)) {
             if (RowMessages.isConversation(side.path(key))) {

@@ -9,6 +9,7 @@ import java.util.Map;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.waggle.common.data.Chat;
+import org.waggle.common.storage.CellJson;
 import org.waggle.common.storage.Json;
 import org.waggle.driver.dataset.schema.BadRow;
 import org.waggle.driver.dataset.schema.RowValues;
@@ -72,7 +73,7 @@ public final class RowMessages {
      * arguments differ in type, and use blank text for no call.
      */
     private static void readCalls(ObjectNode message, String column) throws BadRow {
-        JsonNode calls = RowValues.parsed(message.path(CALLS));
+        JsonNode calls = CellJson.parsed(message.path(CALLS));
         if (calls.isArray()) {
             message.set(CALLS, list(calls, column));
         } else if (calls.isObject() && !calls.isEmpty()) {
@@ -85,11 +86,11 @@ public final class RowMessages {
 
     /** Returns a copy of a list. The list, or each of its items, may be JSON text. */
     static ArrayNode list(JsonNode value, String column) throws BadRow {
-        JsonNode list = RowValues.parsed(value);
+        JsonNode list = CellJson.parsed(value);
         if (list instanceof ArrayNode array) {
             return array.arrayNode()
                     .addAll(Json.elements(array.deepCopy())
-                            .map(RowValues::parsed)
+                            .map(CellJson::parsed)
                             .toList());
         }
         if (list.asText().startsWith("[{")) {
@@ -102,7 +103,7 @@ public final class RowMessages {
 
     /** Returns whether a value is a list of messages, or a string that holds such a list as JSON. */
     public static boolean isConversation(JsonNode value) {
-        JsonNode first = RowValues.parsed(value).path(0);
+        JsonNode first = CellJson.parsed(value).path(0);
         return (first.has(ROLE) && first.has(CONTENT))
                 || ((first.has("from") || first.has(ROLE)) && first.has("value"));
     }
@@ -132,7 +133,7 @@ public final class RowMessages {
     }
 
     private static JsonNode messages(Chat chat) {
-        return RowValues.parsed(JsonNodeFactory.instance.textNode(chat.json())).path(RowTask.MESSAGES);
+        return CellJson.parsed(JsonNodeFactory.instance.textNode(chat.json())).path(RowTask.MESSAGES);
     }
 
     static boolean is(JsonNode message, String role) {

@@ -9,6 +9,7 @@ import java.util.TreeMap;
 import org.waggle.common.data.Chat;
 import org.waggle.common.data.Problem;
 import org.waggle.common.recipe.PromptRecipe;
+import org.waggle.common.storage.CellJson;
 import org.waggle.driver.dataset.schema.BadRow;
 import org.waggle.driver.dataset.schema.RowValues;
 import org.waggle.executor.prompt.Prefill;
@@ -110,7 +111,7 @@ public record RowProblem(
      * a completion column, where that message is the completion itself.
      */
     private boolean endsInPrefill(RoleValues row) throws BadRow {
-        if (!RowValues.parsed(row.value(RowTask.TEMPLATE_VARIABLES))
+        if (!CellJson.parsed(row.value(RowTask.TEMPLATE_VARIABLES))
                         .path(Prefill.KEY)
                         .asBoolean(prefills)
                 || (isSupervised && !row.has(RowTask.COMPLETION))) {

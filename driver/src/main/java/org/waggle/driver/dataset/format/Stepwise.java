@@ -3,9 +3,9 @@ package org.waggle.driver.dataset.format;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import java.util.Optional;
+import org.waggle.common.storage.CellJson;
 import org.waggle.common.storage.Json;
 import org.waggle.driver.dataset.schema.BadRow;
-import org.waggle.driver.dataset.schema.RowValues;
 import org.waggle.executor.task.RowTask;
 
 /** TRL's stepwise supervision: {@code completions} is a list of steps, and {@code labels} has one label for each. */
@@ -33,8 +33,7 @@ record Stepwise() implements DatasetFormat {
     static Optional<ArrayNode> steps(RoleValues row) throws BadRow {
         JsonNode completion = row.value(RowTask.COMPLETION);
         // Text is parsed only beside a list of labels: an ordinary completion may be JSON too.
-        JsonNode value =
-                RowValues.parsed(row.value(RowTask.LABEL)).isArray() ? RowValues.parsed(completion) : completion;
+        JsonNode value = CellJson.parsed(row.value(RowTask.LABEL)).isArray() ? CellJson.parsed(completion) : completion;
         return areSteps(value) ? Optional.of((ArrayNode) value) : Optional.empty();
     }
 
@@ -43,6 +42,6 @@ record Stepwise() implements DatasetFormat {
         return value.isArray()
                 && !value.isEmpty()
                 && Json.elements(value).allMatch(JsonNode::isTextual)
-                && !RowValues.parsed(value.get(0)).has(RowMessages.ROLE);
+                && !CellJson.parsed(value.get(0)).has(RowMessages.ROLE);
     }
 }

@@ -12,6 +12,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Stream;
 import org.waggle.common.episode.Chats;
+import org.waggle.common.storage.CellJson;
 import org.waggle.common.storage.Json;
 import org.waggle.driver.dataset.schema.BadRow;
 import org.waggle.driver.dataset.schema.ColumnPath;
@@ -74,7 +75,7 @@ final class ImageExtraction {
     }
 
     private void readColumn(String column) throws BadRow {
-        JsonNode value = RowValues.parsed(ColumnPath.value(row, column));
+        JsonNode value = CellJson.parsed(ColumnPath.value(row, column));
         ArrayNode replaced = found.arrayNode();
         for (JsonNode image : value.isArray() ? value : List.of(value)) {
             if (isAbsent(image)) {
@@ -115,10 +116,10 @@ final class ImageExtraction {
 
     /** A list of messages, or each of them, may be JSON text. */
     private static JsonNode opened(JsonNode value) {
-        JsonNode parsed = RowValues.parsed(value);
+        JsonNode parsed = CellJson.parsed(value);
         return parsed instanceof ArrayNode list
                 ? list.arrayNode()
-                        .addAll(Json.elements(list).map(RowValues::parsed).toList())
+                        .addAll(Json.elements(list).map(CellJson::parsed).toList())
                 : parsed;
     }
 

@@ -22,7 +22,7 @@ import org.apache.spark.sql.types.NumericType;
 import org.apache.spark.sql.types.StringType;
 import org.apache.spark.sql.types.StructField;
 import org.apache.spark.sql.types.StructType;
-import org.waggle.driver.dataset.schema.RowValues;
+import org.waggle.common.storage.CellJson;
 
 /**
  * The starts of a table's values that training does not decode, so that they can be reported. Unlike a decoded value, a
@@ -78,7 +78,7 @@ public final class ColumnPreview {
     /** Returns a row's previews as an object of texts, like the cells of a CSV file; a missing node if it has none. */
     public static JsonNode of(Row row) {
         return row.schema().getFieldIndex(NAME).isDefined()
-                ? RowValues.parsed(new TextNode(row.getAs(NAME)))
+                ? CellJson.parsed(new TextNode(row.getAs(NAME)))
                 : MissingNode.getInstance();
     }
 }

@@ -15,6 +15,7 @@ import java.util.Collection;
 import java.util.List;
 import java.util.Optional;
 import java.util.regex.Pattern;
+import org.waggle.common.storage.CellJson;
 
 /**
  * Resolves column names from a recipe. It tries an exact match, then a match that ignores case and surrounding
@@ -176,7 +177,7 @@ public final class ColumnPath {
         try {
             return JSON.readTree(value.textValue());
         } catch (JsonProcessingException e) {
-            return RowValues.parsed(value);
+            return CellJson.parsed(value);
         }
     }
 }

@@ -1,23 +1,12 @@
 package org.waggle.driver.dataset.schema;
 
-import com.fasterxml.jackson.core.JsonProcessingException;
-import com.fasterxml.jackson.core.json.JsonReadFeature;
-import com.fasterxml.jackson.databind.DeserializationFeature;
 import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
-import com.fasterxml.jackson.databind.json.JsonMapper;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 
 /** Reads and validates the values of dataset rows. */
 public final class RowValues {
-    /** A parser that accepts single quotes, which pandas uses when it writes a list into a CSV cell. */
-    private static final ObjectMapper JSON = JsonMapper.builder()
-            .enable(DeserializationFeature.FAIL_ON_TRAILING_TOKENS)
-            .enable(JsonReadFeature.ALLOW_SINGLE_QUOTES)
-            .build();
-
     private RowValues() {}
 
     /** Returns a column's value, which must be present and non-null. */
@@ -85,19 +74,6 @@ public final class RowValues {
         return value.isContainerNode()
                 ? value.isEmpty()
                 : value.isNull() || value.asText().isBlank();
-    }
-
-    /** Parses a string that holds a list or object in JSON or Python syntax. Returns any other value unchanged. */
-    public static JsonNode parsed(JsonNode value) {
-        String text = value.asText().stripLeading();
-        if (!text.startsWith("[") && !text.startsWith("{")) {
-            return value;
-        }
-        try {
-            return JSON.readTree(PythonRepr.asJson(text));
-        } catch (JsonProcessingException e) {
-            return value;
-        }
     }
 
     static boolean startsLikeList(JsonNode value) {

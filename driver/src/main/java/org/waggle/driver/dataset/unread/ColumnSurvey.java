@@ -9,9 +9,9 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
+import org.waggle.common.storage.CellJson;
 import org.waggle.driver.dataset.schema.BadRow;
 import org.waggle.driver.dataset.schema.ColumnPath;
-import org.waggle.driver.dataset.schema.RowValues;
 
 /** Describes the columns and nested fields that have no role, over some rows. */
 public final class ColumnSurvey implements Serializable {
@@ -58,7 +58,7 @@ public final class ColumnSurvey implements Serializable {
         if (hasRole(path, row)) {
             return;
         }
-        JsonNode parsed = RowValues.parsed(value);
+        JsonNode parsed = CellJson.parsed(value);
         if (parsed.isObject()) {
             parsed.properties().forEach(field -> collect(path + "." + field.getKey(), field.getValue(), row, unread));
         } else if (normalized.stream().noneMatch(role -> role.startsWith(normalized(path) + "."))

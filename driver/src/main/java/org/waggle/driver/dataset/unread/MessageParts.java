@@ -10,6 +10,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.function.Consumer;
+import org.waggle.common.storage.CellJson;
 import org.waggle.common.storage.Json;
 import org.waggle.driver.dataset.schema.BadRow;
 import org.waggle.driver.dataset.schema.ColumnPath;
@@ -93,11 +94,11 @@ record MessageParts(RowTask settings) {
     }
 
     private static JsonNode opened(JsonNode value) {
-        JsonNode parsed = RowValues.parsed(value);
+        JsonNode parsed = CellJson.parsed(value);
         return parsed.isArray()
                 ? JsonNodeFactory.instance
                         .arrayNode()
-                        .addAll(Json.elements(parsed).map(RowValues::parsed).toList())
+                        .addAll(Json.elements(parsed).map(CellJson::parsed).toList())
                 : parsed;
     }
 

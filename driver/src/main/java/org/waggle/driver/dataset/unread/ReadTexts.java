@@ -6,10 +6,10 @@ import java.util.Collection;
 import java.util.List;
 import java.util.Set;
 import java.util.stream.Stream;
+import org.waggle.common.storage.CellJson;
 import org.waggle.common.storage.Json;
 import org.waggle.driver.dataset.schema.BadRow;
 import org.waggle.driver.dataset.schema.ColumnPath;
-import org.waggle.driver.dataset.schema.RowValues;
 
 /**
  * The values of a row's columns that have a role. Many datasets repeat them in other columns, which then add nothing.
@@ -28,7 +28,7 @@ record ReadTexts(List<String> texts) {
     static ReadTexts of(JsonNode row, Collection<String> columns) throws BadRow {
         List<String> texts = new ArrayList<>();
         for (String column : columns) {
-            texts.addAll(leaves(RowValues.parsed(ColumnPath.value(row, column))));
+            texts.addAll(leaves(CellJson.parsed(ColumnPath.value(row, column))));
         }
         return new ReadTexts(texts);
     }

@@ -15,13 +15,13 @@ import org.apache.spark.sql.Row;
 import org.apache.spark.util.CollectionAccumulator;
 import org.apache.spark.util.LongAccumulator;
 import org.apache.spark.util.TaskCompletionListener;
+import org.waggle.common.storage.CellJson;
 import org.waggle.common.storage.Storage;
 import org.waggle.common.warning.DataWarning;
 import org.waggle.common.warning.Warning;
 import org.waggle.driver.dataset.format.PromptImageColumn;
 import org.waggle.driver.dataset.reader.RowLocation;
 import org.waggle.driver.dataset.scan.ScanProgress;
-import org.waggle.driver.dataset.schema.RowValues;
 import org.waggle.driver.dataset.schema.Schema;
 import org.waggle.driver.dataset.source.ClassLabels;
 import org.waggle.driver.dataset.source.DataOrigin;
@@ -143,7 +143,7 @@ public record ObservedSchema(
         partitions.value().stream()
                 .sorted()
                 .map(JsonNodeFactory.instance::textNode)
-                .map(RowValues::parsed)
+                .map(CellJson::parsed)
                 .forEach(schema::add);
         return schema;
     }

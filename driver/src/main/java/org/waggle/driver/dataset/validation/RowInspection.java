@@ -11,8 +11,8 @@ import org.waggle.common.data.Problem;
 import org.waggle.common.data.Seed;
 import org.waggle.common.failure.RunException;
 import org.waggle.common.recipe.PromptRecipe;
+import org.waggle.common.storage.CellJson;
 import org.waggle.driver.dataset.format.RenderedChat;
-import org.waggle.driver.dataset.schema.RowValues;
 import org.waggle.executor.image.ImageMessages;
 import org.waggle.executor.policy.ModelSpec;
 import org.waggle.executor.policy.TokenizerCache;
@@ -102,7 +102,7 @@ record RowInspection(RowTask settings, RequiredColumns required, ModelSpec model
     private void inspectArguments(Problem problem, Map<RowHint, String> found) {
         Stream.concat(Stream.of(problem.chat().json()), trainedTexts(problem))
                 .filter(json -> json.contains("\"tool_calls\""))
-                .flatMap(json -> RowValues.parsed(new TextNode(json)).findValues("arguments").stream())
+                .flatMap(json -> CellJson.parsed(new TextNode(json)).findValues("arguments").stream())
                 .forEach(arguments -> {
                     arguments.properties().stream()
                             .filter(argument -> argument.getValue().isNull())

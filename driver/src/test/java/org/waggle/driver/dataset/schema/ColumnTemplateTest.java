@@ -9,9 +9,10 @@ import com.fasterxml.jackson.databind.node.TextNode;
 import java.util.SplittableRandom;
 import java.util.stream.Collectors;
 import org.junit.jupiter.api.Test;
+import org.waggle.common.storage.CellJson;
 
 class ColumnTemplateTest {
-    private static final JsonNode ROW = RowValues.parsed(
+    private static final JsonNode ROW = CellJson.parsed(
             new TextNode("{'n': 5, 'info': {'unit': 'kg', 'sizes': [1, 'a']}, 'none': null, 'a{n}': 'own'}"));
 
     @Test

@@ -1,21 +1,18 @@
 package org.waggle.code.sandbox;
 
 import com.fasterxml.jackson.core.JsonProcessingException;
-import java.io.IOException;
-import java.io.InputStream;
-import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
 import java.util.LinkedHashMap;
 import java.util.Locale;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Optional;
 import java.util.TreeMap;
+import org.waggle.common.storage.JarText;
 import org.waggle.common.storage.Json;
 
 /** The standard input and output of {@code start_sandbox.py}. */
 final class Protocol {
-    static final String SCRIPT = source("start_sandbox.py");
+    static final String SCRIPT = JarText.of(Protocol.class, "start_sandbox.py");
 
     private static final String ANSWER = "waggle-result ";
 
@@ -84,16 +81,8 @@ final class Protocol {
     private static String modules(String... names) {
         Map<String, String> sources = new LinkedHashMap<>();
         for (String name : names) {
-            sources.put(name, source("waggle_sandbox/" + name + ".py"));
+            sources.put(name, JarText.of(Protocol.class, "waggle_sandbox/" + name + ".py"));
         }
         return message(sources);
-    }
-
-    private static String source(String name) {
-        try (InputStream in = Protocol.class.getResourceAsStream(name)) {
-            return new String(Objects.requireNonNull(in, name).readAllBytes(), StandardCharsets.UTF_8);
-        } catch (IOException e) {
-            throw new UncheckedIOException(e);
-        }
     }
 }

@@ -6,9 +6,9 @@ import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.Optional;
-import java.util.stream.Stream;
 import org.waggle.common.storage.UserEnvironment;
 import org.waggle.executor.model.ModelHost;
+import org.waggle.executor.python.PythonExecutable;
 
 /** A running server of the sandbox, for one thread at a time. It exits when its input closes, so also with the JVM. */
 final class ServerProcess {
@@ -34,13 +34,10 @@ final class ServerProcess {
     }
 
     private static String python(Sandbox sandbox) {
-        return Stream.of(
+        return PythonExecutable.configured(
                         sandbox.executable(),
-                        HOST.flatMap(ModelHost::sparkPython).orElse(""),
-                        UserEnvironment.current().variables().getOrDefault("PYSPARK_PYTHON", ""))
-                .filter(name -> !name.isBlank())
-                .findFirst()
-                .orElse("python3");
+                        HOST.flatMap(ModelHost::sparkPython).orElse(""))
+                .orElse(PythonExecutable.DEFAULT);
     }
 
     /** Runs a request. After a fault, this server must not be used again. */

@@ -1,11 +1,7 @@
 package org.waggle.flow.task;
 
-import java.io.IOException;
-import java.io.InputStream;
-import java.io.UncheckedIOException;
-import java.nio.charset.StandardCharsets;
 import java.util.List;
-import java.util.Objects;
+import org.waggle.common.storage.JarText;
 import org.waggle.flow.schedule.Vectors;
 
 /** The 1,797 images of handwritten digits in {@code digits.txt}, which gives their source and license. */
@@ -20,18 +16,13 @@ final class DigitImages {
     record Digit(String label, float[] pixels) {}
 
     private static List<Digit> read() {
-        try (InputStream in = Objects.requireNonNull(DigitImages.class.getResourceAsStream("digits.txt"))) {
-            return new String(in.readAllBytes(), StandardCharsets.UTF_8)
-                    .lines()
-                    .filter(line -> !line.startsWith("#"))
-                    .map(line -> new Digit(
-                            line.substring(0, 1),
-                            Vectors.of(
-                                    SIDE * SIDE,
-                                    i -> (double) Character.digit(line.charAt(2 + i), LEVELS + 1) / LEVELS)))
-                    .toList();
-        } catch (IOException e) {
-            throw new UncheckedIOException(e);
-        }
+        return JarText.of(DigitImages.class, "digits.txt")
+                .lines()
+                .filter(line -> !line.startsWith("#"))
+                .map(line -> new Digit(
+                        line.substring(0, 1),
+                        Vectors.of(
+                                SIDE * SIDE, i -> (double) Character.digit(line.charAt(2 + i), LEVELS + 1) / LEVELS)))
+                .toList();
     }
 }

@@ -1,15 +1,12 @@
 package org.waggle.gym.task;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import java.io.IOException;
-import java.io.InputStream;
-import java.io.UncheckedIOException;
-import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import org.waggle.common.data.Doc;
 import org.waggle.common.failure.Check;
+import org.waggle.common.storage.JarText;
 
 /** Generates {@code bf} problems: predict the word that a BF program prints. */
 @Doc("bf: predict the lowercase word that a BF program prints. Short form: the program, then =.")
@@ -102,13 +99,6 @@ public record Bf(
     }
 
     private static List<String> english() {
-        try (InputStream file = Bf.class.getResourceAsStream("words.txt")) {
-            if (file == null) {
-                throw new IllegalStateException("Cannot find words.txt beside " + Bf.class.getName());
-            }
-            return List.of(new String(file.readAllBytes(), StandardCharsets.UTF_8).split("\\s+"));
-        } catch (IOException e) {
-            throw new UncheckedIOException(e);
-        }
+        return List.of(JarText.of(Bf.class, "words.txt").split("\\s+"));
     }
 }

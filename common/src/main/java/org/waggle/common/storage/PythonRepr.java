@@ -1,4 +1,4 @@
-package org.waggle.driver.dataset.schema;
+package org.waggle.common.storage;
 
 import java.util.regex.MatchResult;
 import java.util.regex.Matcher;
