@@ -136,6 +136,27 @@ def test_curate(on_cluster, shared, tmp_path):
     assert [row["chosen"] for row in kept] == ["1"] * 8
 
 
+def test_curate_with_verified_pairs_and_a_review_file(on_cluster, tmp_path):
+    rows = [{"prompt": f"Question {n}", "chosen": "no", "rejected": "yes"} for n in range(8)]
+    (tmp_path / "pairs.jsonl").write_text(to_jsonl(rows))
+    (tmp_path / "verified.jsonl").write_text(to_jsonl(rows[::2]))
+    options = [f"--{name}={{type: regex, pattern: 'yes'}}" for name in ("reward", "gold")]
+
+    on_cluster(
+        "curate",
+        tmp_path / "pairs.jsonl",
+        *options,
+        f"--verified={tmp_path}/verified.jsonl",
+        "--review=3",
+        "--out",
+        tmp_path / "out",
+    )
+
+    kept = from_jsonl("".join(part.read_text() for part in sorted(tmp_path.glob("out/kept/*.jsonl"))))
+    assert [row["chosen"] for row in kept] == ["no", "yes"] * 4
+    assert from_jsonl((tmp_path / "out/review.jsonl").read_text()) == rows[1:6:2]
+
+
 def test_rollouts(on_cluster, trained, spark, tmp_path):
     private = shutil.copytree(trained("text"), tmp_path / "run")
 

@@ -4,8 +4,6 @@ import base64
 import hashlib
 import json
 import re
-import threading
-from http.server import BaseHTTPRequestHandler, ThreadingHTTPServer
 
 import numpy as np
 import pyarrow.parquet as pq
@@ -14,6 +12,7 @@ import transformers
 import yaml
 from PIL import Image
 
+from support.chat_server import chat_server
 from support.cli import ROOT, SharedJvm, to_jsonl
 from support.vision_models import png, save_qwen_model, save_vision_model
 
@@ -175,28 +174,15 @@ def digest(files):
     return hashlib.sha256(b"".join(files)).hexdigest()[:12]
 
 
-class Teacher(BaseHTTPRequestHandler):
-    """An LLM judge that prefers the reply "good", and says which images it has seen."""
-
-    def do_POST(self):
-        content = json.loads(self.rfile.read(int(self.headers["Content-Length"])))["messages"][0]["content"]
-        *images, text = [{"text": content}] if isinstance(content, str) else content
-        files = [base64.b64decode(part["image_url"]["url"].partition(",")[2]) for part in images]
-        verdict = "yes, no" if "Reply 1:\ngood" in text["text"] else "no, yes"
-        message = {"content": f"I saw {digest(files)}.\n{verdict}"}
-        body = json.dumps({"choices": [{"message": message, "finish_reason": "stop"}]}).encode()
-        self.send_response(200)
-        self.send_header("Content-Length", str(len(body)))
-        self.end_headers()
-        self.wfile.write(body)
-
-
 @pytest.fixture
 def teacher():
-    with ThreadingHTTPServer(("127.0.0.1", 0), Teacher) as server:
-        threading.Thread(target=server.serve_forever, daemon=True).start()
-        yield f"http://127.0.0.1:{server.server_port}/v1/chat/completions"
-        server.shutdown()
+    """An LLM judge that prefers the reply "good", and says which images it has seen."""
+
+    def reply(text, files):
+        return f"I saw {digest(files)}.\n" + ("yes, no" if "Reply 1:\ngood" in text else "no, yes")
+
+    with chat_server(reply) as url:
+        yield url
 
 
 @pytest.mark.parametrize("shows_images", [True, False])

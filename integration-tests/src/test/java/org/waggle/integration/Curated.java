@@ -73,10 +73,12 @@ record Curated(Path folder, String printed) {
     }
 
     private static long wrong(List<JsonNode> rows) {
-        return rows.stream()
-                .filter(row -> GoldValues.score(row.path("chosen").asText())
-                        < GoldValues.score(row.path("rejected").asText()))
-                .count();
+        return rows.stream().filter(Curated::isMislabelled).count();
+    }
+
+    static boolean isMislabelled(JsonNode row) {
+        return GoldValues.score(row.path("chosen").asText())
+                < GoldValues.score(row.path("rejected").asText());
     }
 
     /**

@@ -8,6 +8,7 @@ import static org.waggle.integration.LetterPairs.scoring;
 import static org.waggle.integration.LetterPairs.trained;
 import static org.waggle.integration.LetterPairs.training;
 
+import com.fasterxml.jackson.databind.node.ObjectNode;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -22,6 +23,7 @@ import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
+import org.waggle.common.storage.Json;
 
 /**
  * Appends the figures on uncertainty and curation in docs/results/reward-modeling.md to the file {@code waggle.bench}.
@@ -31,6 +33,7 @@ class RewardModelBench {
     private static final List<String> MEMBERS = List.of("a", "b", "c", "d");
     private static final int TESTED = 1024;
     private static final int STRATA = 20;
+    private static final int REVIEWED = 256;
     private static final double NOISE = 0.2;
 
     @ParameterizedTest
@@ -76,15 +79,62 @@ class RewardModelBench {
         for (Curated curated : List.of(
                 letters.curate(noisy, "strength", "--reward", members),
                 letters.curate(noisy, "consistency", "--reward", members, "--gold", reward(trained(run, "gold"))))) {
-            String name = curated.folder().getFileName().toString();
-            Curated.Noise noise = curated.noise();
-            log(seed, name + " precision", noise.precision());
-            log(seed, name + " recall", noise.recall());
-            log(seed, name + " remaining", noise.remaining());
-            log(seed, name + " kept", noise.kept());
-            tasks.put(name, curated.task());
+            tasks.put(logNoise(seed, curated), curated.task());
         }
         logAccuracies(letters, tasks);
+    }
+
+    /** One round of review. The gold reward stands in for people, who label the review file or as many other pairs. */
+    @ParameterizedTest
+    @ValueSource(longs = {1, 2, 3})
+    void review(long seed, @TempDir Path folder) throws IOException {
+        LetterPairs letters = new LetterPairs(folder, seed);
+        String noisy = letters.write("noisy", 2048, NOISE);
+        Path run = letters.train(
+                "scorers",
+                noisy,
+                List.of("main", "gold"),
+                List.of(
+                        training("main", 32, 64, ""),
+                        training("gold", 24, 64, "task: " + letters.write("verified", 256, 0))));
+        String main = "--reward=" + reward(trained(run, "main"));
+        String gold = "--gold=" + reward(trained(run, "gold"));
+        List<Curated> results =
+                new ArrayList<>(List.of(letters.curate(noisy, "unreviewed", main, gold, "--review=" + REVIEWED)));
+        for (Map.Entry<String, String> arm : Map.of("reviewed", "unreviewed/review.jsonl", "random", "noisy.jsonl")
+                .entrySet()) {
+            Path labels =
+                    Files.write(folder.resolve(arm.getKey() + ".jsonl"), relabelled(folder.resolve(arm.getValue())));
+            results.add(letters.curate(noisy, arm.getKey(), main, gold, "--verified=" + labels));
+        }
+        Map<String, String> tasks = new TreeMap<>();
+        for (Curated curated : results) {
+            tasks.put(logNoise(seed, curated), curated.task());
+        }
+        logAccuracies(letters, tasks);
+    }
+
+    private static List<String> relabelled(Path pairs) throws IOException {
+        List<String> lines = new ArrayList<>();
+        for (String line : Files.readAllLines(pairs).subList(0, REVIEWED)) {
+            ObjectNode row = (ObjectNode) Json.parse(line);
+            if (Curated.isMislabelled(row)) {
+                row.set("rejected", row.replace("chosen", row.get("rejected")));
+            }
+            lines.add(row.toString());
+        }
+        return lines;
+    }
+
+    /** Logs a result under the name of its folder, and returns that name. */
+    private static String logNoise(long seed, Curated curated) throws IOException {
+        String name = curated.folder().getFileName().toString();
+        Curated.Noise noise = curated.noise();
+        log(seed, name + " precision", noise.precision());
+        log(seed, name + " recall", noise.recall());
+        log(seed, name + " remaining", noise.remaining());
+        log(seed, name + " kept", noise.kept());
+        return name;
     }
 
     /** Trains a reward model on each task, and tests it on correct labels. */

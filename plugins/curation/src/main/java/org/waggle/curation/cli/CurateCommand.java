@@ -43,6 +43,7 @@ import picocli.CommandLine.Parameters;
 final class CurateCommand implements Callable<Integer> {
     private static final double FLIP_SHARE = 0.2;
     private static final double SOFTEN_SHARE = 0.4;
+    private static final int MAX_REVIEW = 10_000;
 
     @Mixin
     private SparkOptions spark = new SparkOptions();
@@ -76,6 +77,20 @@ final class CurateCommand implements Callable<Integer> {
     private @Nullable String judge;
 
     @Option(
+            names = "--verified",
+            paramLabel = "DATA",
+            description =
+                    "With --gold: pairs whose labels people have checked. These labels override the rewards, and an LLM judge sees the most similar pairs as examples.")
+    private @Nullable String verified;
+
+    @Option(
+            names = "--review",
+            paramLabel = "N",
+            description =
+                    "Writes up to N pairs that --reward does not confirm to DIR/review.jsonl, for people to label.")
+    private int review;
+
+    @Option(
             names = "--flip-share",
             paramLabel = "FRACTION",
             description =
@@ -103,28 +118,41 @@ final class CurateCommand implements Callable<Integer> {
     @Override
     public Integer call() {
         Check.that(timeout >= 1, "--timeout", timeout, "must be >= 1");
+        Check.that(review >= 0 && review <= MAX_REVIEW, "--review", review, "must be from 0 to " + MAX_REVIEW);
         try (LazySpark cluster = spark.lazily("curate")) {
             RecipeReader reader = new RecipeReader(
                     RecipeOptions.components(), spark.resolutionContext().scanningWith(cluster.scans()));
             Criteria criteria = criteria(reader);
             criteria.rewards().forEach(RewardCommand::validateModels);
             Curation curation = new Curation(
-                    rows(reader, criteria), criteria, !noFlip, spark.storage().qualified(out));
+                    curated(reader, criteria),
+                    criteria,
+                    !noFlip,
+                    review,
+                    spark.storage().qualified(out));
             System.out.print(curation.run(cluster.context(), timeout).text());
         }
         return 0;
     }
 
-    private RowTask rows(RecipeReader reader, Criteria criteria) {
-        Task task = new YamlArgument(data)
-                .read(
-                        "DATA",
-                        (source, yaml) -> reader.task(
-                                source, yaml, criteria.rewards().get(0).channels()))
+    private static RowTask rows(RecipeReader reader, String option, String value, RewardRecipe reward) {
+        Task task = new YamlArgument(value)
+                .read(option, (source, yaml) -> reader.task(source, yaml, reward.channels()))
                 .task();
         if (!(task instanceof RowTask rows)) {
-            throw RunException.input("Invalid DATA: %s (must be a dataset or a table)", data);
+            throw RunException.input("Invalid %s: %s (must be a dataset or a table)", option, value);
         }
+        return rows;
+    }
+
+    private static RowTask verified(RecipeReader reader, String value, RewardRecipe reward) {
+        RowTask rows = rows(reader, "--verified", value, reward);
+        Check.that(rows.hasPreferences(), "--verified", value, "must have the columns chosen and rejected");
+        return rows;
+    }
+
+    private RowTask curated(RecipeReader reader, Criteria criteria) {
+        RowTask rows = rows(reader, "DATA", data, criteria.rewards().get(0));
         if (!(rows.heldOut() instanceof HeldOut.Share)) {
             ModelOptions.printHint(ModelWarning.HELD_OUT_NOT_CURATED.of(
                     "only the training split is curated; the held-out split is not copied"));
@@ -139,6 +167,9 @@ final class CurateCommand implements Callable<Integer> {
                 throw RunException.input(
                         "Missing value: --gold (--judge is called only where --gold and --reward disagree)");
             }
+            if (verified != null) {
+                throw RunException.input("Missing value: --gold (train it on the pairs of --verified)");
+            }
             return new Criteria.Strength(
                     main,
                     share("--flip-share", flipShare, FLIP_SHARE),
@@ -152,7 +183,8 @@ final class CurateCommand implements Callable<Integer> {
         return new Criteria.Consistency(
                 main,
                 new YamlArgument(gold).read("--gold", reader::rewards),
-                Optional.ofNullable(judge).map(spec -> new YamlArgument(spec).read("--judge", reader::rewards)));
+                Optional.ofNullable(judge).map(spec -> new YamlArgument(spec).read("--judge", reader::rewards)),
+                Optional.ofNullable(verified).map(value -> verified(reader, value, main)));
     }
 
     private static double share(String option, @Nullable Double given, double otherwise) {

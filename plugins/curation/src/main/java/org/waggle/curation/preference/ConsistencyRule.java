@@ -5,7 +5,7 @@ import org.waggle.curation.preference.Decision.Action;
 /**
  * The second stage of Skywork-Reward-V2's curation (arXiv:2507.01352). A pair is kept if the gold reward model agrees
  * with its label, and so does the main reward or the judge. Any other pair is tested again with its label flipped, and
- * dropped if that fails too.
+ * dropped if that fails too. A verified label overrides all rewards.
  */
 record ConsistencyRule() implements Rule {
     /** Returns whether the decision depends on the judge, which is the most expensive to call. */
@@ -15,6 +15,9 @@ record ConsistencyRule() implements Rule {
 
     @Override
     public Decision decide(Evidence pair) {
+        if (!Double.isNaN(pair.verified())) {
+            return new Decision(pair.verified() > 0 ? Action.KEPT : Action.FLIPPED, "the pair is verified");
+        }
         boolean byReward = agree(pair.gold(), pair.strength());
         if (!byReward && !agree(pair.gold(), pair.judge())) {
             return new Decision(Action.DROPPED, "no other reward agrees with gold");

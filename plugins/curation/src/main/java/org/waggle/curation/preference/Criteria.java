@@ -4,11 +4,17 @@ import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
 import org.waggle.common.recipe.RewardRecipe;
+import org.waggle.executor.task.RowTask;
 
 /** The rewards and settings that pairs are curated by. */
 public sealed interface Criteria {
     /** Returns all rewards: the main one, then any gold reward model, then any judge. */
     List<RewardRecipe> rewards();
+
+    /** Returns the pairs whose labels people have checked. */
+    default Optional<RowTask> verified() {
+        return Optional.empty();
+    }
 
     /**
      * By preference strength; see {@link StrengthRule}.
@@ -24,7 +30,8 @@ public sealed interface Criteria {
     }
 
     /** Curates preference pairs by their agreement with a gold reward model; see {@link ConsistencyRule}. */
-    record Consistency(RewardRecipe reward, RewardRecipe gold, Optional<RewardRecipe> judge) implements Criteria {
+    record Consistency(RewardRecipe reward, RewardRecipe gold, Optional<RewardRecipe> judge, Optional<RowTask> verified)
+            implements Criteria {
         @Override
         public List<RewardRecipe> rewards() {
             return Stream.concat(Stream.of(reward, gold), judge.stream()).toList();

@@ -11,12 +11,12 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.apache.hadoop.fs.Path;
 import org.apache.spark.api.java.JavaSparkContext;
 import org.apache.spark.sql.Dataset;
 import org.apache.spark.sql.Encoders;
 import org.apache.spark.sql.Row;
-import org.apache.spark.sql.SparkSession;
 import org.apache.spark.storage.StorageLevel;
 import org.waggle.common.failure.RunException;
 import org.waggle.common.storage.SerializableStorage;
@@ -24,22 +24,20 @@ import org.waggle.common.storage.Storage;
 import org.waggle.curation.preference.CurationSummary.Count;
 import org.waggle.driver.dataset.format.PairColumns;
 import org.waggle.driver.dataset.reader.ReadFailure;
-import org.waggle.driver.dataset.source.DataOrigins;
-import org.waggle.driver.dataset.source.Source;
-import org.waggle.driver.dataset.validation.RequiredColumns;
 import org.waggle.driver.files.DriverFiles;
 import org.waggle.driver.spark.HadoopSettings;
 import org.waggle.executor.task.RowTask;
 
 /**
  * Curates a preference dataset: validates all rows, scores them once, and writes each to {@code kept} or
- * {@code dropped} in its original order. {@code summary.json} is written last. The driver sees only counts and
- * quantiles, and the lines do not depend on the number of partitions.
+ * {@code dropped} in its original order. {@code summary.json} is written last. Of these rows, the driver sees only
+ * those to review. The lines do not depend on the number of partitions.
  *
  * @param flips whether a contradicted pair is flipped, and not dropped
+ * @param review most pairs to write for people to label; 0 for none
  * @param out the output folder
  */
-public record Curation(RowTask data, Criteria criteria, boolean flips, Path out) {
+public record Curation(RowTask data, Criteria criteria, boolean flips, int review, Path out) {
     private static final String SUMMARY = "summary.json";
     private static final String POSITION = "position";
 
@@ -65,10 +63,12 @@ public record Curation(RowTask data, Criteria criteria, boolean flips, Path out)
         }
         spark.setJobDescription("curate");
         CurationRewards rewards = CurationRewards.of(criteria, spark, timeoutSeconds);
-        try {
-            Dataset<Row> scored = scored(spark, rewards).persist(StorageLevel.DISK_ONLY());
+        try (VerifiedBroadcast verified =
+                VerifiedBroadcast.of(spark, criteria.verified(), rewards.readConversations())) {
+            Dataset<Row> scored = scored(spark, rewards, verified).persist(StorageLevel.DISK_ONLY());
             try (DriverFiles.Writable folder = new DriverFiles(spark).writable(out)) {
-                CurationSummary summary = written(scored, new Storage(HadoopSettings.of(spark)), folder.path());
+                CurationSummary summary =
+                        written(scored, new Storage(HadoopSettings.of(spark)), folder.path(), verified);
                 storage.replace(new Path(out, SUMMARY), summary.json().getBytes(UTF_8));
                 return summary;
             } finally {
@@ -83,31 +83,17 @@ public record Curation(RowTask data, Criteria criteria, boolean flips, Path out)
      * Reads, repartitions and scores the rows. The shuffle spreads a small file over all cores, and ensures that every
      * row is validated before a reward is called.
      */
-    private Dataset<Row> scored(JavaSparkContext spark, CurationRewards rewards) {
-        SparkSession session = SparkSession.builder().getOrCreate();
-        Storage storage = new Storage(HadoopSettings.of(spark));
-        RequiredColumns required = RequiredColumns.of(data, rewards.channels());
-        boolean isTyped = required.consumers().selection() == Source.Selection.ALL_TYPED;
-        Source source = Source.open(
-                session,
-                data,
-                new DataOrigins(session, storage).all(data),
-                isTyped ? Source.Selection.ALL_TYPED : Source.Selection.ALL);
-        PairReader reader = new PairReader(
-                data,
-                source.decoder(),
-                required,
-                rewards.readConversations(),
-                new SerializableStorage(HadoopSettings.of(spark)));
-        Dataset<Row> read = source.rows().mapPartitions(reader, Encoders.row(Rows.READ));
+    private Dataset<Row> scored(JavaSparkContext spark, CurationRewards rewards, VerifiedBroadcast verified) {
+        PairSource source = PairSource.open(spark, data, rewards.channels(), rewards.readConversations());
+        Dataset<Row> read = source.rows();
         return read.withColumn(POSITION, monotonically_increasing_id())
                 .repartitionByRange(
                         Math.max(spark.defaultParallelism(), read.rdd().getNumPartitions()), col(POSITION))
                 .sortWithinPartitions(POSITION)
-                .mapPartitions(new PairScorer(reader, rewards.workers()), Encoders.row(Rows.SCORED));
+                .mapPartitions(new PairScorer(source.reader(), rewards.workers(), verified), Encoders.row(Rows.SCORED));
     }
 
-    private CurationSummary written(Dataset<Row> scored, Storage storage, Path folder) {
+    private CurationSummary written(Dataset<Row> scored, Storage storage, Path folder, VerifiedBroadcast verified) {
         Rule rule = rule(scored);
         PairWriter writer = new PairWriter(
                 rule,
@@ -126,11 +112,13 @@ public record Curation(RowTask data, Criteria criteria, boolean flips, Path out)
                 .map(sum -> new Count(sum.getKey().get(0), sum.getKey().get(1), sum.getValue()))
                 .sorted(Comparator.comparing(Count::action).thenComparing(Count::reason))
                 .toList();
-        return new CurationSummary(
-                counts,
-                firstFailure(scored.where(col(Rows.VALID))).orElse(""),
-                Storage.shown(new Path(out, PairWriter.KEPT)),
-                columns());
+        List<String> notes = Stream.of(
+                        firstFailure(scored.where(col(Rows.VALID))).map(failure -> "The first failure: " + failure),
+                        verified.note(),
+                        new ReviewFile(review, writer.columns()).write(scored, storage, out))
+                .flatMap(Optional::stream)
+                .toList();
+        return new CurationSummary(counts, notes, Storage.shown(new Path(out, PairWriter.KEPT)), columns());
     }
 
     private Rule rule(Dataset<Row> scored) {

@@ -34,7 +34,10 @@ record CurationRewards(List<ScoreWorker> workers, List<Model> models) {
                 .toList();
         List<ScoreWorker> workers = criteria.rewards().stream()
                 .map(recipe -> ScoreWorker.of(
-                        new ClusterResources(spark).prepare(recipe), timeoutSeconds, FailedReward.DROP, new Seed(0)))
+                        FewShotJudge.wrapping(new ClusterResources(spark).prepare(recipe)),
+                        timeoutSeconds,
+                        FailedReward.DROP,
+                        new Seed(0)))
                 .toList();
         return new CurationRewards(workers, models);
     }

@@ -13,11 +13,11 @@ import org.waggle.curation.preference.Decision.Action;
  * The summary of a curation run.
  *
  * @param counts one for each decision that was made; they add up to the rows that were read
- * @param failure the first failure of a reward; empty if there was none
+ * @param notes lines to print below the counts
  * @param kept folder of the kept rows
  * @param columns the column of each role in the kept rows
  */
-public record CurationSummary(List<Count> counts, String failure, String kept, Map<String, String> columns) {
+public record CurationSummary(List<Count> counts, List<String> notes, String kept, Map<String, String> columns) {
     /** The number of pairs with one decision. */
     public record Count(String action, String reason, long pairs) {}
 
@@ -33,10 +33,10 @@ public record CurationSummary(List<Count> counts, String failure, String kept, M
                         100.0 * count.pairs() / all,
                         count.reason()))
                 .collect(Collectors.joining());
-        String first = failure.isEmpty() ? "" : "The first failure: %s%n".formatted(failure);
+        String below = notes.stream().map("%s%n"::formatted).collect(Collectors.joining());
         return counts.stream().allMatch(count -> count.action().equals(Action.DROPPED.label()))
-                ? table + first
-                : "%s%s%nTo train on the result:%n  task: %s%n".formatted(table, first, task());
+                ? table + below
+                : "%s%s%nTo train on the result:%n  task: %s%n".formatted(table, below, task());
     }
 
     String json() {

@@ -16,13 +16,20 @@ import org.apache.spark.sql.types.StructType;
  * @param gold margin of the reward model that was trained on verified labels
  * @param judge margin of the judge
  * @param probability the dataset's own soft label; 1 without one
+ * @param verified 1 or -1 if people have checked the label, in which case no reward is called
  */
-record Evidence(double strength, double deviation, double gold, double judge, double probability) {
-    static final StructType SCHEMA =
-            StructType.fromDDL("strength DOUBLE, deviation DOUBLE, gold DOUBLE, judge DOUBLE, probability DOUBLE");
+record Evidence(double strength, double deviation, double gold, double judge, double probability, double verified) {
+    static final StructType SCHEMA = StructType.fromDDL(
+            "strength DOUBLE, deviation DOUBLE, gold DOUBLE, judge DOUBLE, probability DOUBLE, verified DOUBLE");
 
     static Evidence of(Row row) {
-        return new Evidence(row.getDouble(0), row.getDouble(1), row.getDouble(2), row.getDouble(3), row.getDouble(4));
+        return new Evidence(
+                row.getDouble(0),
+                row.getDouble(1),
+                row.getDouble(2),
+                row.getDouble(3),
+                row.getDouble(4),
+                row.getDouble(5));
     }
 
     /** Returns the margins that were computed, by name. */
@@ -34,6 +41,6 @@ record Evidence(double strength, double deviation, double gold, double judge, do
     }
 
     Row row() {
-        return RowFactory.create(strength, deviation, gold, judge, probability);
+        return RowFactory.create(strength, deviation, gold, judge, probability, verified);
     }
 }

@@ -9,6 +9,7 @@ import java.util.stream.StreamSupport;
 import org.apache.spark.api.java.function.MapPartitionsFunction;
 import org.apache.spark.sql.Row;
 import org.apache.spark.sql.RowFactory;
+import org.waggle.common.data.Preference;
 import org.waggle.common.data.Problem;
 import org.waggle.common.data.Seed;
 import org.waggle.common.failure.InvalidValueException;
@@ -81,5 +82,13 @@ record PairReader(
             throw new BadRow("%s", String.valueOf(e.getMessage()));
         }
         return new ReservedValues(settings, required).added(columns, typed, problem, hasTemplate);
+    }
+
+    Preference preference(Problem pair) {
+        return settings.preference(pair, new Seed(0));
+    }
+
+    PairText text(Problem pair) {
+        return PairText.of(pair, preference(pair));
     }
 }

@@ -5,6 +5,7 @@ import java.util.Collections;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
+import java.util.function.IntFunction;
 import java.util.function.IntPredicate;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
@@ -15,7 +16,6 @@ import org.waggle.common.data.Group;
 import org.waggle.common.data.Preference;
 import org.waggle.common.data.Problem;
 import org.waggle.common.data.ScoredGroup;
-import org.waggle.common.data.Seed;
 import org.waggle.driver.evaluation.TextScorer;
 import org.waggle.executor.score.ScoreWorker;
 import org.waggle.executor.tokenizer.ReservedExtra;
@@ -25,7 +25,8 @@ import org.waggle.executor.tokenizer.ReservedExtra;
  *
  * @param rewards as {@link Criteria#rewards} lists them
  */
-record PairScorer(PairReader reader, List<ScoreWorker> rewards) implements MapPartitionsFunction<Row, Row> {
+record PairScorer(PairReader reader, List<ScoreWorker> rewards, VerifiedBroadcast verified)
+        implements MapPartitionsFunction<Row, Row> {
     private static final int MAIN = 0;
     private static final int GOLD = 1;
     private static final int JUDGE = 2;
@@ -58,34 +59,41 @@ record PairScorer(PairReader reader, List<ScoreWorker> rewards) implements MapPa
     }
 
     private List<Row> scored(List<Row> rows) {
-        List<Row> valid = rows.stream().filter(PairScorer::isValid).toList();
-        List<Problem> pairs = valid.stream().map(reader::problem).toList();
-        List<Margin> main = margins(MAIN, pairs, i -> true);
-        List<Margin> gold = margins(GOLD, pairs, i -> main.get(i).failure().isEmpty());
-        List<Margin> judge = margins(
-                JUDGE,
-                pairs,
-                i -> !Double.isNaN(gold.get(i).value())
-                        && ConsistencyRule.needsJudge(
-                                main.get(i).value(), gold.get(i).value()));
-        Iterator<Row> scored = IntStream.range(0, valid.size())
-                .mapToObj(i -> scored(valid.get(i), pairs.get(i), main.get(i), gold.get(i), judge.get(i)))
-                .iterator();
+        Iterator<Row> scored =
+                scoredPairs(rows.stream().filter(Rows::isValid).toList()).iterator();
         List<Row> all = new ArrayList<>();
         for (Row row : rows) {
             all.add(
-                    isValid(row)
+                    Rows.isValid(row)
                             ? scored.next()
                             : RowFactory.create(row.getAs(Rows.COLUMNS), false, row.getAs(Rows.FAILURE), null));
         }
         return all;
     }
 
-    private static boolean isValid(Row row) {
-        return row.getAs(Rows.FAILURE) == null;
+    private List<Row> scoredPairs(List<Row> valid) {
+        VerifiedPairs known = verified.value();
+        List<Problem> pairs = valid.stream().map(reader::problem).toList();
+        List<PairText> texts = pairs.stream().map(reader::text).toList();
+        List<Double> labels = texts.stream().map(known::margin).toList();
+        int count = pairs.size();
+        List<Margin> main = margins(MAIN, count, i -> labels.get(i).isNaN(), pairs::get);
+        List<Margin> gold = margins(
+                GOLD, count, i -> labels.get(i).isNaN() && main.get(i).failure().isEmpty(), pairs::get);
+        List<Margin> judge = margins(
+                JUDGE,
+                count,
+                i -> !Double.isNaN(gold.get(i).value())
+                        && ConsistencyRule.needsJudge(
+                                main.get(i).value(), gold.get(i).value()),
+                i -> FewShotJudge.showing(
+                        pairs.get(i), known.examples(texts.get(i), main.get(i).value())));
+        return IntStream.range(0, count)
+                .mapToObj(i -> row(valid.get(i), pairs.get(i), main.get(i), gold.get(i), judge.get(i), labels.get(i)))
+                .toList();
     }
 
-    private Row scored(Row row, Problem pair, Margin main, Margin gold, Margin judge) {
+    private Row row(Row row, Problem pair, Margin main, Margin gold, Margin judge, double label) {
         String failure = Stream.of(main, gold, judge)
                 .map(Margin::failure)
                 .filter(reason -> !reason.isEmpty())
@@ -96,7 +104,8 @@ record PairScorer(PairReader reader, List<ScoreWorker> rewards) implements MapPa
                 main.deviation(),
                 gold.value(),
                 judge.value(),
-                preference(pair).probability());
+                reader.preference(pair).probability(),
+                label);
         return RowFactory.create(row.getAs(Rows.COLUMNS), true, failure, failure == null ? evidence.row() : null);
     }
 
@@ -104,13 +113,13 @@ record PairScorer(PairReader reader, List<ScoreWorker> rewards) implements MapPa
      * Returns each pair's margin under one reward; {@code Margin.NONE} for pairs that are not wanted, or if that reward
      * is not configured.
      */
-    private List<Margin> margins(int reward, List<Problem> pairs, IntPredicate isWanted) {
+    private List<Margin> margins(int reward, int count, IntPredicate isWanted, IntFunction<Problem> pair) {
         if (reward >= rewards.size()) {
-            return Collections.nCopies(pairs.size(), Margin.NONE);
+            return Collections.nCopies(count, Margin.NONE);
         }
         TextScorer scorer = new TextScorer(rewards.get(reward), text -> new int[0]);
-        List<List<Group>> groups = IntStream.range(0, pairs.size())
-                .mapToObj(i -> isWanted.test(i) ? groups(scorer, pairs.get(i)) : List.<Group>of())
+        List<List<Group>> groups = IntStream.range(0, count)
+                .mapToObj(i -> isWanted.test(i) ? groups(scorer, pair.apply(i)) : List.<Group>of())
                 .toList();
         List<ScoredGroup> scored =
                 scorer.rewards().score(groups.stream().flatMap(List::stream).toList());
@@ -128,7 +137,7 @@ record PairScorer(PairReader reader, List<ScoreWorker> rewards) implements MapPa
      * which are stored in the problem, each completion gets its own group.
      */
     private List<Group> groups(TextScorer scorer, Problem pair) {
-        Preference texts = preference(pair);
+        Preference texts = reader.preference(pair);
         // Seeds a reward by content, so that scores do not depend on partitions.
         int ordinal = (pair.id() + texts.chosen() + texts.rejected()).hashCode() & Integer.MAX_VALUE;
         if (Stream.of(ReservedExtra.CHOSEN, ReservedExtra.REJECTED).noneMatch(pair.extra()::containsKey)) {
@@ -142,9 +151,5 @@ record PairScorer(PairReader reader, List<ScoreWorker> rewards) implements MapPa
                         ReservedExtra.side(pair, ReservedExtra.REJECTED),
                         List.of(texts.rejected()),
                         Map.of()));
-    }
-
-    private Preference preference(Problem pair) {
-        return reader.settings().preference(pair, new Seed(0));
     }
 }

@@ -7,6 +7,7 @@ import com.fasterxml.jackson.databind.cfg.JsonNodeFeature;
 import com.fasterxml.jackson.databind.json.JsonMapper;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import java.io.UncheckedIOException;
+import org.apache.spark.sql.Row;
 import org.apache.spark.sql.types.StructType;
 
 /** The rows that pass between the stages of a curation. */
@@ -42,6 +43,11 @@ final class Rows {
             .build();
 
     private Rows() {}
+
+    /** Returns whether a row in the schema {@link #READ} is a valid pair. */
+    static boolean isValid(Row read) {
+        return read.getAs(FAILURE) == null;
+    }
 
     static ObjectNode parse(String json) {
         try {

@@ -21,7 +21,7 @@ class RulesTest {
     })
     void strengthDecides(
             double strength, double deviation, double own, Action action, double probability, double margin) {
-        Decision decision = new StrengthRule(-1, 1).decide(new Evidence(strength, deviation, NaN, NaN, own));
+        Decision decision = new StrengthRule(-1, 1).decide(new Evidence(strength, deviation, NaN, NaN, own, NaN));
 
         assertThat(decision.action()).isEqualTo(action);
         assertThat(decision.targets()).isEqualTo(Map.of("chosen_probability", probability, "chosen_margin", margin));
@@ -40,7 +40,7 @@ class RulesTest {
     })
     void goldNeedsOneOtherVote(double gold, double strength, double judge, Action action, boolean needsJudge) {
         assertThat(new ConsistencyRule()
-                        .decide(new Evidence(strength, NaN, gold, judge, 1))
+                        .decide(new Evidence(strength, NaN, gold, judge, 1, NaN))
                         .action())
                 .isEqualTo(action);
         assertThat(ConsistencyRule.needsJudge(strength, gold)).isEqualTo(needsJudge);
@@ -49,7 +49,7 @@ class RulesTest {
     @ParameterizedTest
     @CsvSource({"-7,-0.7778,0.7778,FLIPPED", "7,-0.7778,0.7778,KEPT", "9,1,1,KEPT", "0,0,0,SOFTENED"})
     void tiedStrengthsOfAJudgeAreDecidedBySign(int grades, double flip, double soften, Decision.Action expected) {
-        Evidence pair = new Evidence(grades / 9.0, NaN, NaN, NaN, 1);
+        Evidence pair = new Evidence(grades / 9.0, NaN, NaN, NaN, 1, NaN);
         assertThat(new StrengthRule(flip, soften).decide(pair).action()).isEqualTo(expected);
     }
 }

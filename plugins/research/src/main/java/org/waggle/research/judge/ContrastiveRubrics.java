@@ -25,6 +25,7 @@ import org.waggle.common.spi.StepContext;
 import org.waggle.executor.prompt.Transcript;
 import org.waggle.executor.reward.judge.GenerationResponse;
 import org.waggle.executor.reward.judge.JudgeReward;
+import org.waggle.executor.reward.judge.JudgeWrapper;
 import org.waggle.executor.reward.judge.TextGenerator;
 import org.waggle.executor.task.PromptTemplate;
 import org.waggle.executor.task.RowTask;

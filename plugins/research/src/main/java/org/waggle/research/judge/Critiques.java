@@ -22,6 +22,7 @@ import org.waggle.common.spi.StepContext;
 import org.waggle.executor.reward.judge.GenerationRequest;
 import org.waggle.executor.reward.judge.GenerationResponse;
 import org.waggle.executor.reward.judge.JudgeReward;
+import org.waggle.executor.reward.judge.JudgeWrapper;
 import org.waggle.executor.reward.judge.TextGenerator;
 import org.waggle.executor.task.Labels;
 import org.waggle.executor.task.RowTask;

@@ -21,6 +21,7 @@ import org.waggle.common.failure.RunException;
 import org.waggle.common.spi.Reward;
 import org.waggle.common.spi.StepContext;
 import org.waggle.executor.reward.judge.JudgeReward;
+import org.waggle.executor.reward.judge.JudgeWrapper;
 import org.waggle.executor.reward.judge.Vote;
 
 /**

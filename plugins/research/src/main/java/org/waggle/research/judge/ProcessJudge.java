@@ -23,6 +23,7 @@ import org.waggle.executor.reward.judge.GenerationRequest;
 import org.waggle.executor.reward.judge.GenerationResponse;
 import org.waggle.executor.reward.judge.JudgeReasoning;
 import org.waggle.executor.reward.judge.JudgeReward;
+import org.waggle.executor.reward.judge.JudgeWrapper;
 import org.waggle.executor.reward.judge.TextGenerator;
 import org.waggle.executor.reward.judge.VerdictForm;
 

@@ -1,11 +1,11 @@
-package org.waggle.research.judge;
+package org.waggle.executor.reward.judge;
 
 import java.util.Set;
 import org.waggle.common.spi.Reward;
 
 /** A reward that wraps an LLM judge and customizes how it is called. */
-interface JudgeWrapper extends Reward {
-    /** Returns the wrapped reward, of type {@code judge}. */
+public interface JudgeWrapper extends Reward {
+    /** Returns the wrapped reward. */
     Reward judge();
 
     @Override
@@ -15,7 +15,7 @@ interface JudgeWrapper extends Reward {
 
     @Override
     default Set<String> neededColumns(Set<String> columns) {
-        return Set.of();
+        return judge().neededColumns(columns);
     }
 
     @Override

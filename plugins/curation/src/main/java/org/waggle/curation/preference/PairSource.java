@@ -1,0 +1,44 @@
+package org.waggle.curation.preference;
+
+import java.util.Map;
+import org.apache.spark.api.java.JavaSparkContext;
+import org.apache.spark.sql.Dataset;
+import org.apache.spark.sql.Encoders;
+import org.apache.spark.sql.Row;
+import org.apache.spark.sql.SparkSession;
+import org.waggle.common.spi.Reward;
+import org.waggle.common.storage.SerializableStorage;
+import org.waggle.common.storage.Storage;
+import org.waggle.driver.dataset.source.DataOrigins;
+import org.waggle.driver.dataset.source.Source;
+import org.waggle.driver.dataset.validation.RequiredColumns;
+import org.waggle.driver.spark.HadoopSettings;
+import org.waggle.executor.task.RowTask;
+
+/**
+ * An open preference dataset.
+ *
+ * @param rows in the schema {@link Rows#READ}
+ */
+record PairSource(Dataset<Row> rows, PairReader reader) {
+    /** Opens a dataset with the columns that some rewards need. */
+    static PairSource open(
+            JavaSparkContext spark, RowTask data, Map<String, Reward> rewards, boolean readsConversations) {
+        SparkSession session = SparkSession.builder().getOrCreate();
+        Storage storage = new Storage(HadoopSettings.of(spark));
+        RequiredColumns required = RequiredColumns.of(data, rewards);
+        boolean isTyped = required.consumers().selection() == Source.Selection.ALL_TYPED;
+        Source source = Source.open(
+                session,
+                data,
+                new DataOrigins(session, storage).all(data),
+                isTyped ? Source.Selection.ALL_TYPED : Source.Selection.ALL);
+        PairReader reader = new PairReader(
+                data,
+                source.decoder(),
+                required,
+                readsConversations,
+                new SerializableStorage(HadoopSettings.of(spark)));
+        return new PairSource(source.rows().mapPartitions(reader, Encoders.row(Rows.READ)), reader);
+    }
+}
