@@ -34,8 +34,8 @@ import org.waggle.executor.task.DerivedTask;
 import org.waggle.executor.task.RowTask;
 
 /**
- * Validates that everything which gets a recipe's prompts can read their images, and finds the vision towers for the
- * memory plan. Before a dataset is read, only a column of images shows that it has any.
+ * Validates that everything which gets a recipe's images, in prompts or as outputs, can read them, and finds the vision
+ * towers for the memory plan. Before a dataset is read, only a column of images shows that it has any.
  *
  * @param storage Hadoop's file systems
  */
@@ -43,12 +43,12 @@ public record ImagePlan(Recipe recipe, Storage storage) {
     /** The number of problems of each split that are searched for an image. */
     private static final int PROBED = 64;
 
-    /** Returns the first setting or model that cannot work with the images of the prompts. */
+    /** Returns the first setting or model that cannot work with the images. */
     public Optional<DeferredRecipeError> findError() {
         return recipe.parts().stream()
                 .flatMap(part -> Models.ofNodes(part, storage).stream()
-                        .filter(policy -> seesImages(part, policy.spec()))
-                        .flatMap(policy -> errors(part, policy)))
+                        .flatMap(
+                                policy -> Stream.concat(policyErrors(part, policy), viewerErrors(part, policy.spec()))))
                 .findFirst();
     }
 
@@ -59,7 +59,10 @@ public record ImagePlan(Recipe recipe, Storage storage) {
         });
     }
 
-    private Stream<DeferredRecipeError> errors(Recipe part, Model policy) {
+    private Stream<DeferredRecipeError> policyErrors(Recipe part, Model policy) {
+        if (!seesImages(part, policy.spec())) {
+            return Stream.empty();
+        }
         List<DeferredRecipeError> errors = new ArrayList<>();
         if (part.rollouts() instanceof RolloutsRecipe.Vllm) {
             errors.add(new DeferredRecipeError(
@@ -77,10 +80,15 @@ public record ImagePlan(Recipe recipe, Storage storage) {
                             () -> requireReadsTokens(reference.read(storage).model(), policy.spec()),
                             errors));
         }
+        return errors.stream();
+    }
+
+    private Stream<DeferredRecipeError> viewerErrors(Recipe part, ModelSpec policy) {
+        List<DeferredRecipeError> errors = new ArrayList<>();
         JudgePlan judges = new JudgePlan(recipe, storage);
-        for (LoadedModel loaded : viewers(part, policy.spec())) {
+        for (LoadedModel loaded : viewers(part, policy)) {
             ModelSpec spec = judges.base(loaded.model()).spec();
-            refused(loaded.key(), () -> requireReads(loaded, spec), errors);
+            refused(loaded.key(), () -> requireReads(loaded, spec, policy), errors);
         }
         return errors.stream();
     }
@@ -107,27 +115,29 @@ public record ImagePlan(Recipe recipe, Storage storage) {
         ImageTower.weights(vision, reference.base());
     }
 
-    private static void requireReads(LoadedModel loaded, ModelSpec spec) {
+    private static void requireReads(LoadedModel loaded, ModelSpec spec, ModelSpec policy) {
         if (!TokenizerCache.prompts(spec).readsImages()) {
             throw RunException.input(
-                    "Cannot show the prompts' images to %s, the model of %s: it reads none (use a supported vision-language"
+                    "Cannot show the %s images to %s, the model of %s: it reads none (use a supported vision-language"
                             + " model%s)",
+                    generatesImages(policy) ? "generated" : "prompts'",
                     loaded.model().source(),
                     loaded.key(),
-                    loaded.reward() instanceof JudgeReward ? ", or set shows-images: false" : "");
+                    loaded.reward() instanceof JudgeReward && !generatesImages(policy)
+                            ? ", or set shows-images: false"
+                            : "");
         }
         vision(spec);
     }
 
     /** Returns the towers that a process loads while it trains a policy of one of the recipe's parts. */
     List<TowerFootprint> towers(Recipe part, PlannedModel policy) {
-        if (!seesImages(part, policy.spec())) {
-            return List.of();
-        }
+        Stream<BaseModel> prompted = seesImages(part, policy.spec())
+                ? Stream.concat(Stream.of(policy.base()), policy.references().stream())
+                : Stream.empty();
         JudgePlan judges = new JudgePlan(recipe, storage);
         return Stream.concat(
-                        Stream.concat(Stream.of(policy.base()), policy.references().stream())
-                                .map(model -> TowerFootprint.of(model, Optional.empty())),
+                        prompted.map(model -> TowerFootprint.of(model, Optional.empty())),
                         viewers(part, policy.spec()).stream()
                                 .map(LoadedModel::model)
                                 .map(judge -> TowerFootprint.of(judges.base(judge), Optional.of(judge.precision()))))
@@ -137,6 +147,12 @@ public record ImagePlan(Recipe recipe, Storage storage) {
 
     /** Returns the reward models and local LLM judges that are shown images. */
     private List<LoadedModel> viewers(Recipe part, ModelSpec policy) {
+        if (generatesImages(policy)) {
+            return new JudgePlan(recipe, storage).models(part);
+        }
+        if (!TokenizerCache.prompts(policy).readsImages()) {
+            return List.of();
+        }
         Stream<Recipe> scored = withImages(part, policy).stream()
                 .filter(phase -> phase.signals().contains(TrainingSignal.REWARDS))
                 .map(part::of);
@@ -146,6 +162,10 @@ public record ImagePlan(Recipe recipe, Storage storage) {
                 .filter(loaded -> !(loaded.reward() instanceof JudgeReward judge) || judge.showsImages())
                 .distinct()
                 .toList();
+    }
+
+    private static boolean generatesImages(ModelSpec policy) {
+        return policy.mediaType().startsWith("image/");
     }
 
     /** A model that reads no images reports them when it tokenizes a problem. */

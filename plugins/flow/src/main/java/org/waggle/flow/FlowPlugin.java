@@ -23,6 +23,7 @@ import org.waggle.flow.reward.ClipSimilarity;
 import org.waggle.flow.reward.Diversity;
 import org.waggle.flow.reward.Frames;
 import org.waggle.flow.reward.ImageClassifier;
+import org.waggle.flow.reward.ImageJudge;
 import org.waggle.flow.reward.JpegSize;
 import org.waggle.flow.sampler.Branching;
 import org.waggle.flow.sampler.Editing;
@@ -52,6 +53,7 @@ public final class FlowPlugin implements Plugin {
                 .add(Reward.class, "jpeg-size", JpegSize.class)
                 .add(Reward.class, "brightness", Brightness.class)
                 .add(Reward.class, "image-classifier", ImageClassifier.class)
+                .add(Reward.class, "image-judge", ImageJudge.class)
                 .add(Reward.class, "clip", ClipSimilarity.class)
                 .add(Reward.class, "frames", Frames.class)
                 .add(Reward.class, "digit-match", DigitMatch.class)
