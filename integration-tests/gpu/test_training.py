@@ -79,6 +79,9 @@ VARIATIONS = {
     "LoRA with dropout": lambda: supervised("sft", policy=DROPOUT),
     "LoRA with dropout on the general path": lambda: supervised("dpo", model="gemma3", policy=DROPOUT),
     "LoRA with a trained head and embeddings": lambda: rl(policy=SAVED, phase=KL),
+    "soft prefixes": lambda: rl(
+        "ppo", policy=SAVED, sampler={"type": "econ-prover", "prefixes": ["1", "2"], "soft": True, "settings": {"max-tokens": 6}}
+    ),
     "frozen layers": lambda: supervised(
         "sft", policy={"frozen": ["embed_tokens", "layers.0.mlp"]}, phase={"optimizer": OPTIMIZER | {"weight-decay": 10}}
     ),

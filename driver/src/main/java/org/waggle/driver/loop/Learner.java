@@ -1,15 +1,19 @@
 package org.waggle.driver.loop;
 
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.function.BiFunction;
+import java.util.stream.Stream;
 import org.waggle.common.data.Seed;
 import org.waggle.common.data.WeightedSums;
 import org.waggle.common.failure.FailureKind;
 import org.waggle.common.failure.RunException;
 import org.waggle.common.recipe.ModelRecipe;
 import org.waggle.common.recipe.OptimizerRecipe;
+import org.waggle.common.recipe.PhaseRecipe;
 import org.waggle.common.spi.Objective;
 import org.waggle.driver.phase.TextPhase;
 import org.waggle.driver.plan.Experience;
@@ -28,8 +32,10 @@ import org.waggle.executor.gradient.GradientWorker;
 import org.waggle.executor.gradient.GradientWorker.Ratios;
 import org.waggle.executor.gradient.SamplerMismatch;
 import org.waggle.executor.model.lora.FrozenParameters;
+import org.waggle.executor.model.lora.PromptTuning;
 import org.waggle.executor.optimizer.FlatRange;
 import org.waggle.executor.optimizer.LearningRate;
+import org.waggle.executor.policy.ModelSpec;
 
 /** One update: gradient → shuffle by shard → global norm → AdamW. */
 public final class Learner {
@@ -37,7 +43,7 @@ public final class Learner {
     private final GradientStage gradientStage;
     private final UpdateStage updateStage;
     private final ShardLayout layout;
-    private final List<List<FlatRange>> frozen;
+    private final Map<String, List<List<FlatRange>>> frozenByPhase = new HashMap<>();
 
     /** Creates the learner for a run. */
     public Learner(RunContext context, UpdateStage updateStage) {
@@ -45,13 +51,21 @@ public final class Learner {
         this.gradientStage = new GradientStage(context);
         this.updateStage = updateStage;
         this.layout = context.shardLayout();
-        this.frozen = context.each(node -> frozenRanges(context, node));
     }
 
-    private static List<FlatRange> frozenRanges(RunContext context, int node) {
+    /** Returns the ranges that a phase leaves unchanged, [nodes][ranges]. */
+    private List<List<FlatRange>> frozen(PhaseRecipe phase) {
+        return frozenByPhase.computeIfAbsent(phase.name(), name -> context.each(node -> frozen(phase, node)));
+    }
+
+    private List<FlatRange> frozen(PhaseRecipe phase, int node) {
+        ModelSpec spec = context.specs().get(node);
         ModelRecipe model = Objects.requireNonNull(
                 context.recipe().model(context.nodeRecipes().get(node).model()));
-        return new FrozenParameters(model.frozen(), context.specs().get(node).trained()).ranges();
+        return Stream.concat(
+                        new FrozenParameters(model.frozen(), spec.trained()).ranges().stream(),
+                        new PromptTuning(phase, spec).frozen().stream())
+                .toList();
     }
 
     /**
@@ -83,7 +97,7 @@ public final class Learner {
                                     layout,
                                     context.specs(),
                                     step.phase().objective().valueLearningRate())
-                            .sparing(frozen),
+                            .sparing(frozen(step.phase())),
                     gradient,
                     policies);
             return new Learned(next, report(gradient, rates, norms));
@@ -129,7 +143,7 @@ public final class Learner {
         return context.each(node -> new NodeWork(
                 workers.get(node),
                 new AdapterDropout(context.recipe(), context.specs().get(node)).in(step.phase(), seed.at(node)),
-                frozen.get(node)));
+                frozen(step.phase()).get(node)));
     }
 
     private List<GradientWorker> workers(Objective objective, Step step, int update, Experience experience) {

@@ -10,7 +10,6 @@ import org.waggle.driver.state.ReducedShard;
 import org.waggle.driver.state.ShardLayout;
 import org.waggle.driver.state.StateShard;
 import org.waggle.driver.state.StateStorage;
-import org.waggle.executor.engine.ParameterLayout.Parameter;
 import org.waggle.executor.optimizer.AdamW;
 import org.waggle.executor.optimizer.FlatRange;
 import org.waggle.executor.optimizer.GradientNorm;
@@ -60,25 +59,18 @@ public record ShardUpdate(
             optimizers.add(new AdamW(recipes.get(node), matrices(specs.get(node))));
             scales[node] = GradientNorm.scale(norms.get(node), recipes.get(node).clipNorm());
             heads.add(new Head(
-                    headFrom(specs.get(node)),
+                    specs.get(node).valueHeadOffset(),
                     valueRate == 0 ? 1 : valueRate / recipes.get(node).learningRate()));
         }
         return new ShardUpdate(optimizers, scales, learningRates, heads, layout);
     }
 
-    /** Returns this update without weight decay in some ranges of whole parameters, [nodes][ranges]. */
+    /** Returns this update without weight decay for the parameters that overlap some ranges, [nodes][ranges]. */
     public ShardUpdate sparing(List<List<FlatRange>> frozen) {
         List<AdamW> spared = IntStream.range(0, optimizers.size())
                 .mapToObj(node -> optimizers.get(node).sparing(frozen.get(node)))
                 .toList();
         return new ShardUpdate(spared, scales, learningRates, heads, layout);
-    }
-
-    private static long headFrom(ModelSpec spec) {
-        return spec.trained().stream()
-                .filter(parameter -> !parameter.isValueHead())
-                .mapToLong(Parameter::size)
-                .sum();
     }
 
     private static List<FlatRange> matrices(ModelSpec spec) {

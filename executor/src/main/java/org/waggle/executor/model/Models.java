@@ -27,6 +27,7 @@ import org.waggle.common.storage.Storage;
 import org.waggle.executor.engine.ScoredToken;
 import org.waggle.executor.model.lora.FrozenParameters;
 import org.waggle.executor.model.lora.LoraCheck;
+import org.waggle.executor.model.lora.PromptTuning;
 import org.waggle.executor.model.unread.GenerationSettings;
 import org.waggle.executor.policy.Modality;
 import org.waggle.executor.policy.ModelSpec;
@@ -130,6 +131,7 @@ public final class Models {
         if (!model.frozen().isEmpty()) {
             refuse(new FrozenParameters(model.frozen(), spec.trained()).findError("models.%s.frozen".formatted(name)));
         }
+        PromptTuning.validate(recipe, spec);
         if (recipe.rollouts() instanceof RolloutsRecipe.Vllm
                 && spec.adapter() instanceof Lora lora
                 && !lora.modulesToSave().isEmpty()) {

@@ -30,13 +30,13 @@ public record AdamW(OptimizerRecipe settings, List<FlatRange> decaying) implemen
         decaying = List.copyOf(decaying);
     }
 
-    /** Returns this optimizer without decay in the stretches that lie within one of the given ranges. */
+    /** Returns this optimizer without decay in the stretches that overlap one of the given ranges. */
     public AdamW sparing(List<FlatRange> frozen) {
         return new AdamW(
                 settings,
                 decaying.stream()
-                        .filter(own -> frozen.stream()
-                                .noneMatch(range -> range.from() <= own.from() && own.to() <= range.to()))
+                        .filter(own ->
+                                frozen.stream().noneMatch(range -> range.from() < own.to() && own.from() < range.to()))
                         .toList());
     }
 

@@ -103,6 +103,16 @@ public record ModelSpec(
     }
 
     /**
+     * Returns where the value head starts in the vector of the trained parameters; its length if there is no such head.
+     */
+    public long valueHeadOffset() {
+        return trained().stream()
+                .filter(parameter -> !parameter.isValueHead())
+                .mapToLong(Parameter::size)
+                .sum();
+    }
+
+    /**
      * Returns the {@link #trained} parameters of a language model's value head. They are stored in a separate file,
      * because other libraries don't expect them.
      */

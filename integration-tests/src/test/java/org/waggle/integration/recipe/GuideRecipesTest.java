@@ -28,6 +28,8 @@ class GuideRecipesTest {
                 "guides/chat-templates",
                 "guides/rewards",
                 "guides/rollouts",
+                "guides/search",
+                "guides/diffusion",
                 "deploy/scheduled-runs",
                 "deploy/vllm",
                 "guides/methods/self-improvement"

@@ -13,15 +13,17 @@ import org.waggle.common.data.Origin;
 import org.waggle.common.data.SamplingSettings;
 import org.waggle.common.failure.Check;
 import org.waggle.common.failure.RunException;
+import org.waggle.common.recipe.Later;
 import org.waggle.common.spi.Generator;
 import org.waggle.common.spi.Sampler;
 import org.waggle.common.spi.Sampler.Request;
 import org.waggle.common.spi.Sampler.Rollout;
+import org.waggle.executor.model.lora.SoftPrompts;
 import org.waggle.search.branch.Candidates;
 
 /**
  * The reasoning modes and heads of EconProver (arXiv:2509.12603), as texts that completions are forced to start with.
- * Their tokens are not trained on. The paper's heads are trainable embeddings on a frozen model.
+ * The loss does not cover their tokens. With {@code soft}, they are the paper's trainable vectors on a frozen model.
  */
 @Doc("Splits a group's completions evenly over forced prefixes, such as reasoning modes or heads (EconProver).")
 public record Prefixes(
@@ -36,8 +38,14 @@ public record Prefixes(
         @Doc("Column with a number in [0, 1) that selects one prefix for the whole group; empty uses all.")
         String column,
 
-        @Default("{}") @Doc(GuidedSampler.SETTINGS) SamplingSettings settings)
-        implements Sampler {
+        @Default("{}") @Doc(GuidedSampler.SETTINGS) SamplingSettings settings,
+
+        @Later
+        @Default("false")
+        @Doc(
+                "Whether the phase trains only the input embeddings of the prefixes' tokens, and any value head. Use reserved tokens, each once.")
+        boolean soft)
+        implements Sampler, SoftPrompts {
     /** Name in a completion's {@code extra} of its prefix's index, from 0. */
     public static final String INDEX = "prefix";
 
@@ -45,6 +53,12 @@ public record Prefixes(
     public Prefixes {
         Check.that(!prefixes.isEmpty(), "prefixes", prefixes, "must have at least one");
         prefixes = List.copyOf(prefixes);
+        Check.that(!soft || !prefixes.contains(""), "prefixes", prefixes, "must each have a token when soft is true");
+    }
+
+    @Override
+    public List<String> softPrompts() {
+        return soft ? prefixes : List.of();
     }
 
     @Override

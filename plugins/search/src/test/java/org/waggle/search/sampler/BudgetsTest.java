@@ -139,15 +139,15 @@ class BudgetsTest {
         ToyRollout even = new ToyRollout(6, each -> 0);
         ToyRollout chosen = new ToyRollout(new Problem("hard", "c", "", Map.of("level", "0.34")), 2, each -> 0);
 
-        assertThat(even.run(new Prefixes(heads, true, "", one)))
+        assertThat(even.run(new Prefixes(heads, true, "", one, false)))
                 .containsExactlyInAnyOrder("aaa", "aaa", "bd", "bd", "ca", "ca");
         assertThat(even.completions)
                 .allMatch(each -> each.trace().trainedTokens() == 1)
                 .extracting(Completion::text)
                 .containsOnly("aaa", "b", "ca");
-        assertThat(chosen.run(new Prefixes(heads, false, "level", one))).containsOnly("bd");
+        assertThat(chosen.run(new Prefixes(heads, false, "level", one, false))).containsOnly("bd");
         assertThat(chosen.completions).extracting(Completion::text).containsOnly("");
-        assertThatThrownBy(() -> even.run(new Prefixes(heads, false, "level", one)))
+        assertThatThrownBy(() -> even.run(new Prefixes(heads, false, "level", one, false)))
                 .hasMessage("Invalid column level of problem toy: '' (must be a number in [0, 1))");
     }
 }

@@ -170,7 +170,7 @@ class DistributionsTest {
                 new FkSteering(1, 10, 1, FkSteering.Potential.MAX, false, false, "", SETTINGS),
                 new ValueAugmented(0, 2, "", SETTINGS),
                 new EarlyRejection(1, 1, 1, "", "", SETTINGS),
-                new Prefixes(List.of(""), true, "", SETTINGS));
+                new Prefixes(List.of(""), true, "", SETTINGS, false));
     }
 
     @ParameterizedTest
