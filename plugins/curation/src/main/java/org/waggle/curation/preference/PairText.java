@@ -17,6 +17,6 @@ record PairText(String prompt, String chosen, String rejected) {
     }
 
     PairText flipped() {
-        return new PairText(prompt, rejected, chosen);
+        return new PairText(prompt, /* chosen= */ rejected, /* rejected= */ chosen);
     }
 }
