@@ -53,3 +53,16 @@ def test_file_systems_take_the_sessions_settings(spark, tmp_path):
         assert Folder.at("viewfs://notebook/data").read("a.json") == 7
     finally:
         spark.conf.unset(key)
+
+
+def test_a_trainer_overwrites_only_the_folder_that_it_is_saved_to(spark, tmp_path, monkeypatch):
+    relative = os.path.relpath(tmp_path / "trainer", spark._jvm.System.getProperty("user.dir"))
+    elsewhere = tmp_path.joinpath(*["other"] * (relative.count("..") + 1))
+    (elsewhere / relative).mkdir(parents=True)
+    monkeypatch.chdir(elsewhere)
+
+    for steps in (1, 2):
+        waggle.Sft(MODEL, steps=steps).write().overwrite().save(relative)
+
+    assert waggle.Sft.read().load(relative).getOrDefault("steps") == 2
+    assert Path(relative).is_dir()

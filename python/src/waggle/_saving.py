@@ -14,7 +14,7 @@ from waggle._transport import Handle, call
 class ParamsWriter(DefaultParamsWriter):
     def _handleOverwrite(self, path: str) -> None:
         """PySpark's own needs a classic session."""
-        call(self.sparkSession, "files.delete", str(path))
+        call(self.sparkSession, "files.deleteStage", str(path))
 
     def saveImpl(self, path: str) -> None:
         spark, folder = self.sparkSession, Handle()

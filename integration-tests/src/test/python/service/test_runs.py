@@ -62,6 +62,8 @@ def test_the_queue_is_bounded_and_a_cancelled_run_resumes(spark, gate):
     assert weights(waggle.resume(first.folder).path) == weights(undisturbed.path)
     with pytest.raises(waggle.Error, match="already contains a run"):
         held.fit(ROWS, first.folder)
+    with pytest.raises(waggle.Error, match="Cannot change the length"):
+        waggle.resume(first.folder, max_steps=1)
     assert first.state == "finished"
 
 

@@ -111,6 +111,11 @@ record FileCalls(Caller caller) {
         return folder.path().toString();
     }
 
+    /** Resolves a relative path as Spark does when it writes the stage, which may differ from {@link #delete}. */
+    void deleteStage(String path) {
+        caller.storage().delete(caller.storage().fileSystem(new Path(path)).makeQualified(new Path(path)));
+    }
+
     /** Returns the pattern by which tasks can read a stage's params. */
     String readableStage(String path) {
         return LiteralPaths.glob(DriverFiles.of(caller.spark()).readable(new Path(path)));

@@ -1,5 +1,6 @@
 package org.waggle.service.run;
 
+import java.util.Optional;
 import java.util.Map;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.Supplier;
@@ -25,13 +26,14 @@ import org.waggle.driver.table.TableViews;
  * time it is queued, its folder has all that a restarted server needs.
  *
  * @param submission null for a job that is not recorded
+ * @param finished the run that the job resumes, if that had finished
  */
 record JobRunner(
         RunService service,
         SparkSession spark,
         Order order,
         Job job,
-        @Nullable Submission submission) {
+        @Nullable Submission submission, Optional<FinishedRun> finished) {
     private static final Logger LOG = LoggerFactory.getLogger(JobRunner.class);
 
     void run() {
@@ -60,7 +62,7 @@ record JobRunner(
 
     private String train(TableTraining training) {
         service.preparing().await(job);
-        Uploads.store(storage(), job.folder(), order.overrides());
+        if (submission != null) { Uploads.store(storage(), job.folder(), order.overrides()); }
         Supplier<String> prepared = training.prepare(spark, job.console(), job.stop(), job.steps());
         awaitTurn();
         return prepared.get();
@@ -139,7 +141,7 @@ record JobRunner(
         // A client that sees the new state may resume the run at once.
         synchronized (service) {
             try {
-                record(state, message);
+finished.filter(run -> run.isUnchanged(storage())).ifPresentOrElse(run -> run.restore(storage()), () -> record(state, message));
             } catch (RuntimeException e) {
                 LOG.warn("Cannot record that {} is {}: {}", job.folder(), state, e.getMessage());
             }

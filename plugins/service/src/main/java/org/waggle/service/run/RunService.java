@@ -73,7 +73,7 @@ public final class RunService {
                     .forEach((folder, submission) -> {
                         SparkSession spark =
                                 SparkSession.getDefaultSession().get().newSession();
-                        launch(spark, Order.toRecover(folder.toString(), submission.overrides()), folder, submission);
+                        launch(spark, Order.toRecover(folder.toString(), submission.overrides()), folder, submission, Optional.empty());
                     });
             hasRecovered = true;
         }
@@ -98,11 +98,12 @@ public final class RunService {
         Job job;
         if (isRecorded(storage, order, folder, isRemote)) {
             Submission submission = Submission.of(spark, order);
-            directory().add(folder);
+            Optional<FinishedRun> finished = FinishedRun.in(storage, folder);
+directory().add(folder);
             submission.write(storage, folder);
-            job = launch(copy(spark), order, folder, submission);
+            job = launch(copy(spark), order, folder, submission, finished);
         } else {
-            job = launch(spark, order, folder, null);
+            job = launch(spark, order, folder, null, Optional.empty());
         }
         if (isRemote && order.needsClient()) {
             job.requireContactEvery(timeout);
@@ -151,7 +152,7 @@ public final class RunService {
         }
     }
 
-    private Job launch(SparkSession spark, Order order, Path folder, @Nullable Submission submission) {
+    private Job launch(SparkSession spark, Order order, Path folder, @Nullable Submission submission, Optional<FinishedRun> finished) {
         String tag = "waggle-" + UUID.randomUUID();
         Job job = new Job(folder, StopSignal.of(JavaSparkContext.fromSparkContext(context), tag), order.channels());
         Optional.ofNullable(order.wording()).ifPresent(wording -> job.console().withWording(wording::of));
@@ -163,7 +164,7 @@ public final class RunService {
         (order.kind() == Order.Kind.TRAIN ? preparing : training).join(job);
         Runnable work = () -> {
             context.addJobTag(tag);
-            new JobRunner(this, spark, order, job, submission).run();
+            new JobRunner(this, spark, order, job, submission, finished).run();
         };
         // It inherits nothing, such as the job tags by which Spark cancels a client's work.
         Thread thread = new Thread(null, work, "waggle-run-" + folder.getName(), 0, false);

@@ -1,0 +1,33 @@
+package org.waggle.service.run;
+
+import java.util.Optional;
+import org.waggle.common.checkpoint.RunFolder;
+import java.nio.charset.StandardCharsets;
+import org.waggle.common.storage.Storage;
+import org.apache.hadoop.fs.Path;
+
+/** A run as it was before a job resumed it. Unless the job has made it longer, it stays finished however that ends. */
+record FinishedRun(Path folder, Submission submission, String recipe) {
+
+    /** Returns the run in a folder, if it is recorded as finished. */
+    static Optional<FinishedRun> in(Storage storage, Path folder) {
+        if (!Submission.isIn(storage, folder) || !storage.exists(new RunFolder(folder).recipe())) {
+            return Optional.empty();
+        }
+        return Optional.of(Submission.read(storage, folder))
+                .filter(submission -> submission.state() == RunState.FINISHED)
+                .map(submission -> new FinishedRun(folder, submission, recipeIn(storage, folder)));
+    }
+
+    boolean isUnchanged(Storage storage) {
+        return recipe.equals(recipeIn(storage, folder));
+    }
+
+    void restore(Storage storage) {
+        submission.write(storage, folder);
+    }
+
+    private static String recipeIn(Storage storage, Path folder) {
+        return new String(storage.read(new RunFolder(folder).recipe()), StandardCharsets.UTF_8);
+    }
+}
