@@ -44,7 +44,7 @@ def train(code, root, client):
     machines = LargerMachines(root)
     machines.create()
     if client is None:
-        classic = code.replace("session()", f"session(**{machines.settings()})")
+        classic = code.replace("session()", f"session(**{machines.settings()})") + "spark.stop()"
         subprocess.run([sys.executable, "-c", classic], cwd=machines.shared, env=os.environ | machines.environment(), check=True)
         return machines.shared / "runs/grpo"
     server = Server(machines)
