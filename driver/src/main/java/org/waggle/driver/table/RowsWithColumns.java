@@ -14,6 +14,7 @@ import java.util.stream.IntStream;
 import org.apache.spark.TaskContext;
 import org.apache.spark.sql.Row;
 import org.apache.spark.sql.RowFactory;
+import org.apache.spark.util.LongAccumulator;
 import org.apache.spark.util.TaskCompletionListener;
 import org.jspecify.annotations.Nullable;
 import org.waggle.driver.dataset.image.RowImages;
@@ -84,8 +85,10 @@ final class RowsWithColumns implements Iterator<Row> {
      *
      * @param decoder reads the last incoming column
      * @param hasEpisode whether there is a column of transcripts
+     * @param finished counts the input rows that have their results
      */
-    record Layout(RowDecoder decoder, RowSampling draws, boolean hasEpisode) implements Serializable {}
+    record Layout(RowDecoder decoder, RowSampling draws, boolean hasEpisode, LongAccumulator finished)
+            implements Serializable {}
 
     /**
      * The values of the new columns.
@@ -115,6 +118,7 @@ final class RowsWithColumns implements Iterator<Row> {
      */
     RowsWithColumns(Iterator<Row> rows, InferenceModel model, String key, Work work, Layout layout, int setting) {
         this.layout = layout;
+        layout.finished().add(0L);
         this.rows = rows;
         this.work = work;
         SharedModels models = SharedModels.ofProcess();
@@ -166,6 +170,7 @@ final class RowsWithColumns implements Iterator<Row> {
         }
         Iterator<List<Result>> results = plan.run(work.advice(), () -> work.of(held.model(), inputs, slots))
                 .iterator();
+        layout.finished().add((long) taken.size());
         for (int i = 0; i < taken.size(); i++) {
             String refusal = refusals.get(i);
             List<Result> own = refusal == null ? results.next() : Collections.nCopies(samples, Result.none(refusal));

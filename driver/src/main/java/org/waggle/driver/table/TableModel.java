@@ -28,6 +28,7 @@ import org.waggle.common.recipe.Quantization;
 import org.waggle.common.spi.DeterministicSampler;
 import org.waggle.common.spi.Sampler;
 import org.waggle.common.storage.Storage;
+import org.waggle.driver.dataset.scan.InferenceProgress;
 import org.waggle.driver.dataset.source.Source;
 import org.waggle.driver.dataset.validation.RequiredColumns;
 import org.waggle.driver.files.ClusterResources;
@@ -372,7 +373,8 @@ public record TableModel(String key, InferenceModel model, long writtenMillis, i
         Broadcast<InferenceModel> sent = Transfers.broadcast(context(table), model);
         String name = key;
         int setting = slots;
-        Layout layout = new Layout(encoded.decoder(), draws, work instanceof RowEpisodes);
+        Layout layout = new Layout(
+                encoded.decoder(), draws, work instanceof RowEpisodes, InferenceProgress.counter(context(table)));
         SessionTag session = SessionTag.of(table.sparkSession());
         MapPartitionsFunction<Row, Row> append = rows -> {
             session.applyToTask();

@@ -10,6 +10,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.UUID;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
 import org.apache.spark.api.java.JavaSparkContext;
 import org.apache.spark.scheduler.AccumulableInfo;
@@ -18,6 +19,7 @@ import org.apache.spark.scheduler.SparkListenerExecutorMetricsUpdate;
 import org.apache.spark.scheduler.SparkListenerStageCompleted;
 import org.apache.spark.scheduler.SparkListenerStageSubmitted;
 import org.apache.spark.scheduler.SparkListenerTaskEnd;
+import org.apache.spark.scheduler.StageInfo;
 import org.apache.spark.util.LongAccumulator;
 import org.waggle.common.warning.Log;
 import org.waggle.driver.dataset.schema.Quote;
@@ -42,6 +44,7 @@ public final class ScanProgress extends SparkListener {
 
     private final String id = UUID.randomUUID().toString();
     private final String subject;
+    private final Predicate<String> isShown;
     private final Log log;
     private final InstantSource clock;
     private final Instant start;
@@ -49,7 +52,9 @@ public final class ScanProgress extends SparkListener {
     private Instant next;
     private boolean hasManyRows;
 
-    private ScanProgress(String subject, Log log, InstantSource clock) {
+    /** Creates a listener. {@code isShown} selects stages by what their counter says has happened to the rows. */
+    ScanProgress(String subject, Predicate<String> isShown, Log log, InstantSource clock) {
+        this.isShown = isShown;
         this.subject = subject;
         this.log = log;
         this.clock = clock;
@@ -68,7 +73,7 @@ public final class ScanProgress extends SparkListener {
 
     /** As {@link #shown(JavaSparkContext, String, Log, Supplier)}, by the given clock. */
     public static <T> T shown(JavaSparkContext spark, String subject, Log log, InstantSource clock, Supplier<T> work) {
-        ScanProgress progress = new ScanProgress(subject, log, clock);
+        ScanProgress progress = new ScanProgress(subject, any -> true, log, clock);
         String outer = spark.getLocalProperty(OWNER);
         spark.sc().addSparkListener(progress);
         spark.setLocalProperty(OWNER, progress.id);
@@ -98,8 +103,12 @@ public final class ScanProgress extends SparkListener {
     @Override
     public synchronized void onStageSubmitted(SparkListenerStageSubmitted event) {
         if (event.properties() != null && id.equals(event.properties().getProperty(OWNER))) {
-            running.put(event.stageInfo().stageId(), new Stage(event.stageInfo().numTasks()));
+            follow(event.stageInfo());
         }
+    }
+
+    synchronized void follow(StageInfo stage) {
+        running.put(stage.stageId(), new Stage(stage.numTasks()));
     }
 
     @Override
@@ -126,7 +135,7 @@ public final class ScanProgress extends SparkListener {
     }
 
     private void show() {
-        if (running.isEmpty()) {
+        if (running.isEmpty() || !isShown.test(running.firstEntry().getValue().done)) {
             return;
         }
         Stage stage = running.firstEntry().getValue();

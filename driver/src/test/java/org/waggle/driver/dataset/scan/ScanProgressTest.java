@@ -13,6 +13,7 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import java.util.concurrent.atomic.AtomicLong;
 import org.apache.spark.api.java.JavaSparkContext;
 import org.apache.spark.util.LongAccumulator;
 import org.junit.jupiter.api.AfterAll;
@@ -107,6 +108,26 @@ class ScanProgressTest {
                         .join());
 
         assertThat(lines).isEmpty();
+    }
+
+    @Test
+    void batchInferenceIsShownInAnyActionButOtherWorkIsNot() throws TimeoutException {
+        AtomicLong seconds = new AtomicLong();
+        InferenceProgress progress =
+                new InferenceProgress(lines::add, () -> Instant.ofEpochSecond(seconds.addAndGet(60)));
+        spark.sc().addSparkListener(progress);
+        try {
+            countAt(0, 5000);
+            assertThat(lines).isEmpty();
+
+            LongAccumulator rows = InferenceProgress.counter(spark);
+            spark.parallelize(List.of(3, 4), 2).foreach(count -> rows.add(count));
+            spark.sc().listenerBus().waitUntilEmpty(TimeUnit.MINUTES.toMillis(5));
+        } finally {
+            spark.sc().removeSparkListener(progress);
+        }
+
+        assertThat(lines).last().asString().startsWith("transform: 7 rows transformed, 2 of 2 tasks done");
     }
 
     private void shown(Log log, Runnable work) {
