@@ -19,6 +19,7 @@ import org.waggle.common.recipe.PhaseRecipe;
 import org.waggle.common.recipe.Recipe;
 import org.waggle.common.recipe.TrainingSignal;
 import org.waggle.common.spi.Environment;
+import org.waggle.common.spi.NoisyDemonstrations;
 import org.waggle.common.spi.Task;
 import org.waggle.common.warning.DataWarning;
 import org.waggle.common.warning.Log;
@@ -129,7 +130,19 @@ public record PhaseExamples(
         if (phase.signals().contains(TrainingSignal.REWARDS) && !first.answer().isBlank()) {
             lines.add("  ground truth: " + groundTruth(first.answer()));
         }
+        noise().ifPresent(lines::add);
         return new Findings(lines, warnings(prompts, first));
+    }
+
+    private Optional<String> noise() {
+        if (phase instanceof Supervised
+                && task.component() instanceof NoisyDemonstrations noisy
+                && noisy.demonstrationNoise() > 0) {
+            return Optional.of(("  up to %d%% of the demonstrations are wrong on purpose, to show that a reward"
+                            + " can correct the mistakes that SFT copies")
+                    .formatted(Math.round(100 * noisy.demonstrationNoise())));
+        }
+        return Optional.empty();
     }
 
     private String groundTruth(String answer) {

@@ -11,7 +11,7 @@ import org.waggle.driver.metrics.Accuracy;
 import org.waggle.driver.metrics.MetricsLine;
 import org.waggle.driver.metrics.NumberText;
 
-/** Shows a run's progress after every step: as a bar on a terminal, and otherwise as one line per step. */
+/** Shows a run's progress after every step: as a bar on a terminal, and otherwise as plain lines. */
 public abstract sealed class ProgressDisplay implements AutoCloseable permits BarDisplay, LineDisplay {
     /** Where the output goes. */
     public enum Surface {

@@ -190,7 +190,7 @@ public final class PolicyTrainer extends Estimator<PolicyModel> implements Defau
     }
 
     /**
-     * Runs training to completion, logging one line per step.
+     * Runs training to completion, logging its progress.
      *
      * @param table training data; column roles are inferred as for a dataset file
      * @throws org.waggle.common.failure.RunException if the recipe can't be run on it

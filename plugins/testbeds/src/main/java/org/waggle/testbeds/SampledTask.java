@@ -7,13 +7,14 @@ import org.waggle.common.data.Seed;
 import org.waggle.common.data.Split;
 import org.waggle.common.failure.Check;
 import org.waggle.common.failure.RunException;
+import org.waggle.common.spi.NoisyDemonstrations;
 import org.waggle.common.spi.Task;
 
 /**
  * An unlimited task whose questions are sampled independently and may repeat. A seed-independent hash of each question
  * decides its split, so held-out questions never appear in training.
  */
-public interface SampledTask extends Task {
+public interface SampledTask extends Task, NoisyDemonstrations {
     /** Returns the name of the task's random stream in seed paths. */
     String draws();
 
@@ -24,6 +25,7 @@ public interface SampledTask extends Task {
     double heldOutShare();
 
     /** Probability that a demonstration answers another question, in [0, 1]. */
+    @Override
     double demonstrationNoise();
 
     /** Samples a problem from a split. */
