@@ -37,7 +37,7 @@ _POINTERS = {
     "(num_)?gpus?": 'choose them for the session, as in waggle.session(gpu="all")',
     "run_name": "set output_dir, whose last part also names the run in W&B and MLflow",
     "(reward_)?processing_class(es)?|tokenizer": "the model's own tokenizer is used",
-    "use_vllm|vllm_.*": "generation is built in and runs on the executors",
+    "use_vllm|vllm_.*": "generation is built in and runs on the executors; for vLLM servers, see docs/deploy/vllm.md",
     "deepspeed|fsdp.*|ddp_.*|use_cpu|dataloader_.*|dataset_num_proc": "Spark's settings decide devices and parallelism",
     "fp16|model_init_kwargs": "models compute in bfloat16, or in float32 with bf16=False",
     "load_in_[48]bit|bnb_4bit_.*|use_bnb_nested_quant": 'set quantization="nf4" or "fp4", and lora=True',

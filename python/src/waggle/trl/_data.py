@@ -146,11 +146,16 @@ def prepare(
         "shuffle": not _is_sequential(kind, args),
         **_rules(kind, args, train.columns),
     }
-    train = ordered(train, _order(kind, args, read_columns, is_local=is_local))
+    in_order = ordered(train, _order(kind, args, read_columns, is_local=is_local))
     if eval_dataset is None:
-        return Data(train, None, settings | {"task.held-out": 0})
-    held_out = each(eval_dataset, lambda one: ordered(read("eval_dataset", one), functions.monotonically_increasing_id()))
-    return Data(train, held_out, settings)
+        return Data(in_order, None, settings | {"task.held-out": 0})
+
+    def held_out(dataset: Any) -> DataFrame:
+        # evaluate() passes its dataset in both roles.
+        table = train if dataset is train_dataset else read("eval_dataset", dataset)
+        return ordered(table, functions.monotonically_increasing_id())
+
+    return Data(in_order, each(eval_dataset, held_out), settings)
 
 
 def _read_columns(kind: str, args: Any, table: DataFrame, roles: dict[str, str]) -> list[str]:
