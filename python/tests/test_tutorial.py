@@ -8,6 +8,8 @@ import subprocess
 import sys
 from pathlib import Path
 
+import nbformat
+import pytest
 from test_manual import ROOT, TINY_MODEL
 
 TICKETS = {"card_fee": 'Why does my card cost "£{}", and when?', "top_up": "\nAdd {} to my balance", "pin": "Reset PIN no. {}"}
@@ -15,6 +17,7 @@ SHORTER = {
     "HuggingFaceTB/SmolLM2-135M-Instruct": str(TINY_MODEL),
     r"\b(steps(?:=|: ))\d+": r"\g<1>2",
     r"\b(problems(?:=|: ))\d+": r"\g<1>4",
+    " --master yarn .*": "",
     r"settle-minutes: \d+": "settle-minutes: 0",
 }
 
@@ -37,6 +40,25 @@ def write_tickets(file, numbers):
 def shell(script):
     variables = {"PATH": f"{Path(sys.executable).parent}:{os.environ['PATH']}", "SPARK_SUBMIT_OPTS": "-XX:TieredStopAtLevel=1"}
     subprocess.run(["bash", "-ec", script], env=os.environ | variables, check=True, timeout=1800)
+
+
+def as_notebook(page):
+    """Converts steps 1 to 7, without the pictures and output of the documented run."""
+    text = re.sub(r"(?s)```text\n.*?```\n|!\[.*?\n\n|Steps 1 to 7 are also.*?\n", "", page.partition("## 8.")[0])
+    text = re.sub(r"\]\((?!http|\.\./)", "](../docs/", text) + "The [tutorial](../docs/tutorial.md) continues on a cluster."
+    kinds = (nbformat.v4.new_markdown_cell, nbformat.v4.new_code_cell)
+    cells = [kinds[n % 2](part.strip(), id=f"cell-{n}") for n, part in enumerate(re.split(r"```(?:python)?\n", text))]
+    return nbformat.v4.new_notebook(cells=cells, metadata={"kernelspec": {"name": "python3", "display_name": "Python 3"}})
+
+
+@pytest.mark.slice
+def test_the_notebook_has_the_text_and_all_the_code_of_the_tutorial():
+    file, expected = ROOT / "examples/tutorial.ipynb", as_notebook((ROOT / "docs/tutorial.md").read_text(encoding="utf-8"))
+    if os.environ.get("WAGGLE_DOCS_WRITE"):
+        nbformat.write(expected, file)
+
+    assert nbformat.read(file, as_version=4) == expected
+    assert sum(cell.cell_type == "code" for cell in expected.cells) == len(blocks("python"))
 
 
 def test_the_tutorial_trains_routes_exports_and_schedules(spark, tmp_path, monkeypatch):

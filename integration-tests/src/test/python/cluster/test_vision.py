@@ -1,6 +1,7 @@
 """A vision-language model on executors that share only one folder."""
 
 import json
+import runpy
 import time
 
 import pytest
@@ -8,6 +9,7 @@ import waggle
 
 from cluster.cases import final_state
 from cluster.machines import EXECUTORS
+from support.cli import ROOT
 from support.vision_models import COLORS, QUESTION, png, save_vision_model
 
 
@@ -64,3 +66,19 @@ def test_an_image_that_only_the_driver_has_is_named(folder, shared, tmp_path):
 
     with pytest.raises(waggle.Error, match=r"red.png is no file \(on a cluster, every executor must see it;"):
         waggle.Sft(folder).fit(rows, run=shared / "run")
+
+
+@pytest.mark.usefixtures("spark")
+def test_the_example_labels_images_by_their_folders(folder, shared, monkeypatch, capsys):
+    for index in range(6):
+        file = shared / f"photos/{COLORS[index % 2]}/{index}.png"
+        file.parent.mkdir(parents=True, exist_ok=True)
+        file.write_bytes(png(index))
+    monkeypatch.chdir(shared)
+    monkeypatch.setattr("sys.argv", ["label_images.py", str(shared / "photos"), f"--model={folder}", "--steps=1"])
+
+    runpy.run_path(str(ROOT / "examples/label_images.py"), run_name="__main__")
+
+    shown = capsys.readouterr().out.partition("prediction|")[2]
+    assert all(f"{color}|" in shown for color in COLORS[:2])
+    assert any((shared / "models/label-images").glob("*.safetensors"))

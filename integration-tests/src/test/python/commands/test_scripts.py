@@ -6,10 +6,11 @@ import re
 import sys
 from pathlib import Path
 
+import pyarrow.parquet as pq
 import pyspark
 import pytest
 
-from support.cli import ROOT, SPARK, run, to_jsonl
+from support.cli import QUICK_START, ROOT, SPARK, run, to_jsonl
 
 GPU_DISCOVERY = "deploy/gpus.sh"
 SPARK_SUBMIT = "deploy/spark-submit.sh"
@@ -26,6 +27,7 @@ NOT_RUN_HERE = {
     "integration-tests/benchmarks/sentiment_export.py": "end_to_end/test_sentiment.py runs it",
     "integration-tests/benchmarks/sentiment_speed.py": "a timing that needs an idle machine",
     "deploy/wheel.sh": ".ci/run builds the package for python/tests with it",
+    "deploy/release.sh": ".ci/run runs it, and versions/test_release.py checks what it builds",
     "deploy/base.sh": "needs root and Docker",
     "integration-tests/benchmarks/against_trl.py": "parity/test_benchmark.py runs it",
     "integration-tests/benchmarks/against_llama_cpp.py": "needs llama-cpp-python, which takes minutes to build",
@@ -107,3 +109,21 @@ def test_the_shop_data_is_what_its_generator_writes(tmp_path):
 
     for name in ("customers.csv", "orders.csv", "questions.jsonl"):
         assert (tmp_path / name).read_bytes() == (ROOT / SHOP).with_name(name).read_bytes()
+
+
+def test_the_java_example_trains_on_its_own_reward(tmp_path):
+    commands = re.findall(r"```bash\n(.*?)```", (ROOT / "examples/README.md").read_text(), re.DOTALL)[-1]
+    shorter = re.sub("HuggingFaceTB.*", "driver/src/test/resources/reward-models/base 1", commands)
+    for folder in ("application", "driver", "examples"):
+        (tmp_path / folder).symlink_to(ROOT / folder)
+    spark = {"SPARK_HOME": pyspark.__path__[0], "SPARK_LOCAL_IP": "127.0.0.1", "SPARK_SUBMIT_OPTS": QUICK_START}
+
+    run("bash", "-ec", shorter, cwd=tmp_path, **spark)
+
+    (rollouts,) = tmp_path.glob("runs/*/rollouts")
+    rows = pq.read_table(rollouts, partitioning=None).to_pylist()
+    lengths = [len(row["completion"].encode("utf-16-le")) // 2 for row in rows]
+    expected = [(row["answer"] in row["completion"]) - length / 100 for row, length in zip(rows, lengths, strict=True)]
+    assert len(rows) == 4 * 8
+    assert [row["reward"] for row in rows] == pytest.approx(expected)
+    assert (tmp_path / "models/brief/model.safetensors").is_file()

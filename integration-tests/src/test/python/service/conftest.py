@@ -58,11 +58,11 @@ def client(server, project, light_python):
     """Starts a script in a light client, with no programs on its PATH."""
     started = []
 
-    def start(code):
+    def start(code, *arguments):
         script = project / f"script_{len(started)}.py"
         script.write_text(code)
         variables = {"PATH": "", "HOME": str(project), "SPARK_REMOTE": server.url, "HF_HUB_OFFLINE": "1"}
-        started.append(subprocess.Popen([light_python, script], env=variables))
+        started.append(subprocess.Popen([light_python, script, *arguments], env=variables))
         return started[-1]
 
     yield start

@@ -54,6 +54,13 @@ def test_the_quick_start_submits_attaches_and_downloads(server, client, project)
     assert (project / "my-model/model.safetensors").is_file()
 
 
+def test_the_example_client_downloads_a_model_trained_on_its_reward(server, client, project):
+    code = (ROOT / "examples/connect_client.py").read_text()
+
+    assert client(code, f"--server={server.url}", "--model=tiny", "--steps=1").wait() == 0
+    assert (project / "models/connect-client/model.safetensors").is_file()
+
+
 def test_a_reward_brings_its_modules_and_files_but_no_hidden_ones(spark, server, monkeypatch):
     Path("code").mkdir()
     files = {"ones.txt": "1", "code/tens.txt": "20", "code/hundreds.txt": "300", "code/constants.py": "THOUSANDS = 4000"}
