@@ -124,8 +124,16 @@ class ManualTest {
 
     private static List<Path> pages() throws IOException {
         List<Path> pages = new ArrayList<>();
-        for (String name :
-                List.of("README.md", "CONTRIBUTING.md", "CHANGELOG.md", "docs", "deploy", "helm", "recipes")) {
+        for (String name : List.of(
+                "README.md",
+                "CONTRIBUTING.md",
+                "CHANGELOG.md",
+                "SECURITY.md",
+                "docs",
+                "deploy",
+                "examples",
+                "helm",
+                "recipes")) {
             try (Stream<Path> files = Files.walk(ROOT.resolve(name))) {
                 files.filter(file -> file.toString().endsWith(".md")).forEach(pages::add);
             }

@@ -1,0 +1,43 @@
+name: CI
+
+on:
+  push:
+    branches: [main]
+  pull_request:
+  schedule:
+    - cron: "17 2 * * 0"
+  workflow_dispatch:
+
+permissions:
+  contents: read
+
+concurrency:
+  group: ${{ github.event_name }}-${{ github.ref }}
+  cancel-in-progress: true
+
+jobs:
+  test:
+    runs-on: ubuntu-24.04
+    timeout-minutes: 330
+    env:
+      TIER: ${{ (github.event_name == 'push' || github.event_name == 'pull_request') && 'slice' || 'all' }}
+    steps:
+      - uses: actions/checkout@v5
+      - uses: actions/setup-java@v5
+        with:
+          distribution: temurin
+          java-version: 17
+          cache: maven
+      - uses: actions/setup-python@v6
+        with:
+          python-version: "3.11"
+      - name: Allow the user namespaces that isolate the test cluster's executors
+        run: sudo sysctl kernel.apparmor_restrict_unprivileged_userns=0
+      - name: Make room for PyTorch, Spark and the models
+        run: sudo rm -rf /usr/local/lib/android /usr/share/dotnet /usr/local/.ghcup
+      - run: .ci/run "$TIER"
+      - if: failure()
+        uses: actions/upload-artifact@v4
+        with:
+          name: logs
+          path: target/ci/*/log
