@@ -26,7 +26,7 @@ class PapersTest {
     private static final MethodReference REFERENCE = new MethodReference(COMPONENTS);
 
     @Test
-    void thePageHasARowForEachPaper() throws IOException {
+    void thePageHasASectionForEachPaper() throws IOException {
         Path page = ROOT.resolve("docs/reference/papers.md");
         if (Boolean.getBoolean("waggle.docs.write")) {
             Files.writeString(page, PaperReference.markdown(PAPERS));
@@ -34,7 +34,7 @@ class PapersTest {
 
         assertThat(Files.readString(page)).isEqualTo(PaperReference.markdown(PAPERS));
         assertThat(Files.readAllLines(page))
-                .filteredOn(line -> line.startsWith("| `"))
+                .filteredOn(line -> line.startsWith("### `"))
                 .hasSize(56);
         assertThat(PAPERS).extracting(Paper::arxiv).doesNotHaveDuplicates();
     }
