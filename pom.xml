@@ -4,7 +4,7 @@
   <modelVersion>4.0.0</modelVersion>
   <groupId>org.waggle</groupId>
   <artifactId>waggle</artifactId>
-  <version>0.1.0</version>
+  <version>${revision}</version>
   <packaging>pom</packaging>
   <name>Waggle</name>
   <description>Reinforcement-learning post-training of language models on Apache Spark</description>
@@ -22,6 +22,8 @@
   </modules>
 
   <properties>
+    <!-- Waggle's version. The jars and both Python packages take it from here. -->
+    <revision>0.2.0</revision>
     <maven.compiler.failOnWarning>true</maven.compiler.failOnWarning>
     <maven.compiler.release>17</maven.compiler.release>
     <project.build.sourceEncoding>UTF-8</project.build.sourceEncoding>
@@ -285,6 +287,20 @@
     </pluginManagement>
 
     <plugins>
+      <!-- Installed poms need the value of ${revision}, which Maven 3 does not insert. -->
+      <plugin>
+        <groupId>org.codehaus.mojo</groupId><artifactId>flatten-maven-plugin</artifactId><version>1.7.3</version>
+        <executions>
+          <execution>
+            <phase>verify</phase>
+            <goals><goal>flatten</goal></goals>
+            <configuration>
+              <flattenMode>resolveCiFriendliesOnly</flattenMode>
+              <updatePomFile>true</updatePomFile>
+            </configuration>
+          </execution>
+        </executions>
+      </plugin>
       <plugin>
         <groupId>org.apache.maven.plugins</groupId><artifactId>maven-enforcer-plugin</artifactId><version>3.7.0</version>
         <executions>
@@ -532,6 +548,8 @@
       <id>built</id>
       <properties>
         <waggle.kernels.skip>true</waggle.kernels.skip>
+        <exec.skip>true</exec.skip>
+        <flatten.skip>true</flatten.skip>
         <enforcer.skip>true</enforcer.skip>
         <spotless.check.skip>true</spotless.check.skip>
         <checkstyle.skip>true</checkstyle.skip>

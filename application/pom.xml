@@ -2,10 +2,12 @@
 <project xmlns="http://maven.apache.org/POM/4.0.0" xmlns:xsi="http://www.w3.org/2001/XMLSchema-instance"
          xsi:schemaLocation="http://maven.apache.org/POM/4.0.0 https://maven.apache.org/xsd/maven-4.0.0.xsd">
   <modelVersion>4.0.0</modelVersion>
-  <parent><groupId>org.waggle</groupId><artifactId>waggle</artifactId><version>0.1.0</version></parent>
+  <parent><groupId>org.waggle</groupId><artifactId>waggle</artifactId><version>${revision}</version></parent>
   <artifactId>waggle-application</artifactId>
   <name>Waggle Application</name>
   <description>What spark-submit takes: one jar of our modules and what Spark doesn't bring; libtorch and DuckDB come apart</description>
+
+  <properties><jar.suffix/></properties>
 
   <dependencies>
     <dependency><groupId>org.waggle</groupId><artifactId>waggle-plugins</artifactId><version>${project.version}</version><type>pom</type></dependency>
@@ -15,9 +17,9 @@
   </dependencies>
 
   <build>
-    <finalName>waggle-${project.version}</finalName>
+    <finalName>waggle${jar.suffix}</finalName>
     <resources>
-      <resource><directory>..</directory><includes><include>LICENSE</include></includes><targetPath>META-INF</targetPath></resource>
+      <resource><directory>..</directory><includes><include>LICENSE</include><include>NOTICE</include></includes><targetPath>META-INF</targetPath></resource>
     </resources>
     <plugins>
       <plugin>
@@ -101,6 +103,8 @@
                     <exclude>META-INF/INDEX.LIST</exclude>
                     <exclude>META-INF/maven/**</exclude>
                     <exclude>**/module-info.class</exclude>
+                    <!-- Waggle does not run on Windows. -->
+                    <exclude>**/win-x86_64/**</exclude>
                   </excludes>
                 </filter>
               </filters>
@@ -111,6 +115,25 @@
                   <mainClass>org.waggle.driver.cli.Main</mainClass>
                 </transformer>
               </transformers>
+            </configuration>
+          </execution>
+        </executions>
+      </plugin>
+      <!-- Scripts written for the releases before 0.2.0 name the jar by this path. -->
+      <plugin>
+        <groupId>org.codehaus.mojo</groupId><artifactId>exec-maven-plugin</artifactId>
+        <executions>
+          <execution>
+            <id>former-name</id>
+            <phase>package</phase>
+            <goals><goal>exec</goal></goals>
+            <configuration>
+              <executable>ln</executable>
+              <arguments>
+                <argument>-f</argument>
+                <argument>${project.build.directory}/${project.build.finalName}.jar</argument>
+                <argument>${project.build.directory}/waggle-0.1.0${jar.suffix}.jar</argument>
+              </arguments>
             </configuration>
           </execution>
         </executions>
@@ -136,8 +159,8 @@
     <!-- Spark 3.5 has no JLine 3, and a Gson that is too old for DJL: its jar bundles both. -->
     <profile>
       <id>spark-3.5</id>
+      <properties><jar.suffix>-spark3.5</jar.suffix></properties>
       <build>
-        <finalName>waggle-${project.version}-spark3.5</finalName>
         <plugins>
           <plugin>
             <groupId>org.apache.maven.plugins</groupId><artifactId>maven-shade-plugin</artifactId>

@@ -1,5 +1,5 @@
 # One image for driver and executors: Spark, Java, Python, the application jar, libtorch, DuckDB; user 185, root file system read-only at run time.
-#   mvn -B -ntp -Pimage -DskipTests package && docker build -f deploy/Dockerfile -t waggle:0.1.0 .
+#   mvn -B -ntp -Pimage -DskipTests package && docker build -f deploy/Dockerfile -t waggle:local .
 # Run Maven on the image's CPU architecture and with g++, or the jar lacks the CPU kernels; doctor, below, then warns.
 # To add packages for Python rewards: --build-arg PIP_PACKAGES='numpy math-verify==0.8.0'.
 # For Spark 3.5: docs/deploy/platforms.md. For GPUs: docs/deploy/gpu.md.
@@ -12,7 +12,8 @@ ARG NATIVES=${TARGET}/native/cpu
 USER root
 ENV PYTORCH_LIBRARY_PATH=/opt/waggle/libtorch DJL_CACHE_DIR=/opt/waggle/djl LC_ALL=C.UTF-8
 COPY ${NATIVES}/ /opt/waggle/libtorch/
-COPY ${TARGET}/waggle-*.jar /opt/waggle/waggle.jar
+# Matches waggle.jar or waggle-spark3.5.jar, but not their former names.
+COPY ${TARGET}/waggle?[js]* /opt/waggle/waggle.jar
 COPY ${TARGET}/native/duckdb_jdbc-*.jar /opt/duckdb_jdbc.jar
 COPY recipes/ /opt/waggle/recipes/
 # Not in Spark's conf folder, which Spark mounts over in every pod.

@@ -1,7 +1,7 @@
 #!/usr/bin/env bash
 # Builds a base image for deploy/Dockerfile without a registry: Debian 12 without a compiler, Java 17 (headless), Python, tini,
 # and the Spark in PyPI's pyspark. Needs root, mmdebstrap, pip and docker.
-#   deploy/base.sh IMAGE        then: docker build -f deploy/Dockerfile --build-arg BASE=IMAGE -t waggle:0.1.0 .
+#   deploy/base.sh IMAGE        then: docker build -f deploy/Dockerfile --build-arg BASE=IMAGE -t waggle:local .
 #
 #   SPARK_VERSION    the version of pyspark: 3.5.x, or 4.0.x to 4.3.x (default: 4.1.1)
 #   SPARK_HOME       use this Spark distribution instead

@@ -35,13 +35,12 @@ java_of_spark_home() (
 
 # The application jar is reused unless a source file is newer.
 application_jar() {
-  local jar
-  jar=$(find "$root/application/target$variant" -maxdepth 1 -name 'waggle-*.jar' -print -quit 2>/dev/null || true)
-  if [[ -z $jar || -n $(find "$root"/{.,plugins,application}/pom.xml "$root"/{common,executor,driver,plugins/*}/{pom.xml,src/main} -newer "$jar" -print -quit) ]]; then
+  local jar=$root/application/target$variant/waggle${variant:+-spark3.5}.jar
+  if [[ ! -f $jar || -n $(find "$root"/{.,plugins,application}/pom.xml "$root"/{common,executor,driver,plugins/*}/{pom.xml,src/main} -newer "$jar" -print -quit) ]]; then
     printf 'Building Waggle…\n' >&2
     (cd "$root" && mvn -q -B -ntp ${WAGGLE_MAVEN_OPTIONS:-} -P"$profiles" -pl application -am package) >&2 || die 'Cannot build Waggle: see the messages above.'
   fi
-  find "$root/application/target$variant" -maxdepth 1 -name 'waggle-*.jar' -print -quit
+  echo "$jar"
 }
 
 submit=${SPARK_HOME:+$SPARK_HOME/bin/}spark-submit

@@ -2,7 +2,7 @@
 <project xmlns="http://maven.apache.org/POM/4.0.0" xmlns:xsi="http://www.w3.org/2001/XMLSchema-instance"
          xsi:schemaLocation="http://maven.apache.org/POM/4.0.0 https://maven.apache.org/xsd/maven-4.0.0.xsd">
   <modelVersion>4.0.0</modelVersion>
-  <parent><groupId>org.waggle</groupId><artifactId>waggle</artifactId><version>0.1.0</version></parent>
+  <parent><groupId>org.waggle</groupId><artifactId>waggle</artifactId><version>${revision}</version></parent>
   <artifactId>waggle-executor</artifactId>
   <name>Waggle Executor</name>
   <description>Tensors, tokenizers, generation, rewards, advantages, objectives, gradients, optimizer: iterator in, iterator out, no Spark</description>

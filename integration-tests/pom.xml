@@ -2,7 +2,7 @@
 <project xmlns="http://maven.apache.org/POM/4.0.0" xmlns:xsi="http://www.w3.org/2001/XMLSchema-instance"
          xsi:schemaLocation="http://maven.apache.org/POM/4.0.0 https://maven.apache.org/xsd/maven-4.0.0.xsd">
   <modelVersion>4.0.0</modelVersion>
-  <parent><groupId>org.waggle</groupId><artifactId>waggle</artifactId><version>0.1.0</version></parent>
+  <parent><groupId>org.waggle</groupId><artifactId>waggle</artifactId><version>${revision}</version></parent>
   <artifactId>waggle-integration-tests</artifactId>
   <name>Waggle Integration tests</name>
   <description>Architecture, whole runs on local clusters, resume, lost tasks, HDFS</description>
@@ -251,7 +251,7 @@
         </plugins>
       </build>
     </profile>
-    <!-- Only the tests of the Docker image: mvn verify -Pcontainers -Dwaggle.image=waggle:0.1.0 -->
+    <!-- Only the tests of the Docker image: mvn verify -Pcontainers -Dwaggle.image=waggle:local -->
     <profile>
       <id>containers</id>
       <build>

@@ -40,7 +40,6 @@ class Jars(BuildHookInterface):
         tag = next((tag for platform, tag in TAGS.items() if natives.stem.endswith(platform)), None)
         if tag is None:
             sys.exit(f"waggle: Cannot make a wheel with {natives.name} (must be for {', '.join(TAGS)})")
-        name = f"waggle-{self.metadata.version}"
-        for jar in (target / f"{name}.jar", target / "spark-3.5" / f"{name}-spark3.5.jar", natives, duckdb):
+        for jar in (target / "waggle.jar", target / "spark-3.5" / "waggle-spark3.5.jar", natives, duckdb):
             build_data["force_include"][str(jar)] = f"waggle/jars/{jar.name}"
         build_data["tag"] = f"py3-none-{tag}"

@@ -11,7 +11,7 @@ spec:
     sparkVersion: 4.1.1
     scalaVersion: "2.13"
   sparkConf:
-    spark.kubernetes.container.image: waggle:0.1.0
+    spark.kubernetes.container.image: waggle:local
     spark.kubernetes.authenticate.driver.serviceAccountName: waggle
     spark.authenticate: "true"
     spark.network.crypto.enabled: "true"

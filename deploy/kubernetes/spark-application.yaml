@@ -8,7 +8,7 @@ spec:
   type: Java
   mode: cluster
   sparkVersion: 4.1.1
-  image: waggle:0.1.0
+  image: waggle:local
   imagePullPolicy: IfNotPresent
   mainClass: org.waggle.driver.cli.Main
   mainApplicationFile: local:///opt/waggle/waggle.jar

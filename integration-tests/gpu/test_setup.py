@@ -136,7 +136,7 @@ def test_grpo_by_spark_submit_makes_updates_on_two_gpu_executors_and_survives_a_
         installed.jar("pytorch-native-*"),
         "--class",
         "org.waggle.driver.cli.Main",
-        installed.jar("waggle-?.?.?.jar"),
+        installed.jar("waggle.jar"),
     )
     train = ("train", "recipe.yaml", "--model", SMOLLM2, "--data", "gsm8k", "--lora", "--run", tmp_path / "run")
     sizes = ("--steps", "2", "--problems", "2", "--num-generations", "2", "--max-tokens", "6", "--set", "task.held-out=0")

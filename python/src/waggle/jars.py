@@ -20,7 +20,7 @@ def jars() -> list[str]:
 def jars_for(versions: Versions) -> list[str]:
     """Returns the paths of libtorch's jar, DuckDB's and Waggle's, in that order."""
     folder = HERE / "jars"
-    application = [jar for jar in folder.glob("waggle-*.jar") if jar.stem.endswith("-spark3.5") == versions.is_spark_3]
-    if not application:
+    application = folder / ("waggle-spark3.5.jar" if versions.is_spark_3 else "waggle.jar")
+    if not application.exists():
         raise FileNotFoundError(f"No jar for Spark {versions.spark} in {folder} (install the wheel that deploy/wheel.sh builds)")
-    return [str(jar) for jar in (*folder.glob("pytorch-native-*.jar"), *folder.glob("duckdb_jdbc-*.jar"), *application)]
+    return [str(jar) for jar in (*folder.glob("pytorch-native-*.jar"), *folder.glob("duckdb_jdbc-*.jar"), application)]

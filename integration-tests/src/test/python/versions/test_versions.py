@@ -92,7 +92,7 @@ def test_the_example_trains_the_same_weights(venvs, hub_cache, tmp_path):
 
 @pytest.mark.slice
 def test_both_jars_have_the_cpu_kernels_if_there_is_a_compiler(venvs):
-    jars = list(venvs[0].glob("lib/*/site-packages/waggle/jars/waggle-*.jar"))
+    jars = list(venvs[0].glob("lib/*/site-packages/waggle/jars/waggle*.jar"))
     has_compiler = sys.platform == "linux" and any(map(shutil.which, ("g++", "c++", "clang++")))
 
     assert len(jars) == 2

@@ -41,7 +41,7 @@ class ApplicationJarIT {
     @Test
     void itStartsWithTheComponentsOfEveryPlugin() throws IOException {
         String others = Arrays.stream(System.getProperty("java.class.path").split(File.pathSeparator))
-                .filter(entry -> !entry.matches(".*/(target/classes|waggle-[^/]*\\.jar)"))
+                .filter(entry -> !entry.matches(".*/(target/classes|waggle[^/]*\\.jar)"))
                 .collect(Collectors.joining(File.pathSeparator));
         Waggle.Outcome outcome = Program.run(List.of(
                 ProcessHandle.current().info().command().orElseThrow(),
@@ -101,13 +101,19 @@ class ApplicationJarIT {
         }
     }
 
-    private static Path jar() throws IOException {
-        try (Stream<Path> files = Files.list(Path.of("../application/target"))) {
-            return files.filter(file -> file.getFileName().toString().matches("waggle-[0-9.]+\\.jar"))
-                    .findFirst()
-                    .orElseThrow(
-                            () -> new AssertionError("There is no application jar: mvn -pl application -am package"));
-        }
+    @Test
+    void itIsAlsoAtThePathThatEarlierScriptsName() throws IOException {
+        assertThat(Files.isSameFile(jar(), jar().resolveSibling("waggle-0.1.0.jar")))
+                .isTrue();
+    }
+
+    @Test
+    void itCarriesTheNoticesOfItsLibraries() throws IOException {
+        assertThat(lines(jar(), "META-INF/NOTICE")).anyMatch(line -> line.contains("picocli"));
+    }
+
+    private static Path jar() {
+        return Path.of("../application/target/waggle.jar");
     }
 
     private static Set<String> roots(Path jar) throws IOException {

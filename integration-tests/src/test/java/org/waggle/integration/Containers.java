@@ -10,7 +10,7 @@ import org.testcontainers.containers.startupcheck.OneShotStartupCheckStrategy;
 /** Containers of the {@code deploy/Dockerfile} image, at least as restricted as the chart's pods. */
 final class Containers {
     /** The image. */
-    static final String IMAGE = System.getProperty("waggle.image", "waggle:0.1.0");
+    static final String IMAGE = System.getProperty("waggle.image", "waggle:local");
 
     private static final Duration PATIENCE = Duration.ofMinutes(4);
 

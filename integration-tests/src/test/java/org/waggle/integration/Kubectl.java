@@ -37,7 +37,7 @@ record Kubectl(String namespace, String image) {
     static Kubectl open() {
         Kubectl kubectl = new Kubectl(
                 System.getProperty("waggle.kubernetes.namespace", "spark"),
-                System.getProperty("waggle.kubernetes.image", "localhost/waggle:0.1.0"));
+                System.getProperty("waggle.kubernetes.image", "localhost/waggle:local"));
         kubectl.require("There is no Kubernetes to test on: set KUBECONFIG", "get", "namespace", kubectl.namespace);
         kubectl.require(
                 "The Kubeflow Spark operator isn't installed", "get", "crd", "sparkapplications.sparkoperator.k8s.io");

@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 
-/** Tests the image in single containers: {@code mvn verify -Pcontainers -Dwaggle.image=waggle:0.1.0}. */
+/** Tests the image in single containers: {@code mvn verify -Pcontainers -Dwaggle.image=waggle:local}. */
 class RunsInContainers {
     @BeforeAll
     static void thereIsAnImage() {

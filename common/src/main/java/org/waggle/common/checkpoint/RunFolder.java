@@ -213,6 +213,11 @@ public record RunFolder(Path root) {
         return new Path(root, SCORED_TOKEN);
     }
 
+    /** The builds of Waggle that trained the run, each with its first step. Runs before 0.2.0 lack it. */
+    public Path versions() {
+        return new Path(root, "versions.json");
+    }
+
     /** The HTML report. */
     public Path report() {
         return new Path(root, "report.html");

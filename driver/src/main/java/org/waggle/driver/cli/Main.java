@@ -4,6 +4,7 @@ import java.io.PrintWriter;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
+import org.waggle.driver.spark.Release;
 import org.waggle.driver.spark.Versions;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
@@ -18,7 +19,7 @@ import picocli.CommandLine.Spec;
         name = "waggle",
         mixinStandardHelpOptions = true,
         scope = ScopeType.INHERIT,
-        version = "waggle " + Versions.WAGGLE,
+        versionProvider = Main.Version.class,
         description = "Post-trains language models with reinforcement learning on Apache Spark.",
         exitCodeListHeading = "%nExit codes:%n",
         exitCodeList = {
@@ -135,5 +136,12 @@ public final class Main implements Runnable {
     @Override
     public void run() {
         throw new ParameterException(spec.commandLine(), "Missing value: a command");
+    }
+
+    static final class Version implements CommandLine.IVersionProvider {
+        @Override
+        public String[] getVersion() {
+            return new String[] {"waggle " + Release.CURRENT.version()};
+        }
     }
 }

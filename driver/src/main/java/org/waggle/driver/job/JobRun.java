@@ -26,6 +26,7 @@ import org.waggle.driver.metrics.MetricsLine;
 import org.waggle.driver.metrics.NumberText;
 import org.waggle.driver.progress.RunConsole;
 import org.waggle.driver.recovery.ResumeHint;
+import org.waggle.driver.recovery.VersionHistory;
 import org.waggle.driver.run.Reports;
 import org.waggle.driver.run.StoredCode;
 import org.waggle.driver.run.StoredPaths;
@@ -98,6 +99,7 @@ public final class JobRun {
                 .orElse(0);
         checkpoints.store().deleteAfter(finished);
         table().deleteAfter(finished);
+        new VersionHistory(storage, folder).begin(finished, recipe.job().steps());
         if (finished > 0) {
             console.info("resuming after step " + finished);
         }

@@ -45,6 +45,7 @@ import org.waggle.driver.recovery.ExecutorLosses;
 import org.waggle.driver.recovery.Recovery;
 import org.waggle.driver.recovery.ResumeHint;
 import org.waggle.driver.recovery.StateProtection;
+import org.waggle.driver.recovery.VersionHistory;
 import org.waggle.driver.spark.HadoopSettings;
 import org.waggle.driver.stage.RunCode;
 import org.waggle.driver.stage.SampleStore;
@@ -229,6 +230,7 @@ public final class TrainingRun {
             new StartupSummary(spark, recipe, folder, storage, console)
                     .print(session, finished, (finishedEarly || finished == part.from()) && finished > begunAfter);
             enforceAtStart();
+            new VersionHistory(storage, folder).begin(finished, recipe.totalSteps());
             StateProtection protection = new StateProtection(session.context(), losses);
             List<MetricsLine> lines = train(
                     session, checkpoints, protection, startingPoint(part, manifest, session, checkpoints), trackers);

@@ -14,8 +14,6 @@ import org.waggle.common.failure.RunException;
  * @param java the major Java version, such as 17
  */
 public record Versions(String spark, String scalaVersion, int java) implements Serializable {
-    /** The version of Waggle itself. */
-    public static final String WAGGLE = "0.1.0";
 
     /** Returns the versions of this JVM. */
     public static Versions current() {

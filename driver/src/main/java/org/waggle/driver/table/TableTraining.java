@@ -132,7 +132,8 @@ public record TableTraining(String recipe, List<String> overrides, String run) {
 
     /** Trains on the task that the overrides name, and returns the closing summary. */
     public String train(SparkSession spark, PrintStream out, StopSignal stop) {
-        return Termination.delayedFor(stop, () -> prepare(spark, plain(out), stop, StepListener.NONE)).get();
+        return Termination.delayedFor(stop, () -> prepare(spark, plain(out), stop, StepListener.NONE))
+                .get();
     }
 
     /**

@@ -13,6 +13,7 @@ import java.util.regex.Pattern;
 import javax.tools.ToolProvider;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.waggle.driver.spark.Release;
 
 /** The project that {@code docs/guides/rewards.md} tells users to copy. */
 class OwnProjectTest {
@@ -60,6 +61,6 @@ class OwnProjectTest {
     @Test
     void theProjectOfTheManualAsksForThisVersion() throws IOException {
         assertThat(inManual("(?<=<artifactId>waggle-common</artifactId><version>)[^<]+"))
-                .isEqualTo(Files.readString(Path.of("../pom.xml")).split("<version>|</version>", 3)[1]);
+                .isEqualTo(Release.CURRENT.version());
     }
 }

@@ -23,8 +23,8 @@ import java.util.stream.Stream;
 import org.apache.spark.sql.Dataset;
 import org.apache.spark.sql.SparkSession;
 import org.waggle.common.failure.RunException;
+import org.waggle.driver.spark.Release;
 import org.waggle.driver.spark.SparkSessions;
-import org.waggle.driver.spark.Versions;
 import org.waggle.driver.table.TableModel;
 import org.waggle.ml.PolicyModel;
 
@@ -104,10 +104,11 @@ public final class Gateway {
     }
 
     private static void requireVersion(String version) {
-        if (!version.equals(Versions.WAGGLE)) {
+        // A package that was copied without its metadata does not know its version.
+        if (!version.isEmpty() && !version.equals(Release.CURRENT.version())) {
             throw RunException.input(
                     "Cannot use the Python package of Waggle %s: Spark has the jars of Waggle %s (install that version of the package)",
-                    version, Versions.WAGGLE);
+                    version, Release.CURRENT.version());
         }
     }
 

@@ -1,10 +1,10 @@
 package org.waggle.service.run;
 
-import java.util.Optional;
-import org.waggle.common.checkpoint.RunFolder;
 import java.nio.charset.StandardCharsets;
-import org.waggle.common.storage.Storage;
+import java.util.Optional;
 import org.apache.hadoop.fs.Path;
+import org.waggle.common.checkpoint.RunFolder;
+import org.waggle.common.storage.Storage;
 
 /** A run as it was before a job resumed it. Unless the job has made it longer, it stays finished however that ends. */
 record FinishedRun(Path folder, Submission submission, String recipe) {

@@ -1,7 +1,7 @@
 package org.waggle.service.run;
 
-import java.util.Optional;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.Supplier;
 import org.apache.hadoop.util.ShutdownHookManager;
@@ -33,7 +33,8 @@ record JobRunner(
         SparkSession spark,
         Order order,
         Job job,
-        @Nullable Submission submission, Optional<FinishedRun> finished) {
+        @Nullable Submission submission,
+        Optional<FinishedRun> finished) {
     private static final Logger LOG = LoggerFactory.getLogger(JobRunner.class);
 
     void run() {
@@ -62,7 +63,9 @@ record JobRunner(
 
     private String train(TableTraining training) {
         service.preparing().await(job);
-        if (submission != null) { Uploads.store(storage(), job.folder(), order.overrides()); }
+        if (submission != null) {
+            Uploads.store(storage(), job.folder(), order.overrides());
+        }
         Supplier<String> prepared = training.prepare(spark, job.console(), job.stop(), job.steps());
         awaitTurn();
         return prepared.get();
@@ -141,7 +144,8 @@ record JobRunner(
         // A client that sees the new state may resume the run at once.
         synchronized (service) {
             try {
-finished.filter(run -> run.isUnchanged(storage())).ifPresentOrElse(run -> run.restore(storage()), () -> record(state, message));
+                finished.filter(run -> run.isUnchanged(storage()))
+                        .ifPresentOrElse(run -> run.restore(storage()), () -> record(state, message));
             } catch (RuntimeException e) {
                 LOG.warn("Cannot record that {} is {}: {}", job.folder(), state, e.getMessage());
             }

@@ -73,7 +73,12 @@ public final class RunService {
                     .forEach((folder, submission) -> {
                         SparkSession spark =
                                 SparkSession.getDefaultSession().get().newSession();
-                        launch(spark, Order.toRecover(folder.toString(), submission.overrides()), folder, submission, Optional.empty());
+                        launch(
+                                spark,
+                                Order.toRecover(folder.toString(), submission.overrides()),
+                                folder,
+                                submission,
+                                Optional.empty());
                     });
             hasRecovered = true;
         }
@@ -99,7 +104,7 @@ public final class RunService {
         if (isRecorded(storage, order, folder, isRemote)) {
             Submission submission = Submission.of(spark, order);
             Optional<FinishedRun> finished = FinishedRun.in(storage, folder);
-directory().add(folder);
+            directory().add(folder);
             submission.write(storage, folder);
             job = launch(copy(spark), order, folder, submission, finished);
         } else {
@@ -152,7 +157,12 @@ directory().add(folder);
         }
     }
 
-    private Job launch(SparkSession spark, Order order, Path folder, @Nullable Submission submission, Optional<FinishedRun> finished) {
+    private Job launch(
+            SparkSession spark,
+            Order order,
+            Path folder,
+            @Nullable Submission submission,
+            Optional<FinishedRun> finished) {
         String tag = "waggle-" + UUID.randomUUID();
         Job job = new Job(folder, StopSignal.of(JavaSparkContext.fromSparkContext(context), tag), order.channels());
         Optional.ofNullable(order.wording()).ifPresent(wording -> job.console().withWording(wording::of));
