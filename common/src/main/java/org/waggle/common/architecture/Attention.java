@@ -15,7 +15,6 @@ import org.waggle.common.failure.Check;
  */
 public record Attention(int heads, int keyValueHeads, int headSize, double scale, int window, double softCap)
         implements Serializable {
-    /** Validates every range. */
     public Attention {
         Check.that(heads >= 1, "heads", heads, "must be >= 1");
         boolean divides = keyValueHeads >= 1 && heads % keyValueHeads == 0;

@@ -33,7 +33,6 @@ public record Block(
         implements Serializable {
     private static final String KEYS_FROM = "attention.keys_from";
 
-    /** Copies the collections. */
     public Block {
         weights = List.copyOf(weights);
         settings = Map.copyOf(settings);

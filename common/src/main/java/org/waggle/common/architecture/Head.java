@@ -15,7 +15,6 @@ public sealed interface Head extends Serializable {
      * @param softCap c in c tanh(logit / c), applied after the scale; 0 for none
      */
     record LanguageModel(String module, double logitScale, double softCap) implements Head {
-        /** Validates every range. */
         public LanguageModel {
             Check.that(logitScale > 0 && Double.isFinite(logitScale), "logit scale", logitScale, "must be > 0");
             Check.that(softCap >= 0 && Double.isFinite(softCap), "logit soft cap", softCap, "must be >= 0");
@@ -36,7 +35,6 @@ public sealed interface Head extends Serializable {
      * @param otherModules declared modules that also belong to the head
      */
     record Classifier(String module, int inputs, List<String> otherModules) implements Head {
-        /** Copies the list. */
         public Classifier {
             otherModules = List.copyOf(otherModules);
         }

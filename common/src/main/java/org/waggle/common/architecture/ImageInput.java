@@ -20,7 +20,6 @@ public record ImageInput(List<Integer> rotaryAxes, boolean bidirectional, int de
     /** The number of axes of a multimodal position. */
     public static final int AXES = 3;
 
-    /** Validates every range. */
     public ImageInput {
         rotaryAxes.forEach(axis -> Check.that(axis >= 0 && axis < AXES, "rotary axis", axis, "must be 0, 1 or 2"));
         Check.that(deepLayers >= 0, "DeepStack layers", deepLayers, "must be >= 0");

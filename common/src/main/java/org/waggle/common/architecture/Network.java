@@ -39,7 +39,6 @@ public record Network(
     /** Replaces the substring {@code stored} of a weight's name with {@code inScript}. */
     public record Alias(String stored, String inScript) implements Serializable {}
 
-    /** Validates every range. */
     public Network {
         Check.that(vocabulary >= 1, "vocab-size", vocabulary, "must be >= 1");
         Check.that(hidden >= 1, "hidden-size", hidden, "must be >= 1");

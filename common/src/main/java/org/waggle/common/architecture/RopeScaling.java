@@ -119,7 +119,6 @@ public sealed interface RopeScaling extends Serializable {
             boolean truncate,
             double attentionFactor)
             implements RopeScaling {
-        /** Validates every range. */
         public Yarn {
             positive("factor", factor);
             positive("original_max_position_embeddings", originalPositions);
@@ -163,7 +162,6 @@ public sealed interface RopeScaling extends Serializable {
      * @param attentionFactor multiplies cosine and sine
      */
     record LongRope(List<Double> shortFactors, int originalPositions, double attentionFactor) implements RopeScaling {
-        /** Validates every range. */
         public LongRope {
             shortFactors.forEach(factor -> positive("short_factor", factor));
             positive("original_max_position_embeddings", originalPositions);

@@ -11,7 +11,6 @@ import org.waggle.common.failure.Check;
  * @param fraction share of each head's features that rotate, in (0, 1]
  */
 public record RotaryEmbedding(double theta, RopeScaling scaling, double fraction) implements Serializable {
-    /** Validates the ranges. */
     public RotaryEmbedding {
         Check.that(theta > 0 && Double.isFinite(theta), "rope-theta", theta, "must be > 0");
         Check.that(fraction > 0 && fraction <= 1, "partial_rotary_factor", fraction, "must be in (0, 1]");

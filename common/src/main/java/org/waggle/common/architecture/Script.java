@@ -17,7 +17,6 @@ import org.waggle.common.failure.RunException;
  * @param imports the text of each module that it imports besides the engine's, by module name
  */
 public record Script(String name, String source, Map<String, String> imports) implements Serializable {
-    /** Copies the map. */
     public Script {
         imports = Map.copyOf(imports);
     }

@@ -40,7 +40,6 @@ public record Weight(String name, List<Integer> shape, Role role) implements Ser
         STACKED_TRANSPOSED_LINEAR
     }
 
-    /** Validates the shape. */
     public Weight {
         shape = List.copyOf(shape);
         boolean isPositive = !shape.isEmpty() && shape.stream().allMatch(extent -> extent >= 1);

@@ -12,7 +12,6 @@ public record Action(String text, List<ToolCall> calls) {
     /** The tag that ends the reasoning block at the start of a turn. */
     public static final String END_OF_REASONING = "</think>";
 
-    /** Copies the list. */
     public Action {
         calls = List.copyOf(calls);
     }

@@ -23,7 +23,6 @@ public record Group(
         SamplingSettings settings,
         List<Completion> completions) {
 
-    /** Copies the list. */
     public Group {
         completions = List.copyOf(completions);
     }

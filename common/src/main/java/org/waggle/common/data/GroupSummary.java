@@ -17,7 +17,6 @@ import org.waggle.common.failure.RunException;
 public record GroupSummary(
         GroupId id, String problem, List<SampleSummary> samples, int dropped, LoggedMetrics logged, int promptTokens)
         implements Serializable {
-    /** Copies the list. */
     public GroupSummary {
         samples = List.copyOf(samples);
     }

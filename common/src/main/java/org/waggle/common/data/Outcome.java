@@ -18,7 +18,6 @@ public record Outcome(
     /** The episode ends without a turn reward. */
     public static final Outcome TERMINATED = new Outcome(List.of(), Map.of(), true, false);
 
-    /** Copies the collections. */
     public Outcome {
         observations = List.copyOf(observations);
         rewards = Collections.unmodifiableMap(new TreeMap<>(rewards));

@@ -20,7 +20,6 @@ public record Remark(
     /** The reward does not apply. */
     public static final Remark NOT_APPLICABLE = new Remark("", "", false, Map.of(), Map.of());
 
-    /** Copies the maps. */
     public Remark {
         columns = Map.copyOf(columns);
         metrics = Map.copyOf(metrics);

@@ -21,7 +21,6 @@ public record SharedGroup(
         long policyVersion,
         Problem problem,
         List<SharedCompletion> completions) {
-    /** Copies the list. */
     public SharedGroup {
         completions = List.copyOf(completions);
     }

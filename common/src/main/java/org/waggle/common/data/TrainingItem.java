@@ -15,7 +15,6 @@ import java.util.List;
 public record TrainingItem(
         GroupId group, int[] samples, List<TrainingSequence> sequences, double weight, double label, double margin) {
 
-    /** Copies the list. */
     public TrainingItem {
         sequences = List.copyOf(sequences);
     }

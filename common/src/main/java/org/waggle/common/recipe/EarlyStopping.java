@@ -28,7 +28,6 @@ public record EarlyStopping(
     /** {@link #NONE} as YAML. */
     public static final String DEFAULT_KEYS = "{patience: 0, threshold: 0, metric: '', better: auto}";
 
-    /** Validates the ranges. */
     public EarlyStopping {
         Check.that(patience >= 0, "patience", patience, "must be >= 0");
         Check.that(threshold >= 0, "threshold", threshold, "must be >= 0");

@@ -22,7 +22,6 @@ public record EnvironmentRecipe(
     public record Engine(
             @Default("30") @Doc("Timeout in seconds for one call of the environment.")
             int componentTimeoutSeconds) implements Serializable {
-        /** Validates the range. */
         public Engine {
             Check.that(
                     componentTimeoutSeconds >= 1, "component-timeout-seconds", componentTimeoutSeconds, "must be >= 1");

@@ -34,7 +34,6 @@ public record EpisodeRecipe(
     static final String DEFAULT_KEYS =
             "{max-turns: 10, max-turn-tokens: 0, max-observation-tokens: 256, max-prompt-tokens: 2048}";
 
-    /** Validates the ranges. */
     public EpisodeRecipe {
         Check.that(maxTurns >= 1, "max-turns", maxTurns, "must be >= 1");
         Check.that(maxTurnTokens >= 0, "max-turn-tokens", maxTurnTokens, "must be >= 0");

@@ -14,7 +14,6 @@ public record JobRecipe(
 
         @Default("{}") @Doc("Checkpoint frequency and retention.")
         Checkpoints checkpoints) {
-    /** Validates the name. */
     public JobRecipe {
         Check.that(name.matches("[A-Za-z0-9][A-Za-z0-9._-]*"), "name", name, "must be letters, digits, '.', '_', '-'");
     }
@@ -26,7 +25,6 @@ public record JobRecipe(
 
             @Default("1") @Doc("Number of most recent checkpoints to keep.")
             int keepLast) {
-        /** Validates the ranges. */
         public Checkpoints {
             Check.that(every >= 1, "every", every, "must be >= 1");
             Check.that(keepLast >= 1, "keep-last", keepLast, "must be >= 1");

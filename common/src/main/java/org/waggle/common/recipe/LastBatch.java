@@ -44,7 +44,6 @@ public sealed interface LastBatch extends Component {
                     "Cuts that batch to a multiple of this size, as dataloader_drop_last does under gradient accumulation.")
             int multipleOf)
             implements LastBatch {
-        /** Validates the size. */
         public Smaller {
             Check.that(multipleOf >= 1, "multiple-of", multipleOf, "must be >= 1");
         }

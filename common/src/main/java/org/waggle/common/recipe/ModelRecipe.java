@@ -272,7 +272,6 @@ public sealed interface ModelRecipe extends Serializable {
             @Default("plain") @Doc("Classifier-free guidance.")
             PromptRecipe prompts)
             implements ModelRecipe {
-        /** Validates the path. */
         public FromConfig {
             Check.that(!path.isBlank(), "path", "''", "must be a model folder");
         }

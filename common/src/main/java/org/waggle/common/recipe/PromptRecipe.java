@@ -55,7 +55,6 @@ public sealed interface PromptRecipe extends Serializable {
             @Default("''") @Doc("The prompt to guide away from.")
             String negativePrompt)
             implements PromptRecipe {
-        /** Validates the scale. */
         public Guided {
             Check.that(Double.isFinite(scale), "scale", scale, "must be finite");
         }

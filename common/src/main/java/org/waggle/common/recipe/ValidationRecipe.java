@@ -66,7 +66,6 @@ public record ValidationRecipe(
         NEVER
     }
 
-    /** Validates the ranges. */
     public ValidationRecipe {
         Check.that(examples >= 0, "examples", examples, "must be >= 0");
         Check.that(

@@ -38,7 +38,6 @@ public interface DecodingSession extends AutoCloseable {
         /** The empty bias, which leaves the logits unchanged. */
         public static final Bias NONE = new Bias(new int[0], new float[0], false);
 
-        /** Validates the lengths. */
         public Bias {
             if (tokens.length != shifts.length || (only && tokens.length == 0)) {
                 throw new IllegalArgumentException(

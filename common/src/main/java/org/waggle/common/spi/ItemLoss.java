@@ -35,7 +35,6 @@ public record ItemLoss(double loss, List<Derivatives> derivatives, WeightedSums 
         }
     }
 
-    /** Copies the list. */
     public ItemLoss {
         derivatives = List.copyOf(derivatives);
     }

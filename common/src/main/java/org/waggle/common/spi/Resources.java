@@ -20,7 +20,6 @@ public final class Resources {
      * @param owners the components around it by their paths, the outermost first
      */
     public record Declared(String key, Resource.Kind kind, String value, List<Map.Entry<String, Object>> owners) {
-        /** Copies the list. */
         public Declared {
             owners = List.copyOf(owners);
         }

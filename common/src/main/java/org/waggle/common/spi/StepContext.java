@@ -20,7 +20,6 @@ import org.waggle.common.data.Seed;
  */
 public record StepContext(int step, int steps, Seed seed, Set<String> optionalColumns, SortedMap<String, Double> state)
         implements Serializable {
-    /** Copies the collections. */
     public StepContext {
         optionalColumns = Set.copyOf(optionalColumns);
         state = Collections.unmodifiableSortedMap(new TreeMap<>(state));

@@ -52,7 +52,6 @@ public interface TableReader extends Component {
             this(id, name, files, storage, Format.PARQUET);
         }
 
-        /** Copies the lists. */
         public Snapshot {
             name = List.copyOf(name);
             files = List.copyOf(files);

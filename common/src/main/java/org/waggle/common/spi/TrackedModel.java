@@ -9,7 +9,6 @@ import java.util.List;
  * @param step the step after which it was saved
  */
 public record TrackedModel(int step, List<File> files) {
-    /** Copies the list. */
     public TrackedModel {
         files = List.copyOf(files);
     }

@@ -16,7 +16,6 @@ import java.util.TreeMap;
  */
 public record TrackedRun(
         String recipe, String name, int given, SortedMap<String, String> parameters, TrackerFiles files) {
-    /** Copies the parameters. */
     public TrackedRun {
         parameters = Collections.unmodifiableSortedMap(new TreeMap<>(parameters));
     }

@@ -14,7 +14,6 @@ import java.util.stream.Collectors;
  */
 public record TrackedSample(
         String prompt, String completion, String answer, double reward, SortedMap<String, Double> rewards) {
-    /** Copies the rewards. */
     public TrackedSample {
         rewards = Collections.unmodifiableSortedMap(new TreeMap<>(rewards));
     }

@@ -42,7 +42,6 @@ public record FileBundle(String key, Path origin, List<Path> sources, List<Path>
     static final String FILES = "files";
     static final String EXECUTABLE = "executable";
 
-    /** Copies the lists. */
     public FileBundle {
         sources = List.copyOf(sources);
         files = files.stream().distinct().sorted().toList();

@@ -21,7 +21,6 @@ public record DrawResult(List<Taken> groups, List<Refused> refused, Cost cost) {
     /** An empty draw. */
     public static final DrawResult NONE = new DrawResult(List.of(), List.of(), new Cost(0, 0, 0, 0));
 
-    /** Copies the lists. */
     public DrawResult {
         groups = List.copyOf(groups);
         refused = List.copyOf(refused);
@@ -76,7 +75,6 @@ public record DrawResult(List<Taken> groups, List<Refused> refused, Cost cost) {
      * @param reward mean reward of its own completions in the round
      */
     public record Use(int looked, SortedMap<Integer, Rejection> unusable, List<Integer> trained, double reward) {
-        /** Copies the collections. */
         public Use {
             unusable = new TreeMap<>(unusable);
             trained = List.copyOf(trained);
@@ -96,7 +94,6 @@ public record DrawResult(List<Taken> groups, List<Refused> refused, Cost cost) {
      * @param refused the files and groups that failed validation
      */
     record Receipt(List<Source> taken, List<Refused> refused, Use use, Cost cost) {
-        /** Copies the lists. */
         Receipt {
             taken = List.copyOf(taken);
             refused = List.copyOf(refused);

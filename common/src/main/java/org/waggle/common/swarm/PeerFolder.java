@@ -192,7 +192,6 @@ public final class PeerFolder implements AutoCloseable {
             int duplicates,
             int muted,
             DrawResult.Cost cost) {
-        /** Copies the lines. */
         public Settled {
             lines = List.copyOf(lines);
         }

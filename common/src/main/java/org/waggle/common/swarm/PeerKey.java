@@ -21,7 +21,6 @@ public record PeerKey(String hex) {
     /** The X.509 prefix of the 32 key bytes (RFC 8410). */
     private static final String X509 = "302a300506032b6570032100";
 
-    /** Validates the format. */
     public PeerKey {
         Check.that(hex.matches(TrustRecipe.KEY), "key", hex, "must be 64 hexadecimal digits");
     }

@@ -26,7 +26,6 @@ public record AuditReport(
         long samples,
         int samplesFrom,
         List<AuditFinding> findings) {
-    /** Copies the findings. */
     public AuditReport {
         findings = List.copyOf(findings);
     }

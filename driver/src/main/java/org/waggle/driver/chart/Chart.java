@@ -23,7 +23,6 @@ public record Chart(String title, String x, String y, List<ChartSeries> series, 
         SHARE
     }
 
-    /** Copies the lists. */
     public Chart {
         series = List.copyOf(series);
         marks = List.copyOf(marks);

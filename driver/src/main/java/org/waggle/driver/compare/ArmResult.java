@@ -27,7 +27,6 @@ public record ArmResult(String arm, long seed, List<Point> curve, double minutes
      */
     public record Point(long samples, double value) {}
 
-    /** Copies the curve. */
     public ArmResult {
         curve = List.copyOf(curve);
         columns = List.copyOf(columns);

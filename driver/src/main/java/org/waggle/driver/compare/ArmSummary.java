@@ -22,7 +22,6 @@ public record ArmSummary(String arm, List<ArmResult> results, Optional<Mean> dif
      */
     public record CurvePoint(double samples, Mean mean) {}
 
-    /** Copies the results. */
     public ArmSummary {
         results = List.copyOf(results);
     }

@@ -29,7 +29,6 @@ public record ArmsFile(
 
         @Doc("Configurations to compare. The first is the baseline.")
         List<Arm> arms) {
-    /** Validates the settings. */
     public ArmsFile {
         Check.that(name.matches("[A-Za-z0-9][A-Za-z0-9._-]*"), "name", name, "must be letters, digits, '.', '_', '-'");
         Check.that(!seeds.isEmpty(), "seeds", seeds, "must have at least one seed");

@@ -13,7 +13,6 @@ import java.util.Optional;
  * @param arms the arms in file order; the first is the baseline
  */
 public record Comparison(String name, String metric, List<String> columns, List<ArmSummary> arms) {
-    /** Copies the lists. */
     public Comparison {
         columns = List.copyOf(columns);
         arms = List.copyOf(arms);

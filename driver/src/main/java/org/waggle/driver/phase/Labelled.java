@@ -75,7 +75,6 @@ public record Labelled(
         @Default("recipe") @Doc("Training data of this phase. Evaluators use the recipe's top-level task.")
         Task task)
         implements TextPhase {
-    /** Validates the settings. */
     public Labelled {
         TextPhase.check(steps, batchSize, passes);
     }

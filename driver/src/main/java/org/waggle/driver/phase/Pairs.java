@@ -58,7 +58,6 @@ public record Pairs(
         @Later @Default("recipe") @Doc("Training data of this phase. Evaluators use the recipe's top-level task.")
         Task task)
         implements TextPhase {
-    /** Validates the settings. */
     public Pairs {
         TextPhase.check(steps, batchSize, passes);
     }

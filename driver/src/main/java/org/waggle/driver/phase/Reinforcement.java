@@ -137,7 +137,6 @@ public record Reinforcement(
         GIVEN
     }
 
-    /** Validates the settings. */
     public Reinforcement {
         Phase.check(steps, passes);
         Check.that(problems >= 1, "problems", problems, "must be >= 1");

@@ -57,7 +57,6 @@ public record Supervised(
         @Later @Default("recipe") @Doc("Training data of this phase. Evaluators use the recipe's top-level task.")
         Task task)
         implements TextPhase {
-    /** Validates the settings. */
     public Supervised {
         TextPhase.check(steps, batchSize, passes);
     }

@@ -16,7 +16,6 @@ public record ComponentStates(SortedMap<String, SortedMap<String, Double>> numbe
     /** The empty state. */
     public static final ComponentStates NONE = new ComponentStates(Collections.emptySortedMap());
 
-    /** Copies the maps. */
     public ComponentStates {
         numbers = Collections.unmodifiableSortedMap(new TreeMap<>(numbers));
         learned = Collections.unmodifiableSortedMap(new TreeMap<>(learned));

@@ -27,7 +27,6 @@ public record Lengths(Map<String, Long> rows, Map<String, Long> stopped) {
     private static final String ROWS = "phase_rows";
     private static final String STOPPED = "stopped_early";
 
-    /** Copies the maps. */
     public Lengths {
         rows = new TreeMap<>(rows);
         stopped = new TreeMap<>(stopped);

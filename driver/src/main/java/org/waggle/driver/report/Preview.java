@@ -13,7 +13,6 @@ import org.waggle.common.episode.Trajectory;
  * @param rows one for each prompt
  */
 public record Preview(int step, String model, String phase, List<Row> rows) {
-    /** Copies the rows. */
     public Preview {
         rows = List.copyOf(rows);
     }

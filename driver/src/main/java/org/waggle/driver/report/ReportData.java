@@ -26,7 +26,6 @@ public record ReportData(
         List<RunWarning> warnings,
         List<Preview> previews,
         Optional<SampleGroup> group) {
-    /** Copies the lists. */
     public ReportData {
         lines = List.copyOf(lines);
         warnings = List.copyOf(warnings);

@@ -31,7 +31,6 @@ public record SampleGroup(
         List<StoredSample> samples,
         Map<Integer, Trajectory> episodes,
         Map<Integer, Attachment> outputs) {
-    /** Copies the samples. */
     public SampleGroup {
         samples = List.copyOf(samples);
     }

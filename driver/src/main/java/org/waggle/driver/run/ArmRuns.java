@@ -70,7 +70,6 @@ public final class ArmRuns implements ArmRunner {
      * @param columns names of further metrics to report
      */
     public record Target(Path root, String metric, List<String> columns) {
-        /** Copies the list. */
         public Target {
             columns = List.copyOf(columns);
         }

@@ -104,7 +104,6 @@ public final class TrainingRun {
      * @param lines the metrics of all steps
      */
     public record Finished(String summary, List<MetricsLine> lines) {
-        /** Copies the lines. */
         public Finished {
             lines = List.copyOf(lines);
         }

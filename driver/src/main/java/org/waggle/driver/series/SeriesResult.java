@@ -45,7 +45,6 @@ public record SeriesResult(
             .setPropertyNamingStrategy(PropertyNamingStrategies.SNAKE_CASE)
             .enable(DeserializationFeature.FAIL_ON_MISSING_CREATOR_PROPERTIES);
 
-    /** Copies the warnings. */
     public SeriesResult {
         warnings = List.copyOf(warnings);
     }

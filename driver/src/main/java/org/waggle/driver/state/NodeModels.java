@@ -12,7 +12,6 @@ import org.waggle.executor.policy.ModelSpec;
  * @param bases the sources of the adapters' base weights, in node order
  */
 public record NodeModels(List<ModelSpec> specs, List<InitialWeights> bases) implements Serializable {
-    /** Copies the lists. */
     public NodeModels {
         specs = List.copyOf(specs);
         bases = List.copyOf(bases);

@@ -11,7 +11,6 @@ import java.util.List;
  * @param updates numbers of the node's optimizer updates, from 1; empty if it wasn't selected
  */
 public record ConsumedSample(int node, String group, int sample, List<Long> updates) {
-    /** Copies the updates. */
     public ConsumedSample {
         updates = List.copyOf(updates);
     }

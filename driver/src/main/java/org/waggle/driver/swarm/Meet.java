@@ -75,7 +75,6 @@ public record Meet(
                 + " exchange.")
         String replay)
         implements Sharing, SwarmRules {
-    /** Validates the settings. */
     public Meet {
         Sharing.check(external, limit, lengthFactor, offPolicy, publishLogp);
         Check.that(!path.isBlank(), "path", "''", "must be a folder that all jobs of the swarm can write to");

@@ -35,7 +35,6 @@ public record Share(
         @Default("false") @Doc("Whether to publish each completion's total log-probability under the sender's policy.")
         boolean publishLogp)
         implements Sharing {
-    /** Validates the settings. */
     public Share {
         Sharing.check(external, limit, lengthFactor, offPolicy, publishLogp);
     }

@@ -56,7 +56,6 @@ import org.waggle.executor.model.RunFolders;
  * @param run the run folder, which executors must be able to write
  */
 public record TableTraining(String recipe, List<String> overrides, String run) {
-    /** Copies the overrides. */
     public TableTraining {
         Versions.requireSupported();
         overrides = List.copyOf(overrides);

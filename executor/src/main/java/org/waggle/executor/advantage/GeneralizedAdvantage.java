@@ -70,7 +70,6 @@ public record GeneralizedAdvantage(
         implements CriticEstimator {
     private static final double EPSILON = 1e-8;
 
-    /** Validates the settings. */
     public GeneralizedAdvantage {
         Check.that(gamma > 0 && gamma <= 1, "gamma", gamma, "must be in (0, 1]");
         Check.that(lambda >= 0 && lambda <= 1, "lambda", lambda, "must be in [0, 1]");

@@ -23,7 +23,6 @@ public record LeaveOneOut(
         @Later @Default("0") @Doc("Coefficient of the KL penalty in each completion's reward, >= 0.")
         double klCoefficient)
         implements SequenceAdvantage {
-    /** Validates the coefficient. */
     public LeaveOneOut {
         Check.that(
                 klCoefficient >= 0 && Double.isFinite(klCoefficient), "kl-coefficient", klCoefficient, "must be >= 0");

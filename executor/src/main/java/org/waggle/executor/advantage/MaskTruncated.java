@@ -22,7 +22,6 @@ import org.waggle.common.spi.StepContext;
 public record MaskTruncated(
         @Default("group-mean") @Doc("Advantage estimator, without a critic.")
         AdvantageEstimator advantage) implements AdvantageEstimator {
-    /** Validates the estimator. */
     public MaskTruncated {
         Check.that(!advantage.usesCritic(), "advantage", "one with a critic", "must need none, such as group-mean");
     }

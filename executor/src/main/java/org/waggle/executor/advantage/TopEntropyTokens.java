@@ -27,7 +27,6 @@ public record TopEntropyTokens(
 
         @Default("group-mean") @Doc("Advantage estimator.") AdvantageEstimator advantage)
         implements AdvantageEstimator {
-    /** Validates the fraction. */
     public TopEntropyTokens {
         Check.that(share > 0 && share < 1, "share", share, "must be in (0, 1)");
     }

@@ -26,7 +26,6 @@ public record Gated(
         @Default("weighted-sum") @Doc("Composer for completions that pass the gate.")
         Composer composer)
         implements Composer {
-    /** Validates the settings. */
     public Gated {
         Check.that(Double.isFinite(threshold), "threshold", threshold, "must be finite");
         Check.that(Double.isFinite(otherwise), "otherwise", otherwise, "must be finite");

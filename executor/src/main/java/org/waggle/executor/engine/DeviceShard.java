@@ -49,7 +49,6 @@ public record DeviceShard(
      * @param threads libtorch threads per call
      */
     public record Place(long owner, List<Integer> gpus, int threads, Arithmetic arithmetic) implements Serializable {
-        /** Copies the list. */
         public Place {
             gpus = List.copyOf(gpus);
         }

@@ -43,7 +43,6 @@ public record AllRewards(
     private static final String CLIPPED = "completions/clipped_ratio";
     private static final String EQUAL = "frac_reward_zero_std";
 
-    /** Validates the ranges. */
     public AllRewards {
         AtKEvaluator.check(problems, samples, List.of(1), 0, sampling);
         Check.that(

@@ -18,7 +18,6 @@ import org.waggle.common.spi.Evaluator;
  * @param evaluators at least one, all with the same problems, sample count and sampling settings
  */
 public record CombinedEvaluator(List<Evaluator> evaluators) implements Evaluator {
-    /** Copies the list. */
     public CombinedEvaluator {
         evaluators = List.copyOf(evaluators);
     }

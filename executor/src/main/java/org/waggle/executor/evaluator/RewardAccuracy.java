@@ -45,7 +45,6 @@ public record RewardAccuracy(
     private static final String ACCURACY = "accuracy";
     private static final String BEST_OF_N = "best-of-n";
 
-    /** Validates the ranges. */
     public RewardAccuracy {
         Check.that(samples >= 2, "samples", samples, "must be >= 2");
         AtKEvaluator.check(problems, samples, List.of(1), 0, sampling);

@@ -27,7 +27,6 @@ import org.waggle.executor.image.SequenceImages;
  */
 public record ItemWorker(List<Guarded<AdvantageEstimator>> estimators, BehaviourPolicy behaviour)
         implements Serializable {
-    /** Copies the list. */
     public ItemWorker {
         estimators = List.copyOf(estimators);
     }

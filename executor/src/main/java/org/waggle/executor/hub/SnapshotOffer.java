@@ -16,7 +16,6 @@ import java.util.Optional;
  * @param offline whether the driver has downloads disabled
  */
 public record SnapshotOffer(String model, String folder, List<SnapshotFile> files, String endpoint, boolean offline) {
-    /** Copies the list. */
     public SnapshotOffer {
         files = List.copyOf(files);
     }

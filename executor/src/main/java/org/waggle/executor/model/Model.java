@@ -43,7 +43,6 @@ public record Model(ModelSpec spec, InitialWeights weights, InitialWeights base,
         implements Serializable {
     private static final ObjectMapper JSON = new ObjectMapper();
 
-    /** Copies the hints. */
     public Model {
         hints = List.copyOf(hints);
     }

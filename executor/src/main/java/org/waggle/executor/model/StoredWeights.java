@@ -34,7 +34,6 @@ import org.waggle.executor.policy.QuantizedLayers;
 public record StoredWeights(
         SerializableStorage hadoop, String file, List<Parameter> parameters, QuantizedLayers quantized)
         implements InitialWeights {
-    /** Copies the list. */
     public StoredWeights {
         parameters = List.copyOf(parameters);
     }

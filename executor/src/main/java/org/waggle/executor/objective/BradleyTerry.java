@@ -39,7 +39,6 @@ public record BradleyTerry(
         implements Objective {
     private static final int MAX_HEADS = 64;
 
-    /** Validates the ranges. */
     public BradleyTerry {
         Check.that(heads >= 1 && heads <= MAX_HEADS, "heads", heads, "must be in [1, %d]".formatted(MAX_HEADS));
         Check.that(

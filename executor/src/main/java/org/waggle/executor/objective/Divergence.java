@@ -30,7 +30,6 @@ public record Divergence(
                 + " generalized Jensen-Shannon divergence.")
         double beta)
         implements DivergenceObjective {
-    /** Validates the range. */
     public Divergence {
         Check.that(beta >= 0 && beta <= 1, "beta", beta, "must be in [0, 1]");
     }

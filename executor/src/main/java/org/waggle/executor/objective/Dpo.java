@@ -33,7 +33,6 @@ public record Dpo(
         @Doc("Weight of the chosen completion's mean negative log-likelihood, >= 0. Keeps its likelihood from falling.")
         double nllCoefficient)
         implements PairObjective {
-    /** Validates the ranges. */
     public Dpo {
         PairObjective.checkBeta(beta);
         Check.that(

@@ -48,7 +48,6 @@ public record Kto(
                 "Completions that share one KL estimate and one forward pass, as TRL's per_device_train_batch_size; >= 2 with kl-baseline.")
         int klBatchSize)
         implements UnpairedObjective {
-    /** Validates the ranges. */
     public Kto {
         PairObjective.checkBeta(beta);
         Check.that(

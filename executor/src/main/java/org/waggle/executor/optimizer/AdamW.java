@@ -25,7 +25,6 @@ import org.waggle.common.recipe.OptimizerRecipe;
 public record AdamW(OptimizerRecipe settings, List<FlatRange> decaying) implements Serializable {
     private static final int PIECE = 1 << 11;
 
-    /** Copies the list. */
     public AdamW {
         decaying = List.copyOf(decaying);
     }

@@ -35,7 +35,6 @@ public record ModelSpec(
         AdapterRecipe adapter,
         QuantizedLayers quantized)
         implements Serializable {
-    /** Copies the files. */
     public ModelSpec {
         files = Collections.unmodifiableMap(new TreeMap<>(files));
     }

@@ -43,7 +43,6 @@ public record Ensemble(
         SAMPLE
     }
 
-    /** Validates the members. */
     public Ensemble {
         Check.that(members.size() >= 2, "members", members.size(), "must be at least 2 rewards");
         members = List.copyOf(members);

@@ -24,7 +24,6 @@ public record Adaptive(
         @Doc("Minimum local groups per round, >= 1.") int leastLocal) implements Draw {
     private static final int CYCLE = 3;
 
-    /** Validates the settings. */
     public Adaptive {
         Check.that(window >= 2, "window", window, "must be >= 2: two halves are compared");
         Check.that(leastLocal >= 1, "least-local", leastLocal, "must be >= 1");

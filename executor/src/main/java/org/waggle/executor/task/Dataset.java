@@ -43,7 +43,6 @@ public record Dataset(
         @Later @Default("standard") @Doc(RowTask.PREPROCESSING)
         Preprocessing preprocessing)
         implements RowTask {
-    /** Validates the settings. */
     public Dataset {
         Check.that(!path.isBlank(), "path", "''", "must name files");
         columns = RowTask.completed(columns);

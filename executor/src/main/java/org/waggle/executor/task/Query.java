@@ -30,7 +30,6 @@ public record Query(
         @Default("refuse") @Doc(RowTask.INVALID) BadRowAction invalid,
         @Later @Default("none") @Doc(RowTask.TRUNCATE) Truncation truncate)
         implements RowTask {
-    /** Validates the settings. */
     public Query {
         Check.that(!sql.isBlank(), "sql", "''", "must be a SQL query");
         RowTask.check(columns, extract, maxTokens);

@@ -39,7 +39,6 @@ public record Table(
         @Later @Default("standard") @Doc(RowTask.PREPROCESSING)
         Preprocessing preprocessing)
         implements RowTask {
-    /** Validates the settings. */
     public Table {
         query(name, sql);
         Check.that(

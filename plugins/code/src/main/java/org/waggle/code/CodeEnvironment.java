@@ -42,7 +42,6 @@ public record CodeEnvironment(
             "Runs a Python program and returns what it prints. Each call starts afresh.",
             "{\"type\": \"object\", \"properties\": {\"code\": {\"type\": \"string\"}}, \"required\": [\"code\"]}");
 
-    /** Validates the range. */
     public CodeEnvironment {
         Check.that(
                 shownCharacters >= 1 && shownCharacters <= 100_000,

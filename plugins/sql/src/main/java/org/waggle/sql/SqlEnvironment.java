@@ -37,7 +37,6 @@ public record SqlEnvironment(
 
         @Default("{}") @Doc(DatabaseKeys.LIMITS) SqlLimits limits)
         implements Environment, SqliteReader, NativeDependency.Dependent {
-    /** Validates the keys. */
     public SqlEnvironment {
         tables = List.copyOf(tables);
         databases = List.copyOf(databases);

@@ -50,7 +50,6 @@ public record SqlResult(
         @Later("score") @Default("zero") @Doc(UnfinishedReasoning.DOC)
         UnfinishedReasoning unfinishedReasoning)
         implements Verifier, SqliteReader, NativeDependency.Dependent {
-    /** Validates the keys. */
     public SqlResult {
         tables = List.copyOf(tables);
         databases = List.copyOf(databases);

@@ -42,7 +42,6 @@ public record Typos(
         double heldOutShare)
         implements SampledTask {
 
-    /** Validates the settings. */
     public Typos {
         Check.that(
                 letters.matches("\\p{Alnum}{2,}") && letters.chars().distinct().count() == letters.length(),

@@ -27,7 +27,6 @@ public record CompletionLimits(int maxTokens, List<String> stop, boolean ofEpiso
     static final String STOP = "stop";
     private static final String EPISODES = "episodes";
 
-    /** Copies the list. */
     public CompletionLimits {
         stop = List.copyOf(stop);
     }

@@ -209,7 +209,6 @@ public record Setting(List<String> names, Class<?> type, Scope scope, List<Strin
         RUN
     }
 
-    /** Copies the lists. */
     public Setting {
         names = List.copyOf(names);
         keys = List.copyOf(keys);

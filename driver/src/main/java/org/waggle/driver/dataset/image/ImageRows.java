@@ -20,7 +20,6 @@ import org.waggle.driver.dataset.source.MediaReferences;
  */
 public record ImageRows(RowDecoder decoder, Map<String, String> columns, MediaReferences references)
         implements RowDecoder {
-    /** Copies the columns. */
     public ImageRows {
         columns = new TreeMap<>(columns);
     }

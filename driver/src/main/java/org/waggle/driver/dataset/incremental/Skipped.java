@@ -24,7 +24,6 @@ public record Skipped(long lateRows, long nullRows, long futureRows, List<String
     private static final ObjectMapper JSON =
             new ObjectMapper().setPropertyNamingStrategy(PropertyNamingStrategies.SNAKE_CASE);
 
-    /** Copies the list. */
     public Skipped {
         partitions = List.copyOf(partitions);
     }

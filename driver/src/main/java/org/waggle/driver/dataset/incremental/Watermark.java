@@ -40,7 +40,6 @@ public record Watermark(
     private static final ObjectMapper JSON =
             new ObjectMapper().enable(DeserializationFeature.FAIL_ON_MISSING_CREATOR_PROPERTIES);
 
-    /** Copies the collections. */
     public Watermark {
         files = new TreeSet<>(files);
         consumed = new TreeSet<>(consumed);

@@ -72,7 +72,6 @@ public record SnapshotManifest(
      */
     record Dropped(String reason, long rows, String example) {}
 
-    /** Copies the lists. */
     public SnapshotManifest {
         parts = List.copyOf(parts);
         sources = List.copyOf(sources);

@@ -42,7 +42,6 @@ public record SnapshotTask(
         SourceColumns sourceColumns,
         UUID id)
         implements Task, HeldOutSets {
-    /** Copies the set. */
     public SnapshotTask {
         absent = Set.copyOf(absent);
     }

@@ -24,7 +24,6 @@ public sealed interface DataOrigin {
 
     /** Rows stored in files. */
     record Files(List<FileStatus> found, List<Warning> warnings) implements DataOrigin {
-        /** Copies the lists. */
         public Files {
             found = List.copyOf(found);
             warnings = List.copyOf(warnings);

@@ -38,7 +38,6 @@ import org.waggle.executor.engine.runtime.CpuArithmetic;
 public record NetworkShape(Network network, boolean hasLmHead, int values, boolean valueBias) implements TextShape {
     private static final int MAX_VALUES = 1 << 12;
 
-    /** Validates every range. */
     public NetworkShape {
         Check.that(values >= 0 && values <= MAX_VALUES, "values", values, "must be in [0, %d]".formatted(MAX_VALUES));
         Check.that(hasLmHead || values > 0, "values", values, "must be >= 1 without an LM head");

@@ -17,7 +17,6 @@ import org.waggle.executor.engine.ParameterLayout;
  */
 public record ModuleDefinition(Script script, List<Weight> weights, Map<String, List<Double>> settings)
         implements Serializable {
-    /** Copies the collections. */
     public ModuleDefinition {
         weights = List.copyOf(weights);
         settings = new TreeMap<>(settings);

@@ -33,7 +33,6 @@ public record DecoderVariant(
         }
     }
 
-    /** Validates the windows. */
     public DecoderVariant {
         windows.forEach(window -> Check.that(window >= 0, "sliding window", window, "must be >= 0"));
         windows = List.copyOf(windows);

@@ -151,7 +151,6 @@ public record JudgeReward(
         implements ModelJudge, GeneratingReward {
     private static final ObjectMapper JSON = new ObjectMapper();
 
-    /** Validates the settings. */
     public JudgeReward {
         Check.that(!model.isBlank(), "model", "''", "must name a model");
         if (!server.isEmpty()) {

@@ -184,7 +184,6 @@ public record ModelReward(
         }
     }
 
-    /** Validates the settings. */
     public ModelReward {
         Check.that(!model.isBlank(), "model", "''", "must name a model or a run folder");
         PromptTemplate.check(prompt, "prompt");

@@ -14,7 +14,6 @@ public record Gate(
         @Default("1") @Doc("Minimum score that passes the gate.")
         double threshold)
         implements Serializable {
-    /** Validates the settings. */
     public Gate {
         Check.that(priority >= 1, "priority", priority, "must be >= 1; channels without a gate have 0");
         Check.that(Double.isFinite(threshold), "threshold", threshold, "must be finite");

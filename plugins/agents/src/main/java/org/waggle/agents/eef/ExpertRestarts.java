@@ -46,7 +46,6 @@ public record ExpertRestarts(
 
         @Default("1") @Doc("Minimum score of a success.") double threshold)
         implements Allocator {
-    /** Validates the keys. */
     public ExpertRestarts {
         Check.that(states >= 0 && states <= 1000, "states", states, "must be from 0 to 1000");
         Check.that(rollouts >= 1 && rollouts <= 1000, "rollouts", rollouts, "must be from 1 to 1000");

@@ -50,7 +50,6 @@ public record Maze(
         implements Environment {
     private static final List<String> REWARDS = List.of("success", "score", "outcome", "look", "cells");
 
-    /** Validates the keys. */
     public Maze {
         Check.that(turns >= 1, "turns", turns, "must be >= 1");
         Check.that(slip >= 0 && slip <= 1, "slip", slip, "must be in [0, 1]");

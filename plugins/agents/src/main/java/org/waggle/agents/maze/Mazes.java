@@ -25,7 +25,6 @@ public record Mazes(
         @Default("0.2") @Doc("Share of all layouts that is never trained on, in (0, 0.5].")
         double heldOutShare)
         implements SampledTask {
-    /** Validates the keys. */
     public Mazes {
         Check.that(side >= 3 && side <= 9, "side", side, "must be from 3 to 9");
         SampledTask.check(heldOut, heldOutShare, 0);

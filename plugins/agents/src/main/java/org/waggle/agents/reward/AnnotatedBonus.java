@@ -106,7 +106,6 @@ public record AnnotatedBonus(
      */
     record Seen(List<String> attempted, SortedMap<String, Boolean> labels, List<String> seen) {}
 
-    /** Validates the ranges. */
     public AnnotatedBonus {
         Check.that(Double.isFinite(threshold), "threshold", threshold, "must be finite");
         Check.that(beta >= 0 && Double.isFinite(beta), "beta", beta, "must be finite and >= 0");

@@ -61,7 +61,6 @@ public record DistillationBonus(
      */
     record State(byte[] target, byte[] predictor, Moments bonuses) {}
 
-    /** Validates the ranges. */
     public DistillationBonus {
         Check.that(sigma >= 0 && Double.isFinite(sigma), "sigma", sigma, "must be finite and >= 0");
         Check.that(dimensions >= 1 && dimensions <= 4096, "dimensions", dimensions, "must be from 1 to 4096");

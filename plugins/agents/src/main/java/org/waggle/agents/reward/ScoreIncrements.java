@@ -29,7 +29,6 @@ public record ScoreIncrements(
         @Default("''") @Doc("The environment's named reward that holds the increments; empty sums them all.")
         String name)
         implements Reward {
-    /** Validates the maximum. */
     public ScoreIncrements {
         Check.that(maxScore > 0 && Double.isFinite(maxScore), "max-score", maxScore, "must be finite and > 0");
     }

@@ -53,7 +53,6 @@ public record Sandbox(
     private static final int MAX_DEFAULT_CONCURRENCY = 8;
     private static final Map<Sandbox, ExecutorService> POOLS = new ConcurrentHashMap<>();
 
-    /** Validates the keys. */
     public Sandbox {
         packages = List.copyOf(packages);
         headers = new Service(url, headers, 1, 0).headers();

@@ -57,7 +57,6 @@ public record Barfi(
         PRIMARY
     }
 
-    /** Validates the ranges. */
     public Barfi {
         Check.that(steps >= 1, "steps", steps, "must be >= 1");
         Check.that(episodes >= 2, "episodes", episodes, "must be >= 2");

@@ -19,7 +19,6 @@ public record AutoencoderSettings(
         @Default("128") @Doc("Images per update.") int batchSize,
         @Default("1e-3") @Doc("Adam's learning rate.") double learningRate)
         implements Serializable {
-    /** Validates the ranges. */
     public AutoencoderSettings {
         Check.that(latent >= 1, "latent", latent, "must be >= 1");
         Check.that(hidden >= 1, "hidden", hidden, "must be >= 1");

@@ -15,7 +15,6 @@ public record EmitterSettings(
         implements Serializable {
     static final int TRIAL_GENERATIONS = 6;
 
-    /** Validates the ranges. */
     public EmitterSettings {
         Check.that(population >= 1, "population", population, "must be >= 1");
     }

@@ -29,7 +29,6 @@ public record EvolutionSettings(
         @Default("0.02") @Doc("Side of the grid cells of hand-made behaviors that eval/search/cells counts.")
         double cellSize)
         implements Serializable {
-    /** Validates the ranges. */
     public EvolutionSettings {
         Check.that(population >= 2, "population", population, "must be >= 2");
         Check.that(evaluations >= population, "evaluations", evaluations, "must be >= population, " + population);

@@ -17,7 +17,6 @@ public record NoveltySearch(
 
         @Default("{}") @Doc("The novelty search.") EvolutionSettings evolution)
         implements Job {
-    /** Validates the steps. */
     public NoveltySearch {
         Check.that(steps >= 1, "steps", steps, "must be >= 1");
     }

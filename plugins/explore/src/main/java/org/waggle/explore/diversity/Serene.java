@@ -20,7 +20,6 @@ public record Serene(
         @Default("{}") @Doc("The novelty search.") EvolutionSettings evolution,
         @Default("{}") @Doc("The reward maximization.") EmitterSettings emitters)
         implements Job {
-    /** Validates the steps. */
     public Serene {
         Check.that(steps >= 1, "steps", steps, "must be >= 1");
         emitters.requireBudget(evolution);

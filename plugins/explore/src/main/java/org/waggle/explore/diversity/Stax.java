@@ -19,7 +19,6 @@ public record Stax(
         @Default("{}") @Doc("The learned behavior space.") AutoencoderSettings autoencoder,
         @Default("{}") @Doc("The reward maximization.") EmitterSettings emitters)
         implements Job {
-    /** Validates the steps. */
     public Stax {
         Check.that(steps >= 1, "steps", steps, "must be >= 1");
         emitters.requireBudget(evolution);

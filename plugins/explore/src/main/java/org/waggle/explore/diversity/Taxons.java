@@ -21,7 +21,6 @@ public record Taxons(
         @Default("{}") @Doc("The novelty search.") EvolutionSettings evolution,
         @Default("{}") @Doc("The learned behavior space.") AutoencoderSettings autoencoder)
         implements Job {
-    /** Validates the steps. */
     public Taxons {
         Check.that(steps >= 1, "steps", steps, "must be >= 1");
     }

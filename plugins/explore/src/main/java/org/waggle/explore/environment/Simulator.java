@@ -22,7 +22,6 @@ public interface Simulator extends Component {
      * @param discrete whether an action is one index; otherwise its values are in [-1, 1]
      */
     record Spaces(int observations, int actions, boolean discrete) implements Serializable {
-        /** Validates the sizes. */
         public Spaces {
             Check.that(observations >= 1, "observation size", observations, "must be >= 1");
             Check.that(actions >= 1, "action size", actions, "must be >= 1");

@@ -55,7 +55,6 @@ public record PrLsvi(
                 "Value assumed for each remaining step where the estimate is too uncertain; the largest reward is optimistic.")
         double unknownValue)
         implements Job {
-    /** Validates the ranges. */
     public PrLsvi {
         Check.that(steps >= 1, "steps", steps, "must be >= 1");
         Check.that(pairs >= 1, "pairs", pairs, "must be >= 1");

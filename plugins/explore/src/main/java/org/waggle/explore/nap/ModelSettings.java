@@ -15,7 +15,6 @@ public record ModelSettings(
         @Default("32") @Doc("Buckets of the predictive distribution.")
         int buckets)
         implements Serializable {
-    /** Validates the ranges. */
     public ModelSettings {
         Check.that(width >= 1, "width", width, "must be >= 1");
         Check.that(layers >= 1, "layers", layers, "must be >= 1");

@@ -44,7 +44,6 @@ public record Nap(
         RANDOM
     }
 
-    /** Validates the ranges. */
     public Nap {
         Check.that(dimensions >= 1, "dimensions", dimensions, "must be >= 1");
         Check.that(sourceTasks >= 1, "source-tasks", sourceTasks, "must be >= 1");

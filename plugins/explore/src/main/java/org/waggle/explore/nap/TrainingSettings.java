@@ -26,7 +26,6 @@ public record TrainingSettings(
         @Doc("Floor of the regret in the reward and in eval/target/log-regret, as a fraction of a task's range.")
         double minRegret)
         implements Serializable {
-    /** Validates the ranges. */
     public TrainingSettings {
         Check.that(episodes >= 1, "episodes", episodes, "must be >= 1");
         Check.that(batchSize >= 1, "batch-size", batchSize, "must be >= 1");

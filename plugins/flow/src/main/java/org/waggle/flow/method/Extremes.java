@@ -27,7 +27,6 @@ public record Extremes(
 
         @Default("8") @Doc(PromptHistory.DOC) int history)
         implements Selector {
-    /** Validates the ranges. */
     public Extremes {
         Check.that(threshold >= 0 && Double.isFinite(threshold), "threshold", threshold, "must be >= 0");
         PromptHistory.check(history);

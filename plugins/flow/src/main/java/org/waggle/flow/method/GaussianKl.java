@@ -30,7 +30,6 @@ public record GaussianKl(
         @Default("0.04") @Doc("KL coefficient (beta), >= 0; 0 needs no reference model.")
         double klCoefficient)
         implements Objective {
-    /** Validates the keys. */
     public GaussianKl {
         Check.that(objective.values() == 0, "objective", "one that reads values", "must be a policy-only objective");
         Check.that(

@@ -18,7 +18,6 @@ import org.waggle.common.spi.StepContext;
 @Doc("Standardizes rewards by those of the same prompt in this step and recent ones, within ±5 (DDPO).")
 public record PerPrompt(
         @Default("8") @Doc(PromptHistory.DOC) int history) implements AdvantageEstimator {
-    /** Validates the range. */
     public PerPrompt {
         PromptHistory.check(history);
     }

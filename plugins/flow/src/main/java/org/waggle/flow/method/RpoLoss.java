@@ -22,7 +22,6 @@ import org.waggle.executor.objective.Dpo;
  */
 @Doc("Diffusion: the denoising loss of a pair's first image, plus DPO on both images' denoising losses (RPO).")
 public record RpoLoss(@Default("1") @Doc("DPO beta, > 0.") double beta) implements Objective {
-    /** Validates the range. */
     public RpoLoss {
         new Dpo(beta, true);
     }

@@ -39,7 +39,6 @@ public record TreeLoss(
         @Default("0.1") @Doc("Weight of the regression, >= 0.")
         double tuningWeight)
         implements Objective {
-    /** Validates the ranges. */
     public TreeLoss {
         Check.that(clipLow > 0 && clipLow < 1, "clip-low", clipLow, "must be in (0, 1)");
         Check.that(clipHigh >= clipLow && clipHigh < 1, "clip-high", clipHigh, "must be in [clip-low, 1)");

@@ -52,7 +52,6 @@ public record ClipSimilarity(
         implements ImageModelReward {
     private static final double EPSILON = 1e-8;
 
-    /** Validates the ranges. */
     public ClipSimilarity {
         Check.that(imageWeight >= 0 && imageWeight <= 1, "image-weight", imageWeight, "must be in [0, 1]");
         Check.that(threads >= 1, "threads", threads, "must be >= 1");

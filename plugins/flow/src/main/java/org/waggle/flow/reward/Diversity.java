@@ -30,7 +30,6 @@ public record Diversity(
         implements Evaluator {
     private static final String METRIC = "diversity";
 
-    /** Validates the ranges. */
     public Diversity {
         Check.that(problems >= 1, "problems", problems, "must be >= 1");
         Check.that(samples >= 2, "samples", samples, "must be >= 2");

@@ -30,7 +30,6 @@ public record Frames(
         @Default("1") @Doc("Rate at which a frame's weight falls with its distance from the middle frame, >= 0.")
         double decay)
         implements DifferentiableReward {
-    /** Validates the keys. */
     public Frames {
         Check.that(
                 reward instanceof DifferentiableReward,

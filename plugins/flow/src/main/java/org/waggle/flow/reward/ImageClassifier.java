@@ -51,7 +51,6 @@ public record ImageClassifier(
     private static final Pattern RANGE = Pattern.compile("(\\d{1,9})(?:-(\\d{1,9}))?");
     private static final int MAX_RESOLUTION = 4096;
 
-    /** Validates the ranges. */
     public ImageClassifier {
         labels = List.copyOf(labels);
         Check.that(resolution >= 0 && resolution <= MAX_RESOLUTION, "resolution", resolution, "must be in [0, 4096]");

@@ -45,7 +45,6 @@ public record ImageJudge(
         implements JudgeWrapper {
     private static final String PROMPT = "{question}\n\n{completion}\n\n{verdict}";
 
-    /** Validates the judge. */
     public ImageJudge {
         JudgeReward own = JudgeReward.of(judge);
         Check.that(own.showsImages(), "judge.shows-images", false, "must be true");

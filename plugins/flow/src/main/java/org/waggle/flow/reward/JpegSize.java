@@ -13,7 +13,6 @@ import org.waggle.flow.image.ImageFiles;
 @Doc("Images: minus the size of the JPEG file in kB. A negative weight rewards detail instead.")
 public record JpegSize(
         @Default("95") @Doc("JPEG quality, in [1, 100].") int quality) implements ImageReward {
-    /** Validates the range. */
     public JpegSize {
         Check.that(quality >= 1 && quality <= 100, "quality", quality, "must be in [1, 100]");
     }

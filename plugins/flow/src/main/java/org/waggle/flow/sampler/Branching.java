@@ -26,7 +26,6 @@ public record Branching(
         @Later("equal-with-last") @Default("noise") @Doc(StepWeights.DOC)
         StepWeights stepWeights)
         implements DenoisingSampler {
-    /** Validates the ranges. */
     public Branching {
         DenoisingSampler.check(steps, noise);
         Check.that(firstShare > 0 && firstShare <= 1, "first-share", firstShare, "must be in (0, 1]");

@@ -27,7 +27,6 @@ public record Editing(
         @Default("0.6") @Doc("Share of the steps that are run, in (0, 1].")
         double strength)
         implements DenoisingSampler {
-    /** Validates the ranges. */
     public Editing {
         DenoisingSampler.check(steps, 1);
         Check.that(strength > 0 && strength <= 1, "strength", strength, "must be in (0, 1]");

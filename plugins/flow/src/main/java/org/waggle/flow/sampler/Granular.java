@@ -31,7 +31,6 @@ public record Granular(
     /** Name in {@code extra} of the rewards of the coarser continuations, separated by commas. */
     public static final String COARSE_REWARDS = "coarse_rewards";
 
-    /** Validates the ranges. */
     public Granular {
         DenoisingSampler.check(steps, noise);
         Check.that(branches >= 1 && branches < steps, "branches", branches, "must be >= 1 and less than steps");

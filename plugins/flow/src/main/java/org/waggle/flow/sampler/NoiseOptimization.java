@@ -37,7 +37,6 @@ public record NoiseOptimization(
         implements DenoisingSampler {
     private static final double MOMENTUM = 0.9;
 
-    /** Validates the ranges. */
     public NoiseOptimization {
         Check.that(steps >= 1, "steps", steps, "must be >= 1");
         Check.that(iterations >= 1, "iterations", iterations, "must be >= 1");

@@ -39,7 +39,6 @@ public record NoiseTree(
         implements DenoisingSampler {
     private static final int MAX_DEPTH = 10;
 
-    /** Validates the ranges. */
     public NoiseTree {
         DenoisingSampler.check(steps, noise);
         Check.that(

@@ -29,7 +29,6 @@ public record Sde(
         @Later("equal-with-last") @Default("noise") @Doc(StepWeights.DOC)
         StepWeights stepWeights)
         implements DenoisingSampler {
-    /** Validates the ranges. */
     public Sde {
         DenoisingSampler.check(steps, noise);
         Check.that(finalFraction > 0 && Double.isFinite(finalFraction), "final-fraction", finalFraction, "must be > 0");

@@ -28,7 +28,6 @@ public record Svdd(
         @Default("0") @Doc("Temperature of the choice, >= 0; 0 keeps the best candidate.")
         double alpha)
         implements DenoisingSampler {
-    /** Validates the ranges. */
     public Svdd {
         DenoisingSampler.check(steps, noise);
         Check.that(candidates >= 1, "candidates", candidates, "must be >= 1");

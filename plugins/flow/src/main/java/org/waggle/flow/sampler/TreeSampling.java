@@ -65,7 +65,6 @@ public record TreeSampling(
                 + " affect a search.")
         boolean standardize)
         implements DenoisingSampler {
-    /** Validates the ranges. */
     public TreeSampling {
         DenoisingSampler.check(steps, noise);
         Check.that(rollouts >= 1, "rollouts", rollouts, "must be >= 1");

@@ -13,7 +13,6 @@ import org.waggle.flow.image.ImageSources;
 /** Puts the problem's own image beside generated ones, so that RPO (arXiv:2407.12164) can compare them. */
 @Doc("Diffusion: sample 0 of a group is the problem's own image, and the others are generated as by plain.")
 public record WithReference(@Default("20") @Doc(STEPS) int steps) implements DenoisingSampler {
-    /** Validates the range. */
     public WithReference {
         DenoisingSampler.check(steps, 1);
     }

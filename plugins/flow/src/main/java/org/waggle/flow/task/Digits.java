@@ -21,7 +21,6 @@ public record Digits(
     private static final int TRAINING = 1500;
     private static final int MAX_FRAMES = 64;
 
-    /** Validates the range. */
     public Digits {
         Check.that(frames >= 1 && frames <= MAX_FRAMES, "frames", frames, "must be in [1, 64]");
     }

@@ -20,7 +20,6 @@ import org.waggle.flow.schedule.Vectors;
 public record PointDensity(
         @Doc(Points.CENTERS) List<List<Double>> centers,
         @Default("0.3") @Doc(Points.DEVIATION) double deviation) implements DifferentiableReward {
-    /** Validates the keys. */
     public PointDensity {
         Points.check(centers, deviation);
         centers = centers.stream().map(List::copyOf).toList();

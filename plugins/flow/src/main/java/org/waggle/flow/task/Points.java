@@ -19,7 +19,6 @@ public record Points(
     static final String CENTERS = "The means of the Gaussians, such as [[-2, 0], [2, 0]].";
     static final String DEVIATION = "Their standard deviation, > 0.";
 
-    /** Validates the keys. */
     public Points {
         check(centers, deviation);
         centers = centers.stream().map(List::copyOf).toList();

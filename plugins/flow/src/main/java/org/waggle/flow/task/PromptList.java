@@ -20,7 +20,6 @@ public record PromptList(
         @Default("32") @Doc("Number of problems to evaluate on, >= 0.")
         int heldOut)
         implements Task {
-    /** Validates the keys. */
     public PromptList {
         Check.that(!prompts.isEmpty(), "prompts", prompts, "must have at least one prompt");
         Check.that(heldOut >= 0, "held-out", heldOut, "must be >= 0");

@@ -34,7 +34,6 @@ public record Arc1d(
                     + " you derived the rule and your overall reasoning process in detail before you submit your answer."
                     + " Your final answer should be just the test output grid itself.\n\nInput:\n";
 
-    /** Validates the settings. */
     public Arc1d {
         Check.that(minSize >= 8, "min-size", minSize, "must be >= 8");
         Check.that(maxSize >= minSize && maxSize <= LONGEST, "max-size", maxSize, "must be >= min-size, <= 100");

@@ -24,7 +24,6 @@ public record BaseConversion(
             Now, convert the %s number %s to %s
             """;
 
-    /** Validates the settings. */
     public BaseConversion {
         Check.that(minBase >= 2, "min-base", minBase, "must be >= 2");
         Check.that(maxBase > minBase && maxBase <= 36, "max-base", maxBase, "must be > min-base and <= 36");

@@ -55,7 +55,6 @@ public record BasicArithmetic(
         }
     }
 
-    /** Validates the settings. */
     public BasicArithmetic {
         Check.that(minTerms >= 1, "min-terms", minTerms, "must be >= 1");
         Check.that(maxTerms >= minTerms && maxTerms <= 20, "max-terms", maxTerms, "must be >= min-terms, <= 20");

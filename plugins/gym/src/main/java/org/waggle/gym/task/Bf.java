@@ -34,7 +34,6 @@ public record Bf(
         RANDOM
     }
 
-    /** Validates the settings. */
     public Bf {
         Check.that(minLetters >= 1, "min-letters", minLetters, "must be >= 1");
         Check.that(

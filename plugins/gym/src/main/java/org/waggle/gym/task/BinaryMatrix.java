@@ -30,7 +30,6 @@ public record BinaryMatrix(
             %s
             """;
 
-    /** Validates the settings. */
     public BinaryMatrix {
         Check.that(minSize >= 1, "min-size", minSize, "must be >= 1");
         Check.that(maxSize >= minSize && maxSize <= LARGEST, "max-size", maxSize, "must be >= min-size, <= 50");

@@ -68,7 +68,6 @@ public record CalendarArithmetic(
      */
     record QuestionAndAnswer(List<String> texts, String brief, Reply reply, String answer) {}
 
-    /** Validates the settings. */
     public CalendarArithmetic {
         Check.that(year >= 200 && year <= 9000, "year", year, "must be from 200 to 9000");
         Check.that(!questions.isEmpty(), "questions", questions, "must have at least one kind");

@@ -42,7 +42,6 @@ public record DecimalArithmetic(
             Pattern.compile("(?:[^\\n]* maximum of ([0-9]{1,2}) [^\\n]*\\n)?([-+*/().0-9]{1,1000}?)(?: = \\?|=)");
     private static final Pattern DECIMALS = Pattern.compile("\\.([0-9]+)");
 
-    /** Validates the settings. */
     public DecimalArithmetic {
         Check.that(minTerms >= 2, "min-terms", minTerms, "must be >= 2");
         Check.that(maxTerms >= minTerms && maxTerms <= 20, "max-terms", maxTerms, "must be >= min-terms, <= 20");

@@ -47,7 +47,6 @@ public record FractionSimplification(
         }
     }
 
-    /** Validates the settings. */
     public FractionSimplification {
         Check.that(minValue >= 1, "min-value", minValue, "must be >= 1");
         Check.that(maxValue > minValue && maxValue <= LARGEST, "max-value", maxValue, "must be > min-value, <= 10^6");

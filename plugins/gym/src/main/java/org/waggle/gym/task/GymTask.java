@@ -63,7 +63,6 @@ public record GymTask(
         TAGGED
     }
 
-    /** Validates the settings. */
     public GymTask {
         Check.that(
                 demonstrationNoise >= 0 && demonstrationNoise <= 1,

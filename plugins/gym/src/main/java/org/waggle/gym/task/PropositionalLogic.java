@@ -49,7 +49,6 @@ public record PropositionalLogic(
             Given:
             """;
 
-    /** Validates the settings. */
     public PropositionalLogic {
         Check.that(minVariables >= 1, "min-variables", minVariables, "must be >= 1");
         Check.that(

@@ -28,7 +28,6 @@ public record InformativeTokens(
 
         @Default("group-mean") @Doc("Advantage estimator.") AdvantageEstimator advantage)
         implements AdvantageEstimator {
-    /** Validates the fractions. */
     public InformativeTokens {
         Check.that(firstShare > 0 && firstShare <= 1, "first-share", firstShare, "must be in (0, 1]");
         Check.that(lastShare > 0 && lastShare <= 1, "last-share", lastShare, "must be in (0, 1]");

@@ -30,7 +30,6 @@ public record SignWeighted(
         @Default("0.5") @Doc("Reward above which a completion is correct.")
         double threshold)
         implements SequenceAdvantage {
-    /** Validates the settings. */
     public SignWeighted {
         Check.that(right >= 0 && Double.isFinite(right), "right", right, "must be >= 0");
         Check.that(wrong >= 0 && Double.isFinite(wrong), "wrong", wrong, "must be >= 0");

@@ -37,7 +37,6 @@ public record AdaptiveSampling(
         @Default("0.7") @Doc("Reward above which a completion is correct.")
         double threshold)
         implements Allocator {
-    /** Validates the settings. */
     public AdaptiveSampling {
         Check.that(right >= 0, "right", right, "must be >= 0");
         Check.that(wrong >= (right == 0 ? 1 : 0), "wrong", wrong, "must be >= 0, and >= 1 if right is 0");

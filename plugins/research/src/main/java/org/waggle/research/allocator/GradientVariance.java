@@ -45,7 +45,6 @@ public record GradientVariance(
         @Default("0") @Doc("Reward above which a completion is correct.")
         double threshold)
         implements Allocator {
-    /** Validates the settings. */
     public GradientVariance {
         Check.that(probe >= 1, "probe", probe, "must be >= 1");
         Check.that(samples >= 1, "samples", samples, "must be >= 1");

@@ -30,7 +30,6 @@ public record CosineLength(
         @Default("weighted-sum") @Doc("Composer that computes the reward before length shaping.")
         Composer composer)
         implements Composer {
-    /** Validates the settings. */
     public CosineLength {
         Check.that(Double.isFinite(threshold), "threshold", threshold, "must be finite");
         Check.that(Double.isFinite(tooLong), "too-long", tooLong, "must be finite");

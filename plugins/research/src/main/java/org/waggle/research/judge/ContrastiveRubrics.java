@@ -71,7 +71,6 @@ public record ContrastiveRubrics(
         makes the better reply better. The rubric must apply to any reply, so do not quote or mention these two.\
         """;
 
-    /** Validates the keys. */
     public ContrastiveRubrics {
         JudgeReward writer = JudgeReward.of(judge);
         Check.that(writer.compares(), "judge.compares", false, "must be true: rubrics are tested on pairs");

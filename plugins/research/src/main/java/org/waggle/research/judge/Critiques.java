@@ -52,7 +52,6 @@ public record Critiques(
         boolean skipEasy)
         implements JudgeWrapper, ActivityReporter {
 
-    /** Validates the keys. */
     public Critiques {
         JudgeReward writer = JudgeReward.of(judge);
         Check.that(!writer.criteria(), "judge.criteria", true, "must be false; for rubrics, use type: open-rubrics");

@@ -40,7 +40,6 @@ public record MetaVotes(
         double keep)
         implements JudgeWrapper {
 
-    /** Validates the keys. */
     public MetaVotes {
         int votes = JudgeReward.of(judge).votes();
         Check.that(votes > 1, "judge.votes", votes, "must be > 1: there is nothing to filter");

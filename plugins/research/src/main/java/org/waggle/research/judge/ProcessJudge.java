@@ -47,7 +47,6 @@ public record ProcessJudge(
         double stepWeight)
         implements JudgeWrapper {
 
-    /** Validates the keys. */
     public ProcessJudge {
         JudgeReward verifier = JudgeReward.of(judge);
         Check.that(

@@ -45,7 +45,6 @@ public record Contrastive(
         implements ObjectiveWrapper {
     private static final Seed SEED = new Seed(0).at("contrastive");
 
-    /** Validates the keys. */
     public Contrastive {
         BradleyTerry.require(objective);
         Check.that(weight >= 0 && Double.isFinite(weight), "weight", weight, "must be >= 0");

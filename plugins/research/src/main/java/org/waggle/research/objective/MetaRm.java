@@ -38,7 +38,6 @@ public record MetaRm(
         implements ObjectiveWrapper, ActivityReporter {
     private static final double UNLABELLED = 0.5;
 
-    /** Validates the keys. */
     public MetaRm {
         BradleyTerry.require(objective);
         Check.that(

@@ -65,7 +65,6 @@ public record PosteriorReward(
 
     private static final Seed SKETCH = new Seed(0).at("sketch");
 
-    /** Validates the keys. */
     public PosteriorReward {
         Check.that(
                 model instanceof ModelReward scorer && scorer.separator().isEmpty(),

@@ -33,7 +33,6 @@ public record AdvantageVariance(
         implements Selector {
     private static final GroupMean ADVANTAGE = new GroupMean(GroupMean.Deviation.SAMPLE, 1e-4);
 
-    /** Validates the fractions. */
     public AdvantageVariance {
         Check.that(firstShare > 0 && firstShare <= 1, "first-share", firstShare, "must be in (0, 1]");
         Check.that(lastShare > 0 && lastShare <= 1, "last-share", lastShare, "must be in (0, 1]");

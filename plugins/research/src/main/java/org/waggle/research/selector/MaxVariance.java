@@ -29,7 +29,6 @@ public record MaxVariance(
     private static final Comparator<SampleSummary> BEST_FIRST =
             Comparator.comparingDouble(SampleSummary::reward).reversed().thenComparingInt(SampleSummary::sample);
 
-    /** Validates the settings. */
     public MaxVariance {
         Check.that(keep >= 2, "keep", keep, "must be >= 2: a single reward has no variance");
     }

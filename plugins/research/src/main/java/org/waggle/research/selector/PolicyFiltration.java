@@ -52,7 +52,6 @@ public record PolicyFiltration(
         POWER
     }
 
-    /** Validates the settings. */
     public PolicyFiltration {
         Check.that(draws >= 1, "draws", draws, "must be >= 1");
         Check.that(power > 0 && Double.isFinite(power), "power", power, "must be > 0");

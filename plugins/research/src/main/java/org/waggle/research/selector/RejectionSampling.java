@@ -37,7 +37,6 @@ public record RejectionSampling(
         @Default("8") @Doc("Completions to accept per group, >= 2. Every two form a pair.")
         int keep)
         implements Selector {
-    /** Validates the settings. */
     public RejectionSampling {
         Check.that(beta > 0 && Double.isFinite(beta), "beta", beta, "must be > 0");
         Check.that(keep >= 2, "keep", keep, "must be >= 2");

@@ -47,7 +47,6 @@ public record DirectedTask(
                 + " + brief*50.")
         String prompt)
         implements DerivedTask {
-    /** Validates the settings. */
     public DirectedTask {
         Check.that(
                 !(task instanceof DirectedTask),

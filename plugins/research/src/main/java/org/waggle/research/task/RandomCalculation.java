@@ -44,7 +44,6 @@ public record RandomCalculation(
     private static final String EXPRESSION = "expression";
     private static final Seed KEY = new Seed(0).at("random-calculation");
 
-    /** Validates the settings. */
     public RandomCalculation {
         Check.that(operations >= 1 && operations <= 20, "operations", operations, "must be from 1 to 20");
         Check.that(decimals >= 0 && decimals <= 20, "decimals", decimals, "must be from 0 to 20");

@@ -51,7 +51,6 @@ public record AdaptiveCompute(
     /** Name in a completion's {@code extra} of its self-evaluation. */
     public static final String SCORE = "self_evaluation";
 
-    /** Validates the ranges. */
     public AdaptiveCompute {
         Check.that(n >= 1, "n", n, "must be >= 1");
         Check.that(threshold >= 0, "threshold", threshold, "must be >= 0");

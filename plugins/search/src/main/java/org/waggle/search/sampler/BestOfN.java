@@ -18,7 +18,6 @@ public record BestOfN(
         @Default("\"\"") @Doc(CHANNEL) String channel,
         @Default("{}") @Doc(SETTINGS) SamplingSettings settings)
         implements ChoosingSampler {
-    /** Validates the ranges. */
     public BestOfN {
         Check.that(n >= 1, "n", n, "must be >= 1");
     }

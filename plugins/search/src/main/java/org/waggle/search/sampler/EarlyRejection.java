@@ -39,7 +39,6 @@ public record EarlyRejection(
         @Default("\"\"") @Doc(CHANNEL) String channel,
         @Default("{}") @Doc(SETTINGS) SamplingSettings settings)
         implements GuidedSampler {
-    /** Validates the ranges. */
     public EarlyRejection {
         Check.that(beams >= 1 && beams <= Short.MAX_VALUE, "beams", beams, "must be from 1 to " + Short.MAX_VALUE);
         Check.that(

@@ -58,7 +58,6 @@ public record FkSteering(
         void steer(Rollout rollout, FkSteering steering);
     }
 
-    /** Validates the ranges. */
     public FkSteering {
         Check.that(particles >= 1, "particles", particles, "must be >= 1");
         Check.that(lambda > 0 && Double.isFinite(lambda), "lambda", lambda, "must be > 0");

@@ -39,7 +39,6 @@ public record LabelBeams(
         @Default("{}") @Doc("Sampling parameters. Only temperature and max-tokens apply.")
         SamplingSettings settings)
         implements GuidedSampler, ConstrainedSampler, DeterministicSampler {
-    /** Validates the keys. */
     public LabelBeams {
         LabelTrie.check(labels, settings);
         Check.that(beams >= 1, "beams", beams, "must be >= 1");

@@ -23,7 +23,6 @@ import org.waggle.search.branch.SearchBatch;
 public record LabelSampler(
         @Doc(LabelTrie.LABELS) List<String> labels,
         @Default("{}") @Doc(SETTINGS) SamplingSettings settings) implements GuidedSampler, ConstrainedSampler {
-    /** Validates the keys. */
     public LabelSampler {
         LabelTrie.check(labels, settings);
         labels = List.copyOf(labels);

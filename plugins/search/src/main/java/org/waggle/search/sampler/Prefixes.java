@@ -49,7 +49,6 @@ public record Prefixes(
     /** Name in a completion's {@code extra} of its prefix's index, from 0. */
     public static final String INDEX = "prefix";
 
-    /** Validates the keys. */
     public Prefixes {
         Check.that(!prefixes.isEmpty(), "prefixes", prefixes, "must have at least one");
         prefixes = List.copyOf(prefixes);

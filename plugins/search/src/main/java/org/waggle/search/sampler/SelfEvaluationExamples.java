@@ -45,7 +45,6 @@ public record SelfEvaluationExamples(
         @Default("\"\"") @Doc(CHANNEL) String channel,
         @Default("{}") @Doc(SETTINGS) SamplingSettings settings)
         implements GuidedSampler {
-    /** Validates the ranges. */
     public SelfEvaluationExamples {
         Check.that(truncated >= 0 && truncated <= 1, "truncated", truncated, "must be in [0, 1]");
         Check.that(Double.isFinite(minTieReward), "min-tie-reward", minTieReward, "must be finite");

@@ -27,7 +27,6 @@ public record SelfQuestion(
     /** The question's tokens, and the first token of each answer. */
     record Encoded(int[] question, int restart, int keep) {}
 
-    /** Validates the keys. */
     public SelfQuestion {
         Check.that(
                 !text.isEmpty() && !restart.isEmpty() && !keep.isEmpty(),

@@ -32,7 +32,6 @@ public record ValueAugmented(
         @Default("\"\"") @Doc(CHANNEL) String channel,
         @Default("{}") @Doc(SETTINGS) SamplingSettings settings)
         implements GuidedSampler {
-    /** Validates the ranges. */
     public ValueAugmented {
         Check.that(Double.isFinite(beta), "beta", beta, "must be finite");
         Check.that(candidates >= 2, "candidates", candidates, "must be >= 2");

@@ -30,7 +30,6 @@ public record LambdaReturn(
         @Default("0.95") @Doc("Lambda, in [0, 1]; 1 uses the label at every token, which suits long completions.")
         double lambda)
         implements Objective {
-    /** Validates the range. */
     public LambdaReturn {
         Check.that(lambda >= 0 && lambda <= 1, "lambda", lambda, "must be in [0, 1]");
     }

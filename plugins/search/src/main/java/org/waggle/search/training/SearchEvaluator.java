@@ -47,7 +47,6 @@ public record SearchEvaluator(
     private static final String MEAN_SCORE = "mean-score";
     private static final String PASS = "pass@1";
 
-    /** Validates the ranges. */
     public SearchEvaluator {
         Check.that(problems >= 1, "problems", problems, "must be >= 1");
         Check.that(samples >= 1, "samples", samples, "must be >= 1");

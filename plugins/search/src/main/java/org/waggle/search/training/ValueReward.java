@@ -53,7 +53,6 @@ public record ValueReward(
                 "Quantization of the linear layers: nf4, fp4, none, or auto (as the model is declared, stored or trained).")
         Quantization quantization)
         implements ModelJudge {
-    /** Validates the keys. */
     public ValueReward {
         Check.that(!model.isBlank(), "model", "''", "must name a model or a run folder");
         Check.that(threads >= 1, "threads", threads, "must be >= 1");

@@ -11,7 +11,6 @@ import org.waggle.common.failure.RunException;
  * supports that. Only the account's privileges can keep them from files and the network.
  */
 public record JdbcDatabase(String url, List<String> tables, SqlLimits limits) implements Database {
-    /** Copies the list. */
     public JdbcDatabase {
         tables = List.copyOf(tables);
     }

@@ -31,7 +31,6 @@ public record SqlLimits(
 
     private static final int MAX_ROWS = 2_000_000_000;
 
-    /** Validates the ranges. */
     public SqlLimits {
         Check.that(
                 maxTableRows >= 1 && maxTableRows <= MAX_ROWS, "max-table-rows", maxTableRows, "must be in [1, 2e9]");

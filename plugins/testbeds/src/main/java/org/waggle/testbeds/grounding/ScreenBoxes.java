@@ -46,7 +46,6 @@ public record ScreenBoxes(
         @Default("0.1") @Doc("Fraction of screens to hold out, in (0, 0.5].")
         double heldOutShare)
         implements SampledTask {
-    /** Validates the settings. */
     public ScreenBoxes {
         Check.that(size >= 2 && size <= 99, "size", size, "must be from 2 to 99");
         Check.that(boxes >= 1 && boxes <= 26, "boxes", boxes, "must be from 1 to 26");

@@ -70,7 +70,6 @@ public record Screenshots(
         }
     }
 
-    /** Validates the settings. */
     public Screenshots {
         checkSide("width", width);
         checkSide("height", height);

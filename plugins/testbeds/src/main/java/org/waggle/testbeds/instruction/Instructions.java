@@ -48,7 +48,6 @@ public record Instructions(
         implements SampledTask {
     private static final int SHORTEST = 3;
 
-    /** Validates the settings. */
     public Instructions {
         int kinds = Kind.values().length;
         Check.that(constraints >= 1 && constraints <= kinds, "constraints", constraints, "must be from 1 to " + kinds);

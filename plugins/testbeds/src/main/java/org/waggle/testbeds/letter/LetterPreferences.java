@@ -48,7 +48,6 @@ public record LetterPreferences(
     /** Probability that a generated completion continues with a target bigram instead of a random letter. */
     private static final double PAIR_SHARE = 0.25;
 
-    /** Validates the settings. */
     public LetterPreferences {
         Check.that(letters >= 2 && letters <= 4, "letters", letters, "must be from 2 to 4");
         PromptTemplate.check(prompt, "letters");

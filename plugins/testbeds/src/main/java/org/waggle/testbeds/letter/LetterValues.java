@@ -45,7 +45,6 @@ public record LetterValues(
             .mapToDouble(rank -> 1.0 / rank)
             .toArray();
 
-    /** Validates the ranges. */
     public LetterValues {
         Check.that(labelNoise >= 0 && labelNoise <= 1, "label-noise", labelNoise, "must be in [0, 1]");
         Check.that(labelTemperature > 0, "label-temperature", labelTemperature, "must be > 0");

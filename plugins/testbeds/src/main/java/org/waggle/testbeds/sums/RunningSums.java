@@ -47,7 +47,6 @@ public record RunningSums(
     /** Per-step error probability in deliberately noisy completions. */
     private static final double WRONG_STEPS = 1 / 3.0;
 
-    /** Validates the settings. */
     public RunningSums {
         Check.that(terms >= 3 && terms <= 9, "terms", terms, "must be from 3 to 9");
         PromptTemplate.check(prompt, "sum");

@@ -38,7 +38,6 @@ public record ToolRequests(
         @Default("0.1") @Doc("Fraction of calls to hold out, in (0, 0.5].")
         double heldOutShare)
         implements SampledTask {
-    /** Validates the settings. */
     public ToolRequests {
         Check.that(calls >= 1 && calls <= 8, "calls", calls, "must be from 1 to 8");
         PromptTemplate.check(prompt, "request");

@@ -28,7 +28,6 @@ public record Mlflow(
         @Default("true") @Doc("Whether to upload the model at the end of the run.")
         boolean model)
         implements Tracker {
-    /** Validates the URI. */
     public Mlflow {
         Check.that(
                 uri.isEmpty() || uri.equals(ServerUrl.DATABRICKS) || ServerUrl.isOne(uri),
