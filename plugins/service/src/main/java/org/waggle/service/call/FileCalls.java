@@ -7,6 +7,7 @@ import java.nio.file.StandardOpenOption;
 import java.util.List;
 import java.util.UUID;
 import org.apache.hadoop.fs.FSDataInputStream;
+import org.apache.hadoop.fs.FileSystem;
 import org.apache.hadoop.fs.Path;
 import org.apache.spark.SparkContext;
 import org.waggle.common.storage.JsonLinesLog;
@@ -112,8 +113,10 @@ record FileCalls(Caller caller) {
     }
 
     /** Resolves a relative path as Spark does when it writes the stage, which may differ from {@link #delete}. */
-    void deleteStage(String path) {
-        caller.storage().delete(caller.storage().fileSystem(new Path(path)).makeQualified(new Path(path)));
+    void deleteStage(String path) throws IOException {
+        Path stage = new Path(path);
+        FileSystem files = stage.getFileSystem(caller.spark().sessionState().newHadoopConf());
+        caller.storage().delete(files.makeQualified(stage));
     }
 
     /** Returns the pattern by which tasks can read a stage's params. */
