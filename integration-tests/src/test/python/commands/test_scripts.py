@@ -126,4 +126,4 @@ def test_the_java_example_trains_on_its_own_reward(tmp_path):
     expected = [(row["answer"] in row["completion"]) - length / 100 for row, length in zip(rows, lengths, strict=True)]
     assert len(rows) == 4 * 8
     assert [row["reward"] for row in rows] == pytest.approx(expected)
-    assert (tmp_path / "models/brief/model.safetensors").is_file()
+    assert (tmp_path / "models/brief/model/model.safetensors").is_file()
