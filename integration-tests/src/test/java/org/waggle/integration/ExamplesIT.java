@@ -74,6 +74,16 @@ class ExamplesIT {
     }
 
     @Test
+    void theFirstRunSaysWhyItsExampleMayBeWrong() {
+        String recipe = "../recipes/arithmetic-grpo.yaml";
+
+        assertThat(done(Waggle.spark("local[1]", "check", recipe)))
+                .containsOnlyOnce("60% of the demonstrations are wrong on purpose");
+        assertThat(done(Waggle.spark("local[1]", "check", recipe, "--set", "task.demonstration-noise=0")))
+                .doesNotContain("wrong on purpose");
+    }
+
+    @Test
     void aToolCallIsRefusedWithItsLineUntilTheRecipeNamesAFormat() throws IOException {
         String row =
                 "{'messages':[%s,{'role':'assistant','tool_calls':[{'function':{'name':'lamp','arguments':'{}'}}]}]}"
