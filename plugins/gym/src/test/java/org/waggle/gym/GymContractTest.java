@@ -6,10 +6,9 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Nested;
 import org.waggle.common.data.Problem;
 import org.waggle.common.spi.Component;
-import org.waggle.common.spi.Plugin;
 import org.waggle.common.spi.Reward;
 import org.waggle.common.spi.Task;
-import org.waggle.executor.contract.ComponentContract;
+import org.waggle.executor.contract.PluginContract;
 import org.waggle.executor.contract.RewardContract;
 import org.waggle.executor.contract.TaskContract;
 import org.waggle.gym.reward.ReasoningGym;
@@ -30,8 +29,8 @@ import org.waggle.gym.task.PropositionalLogic;
 import org.waggle.gym.task.SystemPrompt;
 import org.waggle.gym.task.Wording;
 
-/** The contracts of the axes, kept by the components of this module. */
-class GymContractTest {
+/** Runs each extension point's contract on the components of this module. */
+class GymContractTest extends PluginContract {
     private static final Map<String, GymShare> PARTS = Map.of(
             "bases", new GymShare(2, new BaseConversion(2, 3, 0, 20)),
             "fractions",
@@ -57,21 +56,8 @@ class GymContractTest {
             new FractionSimplification(1, 9, 2, 3, List.of(FractionSimplification.Style.PLAIN)),
             new PropositionalLogic(2, 2, 2, 2, 1, 2));
 
-    private static <A> Stream<A> of(Class<A> axis) {
-        return ALL.stream().filter(axis::isInstance).map(axis::cast);
-    }
-
-    @Nested
-    class Components extends ComponentContract {
-        @Override
-        protected Plugin plugin() {
-            return new GymPlugin();
-        }
-
-        @Override
-        protected List<Component> components() {
-            return ALL;
-        }
+    GymContractTest() {
+        super(new GymPlugin(), ALL);
     }
 
     @Nested

@@ -11,7 +11,6 @@ import org.waggle.common.spi.Component;
 import org.waggle.common.spi.Composer;
 import org.waggle.common.spi.Evaluator;
 import org.waggle.common.spi.Objective;
-import org.waggle.common.spi.Plugin;
 import org.waggle.common.spi.Reward;
 import org.waggle.common.spi.Selector;
 import org.waggle.common.spi.Task;
@@ -20,10 +19,10 @@ import org.waggle.executor.advantage.LeaveOneOut;
 import org.waggle.executor.composer.WeightedSum;
 import org.waggle.executor.contract.AdvantageContract;
 import org.waggle.executor.contract.AllocatorContract;
-import org.waggle.executor.contract.ComponentContract;
 import org.waggle.executor.contract.ComposerContract;
 import org.waggle.executor.contract.EvaluatorContract;
 import org.waggle.executor.contract.ObjectiveContract;
+import org.waggle.executor.contract.PluginContract;
 import org.waggle.executor.contract.RewardContract;
 import org.waggle.executor.contract.SelectorContract;
 import org.waggle.executor.contract.TaskContract;
@@ -68,8 +67,8 @@ import org.waggle.research.selector.RejectionSampling;
 import org.waggle.research.task.DirectedTask;
 import org.waggle.research.task.RandomCalculation;
 
-/** The contracts of the extension points, kept by the components of this module. */
-class ResearchContractTest {
+/** Runs each extension point's contract on the components of this module. */
+class ResearchContractTest extends PluginContract {
     private static final WeightedSum SUM = new WeightedSum(Map.of(Examples.CHANNEL, 0.5, "other", -2.0));
     private static final VerdictReward VERDICT = new VerdictReward(new VerdictForm.YesNo());
 
@@ -124,21 +123,13 @@ class ResearchContractTest {
         return Specs.reward("{type: judge, model: m, question: 'Right?', %s}".formatted(keys));
     }
 
-    private static <A> Stream<A> of(Class<A> axis) {
-        return EXAMPLES.stream().filter(axis::isInstance).map(axis::cast);
+    ResearchContractTest() {
+        super(new ResearchPlugin(), EXAMPLES);
     }
 
-    @Nested
-    class Registered extends ComponentContract {
-        @Override
-        protected Plugin plugin() {
-            return new ResearchPlugin();
-        }
-
-        @Override
-        protected List<Component> components() {
-            return Stream.concat(EXAMPLES.stream(), WITH_MODELS.stream()).toList();
-        }
+    @Override
+    protected List<Component> components() {
+        return Stream.concat(EXAMPLES.stream(), WITH_MODELS.stream()).toList();
     }
 
     @Nested

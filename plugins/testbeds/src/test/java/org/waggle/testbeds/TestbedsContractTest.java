@@ -6,10 +6,9 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Nested;
 import org.waggle.common.data.Problem;
 import org.waggle.common.spi.Component;
-import org.waggle.common.spi.Plugin;
 import org.waggle.common.spi.Reward;
 import org.waggle.common.spi.Task;
-import org.waggle.executor.contract.ComponentContract;
+import org.waggle.executor.contract.PluginContract;
 import org.waggle.executor.contract.RewardContract;
 import org.waggle.executor.contract.TaskContract;
 import org.waggle.testbeds.grounding.Grounding;
@@ -25,8 +24,8 @@ import org.waggle.testbeds.sums.RunningSums;
 import org.waggle.testbeds.tool.ToolCalls;
 import org.waggle.testbeds.tool.ToolRequests;
 
-/** The contracts of the axes, kept by the components of this module. */
-class TestbedsContractTest {
+/** Runs each extension point's contract on the components of this module. */
+class TestbedsContractTest extends PluginContract {
     private static final List<Component> ALL = List.of(
             new ScreenBoxes(8, 2, 1, 3, "{screen}{label}", 0.5, 90, 0.2),
             new ScreenBoxes(16, 3, 4, 4, "{label}? {screen}", 0, 400, 0.5),
@@ -51,21 +50,8 @@ class TestbedsContractTest {
             new ToolCalls(0.5, 0.1, true, false),
             new ToolCalls(0, 0, false, false));
 
-    private static <A> Stream<A> of(Class<A> axis) {
-        return ALL.stream().filter(axis::isInstance).map(axis::cast);
-    }
-
-    @Nested
-    class Components extends ComponentContract {
-        @Override
-        protected Plugin plugin() {
-            return new TestbedsPlugin();
-        }
-
-        @Override
-        protected List<Component> components() {
-            return ALL;
-        }
+    TestbedsContractTest() {
+        super(new TestbedsPlugin(), ALL);
     }
 
     @Nested
