@@ -27,23 +27,8 @@ public final class HadoopSettings {
 
     private HadoopSettings() {}
 
-    /**
-     * Returns a session's settings. The jobs that this thread goes on to submit get those of its active session,
-     * {@link #of(SparkEnv) on request}; {@link SparkSessions#within} makes a session active.
-     */
+    /** Returns a session's settings. */
     public static Configuration of(SparkSession session) {
-        SparkContext context = session.sparkContext();
-        if (!context.isStopped()) {
-            // Every job in a session that Waggle did not start passes through here first.
-            SettingsEndpoint.offer(context.env());
-            SessionVariables.offer(context.env());
-            SparkPythons.offer(context.env());
-            SessionTag.ofCaller().orElseGet(() -> SessionTag.of(session)).applyToJobs(context);
-        }
-        return merged(session);
-    }
-
-    private static Configuration merged(SparkSession session) {
         Configuration ofContext = session.sparkContext().hadoopConfiguration();
         Map<String, String> overrides = overrides(session);
         if (overrides.isEmpty()) {
@@ -61,16 +46,19 @@ public final class HadoopSettings {
                 .collect(Collectors.toMap(Tuple2::_1, Tuple2::_2));
     }
 
-    /** Returns the settings of the session that the calling task or thread works for, in any process. */
+    /**
+     * Returns the settings of the session that the calling task or thread {@link SessionAccess works for}, in any
+     * process.
+     */
     public static Configuration of(SparkEnv env) {
         Optional<SessionTag> tag = SessionTag.ofCaller();
         return tag.flatMap(SessionTag::session)
-                .map(HadoopSettings::merged)
+                .map(HadoopSettings::of)
                 .orElseGet(() -> ofTask().computeIfAbsent(tag, any -> fetched(env, tag)));
     }
 
     private static Map<Optional<SessionTag>, Configuration> ofTask() {
-        TaskContext task = TaskContext.get();
+        TaskContext task = SessionTag.taskOfCaller();
         return task == null ? new HashMap<>() : FETCHED.computeIfAbsent(task, any -> new ConcurrentHashMap<>());
     }
 

@@ -6,7 +6,6 @@ import java.util.Optional;
 import java.util.UUID;
 import java.util.WeakHashMap;
 import java.util.concurrent.Callable;
-import org.apache.spark.SparkContext;
 import org.apache.spark.SparkEnv;
 import org.apache.spark.TaskContext;
 import org.apache.spark.sql.SparkSession;
@@ -18,12 +17,17 @@ import org.jspecify.annotations.Nullable;
  * @param id unique for each session
  */
 public record SessionTag(String id) implements Serializable {
-    private static final String PROPERTY = "waggle.session";
+    /** The job property that holds the id. */
+    static final String PROPERTY = "waggle.session";
+
     private static final String WITH_VARIABLES = "+variables";
     private static final Map<SparkSession, String> IDS = new WeakHashMap<>();
 
-    /** The tag of the work that a helper thread does. */
-    private static final ThreadLocal<@Nullable SessionTag> INHERITED = new ThreadLocal<>();
+    /** Whom a helper thread works for. */
+    private static final ThreadLocal<Caller> INHERITED = ThreadLocal.withInitial(() -> new Caller(null, null));
+
+    private record Caller(
+            @Nullable SessionTag tag, @Nullable TaskContext task) {}
 
     /** Returns a session's tag. */
     public static synchronized SessionTag of(SparkSession session) {
@@ -41,30 +45,30 @@ public record SessionTag(String id) implements Serializable {
         return Optional.ofNullable(TaskContext.get())
                 .map(task -> task.getLocalProperty(PROPERTY))
                 .map(SessionTag::new)
-                .or(() -> Optional.ofNullable(INHERITED.get()))
+                .or(() -> Optional.ofNullable(INHERITED.get().tag()))
                 // Commands that never start Spark should not load its SQL classes.
                 .or(() -> SparkEnv.get() == null
                         ? Optional.empty()
                         : SparkSessions.running().map(SessionTag::of));
     }
 
+    /** Returns the task that this thread runs or helps, or null. */
+    static @Nullable TaskContext taskOfCaller() {
+        return TaskContext.get() == null ? INHERITED.get().task() : TaskContext.get();
+    }
+
     /** Wraps work so that it has the caller's tag even on another thread. */
     public static <R> Callable<R> inherited(Callable<R> work) {
-        SessionTag tag = ofCaller().orElse(null);
+        Caller caller = new Caller(ofCaller().orElse(null), taskOfCaller());
         return () -> {
-            SessionTag before = INHERITED.get();
-            INHERITED.set(tag);
+            Caller before = INHERITED.get();
+            INHERITED.set(caller);
             try {
                 return work.call();
             } finally {
                 INHERITED.set(before);
             }
         };
-    }
-
-    /** Tags the jobs that this thread submits from now on, and those of the threads that it starts. */
-    void applyToJobs(SparkContext context) {
-        context.setLocalProperty(PROPERTY, id);
     }
 
     /** Tags the calling task. A DataFrame's rows need this, because any thread may submit their job at any time. */

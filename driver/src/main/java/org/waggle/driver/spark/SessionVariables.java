@@ -3,6 +3,7 @@ package org.waggle.driver.spark;
 import java.util.Map;
 import java.util.function.UnaryOperator;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.apache.spark.SparkEnv;
 import org.apache.spark.sql.SparkSession;
 import org.waggle.common.storage.VariableSource;
@@ -31,10 +32,19 @@ public final class SessionVariables implements VariableSource {
 
     @Override
     public Map<String, String> variables() {
-        return SessionTag.ofCaller()
-                .filter(SessionTag::hasVariables)
-                .map(tag -> tag.session().map(SessionVariables::of).orElseGet(() -> fetch(tag)))
-                .orElse(Map.of());
+        return SessionTag.ofCaller().map(SessionVariables::ofTag).orElseGet(SessionVariables::ofContext);
+    }
+
+    private static Map<String, String> ofTag(SessionTag tag) {
+        return tag.hasVariables() ? tag.session().map(SessionVariables::of).orElseGet(() -> fetch(tag)) : Map.of();
+    }
+
+    /** A command's jobs have no tag. Its settings are those of the context, which every executor has. */
+    private static Map<String, String> ofContext() {
+        SparkEnv env = SparkEnv.get();
+        return env == null
+                ? Map.of()
+                : Stream.of(env.conf().getAllWithPrefix(PREFIX)).collect(Collectors.toMap(Tuple2::_1, Tuple2::_2));
     }
 
     @SuppressWarnings("unchecked") // The endpoint above replies.

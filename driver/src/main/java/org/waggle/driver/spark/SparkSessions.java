@@ -34,10 +34,9 @@ public final class SparkSessions {
      */
     public static JavaSparkContext open(String name, String master, Map<String, String> settings) {
         SparkConf conf = conf(name, master, settings);
-        Optional<SparkContext> shared = running()
-                .map(SparkSession::sparkContext)
-                .filter(context ->
-                        context.master().equals(conf.get("spark.master")) && hasAll(context.getConf(), settings));
+        Optional<SparkSession> shared = running()
+                .filter(session -> session.sparkContext().master().equals(conf.get("spark.master"))
+                        && hasAll(session.sparkContext().getConf(), settings));
         if (shared.isPresent()) {
             return new BorrowedContext(shared.get());
         }
@@ -46,7 +45,7 @@ public final class SparkSessions {
         return started(conf, () -> {
             JavaSparkContext context = new JavaSparkContext(conf);
             requireAnswer(context.sc());
-            SparkPythons.offer(context.env());
+            SessionAccess.startEndpoints(context.sc());
             return context;
         });
     }
@@ -57,13 +56,17 @@ public final class SparkSessions {
     }
 
     private static final class BorrowedContext extends JavaSparkContext {
-        BorrowedContext(SparkContext context) {
-            super(context);
+        private final SessionAccess access;
+
+        BorrowedContext(SparkSession session) {
+            super(session.sparkContext());
+            access = SessionAccess.open(session);
         }
 
         @Override
         public void close() {
             // The application that started the context stops it.
+            access.close();
         }
     }
 
@@ -125,6 +128,7 @@ public final class SparkSessions {
         return started(conf, () -> {
             SparkSession session = SparkSession.builder().config(conf).getOrCreate();
             requireAnswer(session.sparkContext());
+            SessionAccess.startEndpoints(session.sparkContext());
             return session;
         });
     }
@@ -144,11 +148,15 @@ public final class SparkSessions {
         return any.isDefined() && !any.get().sparkContext().isStopped() ? Optional.of(any.get()) : Optional.empty();
     }
 
-    /** Runs work with a session as the thread's active one, so that it reads that session's settings and tables. */
+    /**
+     * Runs work with a session as the thread's active one, so that it and its jobs read that session's settings and
+     * tables.
+     */
     public static <R> R within(SparkSession session, Supplier<R> work) {
         scala.Option<SparkSession> before = SparkSession.getActiveSession();
+        SessionAccess access = SessionAccess.open(session);
         SparkSession.setActiveSession(session);
-        try {
+        try (access) {
             return work.get();
         } finally {
             if (before.isDefined()) {

@@ -369,8 +369,10 @@ public record TableModel(String key, InferenceModel model, long writtenMillis, i
         // A damaged tokenizer or chat template is found now, not in a task.
         TokenizerCache.prompts(model.spec());
         inputs.printHints();
-        new ClusterResources(context(table)).prepareWeights(model.model());
-        Broadcast<InferenceModel> sent = Transfers.broadcast(context(table), model);
+        Broadcast<InferenceModel> sent = SparkSessions.within(table.sparkSession(), () -> {
+            new ClusterResources(context(table)).prepareWeights(model.model());
+            return Transfers.broadcast(context(table), model);
+        });
         String name = key;
         int setting = slots;
         Layout layout = new Layout(

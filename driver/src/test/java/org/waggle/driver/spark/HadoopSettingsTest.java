@@ -4,6 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.Callable;
+import java.util.concurrent.ExecutionException;
 import java.util.concurrent.FutureTask;
 import org.apache.spark.SparkEnv;
 import org.apache.spark.api.java.JavaSparkContext;
@@ -31,16 +33,16 @@ class HadoopSettingsTest {
     }
 
     @Test
-    void aTaskAsksTheDriverOnceAndTheNextTaskAsksAgain() {
+    void aTaskAndItsThreadsAskTheDriverOnceAndTheNextTaskAsksAgain() {
         SparkSession session = SparkSessions.sql("sessions", "local[1]", Map.of());
         try {
-            HadoopSettings.of(session);
             List<Integer> copies = JavaSparkContext.fromSparkContext(session.sparkContext())
                     .parallelize(List.of(1, 2, 3, 4), 2)
-                    .map(any -> {
+                    .map(row -> {
                         // As on an executor, the tag's session is not in this process.
                         new SessionTag("remote").applyToTask();
-                        return System.identityHashCode(HadoopSettings.of(SparkEnv.get()));
+                        Callable<Integer> copy = () -> System.identityHashCode(HadoopSettings.of(SparkEnv.get()));
+                        return row % 2 == 0 ? onHelperThread(copy) : copy.call();
                     })
                     .collect();
 
@@ -53,17 +55,18 @@ class HadoopSettingsTest {
     private static List<String> keysInTask(SparkSession owner, SparkSession lastToCall) {
         JavaSparkContext spark = JavaSparkContext.fromSparkContext(owner.sparkContext());
         return SparkSessions.within(owner, () -> {
-            HadoopSettings.of(spark);
-            HadoopSettings.of(lastToCall);
+            SparkSessions.within(lastToCall, () -> HadoopSettings.of(spark));
             return spark.parallelize(List.of(0), 1)
-                    .flatMap(any -> {
-                        FutureTask<String> helper =
-                                new FutureTask<>(ModelHost.find().onCallersDevice(HadoopSettingsTest::key));
-                        new Thread(helper).start();
-                        return List.of(key(), helper.get()).iterator();
-                    })
+                    .flatMap(any -> List.of(key(), onHelperThread(HadoopSettingsTest::key))
+                            .iterator())
                     .collect();
         });
+    }
+
+    private static <R> R onHelperThread(Callable<R> work) throws InterruptedException, ExecutionException {
+        FutureTask<R> helper = new FutureTask<>(ModelHost.find().onCallersDevice(work));
+        new Thread(helper).start();
+        return helper.get();
     }
 
     private static String key() {
