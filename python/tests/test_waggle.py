@@ -143,6 +143,27 @@ def test_a_notebook_with_a_running_session_shows_lines_curves_and_samples(
     assert notebook.cells[4].outputs[-1].data["text/plain"] == "True"
 
 
+def test_a_run_in_the_users_own_session_prints_no_stage_bars_or_lineage_warnings(tmp_path: Path) -> None:
+    script = f"""
+import pyspark, time, waggle
+spark = pyspark.sql.SparkSession.builder.master("local[2]").getOrCreate()
+def slow(completions, **columns):
+    time.sleep(1)
+    return [len(text) for text in completions]
+sums = spark.createDataFrame([(f"{{a}}+1=",) for a in range(20)], "prompt string")
+waggle.Grpo(model={SMALL}, reward=slow, steps=2, problems=2, settings={short()}).fit(sums)
+spark.sparkContext.parallelize([3], 1).foreach(time.sleep)
+"""
+    environment = os.environ | {"JAVA_TOOL_OPTIONS": "-XX:TieredStopAtLevel=1", "PYSPARK_PYTHON": sys.executable}
+    command = [sys.executable, "-u", "-c", script]
+    output = subprocess.check_output(command, cwd=tmp_path, env=environment, stderr=subprocess.STDOUT, text=True)
+
+    during, after = output[output.index("data: ") :].split("Done: ")
+    assert "[Stage" not in during
+    assert "[Stage" in after
+    assert "locally checkpointed" not in output
+
+
 def test_the_session_uses_huge_pages(spark: SparkSession) -> None:
     assert spark.sparkContext._jvm.System.getenv("GLIBC_TUNABLES") == os.environ.get("GLIBC_TUNABLES", "glibc.malloc.hugetlb=1")
 

@@ -13,6 +13,7 @@ import org.waggle.driver.plan.ComponentStates;
 import org.waggle.driver.plan.Experience;
 import org.waggle.driver.plan.Lookahead;
 import org.waggle.driver.plan.Step;
+import org.waggle.driver.spark.Transfers;
 import org.waggle.driver.stage.InitialStage;
 import org.waggle.driver.stage.RunContext;
 import org.waggle.driver.stage.SampleStore;
@@ -79,7 +80,7 @@ public final class Phases {
     }
 
     private static Policies withoutReference(Policies policies) {
-        policies.reference().ifPresent(old -> old.unpersist(true));
+        policies.reference().ifPresent(old -> Transfers.unpersist(old, true));
         return policies.withReference(Optional.empty());
     }
 

@@ -7,6 +7,7 @@ import org.apache.spark.api.java.JavaRDD;
 import org.waggle.common.arrow.ArrowBatch;
 import org.waggle.common.data.GroupSummary;
 import org.waggle.common.warning.Warning;
+import org.waggle.driver.spark.Transfers;
 
 /**
  * The training batch of one step.
@@ -50,7 +51,7 @@ public record Experience(
 
     @Override
     public void close() {
-        items.unpersist(false);
+        Transfers.unpersist(items, false);
         items.rdd().cleanShuffleDependencies(false);
         source.close();
     }

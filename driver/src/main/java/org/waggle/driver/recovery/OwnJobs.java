@@ -14,6 +14,7 @@ import org.apache.spark.scheduler.SparkListenerStageSubmitted;
 import org.apache.spark.scheduler.SparkListenerTaskEnd;
 import org.apache.spark.scheduler.SparkListenerTaskStart;
 import org.waggle.driver.spark.SparkTypes;
+import org.waggle.driver.spark.Transfers;
 
 /**
  * Tells a run's jobs, tasks and cached RDDs from the rest of the session's, such as a streaming query's. A job is the
@@ -43,7 +44,7 @@ final class OwnJobs extends SparkListener implements AutoCloseable {
         spark.cancelJobsWithTag(tag);
         spark.getPersistentRDDs().values().stream()
                 .filter(rdd -> !isForeign(rdd.id()))
-                .forEach(rdd -> rdd.unpersist(false));
+                .forEach(rdd -> Transfers.unpersist(rdd, false));
     }
 
     private synchronized boolean isForeign(int rdd) {

@@ -50,7 +50,7 @@ final class EnvelopeRdd<T> extends RDD<T> {
 
     @Override
     public RDD<T> unpersist(boolean blocking) {
-        stored.unpersist(blocking);
+        Transfers.unpersist(stored.toJavaRDD(), blocking);
         return this;
     }
 

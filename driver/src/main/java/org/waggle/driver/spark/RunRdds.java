@@ -23,7 +23,7 @@ public final class RunRdds {
         if (!spark.sc().isStopped()) {
             spark.getPersistentRDDs().values().stream()
                     .filter(rdd -> name(run).equals(rdd.name()))
-                    .forEach(rdd -> rdd.unpersist(false));
+                    .forEach(rdd -> Transfers.unpersist(rdd, false));
         }
     }
 

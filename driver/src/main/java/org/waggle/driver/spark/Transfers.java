@@ -70,7 +70,7 @@ public final class Transfers {
         return new EnvelopeBroadcast<>(spark.broadcast(Envelope.wrap(value)));
     }
 
-    /** Persists shards or Arrow batches. Read, checkpoint and unpersist the result, not the argument. */
+    /** Persists shards or Arrow batches. Read, checkpoint and {@link #unpersist} the result, not the argument. */
     public static <T> JavaRDD<T> persist(JavaRDD<T> values, StorageLevel level) {
         return KryoTypes.areMissingFrom(values.context().getConf())
                 ? persistAny(values, level)
@@ -80,6 +80,18 @@ public final class Transfers {
     /** As {@link #persist}, for types that {@link KryoTypes} does not register. */
     public static <T> JavaRDD<T> persistAny(JavaRDD<T> values, StorageLevel level) {
         return RunRdds.named(EnvelopeRdd.persist(values, level));
+    }
+
+    /**
+     * Unpersists an RDD that may have been checkpointed locally. {@code RDD.unpersist} would warn that it cannot be
+     * computed again, which is intended, and happens at every update.
+     */
+    public static void unpersist(JavaRDD<?> persisted, boolean blocking) {
+        if (persisted.rdd().isLocallyCheckpointed()) {
+            persisted.context().unpersistRDD(persisted.id(), blocking);
+        } else {
+            persisted.unpersist(blocking);
+        }
     }
 
     /** Shuffles each batch to the partition that its key names, from 0 to {@code partitions - 1}. */

@@ -129,7 +129,7 @@ public final class GradientStage {
 
         @Override
         public void close() {
-            shards.unpersist(false);
+            Transfers.unpersist(shards, false);
             shards.rdd().cleanShuffleDependencies(false);
         }
     }

@@ -164,7 +164,7 @@ public final class ScoreStage {
 
         @Override
         public void close() {
-            batches.unpersist(false);
+            Transfers.unpersist(batches, false);
             batches.rdd().cleanShuffleDependencies(false);
             parts.forEach(Scored::close);
             others.run();

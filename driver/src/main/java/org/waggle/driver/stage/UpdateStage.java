@@ -73,7 +73,7 @@ public final class UpdateStage {
     public record Trial(Policies policies) implements AutoCloseable {
         @Override
         public void close() {
-            policies.weights().unpersist(false);
+            Transfers.unpersist(policies.weights(), false);
         }
     }
 
@@ -150,7 +150,7 @@ public final class UpdateStage {
 
     /** Unpersists a version of the training state that is no longer needed. */
     public void release(Policies old) {
-        old.weights().unpersist(true);
-        old.optimizer().unpersist(true);
+        Transfers.unpersist(old.weights(), true);
+        Transfers.unpersist(old.optimizer(), true);
     }
 }

@@ -88,7 +88,7 @@ final class ExchangeStage {
         @Override
         public void close() {
             for (JavaRDD<?> kept : List.of(batches, judged)) {
-                kept.unpersist(false);
+                Transfers.unpersist(kept, false);
                 kept.rdd().cleanShuffleDependencies(false);
             }
         }

@@ -42,6 +42,7 @@ import org.waggle.driver.run.TrainingRun;
 import org.waggle.driver.spark.HadoopSettings;
 import org.waggle.driver.spark.RunningCluster;
 import org.waggle.driver.spark.SparkSessions;
+import org.waggle.driver.spark.StageBars;
 import org.waggle.driver.spark.Versions;
 import org.waggle.driver.stage.StopSignal;
 import org.waggle.driver.stage.Termination;
@@ -151,7 +152,10 @@ public record TableTraining(String recipe, List<String> overrides, String run) {
     }
 
     private static <R> R within(SparkSession spark, StepListener listener, Supplier<R> work) {
-        return SparkSessions.within(spark, () -> listener.script().attached(work));
+        return SparkSessions.within(
+                spark,
+                () -> StageBars.hiddenDuring(
+                        spark.sparkContext(), () -> listener.script().attached(work)));
     }
 
     private TrainingRun prepared(SparkSession spark, RunConsole console, StopSignal stop) {
