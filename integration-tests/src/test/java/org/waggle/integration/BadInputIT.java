@@ -118,11 +118,13 @@ class BadInputIT {
     }
 
     @Test
-    void optionsInTheSpellingOfTrlGetTheirReplacements() {
-        Waggle.Outcome outcome = Waggle.run("train", "a.yaml", "--output_dir", "out");
+    void trlsOptionsAreAcceptedExceptForABatchSizePerDevice() {
+        Waggle.Outcome outcome = Waggle.run(
+                "train", "a.yaml", "--output_dir", "out", "--max_steps=1", "--per_device_train_batch_size", "2");
 
         assertThat(outcome.code()).isEqualTo(2);
-        assertThat(outcome.err()).contains("--output_dir is --run");
+        assertThat(outcome.err())
+                .contains("Unknown options: '--per_device_train_batch_size', '2'", "--batch-size for examples");
     }
 
     @Test

@@ -60,9 +60,10 @@ final class Failures implements IExecutionExceptionHandler, IParameterExceptionH
         err.println("waggle: " + Secrets.redact(String.valueOf(failure.getMessage())));
         CommandLine.UnmatchedArgumentException.printSuggestions(failure, err);
         if (failure instanceof CommandLine.UnmatchedArgumentException unknown
-                && unknown.getUnmatched().stream().anyMatch(option -> option.matches("--[a-z]+_.*"))) {
+                && unknown.getUnmatched().stream()
+                        .anyMatch(option -> option.matches("--(per.device|gradient.accumulation).*"))) {
             err.println(
-                    "Options have dashes, not underscores. Of TRL's options, --output_dir is --run, and a batch size is --batch-size or --problems, over all devices.");
+                    "Set a step's size over all devices: --batch-size for examples or pairs, --problems for the prompts of RL.");
         }
         err.println("Try '" + failure.getCommandLine().getCommandSpec().qualifiedName() + " --help'.");
         err.flush();

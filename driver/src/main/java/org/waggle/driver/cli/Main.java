@@ -89,12 +89,12 @@ public final class Main implements Runnable {
         try {
             Versions.requireSupported();
             String[] expanded = main.loadJars(args);
-            return commandLine()
-                    .setExpandAtFiles(false)
+            CommandLine root = commandLine();
+            return root.setExpandAtFiles(false)
                     .setCaseInsensitiveEnumValuesAllowed(true)
                     .setExecutionExceptionHandler(failures)
                     .setParameterExceptionHandler(failures)
-                    .execute(expanded);
+                    .execute(OptionSpelling.declared(root, expanded));
         } catch (ParameterException e) {
             return failures.handleParseException(e, args);
         } catch (RuntimeException | Error e) {
@@ -141,7 +141,8 @@ public final class Main implements Runnable {
     static final class Version implements CommandLine.IVersionProvider {
         @Override
         public String[] getVersion() {
-            return new String[] {"waggle " + Release.CURRENT.version()};
+            return new String[] {"waggle %s (commit %s)".formatted(Release.CURRENT.version(), Release.CURRENT.commit())
+            };
         }
     }
 }

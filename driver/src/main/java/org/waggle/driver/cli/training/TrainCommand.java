@@ -64,7 +64,7 @@ public final class TrainCommand implements Callable<Integer> {
     private @Nullable String resume;
 
     @Option(
-            names = "--run",
+            names = {"--run", "--output-dir"},
             paramLabel = "DIR",
             description = "Run folder (default: runs/NAME, with the recipe's name).")
     private @Nullable String run;
