@@ -114,6 +114,15 @@ class SeriesIT {
         return new ObjectMapper().readTree(file.toFile());
     }
 
+    private void assertOutcomeRepeats(int run, String key) throws IOException {
+        double kept = json(run(run).root().resolve("outcome.json")).path(key).asDouble();
+        JsonNode outcome = json(series().resolve("outcome.json"));
+        assertThat(kept)
+                .isPositive()
+                .isEqualTo(outcome.path("score").asDouble())
+                .isEqualTo(outcome.path("baseline").asDouble());
+    }
+
     private int promoted() throws IOException {
         return json(series().resolve("promoted.json")).path("run").asInt();
     }
@@ -199,9 +208,11 @@ class SeriesIT {
         arrive(2);
         assertEnds(night(), BETTER, "better: held-out/pass@1 of runs/000001 after step 7 is ");
         assertThat(sources(1)).containsExactly("day1.jsonl", "day2.jsonl");
+        assertThat(series().resolve("outcome.json")).content().contains("the model is promoted");
 
         assertEnds(night(), NOTHING, "nothing to do: no file was added since runs/000001");
         assertThat(run(2).root()).doesNotExist();
+        assertOutcomeRepeats(1, "score");
 
         arrive("day3.jsonl", 3, "{\"q\": \"1+1=\", \"a\": 2}\n");
         assertEnds(night(), NOTHING, "nothing to do: the new data has fewer than 20 problems to train on");
@@ -213,6 +224,7 @@ class SeriesIT {
         assertThat(promoted()).isEqualTo(1);
 
         assertEnds(night(), NOTHING, "nothing to do: no file was added since runs/000002");
+        assertOutcomeRepeats(2, "baseline");
 
         arrive(5);
         assertEnds(night("--set", "scheduled.tolerance=1"), BETTER, "better: held-out/pass@1 of runs/000003");

@@ -66,8 +66,7 @@ record NextRun(JavaSparkContext spark, Recipe recipe, RecipeTexts texts, SeriesH
     }
 
     private SeriesResult nothing(String why) {
-        return SeriesResult.nothing(
-                history.last().map(SeriesResult::run).orElse(0), settings().metric(), why);
+        return SeriesResult.nothing(history.last(), settings().metric(), why);
     }
 
     /** Returns the run whose model the next run starts from. */

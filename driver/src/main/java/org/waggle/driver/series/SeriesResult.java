@@ -68,9 +68,13 @@ public record SeriesResult(
         return verdict == SeriesStatus.BETTER && score == baseline;
     }
 
-    /** Returns the outcome of an invocation that trained nothing. */
-    static SeriesResult nothing(int lastRun, String metric, String why) {
-        return new SeriesResult(SeriesStatus.NOTHING_TO_DO, lastRun, 0, metric, 0, 0, "nothing to do: " + why);
+    /** Returns the outcome of an invocation that trained nothing. Both scores are those of the model that stays. */
+    static SeriesResult nothing(Optional<SeriesResult> last, String metric, String why) {
+        double score = last.filter(run -> run.metric.equals(metric))
+                .map(run -> run.verdict == SeriesStatus.BETTER ? run.score : run.baseline)
+                .orElse(0.0);
+        int run = last.map(SeriesResult::run).orElse(0);
+        return new SeriesResult(SeriesStatus.NOTHING_TO_DO, run, 0, metric, score, score, "nothing to do: " + why);
     }
 
     /** Returns the outcome of an invocation that failed, which finishes no run. */
