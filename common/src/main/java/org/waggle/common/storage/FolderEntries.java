@@ -18,9 +18,8 @@ final class FolderEntries {
         List<FileStatus> found = new ArrayList<>();
         try {
             if (files instanceof PlainLocalFileSystem local) {
-                found.addAll(local.list(folder, max));
-                // Anyone may have put them there, and they cannot be read.
-                found.removeIf(UndecodableFile.class::isInstance);
+                // Anyone may have put undecodable names there, and they cannot be read.
+                found.addAll(local.list(folder, max, entry -> !(entry instanceof UndecodableFile)));
             } else {
                 RemoteIterator<FileStatus> entries = files.listStatusIterator(folder);
                 while (found.size() < max && entries.hasNext()) {

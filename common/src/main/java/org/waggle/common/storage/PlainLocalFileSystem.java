@@ -11,6 +11,7 @@ import java.util.ArrayList;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Predicate;
 import org.apache.hadoop.fs.FileStatus;
 import org.apache.hadoop.fs.Path;
 import org.apache.hadoop.fs.RawLocalFileSystem;
@@ -41,17 +42,19 @@ public final class PlainLocalFileSystem extends RawLocalFileSystem {
     @Override
     public FileStatus[] listStatus(Path path) throws IOException {
         FileStatus own = getFileStatus(path);
-        return own.isDirectory() ? list(path, Integer.MAX_VALUE).toArray(FileStatus[]::new) : new FileStatus[] {own};
+        return own.isDirectory()
+                ? list(path, Integer.MAX_VALUE, any -> true).toArray(FileStatus[]::new)
+                : new FileStatus[] {own};
     }
 
-    /** Lists up to {@code max} entries of a folder, in no order, without loading the other names. */
-    List<FileStatus> list(Path folder, int max) throws IOException {
+    /** Lists up to {@code max} wanted entries of a folder, in no order, without loading the other names. */
+    List<FileStatus> list(Path folder, int max, Predicate<FileStatus> isWanted) throws IOException {
         List<FileStatus> found = new ArrayList<>();
         try (DirectoryStream<java.nio.file.Path> entries =
                 Files.newDirectoryStream(pathToFile(folder).toPath())) {
             Iterator<java.nio.file.Path> each = entries.iterator();
             while (found.size() < max && each.hasNext()) {
-                status(folder, each.next()).ifPresent(found::add);
+                status(folder, each.next()).filter(isWanted).ifPresent(found::add);
             }
             return found;
         } catch (DirectoryIteratorException e) {

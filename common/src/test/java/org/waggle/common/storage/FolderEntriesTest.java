@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import java.io.IOException;
+import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
@@ -41,6 +42,15 @@ class FolderEntriesTest {
         }
         assertThat(storage.listSome(folder(local), 7)).hasSize(7);
         assertThat(storage.listSome(folder(local), 100)).hasSize(100);
+    }
+
+    @Test
+    void undecodableNamesDoNotCountTowardTheLimit() throws IOException {
+        for (int i = 0; i < 50; i++) {
+            Files.createFile(Path.of(URI.create(local.toUri() + "%FF" + i)));
+            Files.createFile(local.resolve("file-" + i));
+        }
+        assertThat(storage.listSome(folder(local), 50)).hasSize(50).noneMatch(UndecodableFile.class::isInstance);
     }
 
     @Test
