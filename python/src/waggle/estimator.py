@@ -410,7 +410,10 @@ def _with_splits(dataset: Any, held_out: object, values: Mapping[str, Any]) -> t
 
 
 def _with_paths(spark: SparkSession, values: dict[str, Any]) -> dict[str, Any]:
-    """Resolves the model, and the files that keywords and settings name, against Python's working directory."""
+    """Resolves the model, and the files that keywords and settings name, against Python's working directory.
+
+    The JVM cannot do this: it looks for a path without a scheme on the default file system, and a server has no client's folder.
+    """
 
     def resolved(key: str, value: Any) -> Any:
         if isinstance(value, dict) and not key.endswith("columns"):

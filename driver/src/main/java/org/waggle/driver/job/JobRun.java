@@ -1,6 +1,7 @@
 package org.waggle.driver.job;
 
 import java.nio.charset.StandardCharsets;
+import java.time.InstantSource;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -25,6 +26,7 @@ import org.waggle.driver.files.ClusterResources;
 import org.waggle.driver.metrics.MetricsLine;
 import org.waggle.driver.metrics.NumberText;
 import org.waggle.driver.progress.RunConsole;
+import org.waggle.driver.progress.StepPace;
 import org.waggle.driver.recovery.ResumeHint;
 import org.waggle.driver.recovery.VersionHistory;
 import org.waggle.driver.run.Reports;
@@ -42,7 +44,6 @@ public final class JobRun {
     public static final String EVALUATIONS = "evaluations/count";
 
     private static final String SECONDS = "time/step";
-    private static final int PRINTED_STEPS = 20;
 
     private final JavaSparkContext spark;
     private final JobRecipe recipe;
@@ -50,6 +51,7 @@ public final class JobRun {
     private final Storage storage;
     private final RunConsole console;
     private final StopSignal stop;
+    private final StepPace pace = new StepPace(InstantSource.system());
 
     /**
      * Creates a run.
@@ -148,7 +150,8 @@ public final class JobRun {
         if (stops || step == 1 || step == steps || step % recipe.checkpoints().every() == 0) {
             checkpoints.save(step, line.updates(), session.state());
         }
-        if (step == steps || step % Math.max(1, steps / PRINTED_STEPS) == 0) {
+        if (step == steps || pace.isDue(steps)) {
+            pace.printed();
             console.info(line.numbers().entrySet().stream()
                     .map(number -> number.getKey() + " " + NumberText.compact(number.getValue()))
                     .collect(Collectors.joining("  ", "step %d/%d  ".formatted(step, steps), "")));

@@ -138,9 +138,10 @@ public final class PlacedRun {
         if (hardware.gpu() > 0) {
             return TaskGpus.tasksPerGpu(conf);
         }
-        // By default, a container has one core, and any other executor all those of its machine.
-        return conf.getInt(
-                "spark.executor.cores", new HostRoom(conf, hardware).isInContainer() ? 1 : Integer.MAX_VALUE);
+        // By default, an executor outside a container takes all cores of its machine.
+        return new HostRoom(conf, hardware).isInContainer()
+                ? ConfiguredCluster.of(conf).cores()
+                : conf.getInt("spark.executor.cores", Integer.MAX_VALUE);
     }
 
     /** Returns the GPU memory that the run may use. */

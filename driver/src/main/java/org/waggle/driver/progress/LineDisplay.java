@@ -1,31 +1,22 @@
 package org.waggle.driver.progress;
 
 import java.io.PrintStream;
-import java.time.Duration;
-import java.time.Instant;
 import java.time.InstantSource;
 import org.jspecify.annotations.Nullable;
 import org.waggle.driver.metrics.MetricsLine;
 import org.waggle.driver.progress.ProgressDisplay.Progress;
 
-/**
- * Prints plain lines, one for each step. Of a long run's fast steps it prints one every ten seconds, and those that
- * begin a phase, evaluate or come last.
- */
+/** Prints plain lines for the steps that are {@link StepPace due}, begin a phase, evaluate or come last. */
 final class LineDisplay extends ProgressDisplay {
-    private static final int LONG_RUN_STEPS = 100;
-    private static final Duration PAUSE = Duration.ofSeconds(10);
-
     private final PrintStream out;
-    private final InstantSource clock;
-    private Instant due = Instant.MIN;
+    private final StepPace pace;
     private String phase = "";
     private @Nullable StepView skipped;
 
     LineDisplay(PrintStream out, Progress progress, InstantSource clock) {
         super(progress, clock);
         this.out = out;
-        this.clock = clock;
+        this.pace = new StepPace(clock);
     }
 
     /** A message follows the step that it is about. */
@@ -37,8 +28,7 @@ final class LineDisplay extends ProgressDisplay {
 
     @Override
     synchronized void draw(StepView view) {
-        if (view.totalSteps() <= LONG_RUN_STEPS
-                || !clock.instant().isBefore(due)
+        if (pace.isDue(view.totalSteps())
                 || !view.line().phase().equals(phase)
                 || view.line().heldOutScore().isPresent()
                 || view.line().number(MetricsLine.VALIDATION_LOSS).isPresent()) {
@@ -58,7 +48,7 @@ final class LineDisplay extends ProgressDisplay {
         out.println(view.text());
         skipped = null;
         phase = view.line().phase();
-        due = clock.instant().plus(PAUSE);
+        pace.printed();
     }
 
     @Override

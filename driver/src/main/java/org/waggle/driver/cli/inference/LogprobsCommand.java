@@ -25,7 +25,6 @@ import org.waggle.executor.inference.InferenceModel;
 import org.waggle.executor.policy.OpenPolicy;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
-import picocli.CommandLine.Option;
 
 /** {@code waggle logprobs}: computes per-token log-probabilities and entropies. */
 @Command(
@@ -48,12 +47,8 @@ import picocli.CommandLine.Option;
 public final class LogprobsCommand implements Callable<Integer> {
     private static final String IDS = "ids";
 
-    @Option(
-            names = "--model",
-            required = true,
-            paramLabel = "RUN|DIR",
-            description = "A model folder, a Hub id, or a run folder (uses its final model).")
-    private String source = "";
+    @Mixin
+    private RequiredModelOption named = new RequiredModelOption();
 
     @Mixin
     private ModelOptions choice = new ModelOptions();
@@ -66,7 +61,7 @@ public final class LogprobsCommand implements Callable<Integer> {
 
     @Override
     public Integer call() {
-        InferenceModel saved = precision.applyTo(choice.read(Storages.open(), source));
+        InferenceModel saved = precision.applyTo(choice.read(Storages.open(), named.source()));
         return InferencePlan.of(saved, SharedGpu.ofCommand(gpu.ofThisProcess(), new SparkConf()))
                 .run(MemoryAdvice.SCORING_COMMAND, () -> scoreLines(saved));
     }

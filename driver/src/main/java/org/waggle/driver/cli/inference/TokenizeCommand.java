@@ -16,7 +16,7 @@ import org.waggle.executor.model.RunFolders;
 import org.waggle.executor.policy.TokenizerCache;
 import org.waggle.executor.prompt.Prompts;
 import picocli.CommandLine.Command;
-import picocli.CommandLine.Option;
+import picocli.CommandLine.Mixin;
 
 /** {@code waggle tokenize}: prints the token ids of texts and conversations. */
 @Command(
@@ -39,18 +39,14 @@ import picocli.CommandLine.Option;
 public final class TokenizeCommand implements Callable<Integer> {
     private static final String MESSAGES = "messages";
 
-    @Option(
-            names = "--model",
-            required = true,
-            paramLabel = "RUN|DIR",
-            description = "A model folder, a Hub id, or a run folder (uses its final model).")
-    private String source = "";
+    @Mixin
+    private RequiredModelOption named = new RequiredModelOption();
 
     @Override
     public Integer call() {
         RunFolders folders = Storages.folders();
-        ModelFolder folder = folders.modelFolder(source, ModelChoice.NEWEST);
-        ModelSource.resolve(folder.storage(), source).cacheHints().forEach(ModelOptions::printHint);
+        ModelFolder folder = folders.modelFolder(named.source(), ModelChoice.NEWEST);
+        ModelSource.resolve(folder.storage(), named.source()).cacheHints().forEach(ModelOptions::printHint);
         Prompts prompts = TokenizerCache.prompts(folder.tokenizer(), new PromptRecipe.Plain());
         JsonLine.each(System.in, line -> System.out.println(tokenized(line, prompts)));
         return 0;

@@ -20,9 +20,9 @@ import org.apache.hadoop.fs.RawLocalFileSystem;
 import org.apache.hadoop.fs.RemoteIterator;
 import org.waggle.common.failure.FailureKind;
 import org.waggle.common.failure.RunException;
+import org.waggle.common.storage.MissingPath;
 import org.waggle.common.storage.Storage;
 import org.waggle.common.storage.UndecodableFile;
-import org.waggle.common.storage.UserEnvironment;
 import org.waggle.driver.dataset.lake.TableFolders;
 import org.waggle.driver.dataset.source.DataFile.Use;
 import org.waggle.executor.task.DataFormat;
@@ -226,12 +226,7 @@ public record DataFiles(Storage storage, DataFormat format) {
     }
 
     private RunException missing(String path) {
-        Path searched = qualified(storage, path);
-        String where = path.contains(":/") || "file".equals(searched.toUri().getScheme())
-                ? ""
-                : " at %s (a path without a scheme is on the default file system; for a local file, write file://%s)"
-                        .formatted(searched, UserEnvironment.current().file(path));
-        return RunException.input("Cannot read data %s: there is no such file or folder%s", path, where);
+        return RunException.input("Cannot read data %s: %s", path, MissingPath.reason(path, qualified(storage, path)));
     }
 
     /** Returns a glob's matches or, if none, the file with that literal name, such as {@code train[1].jsonl}. */

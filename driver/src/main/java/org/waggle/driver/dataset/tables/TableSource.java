@@ -15,6 +15,7 @@ import org.apache.spark.sql.Row;
 import org.apache.spark.sql.SparkSession;
 import org.waggle.common.failure.RunException;
 import org.waggle.common.storage.LiteralPaths;
+import org.waggle.common.storage.MissingPath;
 import org.waggle.common.storage.Storage;
 import org.waggle.common.warning.Warning;
 import org.waggle.driver.dataset.lake.ConnectedTable;
@@ -52,7 +53,7 @@ record TableSource(String text) {
         }
         Path path = storage.qualified(text);
         if (!storage.exists(path)) {
-            throw RunException.input("Cannot read table %s: there is no such file or folder", text);
+            throw RunException.input("Cannot read table %s: %s", text, MissingPath.reason(text, path));
         }
         FileStatus named = Storage.reading(path, () -> storage.fileSystem(path).getFileStatus(path));
         List<FileStatus> found = dataFiles(storage, named).toList();
