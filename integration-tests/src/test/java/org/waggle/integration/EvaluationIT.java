@@ -125,7 +125,7 @@ class EvaluationIT {
         assertThat(shown)
                 .contains(
                         "6 to train on",
-                        "3 of at most 100 problems of set b",
+                        "3 instead of 100 problems of set b",
                         "before training on a: ",
                         "evaluation at step 2 on b: ",
                         "  set         b: ");

@@ -36,7 +36,7 @@ public record Accuracy(String evaluator, double value, double standardError) {
      * pass@1, else the first with a mean reward. Prefers that evaluator's mean reward to its pass@1: they are equal for
      * a 0/1 reward, but pass@1 stays at 0 for a graded reward that never reaches the threshold.
      */
-    static Optional<String> headline(Set<String> metrics) {
+    public static Optional<String> headline(Set<String> metrics) {
         return first(metrics, SUFFIX)
                 .map(pass -> {
                     String mean = PREFIX + evaluatorOf(pass) + MEAN_SUFFIX;

@@ -6,6 +6,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.stream.Collectors;
 import org.waggle.common.warning.RunWarning;
+import org.waggle.driver.metrics.Accuracy;
 import org.waggle.driver.metrics.MetricsLine;
 import org.waggle.driver.metrics.NumberText;
 import org.waggle.driver.metrics.ScoreChange;
@@ -75,15 +76,25 @@ public record ClosingSummary(
     private String scores() {
         Optional<ScoreChange> outcome = ScoreChange.of(lines);
         return outcome.map(found -> """
+                  metric      %s
                   from        %s
                 %s  to          %s
                 """.formatted(
+                                metricName(found.after()),
                                 score(found.before()),
                                 found.between()
                                         .map(point -> "  via         %s\n".formatted(score(point)))
                                         .orElse(""),
                                 score(found.after())))
                 .orElse("");
+    }
+
+    private String metricName(ScoreChange.Point point) {
+        return lines.stream()
+                .filter(line -> line.step() == point.step())
+                .flatMap(line -> Accuracy.headline(line.numbers().keySet()).stream())
+                .findFirst()
+                .orElseThrow();
     }
 
     private String score(ScoreChange.Point point) {

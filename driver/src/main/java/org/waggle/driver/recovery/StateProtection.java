@@ -68,14 +68,16 @@ public final class StateProtection {
         if (steps > 0) {
             choose(recentSeconds / recentUpdates);
         }
-        if (announced == replication.replicas() || executors.get().count() == 0) {
+        int copies = copies();
+        if (announced == copies || copies == 0) {
             return Optional.empty();
         }
-        announced = replication.replicas();
+        announced = copies;
+        String reason = copies < replication.replicas() ? "there is only one executor" : replication.reason();
         String loss = announced == 1
                 ? "; a lost executor repeats up to about %d minutes".formatted(MAX_REPEATED.toMinutes())
                 : "";
-        return Optional.of("state replicas: %d (%s)%s".formatted(announced, replication.reason(), loss));
+        return Optional.of("state replicas: %d (%s)%s".formatted(announced, reason, loss));
     }
 
     /** Records a finished step, whose time excludes its checkpoint. */
@@ -89,16 +91,19 @@ public final class StateProtection {
 
     /** Returns whether to save the finished step even if the recipe does not ask for it. */
     public boolean needsCheckpoint() {
-        int count = executors.get().count();
-        boolean hasOneCopy = Math.min(count, replication.replicas()) == 1;
         // Saving 1, 2, 4, … steps after a rollback keeps at least half of the progress between two losses.
         return (losses.hasRolledBack() && Integer.bitCount(steps) == 1)
-                || (hasOneCopy && unsavedSeconds + lastSeconds > MAX_REPEATED.toSeconds());
+                || (copies() == 1 && unsavedSeconds + lastSeconds > MAX_REPEATED.toSeconds());
     }
 
     /** Records that a checkpoint was saved, whether for recovery or for any other reason. */
     public void saved() {
         unsavedSeconds = 0;
+    }
+
+    /** Returns the number of executors that hold each shard; 0 in local mode. */
+    private int copies() {
+        return Math.min(executors.get().count(), replication.replicas());
     }
 
     private void choose(double updateSeconds) {

@@ -1,9 +1,11 @@
 package org.waggle.driver.recovery;
 
+import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
 import org.apache.hadoop.fs.Path;
 import org.waggle.common.checkpoint.RunFolder;
+import org.waggle.common.failure.RunException;
 import org.waggle.common.storage.Json;
 import org.waggle.common.storage.Storage;
 import org.waggle.driver.spark.Release;
@@ -41,8 +43,12 @@ public record VersionHistory(Storage storage, RunFolder folder) {
 
     List<Entry> entries() {
         Path file = folder.versions();
-        return storage.exists(file)
-                ? Storage.reading(file, () -> List.of(Json.as(Json.parse(storage.read(file)), Entry[].class)))
-                : List.of();
+        try {
+            return storage.exists(file) ? List.of(Json.as(Json.parse(storage.read(file)), Entry[].class)) : List.of();
+        } catch (IOException e) {
+            throw RunException.input(
+                    "Cannot read %s: it is corrupt (repair or remove it; it only records which builds trained the run)",
+                    Storage.shown(file));
+        }
     }
 }

@@ -172,7 +172,7 @@ public final class EvaluationStage {
                 .filter(entry -> entry.getValue().problems() < Integer.MAX_VALUE)
                 .flatMap(entry -> sizes.entrySet().stream()
                         .filter(set -> set.getValue() < entry.getValue().problems())
-                        .map(set -> "%s evaluates on %,d of at most %,d problems%s"
+                        .map(set -> "the evaluator %s gets %,d instead of %,d problems%s"
                                 .formatted(
                                         entry.getKey(),
                                         set.getValue(),
@@ -184,7 +184,7 @@ public final class EvaluationStage {
         }
         return sizes.values().stream().allMatch(size -> size == 0)
                 ? "no problems are held out, so the evaluators give no scores (raise task.held-out, or pass eval_dataset in Python)"
-                : fewer + " (the held-out split has no more; task.held-out sets its size)";
+                : fewer + " (no more are held out; see task.held-out)";
     }
 
     private List<RolloutRequest> requests(int step, Evaluator evaluator, Task task) {

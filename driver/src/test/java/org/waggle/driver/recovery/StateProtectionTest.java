@@ -87,6 +87,13 @@ class StateProtectionTest {
     }
 
     @Test
+    void aSingleExecutorIsNotSaidToHaveTwoReplicas() {
+        train(protection("2", PARAMETERS, 1), 3, 1, 1);
+
+        assertThat(log).singleElement().asString().startsWith("state replicas: 1 (there is only one executor); a lost");
+    }
+
+    @Test
     void localModeNeitherLogsNorSaves() {
         assertThat(train(protection("auto", PARAMETERS, 0), 20, 70, 1)).isEmpty();
         assertThat(log).isEmpty();

@@ -1,8 +1,11 @@
 package org.waggle.driver.recovery;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import java.io.File;
+import java.io.IOException;
+import java.nio.file.Files;
 import org.apache.hadoop.conf.Configuration;
 import org.apache.hadoop.fs.Path;
 import org.junit.jupiter.api.Test;
@@ -48,5 +51,15 @@ class VersionHistoryTest {
 
         history().begin(7, 9);
         assertThat(history().entries()).extracting(Entry::step).containsExactly(8);
+    }
+
+    @Test
+    void aCorruptFileIsKeptAndTheMessageSaysWhatToDo() throws IOException {
+        File file = new File(folder, "versions.json");
+        Files.writeString(file.toPath(), "[{");
+
+        assertThatThrownBy(() -> history().begin(3, NEW))
+                .hasMessageContainingAll("versions.json", "repair or remove it");
+        assertThat(file).hasContent("[{");
     }
 }

@@ -37,7 +37,11 @@ public sealed interface HeldOut extends Component {
             double share) implements HeldOut {
         /** Checks the range. */
         public Share {
-            Check.that(share >= 0 && share < 1, "share", share, "must be in [0, 1)");
+            Check.that(
+                    share >= 0 && share < 1,
+                    "share",
+                    share,
+                    "must be in [0, 1), a fraction of the rows; to hold out an exact number, give them a file or table of their own");
         }
     }
 
