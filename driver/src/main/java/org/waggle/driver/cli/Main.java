@@ -141,8 +141,8 @@ public final class Main implements Runnable {
     static final class Version implements CommandLine.IVersionProvider {
         @Override
         public String[] getVersion() {
-            return new String[] {"waggle %s (commit %s)".formatted(Release.CURRENT.version(), Release.CURRENT.commit())
-            };
+            Release build = Release.CURRENT;
+            return new String[] {"waggle %s (commit %s)".formatted(build.version(), build.commit())};
         }
     }
 }

@@ -16,11 +16,11 @@ import org.apache.spark.sql.Encoders;
 import org.apache.spark.sql.Row;
 import org.apache.spark.sql.SparkSession;
 import org.waggle.common.failure.RunException;
+import org.waggle.common.storage.SerializableStorage;
 import org.waggle.common.storage.Storage;
 import org.waggle.driver.dataset.reader.FileRecords;
 import org.waggle.driver.spark.HadoopSettings;
 import org.waggle.driver.spark.Transfers;
-import org.waggle.executor.model.ModelHost;
 import org.waggle.executor.task.Dataset;
 import org.waggle.executor.task.RowTask;
 
@@ -29,19 +29,21 @@ import org.waggle.executor.task.RowTask;
  *
  * @param promptColumn the column that the recipe takes prompts from
  */
-record ImageRecords(String promptColumn) implements FlatMapFunction<List<ImageRow>, Row> {
+record ImageRecords(String promptColumn, SerializableStorage hadoop) implements FlatMapFunction<List<ImageRow>, Row> {
     /** The maximum rows per Spark task. It is small because validation decodes every image. */
     private static final int MAX_TASK_ROWS = 1000;
 
     /** Returns the rows of the given files, which are in the dataset's folder or its held-out folder. */
     static org.apache.spark.sql.Dataset<Row> rows(SparkSession spark, Dataset settings, List<FileStatus> files) {
         JavaSparkContext context = JavaSparkContext.fromSparkContext(spark.sparkContext());
-        List<ImageRow> rows = listed(new Storage(HadoopSettings.of(context)), settings, files);
+        SerializableStorage hadoop = new SerializableStorage(HadoopSettings.of(spark));
+        List<ImageRow> rows = listed(hadoop.open(), settings, files);
         int size = Math.min(MAX_TASK_ROWS, rows.size() / context.defaultParallelism() + 1);
         List<List<ImageRow>> tasks = IntStream.iterate(0, i -> i < rows.size(), i -> i + size)
                 .mapToObj(i -> List.copyOf(rows.subList(i, Math.min(rows.size(), i + size))))
                 .toList();
-        ImageRecords records = new ImageRecords(settings.columns().getOrDefault(RowTask.PROMPT, ImageColumns.TEXT));
+        ImageRecords records =
+                new ImageRecords(settings.columns().getOrDefault(RowTask.PROMPT, ImageColumns.TEXT), hadoop);
         return spark.createDataset(
                 Transfers.parallelize(context, tasks).flatMap(records).rdd(), Encoders.row(FileRecords.SCHEMA));
     }
@@ -66,7 +68,7 @@ record ImageRecords(String promptColumn) implements FlatMapFunction<List<ImageRo
 
     @Override
     public Iterator<Row> call(List<ImageRow> task) throws IOException {
-        Storage storage = ModelHost.find().storage();
+        Storage storage = hadoop.open();
         List<Row> rows = new ArrayList<>();
         for (ImageRow row : task) {
             rows.add(row.read(storage, promptColumn));
