@@ -47,7 +47,7 @@ submit=${SPARK_HOME:+$SPARK_HOME/bin/}spark-submit
 command -v "$submit" >/dev/null || die "Cannot find $submit (set SPARK_HOME to a Spark distribution, or put its bin on the PATH)"
 
 # Options before the recipe or command go to spark-submit. Only the flags listed here take no value.
-options=() jars='' java='' cluster=
+options=() jars='' java=' -Dwaggle.command=./waggle' cluster=
 while (($# > 0)) && [[ $1 == -* ]]; do
   case $1 in
     --help | --version) exec "$submit" "$1" ;;

@@ -237,6 +237,7 @@ def test_spark_keys_keep_their_own_underscores():
 
 def test_messages_name_python_arguments():
     assert for_python("add --set a.b=20 --set c=x)") == "add settings={'a.b': 20, 'c': 'x'})"
+    assert for_python("(waggle train --resume a --master spark://host:7077)") == '(waggle.resume("a"))'
     assert for_python("(waggle train --resume 'my runs/a')") == '(waggle.resume("my runs/a"))'
 
 

@@ -98,7 +98,6 @@ def _prepare(spark: SparkSession, jvm: JavaObject, environment: dict[str, str], 
     load_waggle(jvm)
     _add_to_executors(spark, _attached)
     translate_actions()
-    jvm.java.lang.System.setProperty("waggle.command", "waggle")
     jvm.org.waggle.common.storage.UserEnvironment.use(environment, folder)
 
 

@@ -35,7 +35,7 @@ _REWRITES = [
     # A shell's quotes around an override.
     (r"""--set '([\w.-]+=[\[{"][^']*)'""", r"--set \1"),
     (r"--set '([\w.-]+)=([^']*)'", r'--set \1="\2"'),
-    (r"(?:(?:waggle )?train )?--resume " + _FOLDER, r'waggle.resume("\1\2")'),
+    (r"(?:(?:waggle )?train )?--resume " + _FOLDER + r"(?: --master [^\s)]+)?", r'waggle.resume("\1\2")'),
     (r"(?:train )?--resume\b", "waggle.resume"),
     (r"run folder \(--run\)", "run folder (output_dir)"),
     (r"--run\b", "run folder"),

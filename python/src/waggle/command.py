@@ -41,7 +41,7 @@ def _environment(home: Path, arguments: list[str]) -> dict[str, str]:
     if _is_local(arguments):
         defaults |= {"SPARK_LOCAL_IP": "127.0.0.1", "PYSPARK_PYTHON": sys.executable}
     # --driver-java-options would replace those of the cluster's spark-defaults.conf.
-    options = f'"-Dlog4j2.configurationFile={HERE / "log4j2.properties"}" -Dwaggle.command=waggle'
+    options = f'"-Dlog4j2.configurationFile={HERE / "log4j2.properties"}"'
     return {
         **defaults,
         **os.environ,

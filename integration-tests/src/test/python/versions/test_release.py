@@ -23,6 +23,12 @@ def test_every_file_has_its_checksum():
     assert listed == {file.name: hashlib.sha256(file.read_bytes()).hexdigest() for file in files}
 
 
+def test_the_release_has_the_logging_file_for_spark_submit():
+    name = "log4j2-waggle.properties"
+
+    assert (RELEASE / name).read_text() == (ROOT / "driver/src/main/resources" / name).read_text()
+
+
 def test_the_wheels_and_the_chart_have_the_version_of_the_pom():
     wheels = {tuple(wheel.name.split("-")[:2]) for wheel in RELEASE.glob("*.whl")}
     with tarfile.open(RELEASE / f"waggle-{VERSION}.tgz") as archive:

@@ -92,7 +92,7 @@ class ResumeIT {
 
             assertThat(outcome.code()).isEqualTo(143);
             assertThat(outcome.err())
-                    .endsWith("waggle: Stopped with a checkpoint after step 6 (resume with: ./waggle train --resume "
+                    .endsWith("waggle: Stopped with a checkpoint after step 6 (resume with: waggle train --resume "
                             + run.root() + ")\n")
                     .doesNotContain("\tat ", "Internal failure");
         }
@@ -112,7 +112,7 @@ class ResumeIT {
 
             assertThat(outcome.code()).isEqualTo(143);
             assertThat(outcome.err())
-                    .endsWith("waggle: Stopped with a checkpoint after step 5 (resume with: ./waggle train --resume "
+                    .endsWith("waggle: Stopped with a checkpoint after step 5 (resume with: waggle train --resume "
                             + run.root() + ")\n");
         }
         assertThat(run.checkpoints()).endsWith(5);
@@ -136,7 +136,7 @@ class ResumeIT {
             Waggle.Outcome outcome = process.outcome();
 
             assertThat(outcome.code()).isEqualTo(143);
-            assertThat(outcome.err()).endsWith("steps. Resume with: ./waggle train --resume " + run + "\n");
+            assertThat(outcome.err()).endsWith("steps. Resume with: waggle train --resume " + run + "\n");
         }
     }
 

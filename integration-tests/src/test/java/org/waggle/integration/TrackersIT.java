@@ -113,6 +113,6 @@ class TrackersIT {
         assertThat(outcome.out())
                 .contains("[tracker-failure]")
                 .contains("did not receive steps 1 to 7, samples, the model, the final status (send it with:"
-                        + " ./waggle train --resume " + run.root() + ")\n");
+                        + " waggle train --resume " + run.root() + ")\n");
     }
 }

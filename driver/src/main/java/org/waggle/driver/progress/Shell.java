@@ -14,7 +14,7 @@ public final class Shell {
 
     /** Returns a command line that runs Waggle with the given arguments, through the same launcher as this process. */
     public static String waggle(String... words) {
-        return line(Stream.concat(Stream.of(System.getProperty("waggle.command", "./waggle")), Stream.of(words)));
+        return line(Stream.concat(Stream.of(System.getProperty("waggle.command", "waggle")), Stream.of(words)));
     }
 
     static String quoted(String word) {

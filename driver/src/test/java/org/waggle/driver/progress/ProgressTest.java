@@ -234,16 +234,16 @@ class ProgressTest {
                           report      runs/my run/report.html
 
                         Try next:
-                          ./waggle evaluate 'runs/my run'
-                          ./waggle generate 'runs/my run' 47+35=
-                          ./waggle rollouts 'runs/my run' "SELECT step, avg(reward) FROM rollouts GROUP BY step ORDER BY step"
+                          waggle evaluate 'runs/my run'
+                          waggle generate 'runs/my run' 47+35=
+                          waggle rollouts 'runs/my run' "SELECT step, avg(reward) FROM rollouts GROUP BY step ORDER BY step"
                         """);
     }
 
     @Test
     void aRunWithoutEvaluationsOrRolloutsSuggestsNeitherCommand() {
         assertThat(summary(List.of(line(1, Map.of("loss", 0.7, "completions/count", 0.0))), 1))
-                .endsWith("Try next:\n  ./waggle generate 'runs/my run' 47+35=\n");
+                .endsWith("Try next:\n  waggle generate 'runs/my run' 47+35=\n");
     }
 
     private static String summary(List<MetricsLine> lines, int stepsNow, String... training) {

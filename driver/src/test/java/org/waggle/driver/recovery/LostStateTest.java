@@ -19,7 +19,7 @@ class LostStateTest {
                 .isInstanceOfSatisfying(
                         RunException.class, e -> assertThat(e.kind()).isEqualTo(FailureKind.LOST))
                 .hasMessage("Lost state: Spark aborted the job after losing executors,"
-                        + " CHECKPOINT_RDD_BLOCK_ID_NOT_FOUND (resume from the last checkpoint with: ./waggle"
+                        + " CHECKPOINT_RDD_BLOCK_ID_NOT_FOUND (resume from the last checkpoint with: waggle"
                         + " train --resume runs/a)")
                 .hasCause(spark);
     }
