@@ -49,6 +49,18 @@ class RollbackIT {
         assertThat(steps(RESTORED, outcome)).containsExactly(0, 1, 1, 1);
     }
 
+    @Test
+    void executorsThatKeepRunningOutOfMemoryEndTheRunWithCode4AndTheSettingToRaise() throws IOException {
+        Faults.plant(folder, "gradient-2", Faults.Kind.ALWAYS_LACK_HEAP);
+
+        Waggle.Outcome outcome = train(Waggle.tiny(folder));
+
+        assertThat(outcome.code()).isEqualTo(4);
+        assertThat(outcome.out()).contains("(an executor ran out of heap memory; raise spark.executor.memory");
+        assertThat(outcome.err())
+                .contains("Cannot continue: an executor ran out of heap memory (raise spark.executor.memory");
+    }
+
     private Waggle.Outcome train(String recipe) {
         String run = folder.resolve("run").toString();
         return Waggle.faulty(folder, SharedSpark.MASTER, "train", recipe, "--run", run, "--set=checkpoints.every=50");

@@ -7,9 +7,11 @@ import java.util.HashSet;
 import java.util.Optional;
 import java.util.Set;
 import java.util.regex.Pattern;
+import org.apache.spark.ExceptionFailure;
 import org.apache.spark.SparkConf;
 import org.apache.spark.scheduler.SparkListener;
 import org.apache.spark.scheduler.SparkListenerExecutorRemoved;
+import org.apache.spark.scheduler.SparkListenerTaskEnd;
 
 /**
  * Tracks whether a run is likely to lose executors and their cached Spark blocks. The same instance is kept across
@@ -26,6 +28,7 @@ public final class ExecutorLosses extends SparkListener {
     private final Set<String> removed = new HashSet<>();
     private Instant lastLoss = Instant.MIN;
     private boolean hasRolledBack;
+    private Optional<MemoryShortage> shortage = Optional.empty();
 
     public ExecutorLosses(SparkConf conf, InstantSource clock) {
         boolean migrates = conf.getBoolean("spark.decommission.enabled", false)
@@ -43,12 +46,31 @@ public final class ExecutorLosses extends SparkListener {
         if (removed.add(event.executorId()) && !PLANNED.matcher(event.reason()).find()) {
             lastLoss = clock.instant();
         }
+        noteShortage(event.reason());
+    }
+
+    /** A standalone master may say only that it lost the connection to the executor. */
+    @Override
+    public synchronized void onTaskEnd(SparkListenerTaskEnd event) {
+        if (event.reason() instanceof ExceptionFailure failure) {
+            noteShortage(failure.toErrorString());
+        }
+    }
+
+    private void noteShortage(String reason) {
+        shortage = MemoryShortage.in(reason).or(() -> shortage);
+    }
+
+    /** Returns the latest lack of memory since the last rollback, if there was one. */
+    synchronized Optional<MemoryShortage> shortage() {
+        return shortage;
     }
 
     /** Records that state was lost, even if its executor's removal was planned. */
     synchronized void rolledBack() {
         lastLoss = clock.instant();
         hasRolledBack = true;
+        shortage = Optional.empty();
     }
 
     synchronized boolean hasRolledBack() {

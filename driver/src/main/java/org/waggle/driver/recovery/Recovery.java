@@ -58,7 +58,8 @@ public final class Recovery {
      * Runs {@code attempt}, and retries it whenever state is lost.
      *
      * @param attempt resumes from the latest checkpoint
-     * @throws RunException of kind {@link FailureKind#LOST} if state is lost too often, or Spark has stopped
+     * @throws RunException of kind {@link FailureKind#LOST} if state is lost too often, or Spark has stopped; of kind
+     *     {@link FailureKind#RESOURCE} if a lack of memory caused the last loss
      */
     public <T> T run(Supplier<T> attempt) {
         spark.sc().addSparkListener(losses);
@@ -89,12 +90,15 @@ public final class Recovery {
         times = step > before ? 1 : times + 1;
         before = step;
         if (times > LIMIT || spark.sc().isStopped() || !isIdle(jobs)) {
-            throw LostState.explain(failure, sign, run);
+            throw losses.shortage()
+                    .map(shortage -> shortage.explain(failure, run))
+                    .orElseGet(() -> LostState.explain(failure, sign, run));
         }
+        String cause = losses.shortage().map(MemoryShortage::text).orElse(sign);
         losses.rolledBack();
         console.warn(SetupWarning.LOST_STATE.of(
                 "training state was lost with its executors (%s); restoring the checkpoint after step %d: %s repeated (attempt %d of %d for this checkpoint)"
-                        .formatted(sign, step, repeated(step), times, LIMIT)));
+                        .formatted(cause, step, repeated(step), times, LIMIT)));
     }
 
     private String repeated(int step) {

@@ -6,9 +6,12 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
 import org.apache.spark.SparkContext;
 import org.apache.spark.SparkEnv;
 import org.apache.spark.api.java.JavaSparkContext;
+import org.apache.spark.scheduler.LiveListenerBus;
+import org.apache.spark.scheduler.SparkListenerExecutorRemoved;
 
 /**
  * Injects faults through files in a folder that all JVMs of a run share. Each fires once, in the JVM that deletes its
@@ -32,6 +35,8 @@ public final class Faults {
         DROP_STATE,
         /** As {@link #DROP_STATE}, and it plants itself again. */
         ALWAYS_DROP_STATE,
+        /** As {@link #ALWAYS_DROP_STATE}, after Spark has announced an executor that ran out of heap memory. */
+        ALWAYS_LACK_HEAP,
         /** The call blocks forever, after creating the file {@code PLACE.paused}. */
         PAUSE,
         /** As {@link #PAUSE}, until somebody {@linkplain Faults#release releases} it. */
@@ -84,6 +89,11 @@ public final class Faults {
                     dropState();
                     plant(folder, location, kind);
                 }
+                case ALWAYS_LACK_HEAP -> {
+                    announceLoss("Command exited with code 52");
+                    dropState();
+                    plant(folder, location, kind);
+                }
                 case PAUSE -> pause(paused(folder, location));
                 case WAIT -> await(folder, location);
             }
@@ -91,6 +101,16 @@ public final class Faults {
             throw new UncheckedIOException(e);
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
+        }
+    }
+
+    private static void announceLoss(String reason) {
+        LiveListenerBus events = SparkContext.getOrCreate().listenerBus();
+        events.post(new SparkListenerExecutorRemoved(0, "planted", reason));
+        try {
+            events.waitUntilEmpty(TimeUnit.MINUTES.toMillis(1));
+        } catch (TimeoutException e) {
+            throw new IllegalStateException(e);
         }
     }
 
