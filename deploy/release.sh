@@ -25,6 +25,7 @@ python3 -m pip wheel -q --no-deps "$source#subdirectory=python/client" >&2
 
 python3 -m zipfile -e "$wheel" unpacked
 mv unpacked/waggle/jars/*.jar .
+mv unpacked/waggle/log4j2.properties log4j2-waggle.properties
 rm -r unpacked
 
 git -C "$repository" archive --prefix=waggle/ -o "$out/waggle-$version.tgz" "$commit:helm/waggle"
