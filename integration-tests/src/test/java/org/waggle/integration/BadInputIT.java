@@ -185,6 +185,9 @@ class BadInputIT {
         Files.writeString(Path.of(recipe), model);
 
         assertRefused(train(recipe), "Cannot read model " + folder + "/model: there is no such folder");
+
+        Files.createFile(Files.createDirectory(folder.resolve("model")).resolve("recipe.yaml"));
+        assertRefused(train(recipe), "it is a run folder (name one of its models");
     }
 
     @Test

@@ -17,6 +17,7 @@ import org.waggle.common.warning.SetupWarning;
 import org.waggle.common.warning.WarningKind;
 import org.waggle.driver.environment.EnvironmentCheck;
 import org.waggle.driver.memory.JudgePlan;
+import org.waggle.driver.metrics.NumberText;
 import org.waggle.driver.phase.PhaseExamples;
 import org.waggle.driver.phase.ServerLimits;
 import org.waggle.driver.plan.Schedule;
@@ -130,10 +131,9 @@ record StartupSummary(JavaSparkContext spark, Recipe recipe, RunFolder folder, S
     }
 
     private String steps(int finished, boolean isNextPart) {
-        int total = recipe.totalSteps();
-        String all = total == 1 ? "1 step" : "%,d steps".formatted(total);
+        String all = NumberText.counted(recipe.totalSteps(), "step");
         return finished == 0
-                ? (total == 1 ? "" : "all ") + all
-                : "%s after step %,d of %s".formatted(isNextPart ? "continuing" : "resuming", finished, all);
+                ? all
+                : "%s after step %d of %s".formatted(isNextPart ? "continuing" : "resuming", finished, all);
     }
 }

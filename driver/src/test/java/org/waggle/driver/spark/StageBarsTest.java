@@ -16,12 +16,13 @@ class StageBarsTest {
         try (JavaSparkContext spark = SparkSessions.open(
                 "bars", "local[1]", Map.of("spark.ui.showConsoleProgress", String.valueOf(isShown)))) {
             Supplier<Boolean> hasBar = () -> spark.sc().progressBar().isDefined();
+            Supplier<Boolean> failing = () -> {
+                assertThat(StageBars.hiddenDuring(spark.sc(), hasBar)).isFalse();
+                assertThat(hasBar.get()).isFalse();
+                throw new IllegalStateException("failed");
+            };
 
-            assertThatThrownBy(() -> StageBars.hiddenDuring(spark.sc(), () -> {
-                        assertThat(StageBars.hiddenDuring(spark.sc(), hasBar)).isFalse();
-                        assertThat(hasBar.get()).isFalse();
-                        throw new IllegalStateException("failed");
-                    }))
+            assertThatThrownBy(() -> StageBars.hiddenDuring(spark.sc(), failing))
                     .hasMessage("failed");
 
             assertThat(hasBar.get()).isEqualTo(isShown);
