@@ -1,4 +1,4 @@
-package org.waggle.driver.cli;
+package org.waggle.integration;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -11,7 +11,7 @@ import org.apache.logging.log4j.core.impl.Log4jLogEvent;
 import org.apache.logging.log4j.message.SimpleMessage;
 import org.junit.jupiter.api.Test;
 
-class RpcLogTest {
+class RpcLogIT {
     private static final String LOGGER = "org.apache.spark.rpc.netty.Inbox";
 
     @Test
@@ -41,7 +41,9 @@ class RpcLogTest {
                 .setThrown(cause)
                 .build();
         try (LoggerContext context = new LoggerContext(
-                "rpc", null, Main.class.getResource("/log4j2-waggle.properties").toURI())) {
+                "rpc",
+                null,
+                RpcLogIT.class.getResource("/log4j2-waggle.properties").toURI())) {
             context.start();
             return context.getConfiguration().getLoggerConfig(LOGGER).getAppenders().values().stream()
                     .map(appender -> appender.getLayout().toSerializable(event).toString())
