@@ -11,11 +11,11 @@ import java.util.stream.Collectors;
 /**
  * Held-out score of one evaluator: its pass@1 or its mean reward.
  *
- * @param evaluator name of the evaluator
+ * @param metric name of the metric, {@code eval/EVALUATOR/METRIC}
  * @param value mean over the held-out problems; in [0, 1] for pass@1
  * @param standardError its standard error over problems; 0 if it isn't known
  */
-public record Accuracy(String evaluator, double value, double standardError) {
+public record Accuracy(String metric, double value, double standardError) {
     private static final String PREFIX = "eval/";
     private static final String SUFFIX = "/pass@1";
     private static final String MEAN_SUFFIX = "/mean-score";
@@ -36,7 +36,7 @@ public record Accuracy(String evaluator, double value, double standardError) {
      * pass@1, else the first with a mean reward. Prefers that evaluator's mean reward to its pass@1: they are equal for
      * a 0/1 reward, but pass@1 stays at 0 for a graded reward that never reaches the threshold.
      */
-    public static Optional<String> headline(Set<String> metrics) {
+    static Optional<String> headline(Set<String> metrics) {
         return first(metrics, SUFFIX)
                 .map(pass -> {
                     String mean = PREFIX + evaluatorOf(pass) + MEAN_SUFFIX;
@@ -70,9 +70,12 @@ public record Accuracy(String evaluator, double value, double standardError) {
 
     static Accuracy of(String metric, Map<String, Double> numbers) {
         return new Accuracy(
-                evaluatorOf(metric),
-                numbers.getOrDefault(metric, Double.NaN),
-                numbers.getOrDefault(metric + "_se", 0.0));
+                metric, numbers.getOrDefault(metric, Double.NaN), numbers.getOrDefault(metric + "_se", 0.0));
+    }
+
+    /** Returns the name of the evaluator. */
+    public String evaluator() {
+        return evaluatorOf(metric);
     }
 
     /** The accuracy with two decimals, and its standard error where there is one: {@code 0.47 ± 0.03}. */

@@ -2,6 +2,8 @@ package org.waggle.driver.metrics;
 
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Function;
+import java.util.stream.Stream;
 
 /**
  * The held-out score ({@link MetricsLine#heldOutScore}) before and after training, or up to the latest evaluation.
@@ -33,10 +35,34 @@ public record ScoreChange(Point before, Optional<Point> between, Point after) {
      * @param lines all lines of the run, in order
      */
     public static Optional<ScoreChange> of(List<MetricsLine> lines) {
+        return across(lines, MetricsLine::heldOutScore);
+    }
+
+    /** Returns the change of every evaluator's score, starting with the one that {@link #of(List)} returns. */
+    public static List<ScoreChange> ofEach(List<MetricsLine> lines) {
+        Optional<ScoreChange> main = of(lines);
+        String shown = main.map(change -> change.after().accuracy().evaluator()).orElse("");
+        Stream<ScoreChange> others = lines.stream()
+                .flatMap(line -> line.heldOutScores().stream())
+                .map(Accuracy::evaluator)
+                .distinct()
+                .filter(evaluator -> !evaluator.equals(shown))
+                .flatMap(evaluator -> across(lines, line -> scoreOf(evaluator, line)).stream());
+        return Stream.concat(main.stream(), others).toList();
+    }
+
+    private static Optional<Accuracy> scoreOf(String evaluator, MetricsLine line) {
+        return line.heldOutScores().stream()
+                .filter(score -> score.evaluator().equals(evaluator))
+                .findFirst();
+    }
+
+    private static Optional<ScoreChange> across(
+            List<MetricsLine> lines, Function<MetricsLine, Optional<Accuracy>> score) {
         List<Point> points = lines.stream()
                 .filter(line -> line.node().equals(lines.get(0).node()))
-                .flatMap(line -> line
-                        .heldOutScore()
+                .flatMap(line -> score
+                        .apply(line)
                         .map(found -> new Point(line.step(), line.isInitial() ? UNTRAINED : line.phase(), found))
                         .stream())
                 .toList();
@@ -51,7 +77,7 @@ public record ScoreChange(Point before, Optional<Point> between, Point after) {
                 .filter(point -> point.step() < last.step());
         Point first = points.get(0);
         boolean hasInitial = lines.stream()
-                .anyMatch(line -> line.isInitial() && line.heldOutScore().isPresent());
+                .anyMatch(line -> line.isInitial() && score.apply(line).isPresent());
         return Optional.of(
                 hasInitial
                         ? new ScoreChange(first, between, last)

@@ -3,10 +3,8 @@ package org.waggle.driver.progress;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Optional;
 import java.util.stream.Collectors;
 import org.waggle.common.warning.RunWarning;
-import org.waggle.driver.metrics.Accuracy;
 import org.waggle.driver.metrics.MetricsLine;
 import org.waggle.driver.metrics.NumberText;
 import org.waggle.driver.metrics.ScoreChange;
@@ -74,27 +72,21 @@ public record ClosingSummary(
     }
 
     private String scores() {
-        Optional<ScoreChange> outcome = ScoreChange.of(lines);
-        return outcome.map(found -> """
+        return ScoreChange.ofEach(lines).stream().map(this::change).collect(Collectors.joining());
+    }
+
+    private String change(ScoreChange change) {
+        return """
                   metric      %s
                   from        %s
                 %s  to          %s
                 """.formatted(
-                                metricName(found.after()),
-                                score(found.before()),
-                                found.between()
-                                        .map(point -> "  via         %s\n".formatted(score(point)))
-                                        .orElse(""),
-                                score(found.after())))
-                .orElse("");
-    }
-
-    private String metricName(ScoreChange.Point point) {
-        return lines.stream()
-                .filter(line -> line.step() == point.step())
-                .flatMap(line -> Accuracy.headline(line.numbers().keySet()).stream())
-                .findFirst()
-                .orElseThrow();
+                        change.after().accuracy().metric(),
+                        score(change.before()),
+                        change.between()
+                                .map(point -> "  via         %s\n".formatted(score(point)))
+                                .orElse(""),
+                        score(change.after()));
     }
 
     private String score(ScoreChange.Point point) {

@@ -46,7 +46,7 @@ class MetricsLineTest {
                 "eval/held-out-greedy/pass@1", 0.9, "eval/held-out/pass@1", 0.5, "eval/held-out/pass@1_se", 0.03125);
 
         assertThat(new MetricsLine(1, "grpo", "policy", 1, numbers, List.of()).accuracy())
-                .contains(new Accuracy("held-out", 0.5, 0.03125));
+                .contains(new Accuracy("eval/held-out/pass@1", 0.5, 0.03125));
     }
 
     @Test

@@ -241,6 +241,22 @@ class ProgressTest {
     }
 
     @Test
+    void theSummaryHasTheScoresOfEveryEvaluator() {
+        List<MetricsLine> lines = List.of(
+                line(1, Map.of("eval/brief/mean-score", -9.0, "eval/math/pass@1", 0.25)),
+                line(3, Map.of("eval/brief/mean-score", -2.0, "eval/math/pass@1", 0.5)));
+
+        assertThat(summary(lines, 3)).containsOnlyOnce("eval/math").contains("""
+                  metric      eval/math/pass@1
+                  from        0.25 at step 1 (grpo)
+                  to          0.50 at step 3 (grpo)
+                  metric      eval/brief/mean-score
+                  from        -9.00 at step 1 (grpo)
+                  to          -2.00 at step 3 (grpo)
+                """);
+    }
+
+    @Test
     void aRunWithoutEvaluationsOrRolloutsSuggestsNeitherCommand() {
         assertThat(summary(List.of(line(1, Map.of("loss", 0.7, "completions/count", 0.0))), 1))
                 .endsWith("Try next:\n  waggle generate 'runs/my run' 47+35=\n");
@@ -302,7 +318,7 @@ class ProgressTest {
         return new StepView(
                 line(step, numbers),
                 40,
-                Optional.of(new Accuracy("held-out", 0.83, 0)),
+                Optional.of(new Accuracy("eval/held-out/pass@1", 0.83, 0)),
                 Optional.empty(),
                 Optional.of(Duration.ofSeconds(80)));
     }
