@@ -25,7 +25,7 @@ def launch(tmp_path: Path) -> Callable[..., str]:
 @pytest.fixture(scope="module")
 def trained(tmp_path_factory: pytest.TempPathFactory) -> Path:
     folder = tmp_path_factory.mktemp("train")
-    run(LAUNCHER, "train", RECIPE, cwd=folder)
+    assert "  ./waggle generate " in run(LAUNCHER, "train", RECIPE, cwd=folder)
     return folder / "runs" / "sums"
 
 

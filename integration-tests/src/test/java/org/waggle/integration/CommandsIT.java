@@ -31,7 +31,7 @@ class CommandsIT {
         recipe = Waggle.tiny(folder);
         run = folder.resolve("run").toString();
         String text = done(Waggle.spark("local[2]", "train", recipe, "--run", run));
-        assertThat(text).contains("step 7/7 grpo", "Done: tiny, 7 steps", "waggle generate " + run);
+        assertThat(text).contains("step 7/7 grpo", "Done: tiny, 7 steps", "\n  waggle generate " + run);
     }
 
     @Test

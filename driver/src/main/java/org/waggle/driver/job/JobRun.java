@@ -157,7 +157,8 @@ public final class JobRun {
                     .collect(Collectors.joining("  ", "step %d/%d  ".formatted(step, steps), "")));
         }
         if (stops) {
-            throw new RunException(FailureKind.STOPPED, ResumeHint.of(folder).stopped(step));
+            throw new RunException(
+                    FailureKind.STOPPED, ResumeHint.of(folder, spark).stopped(step));
         }
     }
 }

@@ -53,7 +53,12 @@ public final class ExecutorLosses extends SparkListener {
     @Override
     public synchronized void onTaskEnd(SparkListenerTaskEnd event) {
         if (event.reason() instanceof ExceptionFailure failure) {
-            noteShortage(failure.toErrorString());
+            // Only the error itself counts: a reward's message may quote any exit code.
+            noteShortage(failure.toErrorString()
+                    .lines()
+                    .filter(line -> line.contains("OutOfMemoryError"))
+                    .findFirst()
+                    .orElse(""));
         }
     }
 
@@ -61,9 +66,14 @@ public final class ExecutorLosses extends SparkListener {
         shortage = MemoryShortage.in(reason).or(() -> shortage);
     }
 
-    /** Returns the latest lack of memory since the last rollback, if there was one. */
+    /** Returns the latest lack of memory since the last finished step or rollback, if there was one. */
     synchronized Optional<MemoryShortage> shortage() {
         return shortage;
+    }
+
+    /** Forgets a shortage that the run has survived, which would not explain a later loss. */
+    synchronized void finishedStep() {
+        shortage = Optional.empty();
     }
 
     /** Records that state was lost, even if its executor's removal was planned. */

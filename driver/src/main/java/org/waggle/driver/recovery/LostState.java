@@ -24,11 +24,11 @@ final class LostState {
     private LostState() {}
 
     /** Wraps a lost-state failure in an exception that explains how to resume. */
-    static RunException explain(Exception failure, String sign, String run) {
+    static RunException explain(Exception failure, String sign, ResumeHint resume) {
         return new RunException(
                 FailureKind.LOST,
                 "Lost state: Spark aborted the job after losing executors, %s (resume from the last checkpoint with: %s)"
-                        .formatted(sign, new ResumeHint(run).command()),
+                        .formatted(sign, resume.command()),
                 failure);
     }
 

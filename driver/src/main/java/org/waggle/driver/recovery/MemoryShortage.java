@@ -41,10 +41,10 @@ enum MemoryShortage {
     }
 
     /** Returns the error that ends a run. Unlike other lost state, resuming unchanged would not help. */
-    RunException explain(Exception failure, String run) {
+    RunException explain(Exception failure, ResumeHint resume) {
         return new RunException(
                 FailureKind.RESOURCE,
-                "Cannot continue: %s (%s, and resume with: %s)".formatted(cause, remedy, new ResumeHint(run).command()),
+                "Cannot continue: %s (%s, and resume with: %s)".formatted(cause, remedy, resume.command()),
                 failure);
     }
 }

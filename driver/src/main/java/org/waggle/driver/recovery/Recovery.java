@@ -90,9 +90,10 @@ public final class Recovery {
         times = step > before ? 1 : times + 1;
         before = step;
         if (times > LIMIT || spark.sc().isStopped() || !isIdle(jobs)) {
+            ResumeHint resume = new ResumeHint(run, spark.master());
             throw losses.shortage()
-                    .map(shortage -> shortage.explain(failure, run))
-                    .orElseGet(() -> LostState.explain(failure, sign, run));
+                    .map(shortage -> shortage.explain(failure, resume))
+                    .orElseGet(() -> LostState.explain(failure, sign, resume));
         }
         String cause = losses.shortage().map(MemoryShortage::text).orElse(sign);
         losses.rolledBack();

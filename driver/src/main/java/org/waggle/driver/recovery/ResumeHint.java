@@ -1,7 +1,6 @@
 package org.waggle.driver.recovery;
 
-import org.apache.spark.SparkConf;
-import org.apache.spark.SparkEnv;
+import org.apache.spark.api.java.JavaSparkContext;
 import org.waggle.common.checkpoint.RunFolder;
 import org.waggle.common.storage.Storage;
 import org.waggle.driver.progress.Shell;
@@ -10,21 +9,16 @@ import org.waggle.driver.progress.Shell;
  * Tells the user how to resume a run.
  *
  * @param run the run folder, as messages show it
+ * @param master Spark's master. A run does not store it, and would otherwise resume on the driver's machine
  */
-public record ResumeHint(String run) {
+public record ResumeHint(String run, String master) {
     /** Returns the hint for a run folder. */
-    public static ResumeHint of(RunFolder folder) {
-        return new ResumeHint(Storage.shown(folder.root()));
+    public static ResumeHint of(RunFolder folder, JavaSparkContext spark) {
+        return new ResumeHint(Storage.shown(folder.root()), spark.master());
     }
 
     /** Returns the shell command that resumes the run. */
     public String command() {
-        SparkEnv env = SparkEnv.get();
-        return command((env == null ? new SparkConf() : env.conf()).get("spark.master", "local"));
-    }
-
-    /** A run does not store its master, so without one it would resume on the driver's machine. */
-    String command(String master) {
         return master.startsWith("local")
                 ? Shell.waggle("train", "--resume", run)
                 : Shell.waggle("train", "--resume", run, "--master", master);

@@ -82,6 +82,7 @@ public final class StateProtection {
 
     /** Records a finished step, whose time excludes its checkpoint. */
     public void endStep(double seconds, int updates) {
+        losses.finishedStep();
         steps++;
         lastSeconds = seconds;
         unsavedSeconds += seconds;

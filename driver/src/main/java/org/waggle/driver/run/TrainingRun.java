@@ -130,7 +130,7 @@ public final class TrainingRun {
         Recovery recovery =
                 new Recovery(spark, console, Storage.shown(folder.root()), () -> newest(store), this::lastStep, losses);
         Trackers trackers = new Trackers(recipe, folder, storage);
-        ResumeHint resume = ResumeHint.of(folder);
+        ResumeHint resume = ResumeHint.of(folder, spark);
         RunEnd end = RunEnd.FAILED;
         isUnbegun = !storage.exists(folder.placement()) && !storage.exists(folder.metrics());
         try {

@@ -15,7 +15,7 @@ class LostStateTest {
 
         String sign = LostState.sign(spark).orElseThrow();
 
-        assertThat(LostState.explain(spark, sign, "runs/a"))
+        assertThat(LostState.explain(spark, sign, new ResumeHint("runs/a", "local")))
                 .isInstanceOfSatisfying(
                         RunException.class, e -> assertThat(e.kind()).isEqualTo(FailureKind.LOST))
                 .hasMessage("Lost state: Spark aborted the job after losing executors,"

@@ -7,6 +7,7 @@ import java.util.Optional;
 import org.apache.spark.SparkConf;
 import org.apache.spark.scheduler.SparkListenerExecutorRemoved;
 import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
@@ -29,6 +30,16 @@ class MemoryShortageTest {
         assertThat(losses.shortage()).isEqualTo(Optional.ofNullable(expected));
 
         losses.rolledBack();
+        assertThat(losses.shortage()).isEmpty();
+    }
+
+    @Test
+    void aShortageIsForgottenOnceAStepHasFinished() {
+        ExecutorLosses losses = new ExecutorLosses(new SparkConf(false), InstantSource.system());
+        losses.onExecutorRemoved(new SparkListenerExecutorRemoved(0, "1", "Command exited with code 52"));
+
+        losses.finishedStep();
+
         assertThat(losses.shortage()).isEmpty();
     }
 }

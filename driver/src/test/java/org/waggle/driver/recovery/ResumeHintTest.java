@@ -7,9 +7,7 @@ import org.junit.jupiter.api.Test;
 class ResumeHintTest {
     @Test
     void theCommandNamesAClusterButNoLocalMaster() {
-        ResumeHint hint = new ResumeHint("runs/a");
-
-        assertThat(hint.command("yarn")).isEqualTo("waggle train --resume runs/a --master yarn");
-        assertThat(hint.command("local[2]")).isEqualTo("waggle train --resume runs/a");
+        assertThat(new ResumeHint("runs/a", "yarn").command()).isEqualTo("waggle train --resume runs/a --master yarn");
+        assertThat(new ResumeHint("runs/a", "local[2]").command()).isEqualTo("waggle train --resume runs/a");
     }
 }

@@ -88,9 +88,9 @@ record RunLifecycle<R>(Launcher<R> launcher, SparkOptions spark, Duration grace)
             RunFolder folder,
             BiFunction<Storage, Path, Lease> takeLease,
             Consumer<JavaSparkContext> prepareFolder) {
-        String command = ResumeHint.of(folder).command();
         try (StopNotice notice = new StopNotice("Training had not started. Run the same command again.");
                 JavaSparkContext context = cluster.context()) {
+            String command = ResumeHint.of(folder, context).command();
             StopSignal stop = launcher.stopSignal(context);
             String summary = Termination.during(stop, grace, () -> {
                 try (Lease lease = takeLease.apply(new Storage(HadoopSettings.of(context)), folder.lease())) {
