@@ -187,7 +187,7 @@ class BadInputIT {
         assertRefused(train(recipe), "Cannot read model " + folder + "/model: there is no such folder");
 
         Files.createFile(Files.createDirectory(folder.resolve("model")).resolve("recipe.yaml"));
-        assertRefused(train(recipe), "it is a run folder (name one of its models");
+        assertRefused(train(recipe), "it has no checkpoint yet");
     }
 
     @Test

@@ -50,6 +50,7 @@ import org.waggle.driver.stage.TaskResources;
 import org.waggle.driver.store.RolloutTable;
 import org.waggle.executor.image.ImageProcessor;
 import org.waggle.executor.model.ModelSource;
+import org.waggle.executor.model.RunFolders;
 import org.waggle.executor.model.SavedSettings;
 import org.waggle.executor.model.lora.LoraSelection;
 import org.waggle.executor.policy.ModelSpec;
@@ -241,6 +242,11 @@ public final class RunResolutionContext implements ResolutionContext {
         long reported = GpuSize.isAssumed(settings) ? executors.gpuBytes() : 0;
         return new GpuFit(reported > 0 ? reported : GpuSize.fromSettings(settings), TaskGpus.tasksPerGpu(settings))
                 .engine(RunMemory.of(recipe, storage).onGpusOf(settings), open);
+    }
+
+    @Override
+    public String resultOf(String model) {
+        return new RunFolders(storage).forRecipe(model);
     }
 
     @Override

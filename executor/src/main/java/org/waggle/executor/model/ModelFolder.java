@@ -158,7 +158,6 @@ public record ModelFolder(Storage storage, Path folder, String baseRevision) {
 
     private Model fullModel(String name, PromptRecipe prompts) {
         if (!storage.exists(new Path(folder, CONFIG))) {
-            refuseRun();
             throw RunException.input(
                     "Cannot read model %s: %s (must be a folder in Hugging Face layout, or a Hugging Face Hub id such"
                             + " as org/name)",
@@ -178,16 +177,6 @@ public record ModelFolder(Storage storage, Path folder, String baseRevision) {
         TokenizerCache.prompts(spec);
         return QuantizedModels.asStored(
                 spec, stored, new UnreadWeights(storage, folder).ofTensors(tensors.unused(parameters)));
-    }
-
-    /** A run's latest model changes while it trains, so a recipe must name a checkpoint. */
-    private void refuseRun() {
-        RunFolder run = new RunFolder(folder);
-        if (storage.exists(run.recipe())) {
-            throw RunException.input(
-                    "Cannot read model %s: it is a run folder (name one of its models, as in %s/step-NNNNNN/policy, or pass the run with --model)",
-                    folder, run.checkpoints());
-        }
     }
 
     private StoredTensors tensors(TextShape shape) {

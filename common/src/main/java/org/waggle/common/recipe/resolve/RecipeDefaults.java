@@ -103,6 +103,10 @@ record RecipeDefaults(RecipeSchema schema, RecordReader records, ResolutionConte
     private YamlNode complete(Type type, YamlNode node, String path, YamlNode recipe) {
         DefaultKeys keys = new DefaultKeys(schema);
         YamlNode filled = keys.filled(type, node, path);
+        if (type.equals(Recipe.class)
+                && YamlPath.child(filled, "models").orElse(null) instanceof YamlNode.Mapping models) {
+            models.values().values().forEach(this::pinRun);
+        }
         AutoValues choices = new AutoValues(recipe, schema, records, context);
         while (!keys.undecided().isEmpty()) {
             Undecided next = keys.undecided().remove();
@@ -118,6 +122,15 @@ record RecipeDefaults(RecipeSchema schema, RecordReader records, ResolutionConte
         }
         ImageLengths.adjust(filled, path, context, choices.dataContext());
         return filled;
+    }
+
+    /** A run's latest model changes while it trains, so a resolved recipe names the checkpoint instead. */
+    private void pinRun(YamlNode model) {
+        if (model instanceof YamlNode.Mapping keys
+                && keys.values().get("path") instanceof YamlNode.Scalar path
+                && !path.text().isBlank()) {
+            keys.values().put("path", new YamlNode.Scalar(context.resultOf(path.text()), path.quoted(), path.place()));
+        }
     }
 
     private static String shown(YamlNode value) {

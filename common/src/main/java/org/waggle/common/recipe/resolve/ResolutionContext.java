@@ -70,6 +70,11 @@ public interface ResolutionContext {
         return Optional.empty();
     }
 
+    /** Returns the folder of the model that a run or series has produced; any other model is returned unchanged. */
+    default String resultOf(String model) {
+        return model;
+    }
+
     /** Returns a model's name in the form that a run stores, in which a Hub id is pinned to a commit. */
     default String pinned(String model) {
         return model;
