@@ -31,7 +31,9 @@ def reward(completions, **columns):
 
 
 @pytest.mark.slice
-def test_the_readme_example_gives_a_client_without_java_the_weights_of_a_classic_session(server, client, project, tmp_path):
+def test_the_readme_example_gives_a_client_without_java_the_weights_of_a_classic_session(
+    server, client, project, tmp_path, capfd
+):
     code = re.search(r"```python\n(import waggle.*?)```", (ROOT / "README.md").read_text(), re.DOTALL)[1]
     engine = {"engine.lanes": 2, "engine.threads-per-lane": 1}
     code = re.sub(r'model="[^"]+"', f'model="{server.folder}/tiny", settings={engine}', code)
@@ -40,7 +42,7 @@ def test_the_readme_example_gives_a_client_without_java_the_weights_of_a_classic
     remote = client(f"{code}\nmodel.download('mine')\nwaggle.download(model.path + '/report.html', 'report.html')")
     subprocess.run([sys.executable, "-c", code], cwd=tmp_path, env=os.environ | {"SPARK_SUBMIT_OPTS": QUICK_START}, check=True)
 
-    assert remote.wait() == 0
+    assert remote.wait() == 0, server.log.read_text() + capfd.readouterr().err
     folders = [tmp_path / "models/concise", server.folder / "models/concise", project / "mine"]
     assert len({(folder / "model.safetensors").read_bytes() for folder in folders}) == 1
     assert "Spark DataFrame" in (project / "report.html").read_text()
