@@ -309,4 +309,32 @@ class SeriesIT {
             }
         }
     }
+
+    @Test
+    void laterRunsKeepTheCountedPromptsOfTheFirstAndHoldOutNoOthers() throws IOException {
+        arrive(1);
+        assertThat(night("--set", "task.held-out=7").out()).contains("93 to train on, 7 held out");
+
+        arrive(2);
+        assertThat(night("--set", "task.held-out=7").out()).contains("100 to train on, 7 held out");
+    }
+
+    @Test
+    void aSeriesAsTheModelOfARecipeStandsForItsPromotedCheckpoint() throws IOException {
+        arrive(1);
+        night();
+        Path next = folder.resolve("next");
+
+        Waggle.Outcome outcome = Waggle.spark(
+                "local[2]",
+                "train",
+                Waggle.tiny(folder),
+                "--run",
+                next.toString(),
+                "--set",
+                "models.policy={type: pretrained, path: '%s'}".formatted(series()));
+
+        assertThat(outcome.code()).as(outcome.err()).isZero();
+        assertThat(next.resolve("recipe.yaml")).content().containsPattern("runs/000001/checkpoints/step-[0-9]+/policy");
+    }
 }

@@ -33,6 +33,7 @@ import org.waggle.driver.dataset.validation.RowStatus;
 import org.waggle.driver.spark.HadoopSettings;
 import org.waggle.executor.policy.ModelSpec;
 import org.waggle.executor.task.DerivedTask;
+import org.waggle.executor.task.HeldOut;
 import org.waggle.executor.task.RowTask;
 import org.waggle.executor.task.Unpaired;
 
@@ -86,9 +87,13 @@ public final class Datasets {
                 .orElseGet(() -> written(new Snapshot(spark, settings, model, ofRows), folder, log));
         if (!manifest.hasTrainingExamples()) {
             throw RunException.input(
-                    "Cannot train on data %s: no usable rows remain (%s)%s",
+                    "Cannot train on data %s: no usable rows remain (%s)%s%s",
                     settings.path(),
                     DataCounts.of(manifest),
+                    settings.heldOut() instanceof HeldOut.Count
+                                    && manifest.counts().containsKey(RowStatus.HELD_OUT)
+                            ? "; lower task.held-out"
+                            : "",
                     Stream.concat(
                                     manifest.summary().stream()
                                             .filter(line -> line.startsWith(SnapshotManifest.LENGTH_LIMITS)),

@@ -183,7 +183,7 @@ public final class EvaluationStage {
             return "";
         }
         return sizes.values().stream().allMatch(size -> size == 0)
-                ? "no problems are held out, so the evaluators give no scores (raise task.held-out, or pass eval_dataset in Python)"
+                ? "no problems are held out, so the evaluators give no scores (set task.held-out to a number of prompts, or pass eval_dataset in Python)"
                 : fewer + " (no more are held out; see task.held-out)";
     }
 

@@ -29,9 +29,27 @@ public sealed interface HeldOut extends Component {
                 .toList();
     }
 
+    /** Returns whether the split is taken from the training data, rather than read from data of its own. */
+    default boolean splitsTrainingData() {
+        return this instanceof Share || this instanceof Count;
+    }
+
+    /** A fixed number of the prompts, chosen by their hashes. */
+    @Doc(
+            "Holds out this many prompts, each with all of its examples. They are chosen by hash, which takes one more pass"
+                    + " over the data. A series keeps those of its first run.")
+    record Count(
+            @Shorthand("[1-9][0-9]*") @Doc("Number of prompts to hold out, >= 1.")
+            int count) implements HeldOut {
+        /** Checks the range. */
+        public Count {
+            Check.that(count >= 1, "count", count, "must be >= 1");
+        }
+    }
+
     /** A fraction of the problems, chosen by prompt hash. */
-    @Doc("Holds out a fraction of the examples by prompt hash, so adding data never moves an example between"
-            + " splits.")
+    @Doc("Holds out a fraction of the examples by prompt hash, so added data does not move examples between splits. If"
+            + " that selects none of a small dataset, a run outside a series takes the fraction as a count.")
     record Share(
             @Shorthand @Doc("Fraction to hold out, in [0, 1).")
             double share) implements HeldOut {
@@ -41,7 +59,7 @@ public sealed interface HeldOut extends Component {
                     share >= 0 && share < 1,
                     "share",
                     share,
-                    "must be in [0, 1), a fraction of the rows; to hold out an exact number, give them a file or table of their own");
+                    "must be in [0, 1); for a number of prompts, write an integer, as in held-out: 50");
         }
     }
 

@@ -125,6 +125,7 @@ final class ExampleComponents {
                     BadRowAction.DROP,
                     BadRowAction.REFUSE),
             new HeldOut.Share(0.1),
+            new HeldOut.Count(50),
             new Table(
                     "sales.questions",
                     "",

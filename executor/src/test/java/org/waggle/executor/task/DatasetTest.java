@@ -77,7 +77,7 @@ class DatasetTest {
     void otherValuesOutOfRangeAreRefused() {
         assertThatThrownBy(() -> new HeldOut.Share(1))
                 .hasMessage(
-                        "Invalid share: 1.0 (must be in [0, 1), a fraction of the rows; to hold out an exact number, give them a file or table of their own)");
+                        "Invalid share: 1.0 (must be in [0, 1); for a number of prompts, write an integer, as in held-out: 50)");
         assertThatThrownBy(() -> new Decontamination.NGrams(1, 8, ""))
                 .hasMessage("Invalid share: 1.0 (must be in [0, 1))");
         assertThatThrownBy(() -> new Decontamination.NGrams(0, 0, "")).hasMessage("Invalid n: 0 (must be >= 1)");

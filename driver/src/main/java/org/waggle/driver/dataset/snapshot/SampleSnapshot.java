@@ -6,7 +6,6 @@ import org.waggle.common.warning.Log;
 import org.waggle.driver.dataset.reader.ReadFailure;
 import org.waggle.driver.dataset.source.DataOrigin;
 import org.waggle.driver.dataset.validation.RowStatus;
-import org.waggle.executor.task.HeldOut;
 
 /**
  * Snapshots a {@link RowSample} of a large dataset.
@@ -54,9 +53,7 @@ public record SampleSnapshot(Snapshot whole) {
         if (!manifest.hasTrainingExamples()) {
             return "usable training row";
         }
-        if (whole.settings().heldOut() instanceof HeldOut.Share held
-                && held.share() > 0
-                && !manifest.counts().containsKey(RowStatus.HELD_OUT)) {
+        if (sampled.cutoff() > 0 && !manifest.counts().containsKey(RowStatus.HELD_OUT)) {
             return "held-out row";
         }
         return sampled.unseenColumns(manifest).stream()

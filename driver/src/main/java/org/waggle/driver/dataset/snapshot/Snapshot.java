@@ -8,6 +8,7 @@ import java.util.EnumMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.OptionalDouble;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.function.Function;
@@ -63,6 +64,7 @@ import org.waggle.executor.task.RowTask;
  * @param required the recipe's requirements on rows
  * @param observed collects the columns of the rows
  * @param sample the training rows to read; if it leaves some out, large held-out sets are sampled too
+ * @param cutoff the {@link HeldOutCutoff cutoff} that splits the training data
  */
 public record Snapshot(
         JavaSparkContext spark,
@@ -70,24 +72,50 @@ public record Snapshot(
         @Nullable ModelSpec model,
         RequiredColumns required,
         ObservedSchema observed,
-        RowSample sample) {
+        RowSample sample,
+        double cutoff) {
     private static final long BUCKET_BYTES = 128L << 20;
 
     /** Creates a writer of all rows that has observed no columns yet. */
     public Snapshot(JavaSparkContext spark, RowTask settings, @Nullable ModelSpec model, RequiredColumns required) {
-        this(spark, settings, model, required, ObservedSchema.on(spark), RowSample.ALL);
+        this(
+                spark,
+                settings,
+                model,
+                required,
+                ObservedSchema.on(spark),
+                RowSample.ALL,
+                HeldOutCutoff.initial(settings.heldOut(), RowSample.ALL));
     }
 
     /** Returns a writer of the given rows that has observed no columns yet. */
     Snapshot of(RowSample rows) {
-        return new Snapshot(spark, settings, model, required, ObservedSchema.on(spark), rows);
+        return new Snapshot(
+                spark,
+                settings,
+                model,
+                required,
+                ObservedSchema.on(spark),
+                rows,
+                HeldOutCutoff.initial(settings.heldOut(), rows));
+    }
+
+    private Snapshot splitAt(double other) {
+        return new Snapshot(spark, settings, model, required, ObservedSchema.on(spark), sample, other);
     }
 
     /** Writes the snapshot of all files into a folder, and its manifest last. */
     public SnapshotManifest write(Path folder) {
         Storage storage = storage();
         DataOrigin all = origins().all(settings);
-        return checked(write(storage, folder, all, List.of()), all);
+        SnapshotManifest manifest = writeData(storage, folder, all, List.of());
+        OptionalDouble raised = new HeldOutCutoff(this, all).ofEmptySplit(manifest);
+        if (raised.isPresent()) {
+            manifest.parts().forEach(part -> storage.delete(new Path(folder, part.file())));
+            manifest = splitAt(raised.getAsDouble()).writeData(storage, folder, all, List.of());
+        }
+        manifest.write(storage, folder);
+        return checked(manifest, all);
     }
 
     /** Rejects configured column names that no row has. */
@@ -118,7 +146,7 @@ public record Snapshot(
     public SnapshotManifest write(Path folder, DataIncrement increment) {
         Storage storage = storage();
         // Separate held-out files are reread in full by each run, so they need no carrying over.
-        List<String> before = settings.heldOut() instanceof HeldOut.Share
+        List<String> before = settings.heldOut().splitsTrainingData()
                 ? increment
                         .heldOutBefore()
                         .map(data -> PreviousHeldOut.files(storage, data))
@@ -141,11 +169,20 @@ public record Snapshot(
     }
 
     SnapshotManifest write(Storage storage, Path folder, DataOrigin trained, List<String> before) {
-        return SmallBatches.during(session(), settings, () -> writeFiles(storage, folder, trained, before));
+        SnapshotManifest manifest = writeData(storage, folder, trained, before);
+        manifest.write(storage, folder);
+        return manifest;
+    }
+
+    private SnapshotManifest writeData(Storage storage, Path folder, DataOrigin trained, List<String> before) {
+        requireTrainable();
+        Snapshot writer = settings.heldOut() instanceof HeldOut.Count held && sample.isAll() && before.isEmpty()
+                ? splitAt(new HeldOutCutoff(this, trained).ofCount(held.count()))
+                : this;
+        return SmallBatches.during(session(), settings, () -> writer.writeFiles(storage, folder, trained, before));
     }
 
     private SnapshotManifest writeFiles(Storage storage, Path folder, DataOrigin trained, List<String> before) {
-        requireTrainable();
         List<DataOrigin> heldOut = origins().heldOut(settings);
         List<DataOrigin> all =
                 Stream.concat(Stream.of(trained), heldOut.stream()).toList();
@@ -161,7 +198,6 @@ public record Snapshot(
                                 .map(part -> new Path(folder, part.file()))
                                 .toList(),
                         manifest.parts().stream().mapToLong(Part::rows).sum());
-        manifest.write(storage, folder);
         return manifest;
     }
 
@@ -212,6 +248,7 @@ public record Snapshot(
                 hadoop(),
                 required,
                 heldOut,
+                cutoff,
                 buckets,
                 observed);
         RowSample taken = heldOut && !sample.isAll() ? RowSample.of(origin, () -> source) : sample;

@@ -35,7 +35,6 @@ import org.waggle.executor.policy.ModelSpec;
 import org.waggle.executor.policy.TokenizerCache;
 import org.waggle.executor.prompt.Prompts;
 import org.waggle.executor.task.BadRowAction;
-import org.waggle.executor.task.HeldOut;
 import org.waggle.executor.task.Labels;
 import org.waggle.executor.task.Preprocessing;
 import org.waggle.executor.task.RowTask;
@@ -49,6 +48,7 @@ import org.waggle.executor.tokenizer.ReservedExtra;
  *     skip length checks
  * @param required the recipe's requirements on rows
  * @param heldOut whether all these rows are held out
+ * @param cutoff the {@link Fingerprint#share} below which any other row is held out
  * @param buckets the number of buckets in the snapshot
  * @param observed collects the columns of the rows
  */
@@ -59,6 +59,7 @@ public record RowValidator(
         SerializableStorage hadoop,
         RequiredColumns required,
         boolean heldOut,
+        double cutoff,
         int buckets,
         ObservedSchema observed)
         implements MapPartitionsFunction<Row, Row> {
@@ -133,7 +134,7 @@ public record RowValidator(
     }
 
     private Row checked(JsonNode row, Problem problem, Fingerprint question, Supplier<String> location) throws BadRow {
-        boolean isHeldOut = isHeldOut(question);
+        boolean isHeldOut = heldOut || question.share() < cutoff;
         LengthCheck.Result fitted;
         try {
             SortedSet<String> absent = new RequiredColumnsCheck(settings, required).check(row, problem, isHeldOut);
@@ -229,9 +230,5 @@ public record RowValidator(
         } catch (NumberFormatException e) {
             throw new BadRow("column '%s' must be an integer, since it orders the rows", column);
         }
-    }
-
-    private boolean isHeldOut(Fingerprint question) {
-        return heldOut || (settings.heldOut() instanceof HeldOut.Share part && question.share() < part.share());
     }
 }

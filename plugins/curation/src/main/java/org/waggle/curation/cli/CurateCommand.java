@@ -18,7 +18,6 @@ import org.waggle.driver.cli.option.SparkOptions;
 import org.waggle.driver.cli.option.TimeoutOption;
 import org.waggle.driver.cli.option.YamlArgument;
 import org.waggle.driver.resolve.LazySpark;
-import org.waggle.executor.task.HeldOut;
 import org.waggle.executor.task.RowTask;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -149,7 +148,7 @@ final class CurateCommand implements Callable<Integer> {
 
     private RowTask curated(RecipeReader reader, Criteria criteria) {
         RowTask rows = rows(reader, "DATA", data, criteria.rewards().get(0));
-        if (!(rows.heldOut() instanceof HeldOut.Share)) {
+        if (!rows.heldOut().splitsTrainingData()) {
             ModelOptions.printHint(ModelWarning.HELD_OUT_NOT_CURATED.of(
                     "only the training split is curated; the held-out split is not copied"));
         }

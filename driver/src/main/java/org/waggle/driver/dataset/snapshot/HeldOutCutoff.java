@@ -1,0 +1,84 @@
+package org.waggle.driver.dataset.snapshot;
+
+import static org.apache.spark.sql.functions.max;
+
+import java.util.OptionalDouble;
+import java.util.function.Function;
+import org.apache.spark.api.java.function.FilterFunction;
+import org.apache.spark.api.java.function.MapFunction;
+import org.apache.spark.sql.Dataset;
+import org.apache.spark.sql.Encoders;
+import org.apache.spark.sql.Row;
+import org.waggle.driver.dataset.format.Fingerprint;
+import org.waggle.driver.dataset.reader.ReadFailure;
+import org.waggle.driver.dataset.reader.SmallBatches;
+import org.waggle.driver.dataset.source.DataOrigin;
+import org.waggle.driver.dataset.validation.RowStatus;
+import org.waggle.driver.dataset.validation.ValidatedRows;
+import org.waggle.executor.task.HeldOut;
+
+/**
+ * Chooses where training data is split. Each prompt hashes to a {@link Fingerprint#share number in [0, 1)}, and is held
+ * out if that is below the cutoff, so the split depends on neither the order nor the partitions of the rows.
+ *
+ * @param snapshot reads and validates the rows
+ * @param trained the data to split
+ */
+record HeldOutCutoff(Snapshot snapshot, DataOrigin trained) {
+    private static final String HASH = "value";
+
+    /** Returns the cutoff that is known before any row is read. A sample gets its proportion of a count. */
+    static double initial(HeldOut heldOut, RowSample sample) {
+        if (heldOut instanceof HeldOut.Count held && !sample.isAll()) {
+            return (double) held.count() / sample.total();
+        }
+        return heldOut instanceof HeldOut.Share held ? held.share() : 0;
+    }
+
+    /** Returns the cutoff that holds out this many prompts, or all if there are no more. */
+    double ofCount(int count) {
+        return withHashes(hashes -> above(hashes, count));
+    }
+
+    /**
+     * Returns a higher cutoff if a fraction amounts to at least one prompt, but by chance selected none. It holds out
+     * that fraction of the prompts, rounded up, and leaves at least one to train on.
+     */
+    OptionalDouble ofEmptySplit(SnapshotManifest written) {
+        double share = snapshot.cutoff();
+        if (written.counts().containsKey(RowStatus.HELD_OUT)
+                || written.counts().getOrDefault(RowStatus.TRAIN, 0L) * share < 1) {
+            return OptionalDouble.empty();
+        }
+        return withHashes(hashes -> {
+            long prompts = hashes.count();
+            return prompts * share < 1
+                    ? OptionalDouble.empty()
+                    : OptionalDouble.of(above(hashes, (int) Math.min(Math.ceil(prompts * share), prompts - 1.0)));
+        });
+    }
+
+    private static double above(Dataset<Double> hashes, int count) {
+        Row last = hashes.orderBy(HASH).limit(count).agg(max(HASH)).first();
+        return last.isNullAt(0) ? 0 : Math.nextUp(last.getDouble(0));
+    }
+
+    /** Runs a query over the distinct hashes of the usable rows. */
+    private <R> R withHashes(Function<Dataset<Double>, R> query) {
+        FilterFunction<Row> isKept = row -> ValidatedRows.status(row).isKept();
+        MapFunction<Row, Double> hash = row -> new Fingerprint(row.getAs(ValidatedRows.QUESTION)).share();
+        snapshot.spark().setJobDescription("data");
+        try {
+            return SmallBatches.during(
+                    snapshot.session(),
+                    snapshot.settings(),
+                    () -> query.apply(snapshot.validatedRows(trained, false, 1)
+                            .filter(isKept)
+                            .map(hash, Encoders.DOUBLE())
+                            .distinct()));
+        } catch (Exception e) {
+            // Scala does not declare its checked exceptions.
+            throw ReadFailure.of(snapshot.settings().path(), e);
+        }
+    }
+}
