@@ -29,6 +29,10 @@ final class NumericComparison {
     /** Minimum decimal places and significant digits for a decimal to be accepted as an approximation. */
     private static final int APPROXIMATE = 6;
 
+    static {
+        ApfloatInterrupts.initializeUninterruptibly();
+    }
+
     private NumericComparison() {}
 
     /** Returns whether two expressions are equal as functions of their variables. */
@@ -45,6 +49,7 @@ final class NumericComparison {
             Apcomplex value = new NumericEvaluation(0, FIRST_DIGITS).of(expression);
             return !value.equals(Apcomplex.ZERO) && ApcomplexMath.abs(value).compareTo(Apfloat.ONE) < 0;
         } catch (ArithmeticException | ApfloatRuntimeException e) {
+            ApfloatInterrupts.propagate(e);
             return false;
         }
     }
@@ -94,6 +99,7 @@ final class NumericComparison {
                     new NumericEvaluation(point, digits).of(left).multiply(scale),
                     new NumericEvaluation(point, digits).of(right).multiply(scale));
         } catch (ArithmeticException | ApfloatRuntimeException e) {
+            ApfloatInterrupts.propagate(e);
             return List.of();
         }
     }
@@ -149,6 +155,7 @@ final class NumericComparison {
                             .anyMatch(
                                     mode -> exact.setScale(number.scale(), mode).compareTo(number) == 0);
         } catch (ArithmeticException | ApfloatRuntimeException e) {
+            ApfloatInterrupts.propagate(e);
             return false;
         }
     }
