@@ -23,7 +23,7 @@ public final class Recovery {
 
     private final JavaSparkContext spark;
     private final RunConsole console;
-    private final String run;
+    private final ResumeHint resume;
     private final IntSupplier checkpoint;
     private final IntSupplier lastStep;
     private final ExecutorLosses losses;
@@ -34,7 +34,7 @@ public final class Recovery {
     /**
      * Sets up recovery for a run.
      *
-     * @param run the run's folder, for messages
+     * @param resume how to resume the run if recovery fails
      * @param checkpoint step of the latest checkpoint, or 0 if there is none
      * @param lastStep the last finished step
      * @param losses is notified of removed executors and of rollbacks
@@ -42,14 +42,14 @@ public final class Recovery {
     public Recovery(
             JavaSparkContext spark,
             RunConsole console,
-            String run,
+            ResumeHint resume,
             IntSupplier checkpoint,
             IntSupplier lastStep,
             ExecutorLosses losses) {
         this.losses = losses;
         this.spark = spark;
         this.console = console;
-        this.run = run;
+        this.resume = resume;
         this.checkpoint = checkpoint;
         this.lastStep = lastStep;
     }
@@ -90,7 +90,6 @@ public final class Recovery {
         times = step > before ? 1 : times + 1;
         before = step;
         if (times > LIMIT || spark.sc().isStopped() || !isIdle(jobs)) {
-            ResumeHint resume = new ResumeHint(run, spark.master());
             throw losses.shortage()
                     .map(shortage -> shortage.explain(failure, resume))
                     .orElseGet(() -> LostState.explain(failure, sign, resume));

@@ -127,10 +127,9 @@ public final class TrainingRun {
         Instant start = Instant.now();
         LatestMetrics.ofThisProcess().clear();
         CheckpointStore store = new CheckpointStore(storage, folder.checkpoints());
-        Recovery recovery =
-                new Recovery(spark, console, Storage.shown(folder.root()), () -> newest(store), this::lastStep, losses);
-        Trackers trackers = new Trackers(recipe, folder, storage);
         ResumeHint resume = ResumeHint.of(folder, spark);
+        Recovery recovery = new Recovery(spark, console, resume, () -> newest(store), this::lastStep, losses);
+        Trackers trackers = new Trackers(recipe, folder, storage);
         RunEnd end = RunEnd.FAILED;
         isUnbegun = !storage.exists(folder.placement()) && !storage.exists(folder.metrics());
         try {
