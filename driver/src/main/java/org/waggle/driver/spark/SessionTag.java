@@ -1,6 +1,7 @@
 package org.waggle.driver.spark;
 
 import java.io.Serializable;
+import java.util.Collections;
 import java.util.Map;
 import java.util.Optional;
 import java.util.UUID;
@@ -23,6 +24,12 @@ public record SessionTag(String id) implements Serializable {
     private static final String WITH_VARIABLES = "+variables";
     private static final Map<SparkSession, String> IDS = new WeakHashMap<>();
 
+    /**
+     * The ids that running tasks were given. A task's properties must not change: in local mode the tasks of a stage
+     * share them, and a Python worker hangs if they grow while Spark is sending them to it.
+     */
+    private static final Map<TaskContext, String> APPLIED = Collections.synchronizedMap(new WeakHashMap<>());
+
     /** Whom a helper thread works for. */
     private static final ThreadLocal<Caller> INHERITED = ThreadLocal.withInitial(() -> new Caller(null, null));
 
@@ -43,7 +50,7 @@ public record SessionTag(String id) implements Serializable {
     /** Returns the tag of the calling task or, outside one, of the running session. */
     static Optional<SessionTag> ofCaller() {
         return Optional.ofNullable(TaskContext.get())
-                .map(task -> task.getLocalProperty(PROPERTY))
+                .map(task -> APPLIED.getOrDefault(task, task.getLocalProperty(PROPERTY)))
                 .map(SessionTag::new)
                 .or(() -> Optional.ofNullable(INHERITED.get().tag()))
                 // Commands that never start Spark should not load its SQL classes.
@@ -73,7 +80,7 @@ public record SessionTag(String id) implements Serializable {
 
     /** Tags the calling task. A DataFrame's rows need this, because any thread may submit their job at any time. */
     public void applyToTask() {
-        TaskContext.get().getLocalProperties().setProperty(PROPERTY, id);
+        APPLIED.put(TaskContext.get(), id);
     }
 
     /** Returns the session; empty on an executor, or once nothing refers to it. */
