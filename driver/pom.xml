@@ -38,7 +38,7 @@
       <resource>
         <directory>../recipes</directory>
         <includes><include>bench-against-trl.yaml</include></includes>
-        <targetPath>org/waggle/driver/bench</targetPath>
+        <targetPath>org/waggle/driver/cli/bench</targetPath>
       </resource>
     </resources>
     <plugins>

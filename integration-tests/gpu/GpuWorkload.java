@@ -1,4 +1,4 @@
-package org.waggle.driver.memory;
+package org.waggle.driver.run.memory;
 
 import java.util.ArrayList;
 import java.util.Arrays;

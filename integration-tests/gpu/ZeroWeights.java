@@ -1,4 +1,4 @@
-package org.waggle.driver.memory;
+package org.waggle.driver.run.memory;
 
 import ai.djl.pytorch.engine.PtNDManager;
 import java.util.Map;
@@ -9,8 +9,8 @@ import org.waggle.common.weights.FileRegion;
 import org.waggle.executor.engine.ComputeSettings;
 import org.waggle.executor.engine.DeviceValues;
 import org.waggle.executor.engine.FlatVector;
-import org.waggle.executor.engine.FrozenSource;
 import org.waggle.executor.engine.FourBitMatrix;
+import org.waggle.executor.engine.FrozenSource;
 import org.waggle.executor.engine.ParameterLayout.Parameter;
 import org.waggle.executor.engine.WeightSource;
 import org.waggle.executor.engine.runtime.TorchRuntime;

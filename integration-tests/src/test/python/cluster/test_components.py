@@ -26,7 +26,7 @@ def declared_keys(jvm):
 
 def used_keys(waggle, run):
     ours = waggle.jvm.org.waggle
-    plugins = waggle.array(ours.common.spi.Plugin, [ours.executor.BuiltinPlugin(), ours.driver.phase.PhasePlugin()])
+    plugins = waggle.array(ours.common.spi.Plugin, [ours.executor.BuiltinPlugin(), ours.driver.train.phase.PhasePlugin()])
     reader = (
         ours.common.recipe.resolve.JobRecipes if "job" in CASES[run.name]["recipe"] else ours.common.recipe.resolve.RecipeReader
     )

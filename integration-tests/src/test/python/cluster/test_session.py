@@ -171,7 +171,7 @@ def test_the_default_run_folder_is_refused(spark, models):
 def test_rows_that_executors_write_to_their_own_disks_are_missed(spark, tmp_path):
     org = spark._jvm.org
     storage = org.waggle.common.storage.Storage(spark._jsc.hadoopConfiguration())
-    folder = org.waggle.driver.files.CountedParquet(storage, storage.qualified(str(tmp_path / "table")))
+    folder = org.waggle.driver.spark.files.CountedParquet(storage, storage.qualified(str(tmp_path / "table")))
 
     with pytest.raises(Py4JJavaError, match="executors wrote 100 rows, but the driver finds 0"):
         folder.write(spark.range(100).toDF("n")._jdf)

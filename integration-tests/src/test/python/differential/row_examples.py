@@ -65,7 +65,7 @@ def of_trl(kind: str, args: Any, rows: list[Row], tokenizer: PreTrainedTokenizer
 def _components(spark: SparkSession) -> Any:
     root = spark._jvm.org.waggle
     plugins = spark.sparkContext._gateway.new_array(root.common.spi.Plugin, 2)
-    plugins[0], plugins[1] = root.executor.BuiltinPlugin(), root.driver.phase.PhasePlugin()
+    plugins[0], plugins[1] = root.executor.BuiltinPlugin(), root.driver.train.phase.PhasePlugin()
     return root.common.spi.ComponentRegistry.of(plugins)
 
 
@@ -90,13 +90,13 @@ def _read(spark: SparkSession, settings: Row, folder: Path) -> tuple[Examples, s
     root, util = spark._jvm.org.waggle, spark._jvm.java.util
     driver, storage = root.driver, root.common.storage.Storage(spark._jsc.hadoopConfiguration())
     reader = root.common.recipe.resolve.RecipeReader(
-        _components(spark), driver.resolve.RunResolutionContext(storage, spark._jsc.getConf())
+        _components(spark), driver.run.resolve.RunResolutionContext(storage, spark._jsc.getConf())
     )
     recipe = reader.read("rows", "{}", [f"{path}={json.dumps(value)}" for path, value in settings.items()])
     model, snapshot = root.executor.model.Models.ofNodes(recipe, storage).get(0).spec(), storage.qualified(str(folder))
     log, printed = console(spark._jvm)
     task = driver.dataset.Datasets.opened(spark._jsc, recipe, model, snapshot, log).task()
-    phase = driver.phase.PhaseExamples.of(recipe, recipe.phases().get(0), model, task, util.Optional.empty()).get()
+    phase = driver.train.phase.PhaseExamples.of(recipe, recipe.phases().get(0), model, task, util.Optional.empty()).get()
     examples: dict[int, list[Tokens]] = {}
     for line in json.loads(util.ArrayList(phase.json(10_000).toList()).toString()):
         examples.setdefault(line["index"], []).append(_tokens(line["input_ids"], line["loss_mask"]))

@@ -83,7 +83,7 @@ def by_trl(row: Row, tokenizer: PreTrainedTokenizerFast, masking_template: str |
 
 def console(jvm: Any) -> tuple[Any, Any]:
     """Returns a run's log, and the Java stream that collects what it prints."""
-    printed, progress = jvm.java.io.ByteArrayOutputStream(), jvm.org.waggle.driver.progress
+    printed, progress = jvm.java.io.ByteArrayOutputStream(), jvm.org.waggle.driver.observe.progress
     return progress.RunConsole(jvm.java.io.PrintStream(printed, True, "UTF-8"), progress.ProgressDisplay.Surface.LOG), printed
 
 

@@ -23,13 +23,13 @@ import org.waggle.common.checkpoint.RunFolder;
 import org.waggle.common.recipe.Recipe;
 import org.waggle.common.recipe.resolve.RecipeReader;
 import org.waggle.common.spi.ComponentRegistry;
-import org.waggle.driver.phase.PhasePlugin;
-import org.waggle.driver.progress.ProgressDisplay.Surface;
-import org.waggle.driver.progress.RunConsole;
+import org.waggle.driver.observe.progress.ProgressDisplay.Surface;
+import org.waggle.driver.observe.progress.RunConsole;
 import org.waggle.driver.run.RunSetup;
 import org.waggle.driver.run.TrainingRun;
 import org.waggle.driver.spark.SparkSessions;
-import org.waggle.driver.stage.StopSignal;
+import org.waggle.driver.train.phase.PhasePlugin;
+import org.waggle.driver.train.stage.StopSignal;
 import org.waggle.executor.BuiltinPlugin;
 
 /** The driver coordinates: no weights and no gradients pass through it, and nothing piles up. */

@@ -22,8 +22,8 @@ import org.waggle.common.data.ToolCall;
 import org.waggle.common.episode.Chats;
 import org.waggle.common.episode.Trajectory;
 import org.waggle.common.storage.Json;
-import org.waggle.driver.store.RolloutTable;
 import org.waggle.driver.table.RunTables;
+import org.waggle.driver.train.store.RolloutTable;
 import org.waggle.executor.task.Query;
 import org.waggle.ml.PolicyModel;
 

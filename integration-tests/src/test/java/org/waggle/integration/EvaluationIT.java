@@ -15,7 +15,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
-import org.waggle.driver.metrics.MetricsLine;
+import org.waggle.driver.observe.metrics.MetricsLine;
 
 /** The evaluation before training, and named held-out sets. */
 @ExtendWith(SharedSpark.class)

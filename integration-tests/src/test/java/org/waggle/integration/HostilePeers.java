@@ -33,7 +33,7 @@ import org.waggle.common.storage.Storage;
 import org.waggle.common.swarm.Identity;
 import org.waggle.common.swarm.Member;
 import org.waggle.common.swarm.PeerFolder;
-import org.waggle.driver.swarm.Meet;
+import org.waggle.driver.train.swarm.Meet;
 import org.waggle.executor.task.Addition;
 
 /**

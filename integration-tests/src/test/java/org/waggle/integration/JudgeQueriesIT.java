@@ -8,7 +8,7 @@ import java.util.Objects;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.waggle.common.spi.ComponentRegistry;
-import org.waggle.driver.phase.PhasePlugin;
+import org.waggle.driver.train.phase.PhasePlugin;
 import org.yaml.snakeyaml.Yaml;
 
 /** The training data that the methods for self-judging policies select from a given rollouts table. */

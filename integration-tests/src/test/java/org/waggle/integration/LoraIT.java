@@ -17,7 +17,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.waggle.common.storage.Storage;
 import org.waggle.common.storage.UserEnvironment;
-import org.waggle.driver.metrics.MetricsLine;
+import org.waggle.driver.observe.metrics.MetricsLine;
 import org.waggle.executor.inference.ModelLoader;
 import org.waggle.executor.model.Model;
 import org.waggle.executor.model.ModelChoice;

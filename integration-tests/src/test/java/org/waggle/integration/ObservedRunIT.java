@@ -22,9 +22,9 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.slf4j.MDC;
-import org.waggle.driver.metrics.MetricsLine;
 import org.waggle.driver.observe.LatestMetrics;
 import org.waggle.driver.observe.ObservedRun;
+import org.waggle.driver.observe.metrics.MetricsLine;
 import org.waggle.driver.spark.SparkSessions;
 
 /** What Prometheus and log collectors get from a Spark session that the plugin watches. */

@@ -16,7 +16,7 @@ import org.waggle.common.recipe.JobRecipe;
 import org.waggle.common.recipe.Recipe;
 import org.waggle.common.spi.ComponentRegistry;
 import org.waggle.common.spi.Resource;
-import org.waggle.driver.phase.PhasePlugin;
+import org.waggle.driver.train.phase.PhasePlugin;
 import org.waggle.executor.BuiltinPlugin;
 
 /** A path without {@link Resource} works in local mode, and fails only on a cluster. */

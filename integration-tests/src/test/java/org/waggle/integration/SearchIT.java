@@ -16,7 +16,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.waggle.common.data.SamplingSettings;
-import org.waggle.driver.resolve.SamplerSpec;
+import org.waggle.driver.run.resolve.SamplerSpec;
 import org.waggle.driver.table.RowSampling;
 import org.waggle.driver.table.TableModel;
 

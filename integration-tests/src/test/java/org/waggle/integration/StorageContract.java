@@ -43,11 +43,11 @@ import org.waggle.common.weights.Dtype;
 import org.waggle.common.weights.SafetensorsFile;
 import org.waggle.common.weights.SafetensorsWriter;
 import org.waggle.common.weights.TensorSpec;
-import org.waggle.driver.store.RolloutReader;
-import org.waggle.driver.store.RolloutTable;
-import org.waggle.driver.store.RolloutWriter;
-import org.waggle.driver.store.ScoredRollout;
-import org.waggle.driver.store.StoredSample;
+import org.waggle.driver.train.store.RolloutReader;
+import org.waggle.driver.train.store.RolloutTable;
+import org.waggle.driver.train.store.RolloutWriter;
+import org.waggle.driver.train.store.ScoredRollout;
+import org.waggle.driver.train.store.StoredSample;
 
 /** Contract tests for run files on remote file systems, which rename, append and lock differently from local disks. */
 abstract class StorageContract {

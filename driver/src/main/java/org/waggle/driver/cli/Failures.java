@@ -12,7 +12,7 @@ import org.waggle.common.failure.OneLine;
 import org.waggle.common.failure.RunException;
 import org.waggle.common.failure.Secrets;
 import org.waggle.driver.cli.training.StopNotice;
-import org.waggle.driver.files.ClusterFailures;
+import org.waggle.driver.spark.files.ClusterFailures;
 import org.waggle.executor.guard.MissingCode;
 import picocli.CommandLine;
 import picocli.CommandLine.IExecutionExceptionHandler;

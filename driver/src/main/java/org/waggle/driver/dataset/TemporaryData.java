@@ -9,8 +9,8 @@ import org.apache.spark.api.java.JavaSparkContext;
 import org.waggle.common.failure.FailureKind;
 import org.waggle.common.failure.RunException;
 import org.waggle.common.storage.Storage;
-import org.waggle.driver.files.DriverFiles;
 import org.waggle.driver.spark.HadoopSettings;
+import org.waggle.driver.spark.files.DriverFiles;
 
 /** A temporary folder for data snapshots that belong to no run. The driver and all executors can read and write it. */
 public final class TemporaryData implements AutoCloseable {

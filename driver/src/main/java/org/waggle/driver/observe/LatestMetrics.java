@@ -6,7 +6,7 @@ import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.Consumer;
-import org.waggle.driver.metrics.MetricsLine;
+import org.waggle.driver.observe.metrics.MetricsLine;
 
 /** Holds the latest value of each metric in this process. Values outlive their run until the next one starts. */
 public final class LatestMetrics {

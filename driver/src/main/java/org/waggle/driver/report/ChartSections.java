@@ -1,8 +1,8 @@
 package org.waggle.driver.report;
 
 import java.util.List;
-import org.waggle.driver.chart.Markup;
-import org.waggle.driver.metrics.MetricsLine;
+import org.waggle.driver.observe.metrics.MetricsLine;
+import org.waggle.driver.report.chart.Markup;
 
 /**
  * Arranges the charts. Phases differ in length and in what their loss means, so each has its own axes.

@@ -5,7 +5,7 @@ import java.util.Locale;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.waggle.common.episode.Trajectory;
-import org.waggle.driver.chart.Markup;
+import org.waggle.driver.report.chart.Markup;
 
 /**
  * Renders the episodes of one problem as HTML chats, escaping all text. Initial messages that all episodes share are

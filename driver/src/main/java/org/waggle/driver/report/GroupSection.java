@@ -2,10 +2,10 @@ package org.waggle.driver.report;
 
 import java.util.List;
 import java.util.Optional;
-import org.waggle.driver.chart.Markup;
-import org.waggle.driver.chart.Page;
-import org.waggle.driver.metrics.NumberText;
-import org.waggle.driver.store.StoredSample;
+import org.waggle.driver.observe.metrics.NumberText;
+import org.waggle.driver.report.chart.Markup;
+import org.waggle.driver.report.chart.Page;
+import org.waggle.driver.train.store.StoredSample;
 
 /** The report section that shows one group with its rewards and advantages. */
 final class GroupSection {

@@ -3,7 +3,7 @@ package org.waggle.driver.report;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Function;
-import org.waggle.driver.chart.Markup;
+import org.waggle.driver.report.chart.Markup;
 
 /** Builds a table column by column, escaping all text. On a narrow screen each row is a card. */
 final class HtmlTable<T> {

@@ -5,7 +5,7 @@ import java.util.Base64;
 import java.util.List;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
-import org.waggle.driver.chart.Markup;
+import org.waggle.driver.report.chart.Markup;
 
 /** Shows an output that is not text, and the images of a prompt. */
 final class OutputHtml {

@@ -4,9 +4,9 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import org.waggle.driver.chart.Chart;
-import org.waggle.driver.chart.ChartSeries;
-import org.waggle.driver.metrics.MetricsLine;
+import org.waggle.driver.observe.metrics.MetricsLine;
+import org.waggle.driver.report.chart.Chart;
+import org.waggle.driver.report.chart.ChartSeries;
 
 /**
  * The definition of a chart of metrics.

@@ -11,12 +11,12 @@ import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.waggle.common.recipe.NamedSets;
-import org.waggle.driver.chart.Chart;
-import org.waggle.driver.chart.Chart.Range;
-import org.waggle.driver.chart.ChartPainter;
-import org.waggle.driver.chart.ChartSeries;
-import org.waggle.driver.metrics.Accuracy;
-import org.waggle.driver.metrics.MetricsLine;
+import org.waggle.driver.observe.metrics.Accuracy;
+import org.waggle.driver.observe.metrics.MetricsLine;
+import org.waggle.driver.report.chart.Chart;
+import org.waggle.driver.report.chart.Chart.Range;
+import org.waggle.driver.report.chart.ChartPainter;
+import org.waggle.driver.report.chart.ChartSeries;
 import org.waggle.executor.evaluator.Drift;
 
 /** The charts of a report, in reading order. */

@@ -2,7 +2,7 @@ package org.waggle.driver.report;
 
 import java.util.List;
 import java.util.Optional;
-import org.waggle.driver.chart.Markup;
+import org.waggle.driver.report.chart.Markup;
 
 /** The report section that shows completions of the same held-out prompts before and after training, side by side. */
 final class PreviewSection {

@@ -3,7 +3,7 @@ package org.waggle.driver.report;
 import java.util.List;
 import java.util.Optional;
 import org.waggle.common.warning.RunWarning;
-import org.waggle.driver.metrics.MetricsLine;
+import org.waggle.driver.observe.metrics.MetricsLine;
 
 /**
  * Everything that a report shows.

@@ -4,11 +4,11 @@ import java.time.Duration;
 import java.util.List;
 import java.util.stream.Collectors;
 import org.waggle.common.recipe.yaml.RecipeKeys;
-import org.waggle.driver.chart.Markup;
-import org.waggle.driver.chart.Page;
-import org.waggle.driver.metrics.MetricsLine;
-import org.waggle.driver.metrics.NumberText;
-import org.waggle.driver.metrics.ScoreChange;
+import org.waggle.driver.observe.metrics.MetricsLine;
+import org.waggle.driver.observe.metrics.NumberText;
+import org.waggle.driver.observe.metrics.ScoreChange;
+import org.waggle.driver.report.chart.Markup;
+import org.waggle.driver.report.chart.Page;
 
 /** Writes {@code report.html}: one file that opens without a network. The output is deterministic. */
 public final class ReportPage {

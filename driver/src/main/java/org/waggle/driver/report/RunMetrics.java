@@ -4,8 +4,8 @@ import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.stream.Collectors;
-import org.waggle.driver.chart.Chart;
-import org.waggle.driver.metrics.MetricsLine;
+import org.waggle.driver.observe.metrics.MetricsLine;
+import org.waggle.driver.report.chart.Chart;
 
 /** A run's metrics lines, with the queries that charts need. */
 record RunMetrics(List<MetricsLine> lines) {

@@ -11,10 +11,10 @@ import java.util.stream.Stream;
 import org.waggle.common.data.Attachment;
 import org.waggle.common.data.Chat;
 import org.waggle.common.episode.Trajectory;
-import org.waggle.driver.store.RolloutReader;
-import org.waggle.driver.store.RolloutTable;
-import org.waggle.driver.store.RunImages;
-import org.waggle.driver.store.StoredSample;
+import org.waggle.driver.train.store.RolloutReader;
+import org.waggle.driver.train.store.RolloutTable;
+import org.waggle.driver.train.store.RunImages;
+import org.waggle.driver.train.store.StoredSample;
 
 /**
  * The completions of one training prompt.

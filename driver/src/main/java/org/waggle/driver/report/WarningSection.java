@@ -5,9 +5,9 @@ import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.waggle.common.warning.RunWarning;
-import org.waggle.driver.chart.Markup;
-import org.waggle.driver.metrics.MetricsLine;
-import org.waggle.driver.progress.WarningList;
+import org.waggle.driver.observe.metrics.MetricsLine;
+import org.waggle.driver.observe.progress.WarningList;
+import org.waggle.driver.report.chart.Markup;
 
 /** The warnings at the top of a report. */
 final class WarningSection {

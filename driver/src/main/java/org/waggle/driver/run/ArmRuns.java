@@ -22,15 +22,15 @@ import org.waggle.common.recipe.Recipe;
 import org.waggle.common.recipe.resolve.FormerDefaults;
 import org.waggle.common.recipe.yaml.RecipeWriter;
 import org.waggle.common.storage.Storage;
-import org.waggle.driver.compare.Arm;
-import org.waggle.driver.compare.ArmResult;
-import org.waggle.driver.compare.ArmRunner;
-import org.waggle.driver.files.ClusterResources;
-import org.waggle.driver.metrics.MetricsLine;
-import org.waggle.driver.plan.Lengths;
-import org.waggle.driver.progress.RunConsole;
+import org.waggle.driver.observe.metrics.MetricsLine;
+import org.waggle.driver.observe.progress.RunConsole;
+import org.waggle.driver.report.compare.Arm;
+import org.waggle.driver.report.compare.ArmResult;
+import org.waggle.driver.report.compare.ArmRunner;
 import org.waggle.driver.spark.HadoopSettings;
-import org.waggle.driver.stage.StopSignal;
+import org.waggle.driver.spark.files.ClusterResources;
+import org.waggle.driver.train.plan.Lengths;
+import org.waggle.driver.train.stage.StopSignal;
 import org.waggle.executor.model.RewardModels;
 
 /**

@@ -17,7 +17,7 @@ import org.waggle.common.recipe.Criterion;
 import org.waggle.common.recipe.EarlyStopping;
 import org.waggle.common.recipe.PhaseRecipe;
 import org.waggle.common.recipe.Recipe;
-import org.waggle.driver.metrics.MetricsLine;
+import org.waggle.driver.observe.metrics.MetricsLine;
 
 /**
  * Finds the best step, and decides on early stopping. Both follow from the logged metrics alone, so a resumed run

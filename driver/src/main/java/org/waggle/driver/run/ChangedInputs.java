@@ -6,8 +6,8 @@ import org.waggle.common.recipe.Recipe;
 import org.waggle.common.storage.Storage;
 import org.waggle.common.warning.Log;
 import org.waggle.driver.dataset.ChangedData;
-import org.waggle.driver.files.PlainRewardFiles;
 import org.waggle.driver.spark.HadoopSettings;
+import org.waggle.driver.spark.files.PlainRewardFiles;
 
 /** Compares the data and reward files that a resumed run's recipe names with those that it started with. */
 public record ChangedInputs(JavaSparkContext spark, RunFolder folder) {

@@ -9,9 +9,9 @@ import org.waggle.common.data.Split;
 import org.waggle.common.recipe.Recipe;
 import org.waggle.common.storage.Storage;
 import org.waggle.common.warning.RunWarning;
-import org.waggle.driver.metrics.MetricsLine;
-import org.waggle.driver.progress.ClosingSummary;
-import org.waggle.driver.progress.ClosingSummary.Effort;
+import org.waggle.driver.observe.metrics.MetricsLine;
+import org.waggle.driver.observe.progress.ClosingSummary;
+import org.waggle.driver.observe.progress.ClosingSummary.Effort;
 
 /** Writes the summary that a run ends with. */
 record FinalReport(Recipe recipe, RunFolder folder, List<RunWarning> warnings) {

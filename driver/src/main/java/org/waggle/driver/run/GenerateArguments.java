@@ -6,9 +6,9 @@ import org.waggle.common.checkpoint.RunFolder;
 import org.waggle.common.data.Problem;
 import org.waggle.common.recipe.Recipe;
 import org.waggle.common.storage.Storage;
-import org.waggle.driver.phase.RunRules;
-import org.waggle.driver.progress.Shell;
-import org.waggle.driver.store.RunImages;
+import org.waggle.driver.observe.progress.Shell;
+import org.waggle.driver.train.phase.RunRules;
+import org.waggle.driver.train.store.RunImages;
 import org.waggle.executor.policy.ModelSpec;
 
 /** The arguments of {@code waggle generate} that a run's closing summary suggests. */

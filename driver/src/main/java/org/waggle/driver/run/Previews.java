@@ -18,13 +18,13 @@ import org.waggle.common.recipe.PhaseRecipe;
 import org.waggle.common.recipe.Recipe;
 import org.waggle.common.storage.Json;
 import org.waggle.common.storage.Storage;
-import org.waggle.driver.plan.Step;
 import org.waggle.driver.report.Preview;
 import org.waggle.driver.report.PromptText;
-import org.waggle.driver.stage.PreviewStage;
-import org.waggle.driver.stage.RunContext;
-import org.waggle.driver.state.Policies;
-import org.waggle.driver.store.RunImages;
+import org.waggle.driver.spark.state.Policies;
+import org.waggle.driver.train.plan.Step;
+import org.waggle.driver.train.stage.PreviewStage;
+import org.waggle.driver.train.stage.RunContext;
+import org.waggle.driver.train.store.RunImages;
 
 /**
  * Stores previews (sample completions for the report) of the model that a run trains last. They are taken before and

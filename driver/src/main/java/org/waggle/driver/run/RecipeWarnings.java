@@ -5,10 +5,10 @@ import java.util.stream.Stream;
 import org.waggle.common.recipe.Recipe;
 import org.waggle.common.warning.Log;
 import org.waggle.common.warning.SetupWarning;
-import org.waggle.driver.hint.GuidedTraining;
-import org.waggle.driver.hint.RewardHacking;
-import org.waggle.driver.phase.Validation;
-import org.waggle.driver.stage.EvaluationStage;
+import org.waggle.driver.report.hint.GuidedTraining;
+import org.waggle.driver.report.hint.RewardHacking;
+import org.waggle.driver.train.phase.Validation;
+import org.waggle.driver.train.stage.EvaluationStage;
 import org.waggle.executor.model.Model;
 
 /** What {@code check} and a run's start both say about a recipe, whatever the hardware. */

@@ -10,13 +10,13 @@ import org.waggle.common.recipe.resolve.RecipeReader;
 import org.waggle.common.recipe.yaml.RecipeSecrets;
 import org.waggle.common.storage.GrowingFile;
 import org.waggle.common.storage.Storage;
-import org.waggle.driver.metrics.MetricsFile;
-import org.waggle.driver.metrics.MetricsLine;
-import org.waggle.driver.progress.RunWarnings;
+import org.waggle.driver.observe.metrics.MetricsFile;
+import org.waggle.driver.observe.metrics.MetricsLine;
+import org.waggle.driver.observe.progress.RunWarnings;
 import org.waggle.driver.report.ReportData;
 import org.waggle.driver.report.ReportPage;
 import org.waggle.driver.report.SampleGroup;
-import org.waggle.driver.store.RolloutTable;
+import org.waggle.driver.train.store.RolloutTable;
 
 /** Builds a run's report from the files in its folder. */
 public final class Reports {

@@ -19,14 +19,14 @@ import org.waggle.common.recipe.CheckpointRecipe;
 import org.waggle.common.storage.ChecksummedFile;
 import org.waggle.common.storage.Storage;
 import org.waggle.driver.dataset.incremental.Watermark;
-import org.waggle.driver.plan.ComponentStates;
-import org.waggle.driver.plan.Lengths;
-import org.waggle.driver.plan.Step;
-import org.waggle.driver.stage.CheckpointStage;
-import org.waggle.driver.stage.RunContext;
-import org.waggle.driver.state.Policies;
-import org.waggle.driver.store.OutputTable;
-import org.waggle.driver.store.RolloutTable;
+import org.waggle.driver.spark.state.Policies;
+import org.waggle.driver.train.plan.ComponentStates;
+import org.waggle.driver.train.plan.Lengths;
+import org.waggle.driver.train.plan.Step;
+import org.waggle.driver.train.stage.CheckpointStage;
+import org.waggle.driver.train.stage.RunContext;
+import org.waggle.driver.train.store.OutputTable;
+import org.waggle.driver.train.store.RolloutTable;
 import org.waggle.executor.model.ModelFolder;
 
 /** Writes, commits, prunes and restores a run's checkpoints, including the state stored with the weights. */

@@ -13,14 +13,14 @@ import org.waggle.common.recipe.NodeRecipe;
 import org.waggle.common.recipe.PhaseRecipe;
 import org.waggle.common.recipe.Recipe;
 import org.waggle.common.warning.Log;
-import org.waggle.driver.metrics.MetricsLine;
-import org.waggle.driver.phase.Validation;
-import org.waggle.driver.plan.Step;
-import org.waggle.driver.stage.EvaluationStage;
-import org.waggle.driver.stage.Measurement;
-import org.waggle.driver.stage.RunContext;
-import org.waggle.driver.stage.ValidationStage;
-import org.waggle.driver.state.Policies;
+import org.waggle.driver.observe.metrics.MetricsLine;
+import org.waggle.driver.spark.state.Policies;
+import org.waggle.driver.train.phase.Validation;
+import org.waggle.driver.train.plan.Step;
+import org.waggle.driver.train.stage.EvaluationStage;
+import org.waggle.driver.train.stage.Measurement;
+import org.waggle.driver.train.stage.RunContext;
+import org.waggle.driver.train.stage.ValidationStage;
 
 /** Evaluates the policies during a run, and names the results as metrics. */
 record RunEvaluation(RunContext context, RunFolder folder, EvaluationStage evaluators, Previews previews, Log log) {

@@ -9,17 +9,17 @@ import org.waggle.common.failure.RunException;
 import org.waggle.common.recipe.Recipe;
 import org.waggle.common.storage.Storage;
 import org.waggle.common.warning.SetupWarning;
-import org.waggle.driver.memory.MemoryCheck;
-import org.waggle.driver.memory.MemoryReport;
-import org.waggle.driver.memory.PlacedRun;
-import org.waggle.driver.memory.RunMemory;
-import org.waggle.driver.memory.ScoringRoom;
-import org.waggle.driver.memory.StateRoom;
-import org.waggle.driver.progress.RunConsole;
+import org.waggle.driver.observe.progress.RunConsole;
+import org.waggle.driver.run.memory.MemoryCheck;
+import org.waggle.driver.run.memory.MemoryReport;
+import org.waggle.driver.run.memory.PlacedRun;
+import org.waggle.driver.run.memory.RunMemory;
+import org.waggle.driver.run.memory.ScoringRoom;
+import org.waggle.driver.run.memory.StateRoom;
 import org.waggle.driver.spark.HadoopSettings;
 import org.waggle.driver.spark.RunningCluster;
-import org.waggle.driver.stage.StopSignal;
-import org.waggle.driver.state.StateStorage;
+import org.waggle.driver.spark.state.StateStorage;
+import org.waggle.driver.train.stage.StopSignal;
 import org.waggle.executor.engine.ActivationReuse;
 
 /**

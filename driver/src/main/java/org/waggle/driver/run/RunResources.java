@@ -10,11 +10,11 @@ import org.waggle.common.recipe.RolloutsRecipe;
 import org.waggle.common.spi.Resource;
 import org.waggle.common.spi.Resources.Declared;
 import org.waggle.common.storage.Storage;
-import org.waggle.driver.files.ClusterLibraries;
-import org.waggle.driver.files.ClusterResources;
-import org.waggle.driver.files.SharedPaths;
-import org.waggle.driver.plan.Lengths;
 import org.waggle.driver.spark.HadoopSettings;
+import org.waggle.driver.spark.files.ClusterLibraries;
+import org.waggle.driver.spark.files.ClusterResources;
+import org.waggle.driver.spark.files.SharedPaths;
+import org.waggle.driver.train.plan.Lengths;
 import org.waggle.executor.vllm.Publications;
 
 /** Prepares the executors for a run: its folders, and the files and models that its recipe declares. */

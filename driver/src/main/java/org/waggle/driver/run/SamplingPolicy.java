@@ -15,10 +15,10 @@ import org.waggle.common.storage.ChecksummedOutput;
 import org.waggle.common.storage.Json;
 import org.waggle.common.storage.SerializableStorage;
 import org.waggle.common.storage.Storage;
-import org.waggle.driver.plan.Step;
 import org.waggle.driver.spark.HadoopSettings;
 import org.waggle.driver.spark.Transfers;
-import org.waggle.driver.stage.RunContext;
+import org.waggle.driver.train.plan.Step;
+import org.waggle.driver.train.stage.RunContext;
 import org.waggle.executor.vllm.Publication;
 import org.waggle.executor.vllm.Publications;
 

@@ -1,9 +1,9 @@
 package org.waggle.driver.run;
 
 import java.util.Map;
-import org.waggle.driver.plan.Schedule;
-import org.waggle.driver.plan.Step;
-import org.waggle.driver.script.ScriptChannel;
+import org.waggle.driver.train.plan.Schedule;
+import org.waggle.driver.train.plan.Step;
+import org.waggle.driver.train.script.ScriptChannel;
 
 /** Observes and steers a run. It is called on the training thread, so the run waits for it. */
 public interface StepListener {

@@ -17,7 +17,7 @@ import org.waggle.common.spi.Resources.Declared;
 import org.waggle.common.storage.Json;
 import org.waggle.common.storage.Storage;
 import org.waggle.common.storage.UserEnvironment;
-import org.waggle.driver.files.ClusterResources;
+import org.waggle.driver.spark.files.ClusterResources;
 import org.waggle.executor.model.ModelSource;
 
 /**

@@ -14,7 +14,7 @@ import org.apache.spark.Partition;
 import org.apache.spark.TaskContext;
 import org.apache.spark.api.java.JavaRDD;
 import org.apache.spark.rdd.RDD;
-import org.waggle.driver.state.WeightShard;
+import org.waggle.driver.spark.state.WeightShard;
 
 /**
  * The all-gather, which gives each lane its work and the weights it needs. Lane {@code l} of node {@code n} has narrow

@@ -6,7 +6,7 @@ import java.util.List;
 import java.util.NoSuchElementException;
 import java.util.Queue;
 import java.util.concurrent.Callable;
-import org.waggle.driver.state.WeightShard;
+import org.waggle.driver.spark.state.WeightShard;
 
 /**
  * A model's shards as a task reads them: a few at once, since one stream does not fill a network link.

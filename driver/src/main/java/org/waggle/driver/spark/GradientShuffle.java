@@ -3,7 +3,7 @@ package org.waggle.driver.spark;
 import org.apache.spark.HashPartitioner;
 import org.apache.spark.api.java.JavaPairRDD;
 import org.apache.spark.api.java.JavaRDD;
-import org.waggle.driver.state.GradientShard;
+import org.waggle.driver.spark.state.GradientShard;
 import scala.Tuple2;
 
 /**

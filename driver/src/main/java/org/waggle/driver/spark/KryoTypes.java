@@ -16,11 +16,11 @@ import org.apache.spark.sql.types.DataType;
 import org.apache.spark.sql.types.StructType;
 import org.apache.spark.unsafe.types.UTF8String;
 import org.waggle.common.arrow.ArrowBatch;
-import org.waggle.driver.state.GradientShard;
-import org.waggle.driver.state.ReducedShard;
-import org.waggle.driver.state.ShardCodec;
-import org.waggle.driver.state.StateShard;
-import org.waggle.driver.state.WeightShard;
+import org.waggle.driver.spark.state.GradientShard;
+import org.waggle.driver.spark.state.ReducedShard;
+import org.waggle.driver.spark.state.ShardCodec;
+import org.waggle.driver.spark.state.StateShard;
+import org.waggle.driver.spark.state.WeightShard;
 
 /**
  * Fast Kryo encodings of shards and Arrow batches. In a session without them, {@link Transfers} uses Java

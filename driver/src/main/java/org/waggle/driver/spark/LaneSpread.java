@@ -1,6 +1,6 @@
 package org.waggle.driver.spark;
 
-import static org.waggle.driver.metrics.NumberText.counted;
+import static org.waggle.driver.observe.metrics.NumberText.counted;
 
 import java.util.Optional;
 import org.apache.spark.SparkConf;

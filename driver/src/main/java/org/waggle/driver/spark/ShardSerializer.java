@@ -12,7 +12,7 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
 import java.util.Objects;
-import org.waggle.driver.state.ShardCodec;
+import org.waggle.driver.spark.state.ShardCodec;
 
 /** Adapts a {@link ShardCodec} to Kryo. */
 final class ShardSerializer extends Serializer<Object> {

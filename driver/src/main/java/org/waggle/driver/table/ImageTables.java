@@ -7,7 +7,7 @@ import org.apache.spark.sql.Dataset;
 import org.apache.spark.sql.Row;
 import org.waggle.common.storage.Storage;
 import org.waggle.driver.dataset.source.TableSchemaInference;
-import org.waggle.driver.resolve.RunResolutionContext;
+import org.waggle.driver.run.resolve.RunResolutionContext;
 import org.waggle.driver.spark.HadoopSettings;
 import org.waggle.executor.task.RowTask;
 

@@ -5,7 +5,7 @@ import org.apache.hadoop.fs.Path;
 import org.waggle.common.checkpoint.RunFolder;
 import org.waggle.common.storage.Storage;
 import org.waggle.common.warning.RunWarning;
-import org.waggle.driver.progress.RunWarnings;
+import org.waggle.driver.observe.progress.RunWarnings;
 import org.waggle.executor.model.RunFolders;
 
 /**

@@ -12,11 +12,11 @@ import org.apache.spark.sql.types.StructType;
 import org.waggle.common.checkpoint.RunFolder;
 import org.waggle.common.failure.RunException;
 import org.waggle.common.storage.Storage;
-import org.waggle.driver.files.DriverFiles;
-import org.waggle.driver.metrics.MetricsLine;
+import org.waggle.driver.observe.metrics.MetricsLine;
 import org.waggle.driver.run.Reports;
 import org.waggle.driver.spark.HadoopSettings;
-import org.waggle.driver.store.RolloutTable;
+import org.waggle.driver.spark.files.DriverFiles;
+import org.waggle.driver.train.store.RolloutTable;
 import org.waggle.executor.model.RunFolders;
 import org.waggle.executor.task.Query;
 

@@ -10,10 +10,10 @@ import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.LinkedBlockingQueue;
 import org.waggle.common.failure.FailureKind;
 import org.waggle.common.failure.RunException;
-import org.waggle.driver.plan.Schedule;
-import org.waggle.driver.plan.Step;
 import org.waggle.driver.run.StepListener;
-import org.waggle.driver.script.ScriptChannel;
+import org.waggle.driver.train.plan.Schedule;
+import org.waggle.driver.train.plan.Step;
+import org.waggle.driver.train.script.ScriptChannel;
 
 /**
  * Lets another thread steer a run by request and reply, so that Python needs no callback server.

@@ -21,7 +21,7 @@ import org.waggle.common.recipe.FailedReward;
 import org.waggle.common.recipe.RewardRecipe;
 import org.waggle.common.spi.StepContext;
 import org.waggle.driver.cli.option.RecipeOptions;
-import org.waggle.driver.evaluation.TextScorer;
+import org.waggle.driver.run.evaluation.TextScorer;
 import org.waggle.executor.guard.Guarded;
 import org.waggle.executor.reward.judge.ChatServer;
 import org.waggle.executor.score.ChannelWorker;

@@ -8,9 +8,9 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.waggle.common.recipe.Recipe;
 import org.waggle.common.recipe.resolve.RecipeReader;
-import org.waggle.driver.plan.Lengths;
-import org.waggle.driver.plan.Schedule;
-import org.waggle.driver.plan.Step;
+import org.waggle.driver.train.plan.Lengths;
+import org.waggle.driver.train.plan.Schedule;
+import org.waggle.driver.train.plan.Step;
 
 class ScheduleTest {
     private static List<Step> steps(String phases, long rows) {

@@ -12,7 +12,7 @@ import org.waggle.common.recipe.resolve.ResolutionContext;
 import org.waggle.common.recipe.yaml.RecipeWriter;
 import org.waggle.common.spi.ComponentRegistry;
 import org.waggle.common.spi.Plugin;
-import org.waggle.driver.phase.PhasePlugin;
+import org.waggle.driver.train.phase.PhasePlugin;
 import org.waggle.executor.BuiltinPlugin;
 
 /** A shipped recipe from {@code recipes/}, resolved without access to its model or data. */

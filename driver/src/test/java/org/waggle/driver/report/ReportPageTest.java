@@ -24,8 +24,8 @@ import org.waggle.common.episode.Trajectory;
 import org.waggle.common.recipe.yaml.RecipeKeys;
 import org.waggle.common.storage.Json;
 import org.waggle.common.warning.RunWarning;
-import org.waggle.driver.metrics.MetricsLine;
-import org.waggle.driver.store.StoredSample;
+import org.waggle.driver.observe.metrics.MetricsLine;
+import org.waggle.driver.train.store.StoredSample;
 
 class ReportPageTest {
     private static final String NASTY = "<script>alert('x')</script> & \"y\" " + (char) 0;

@@ -9,8 +9,8 @@ import org.waggle.common.recipe.PhaseRecipe;
 import org.waggle.common.recipe.Recipe;
 import org.waggle.common.recipe.yaml.RecipeWriter;
 import org.waggle.common.spi.ComponentRegistry;
-import org.waggle.driver.phase.PhasePlugin;
 import org.waggle.driver.recipe.ShippedRecipe;
+import org.waggle.driver.train.phase.PhasePlugin;
 import org.waggle.executor.BuiltinPlugin;
 
 class SharedPhasesTest {

@@ -15,7 +15,7 @@ import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.waggle.common.data.Precision;
-import org.waggle.driver.state.WeightShard;
+import org.waggle.driver.spark.state.WeightShard;
 
 class GatherRddTest {
     private static final CountDownLatch READERS = new CountDownLatch(GatheredShards.AT_ONCE);

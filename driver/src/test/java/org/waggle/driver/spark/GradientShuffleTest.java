@@ -15,8 +15,8 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.waggle.common.data.WeightedSums;
 import org.waggle.common.recipe.GradientTransport;
-import org.waggle.driver.state.GradientShard;
-import org.waggle.driver.state.ReducedShard;
+import org.waggle.driver.spark.state.GradientShard;
+import org.waggle.driver.spark.state.ReducedShard;
 import scala.Tuple2;
 
 class GradientShuffleTest {

@@ -11,9 +11,9 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.waggle.common.recipe.resolve.RecipeReader;
 import org.waggle.common.warning.Warning;
-import org.waggle.driver.hint.Hints;
-import org.waggle.driver.metrics.MetricsLine;
+import org.waggle.driver.observe.metrics.MetricsLine;
 import org.waggle.driver.recipe.ShippedRecipe;
+import org.waggle.driver.report.hint.Hints;
 
 class RewardHintsTest {
     private static final String RECIPE = """

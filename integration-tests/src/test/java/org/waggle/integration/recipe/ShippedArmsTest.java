@@ -12,9 +12,9 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 import org.waggle.common.recipe.resolve.JobRecipes;
 import org.waggle.common.recipe.resolve.RecipeReader;
-import org.waggle.driver.compare.Arm;
-import org.waggle.driver.compare.ArmsFile;
 import org.waggle.driver.recipe.ShippedRecipe;
+import org.waggle.driver.report.compare.Arm;
+import org.waggle.driver.report.compare.ArmsFile;
 
 class ShippedArmsTest {
     private static final Path FOLDER = ShippedRecipe.FOLDER.resolve("arms");

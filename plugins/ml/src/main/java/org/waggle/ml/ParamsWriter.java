@@ -2,8 +2,8 @@ package org.waggle.ml;
 
 import org.apache.hadoop.fs.Path;
 import org.apache.spark.ml.util.MLWriter;
-import org.waggle.driver.files.DriverFiles;
-import org.waggle.driver.files.SharedPaths;
+import org.waggle.driver.spark.files.DriverFiles;
+import org.waggle.driver.spark.files.SharedPaths;
 
 /** Saves Params, even to a folder that only the driver can access. Spark's own writer runs in a task. */
 final class ParamsWriter extends MLWriter {

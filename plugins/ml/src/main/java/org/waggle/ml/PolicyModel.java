@@ -20,7 +20,7 @@ import org.waggle.common.failure.RunException;
 import org.waggle.common.recipe.resolve.CompletionLimits;
 import org.waggle.common.storage.Storage;
 import org.waggle.common.warning.RunWarning;
-import org.waggle.driver.resolve.SamplerSpec;
+import org.waggle.driver.run.resolve.SamplerSpec;
 import org.waggle.driver.spark.HadoopSettings;
 import org.waggle.driver.table.ModelWarnings;
 import org.waggle.driver.table.RowSampling;

@@ -8,8 +8,8 @@ import org.waggle.common.warning.ModelWarning;
 import org.waggle.driver.cli.option.ModelOptions;
 import org.waggle.driver.cli.option.RecipeOptions;
 import org.waggle.driver.cli.option.RecipeText;
-import org.waggle.driver.resolve.EnvironmentSpec;
-import org.waggle.driver.resolve.RunResolutionContext;
+import org.waggle.driver.run.resolve.EnvironmentSpec;
+import org.waggle.driver.run.resolve.RunResolutionContext;
 import org.waggle.executor.model.RunFolders;
 
 /**

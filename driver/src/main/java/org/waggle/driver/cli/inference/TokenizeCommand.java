@@ -8,7 +8,7 @@ import org.waggle.common.failure.RunException;
 import org.waggle.common.recipe.PromptRecipe;
 import org.waggle.driver.cli.option.ModelOptions;
 import org.waggle.driver.cli.option.Storages;
-import org.waggle.driver.evaluation.JsonLine;
+import org.waggle.driver.run.evaluation.JsonLine;
 import org.waggle.executor.model.ModelChoice;
 import org.waggle.executor.model.ModelFolder;
 import org.waggle.executor.model.ModelSource;

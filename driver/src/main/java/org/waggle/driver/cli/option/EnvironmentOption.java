@@ -8,7 +8,7 @@ import org.waggle.common.checkpoint.RunFolder;
 import org.waggle.common.storage.Storage;
 import org.waggle.common.warning.ModelWarning;
 import org.waggle.common.warning.Warning;
-import org.waggle.driver.resolve.EnvironmentSpec;
+import org.waggle.driver.run.resolve.EnvironmentSpec;
 import org.waggle.executor.model.RunFolders;
 import picocli.CommandLine.Option;
 

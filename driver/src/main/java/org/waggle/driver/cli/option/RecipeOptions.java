@@ -18,10 +18,10 @@ import org.waggle.common.spi.ComponentRegistry;
 import org.waggle.common.storage.LocalFiles;
 import org.waggle.common.storage.Storage;
 import org.waggle.common.warning.SetupWarning;
-import org.waggle.driver.phase.PhasePlugin;
-import org.waggle.driver.resolve.ReplayQueries;
-import org.waggle.driver.resolve.RunResolutionContext;
 import org.waggle.driver.run.RecipeValidation;
+import org.waggle.driver.run.resolve.ReplayQueries;
+import org.waggle.driver.run.resolve.RunResolutionContext;
+import org.waggle.driver.train.phase.PhasePlugin;
 import org.waggle.executor.BuiltinPlugin;
 import picocli.CommandLine.Option;
 

@@ -9,7 +9,7 @@ import org.waggle.common.spi.Task;
 import org.waggle.common.storage.Storage;
 import org.waggle.driver.dataset.Datasets;
 import org.waggle.driver.dataset.validation.RequiredColumns;
-import org.waggle.driver.resolve.LazySpark;
+import org.waggle.driver.run.resolve.LazySpark;
 import org.waggle.driver.spark.HadoopSettings;
 import org.waggle.executor.policy.ModelSpec;
 import org.waggle.executor.task.DerivedTask;

@@ -16,10 +16,10 @@ import org.waggle.common.recipe.Recipe;
 import org.waggle.common.storage.Storage;
 import org.waggle.driver.cli.option.RecipeOptions;
 import org.waggle.driver.cli.option.RecipeText;
-import org.waggle.driver.compare.Arm;
-import org.waggle.driver.phase.StepMetrics;
-import org.waggle.driver.resolve.RunResolutionContext;
+import org.waggle.driver.report.compare.Arm;
 import org.waggle.driver.run.ArmRuns;
+import org.waggle.driver.run.resolve.RunResolutionContext;
+import org.waggle.driver.train.phase.StepMetrics;
 
 /**
  * The recipe of each arm and seed. Machine-dependent defaults are resolved for all arms when a comparison starts. A

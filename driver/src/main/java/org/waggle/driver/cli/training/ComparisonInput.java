@@ -12,8 +12,8 @@ import org.waggle.common.recipe.DeferredRecipeError;
 import org.waggle.common.recipe.resolve.RecipeReader;
 import org.waggle.driver.cli.option.RecipeOptions;
 import org.waggle.driver.cli.option.RecipeText;
-import org.waggle.driver.compare.Arm;
-import org.waggle.driver.compare.ArmsFile;
+import org.waggle.driver.report.compare.Arm;
+import org.waggle.driver.report.compare.ArmsFile;
 
 /** The arms file of {@code waggle compare}, and the recipe and overrides of each arm. */
 final class ComparisonInput {

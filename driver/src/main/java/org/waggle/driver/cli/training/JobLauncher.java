@@ -15,13 +15,13 @@ import org.waggle.common.storage.Storage;
 import org.waggle.driver.cli.option.RecipeOptions;
 import org.waggle.driver.cli.option.RecipeText;
 import org.waggle.driver.cli.option.SparkOptions;
-import org.waggle.driver.compare.Arm;
-import org.waggle.driver.compare.ArmRunner;
-import org.waggle.driver.job.JobRun;
-import org.waggle.driver.metrics.MetricsLine;
-import org.waggle.driver.resolve.LazySpark;
+import org.waggle.driver.observe.metrics.MetricsLine;
+import org.waggle.driver.report.compare.Arm;
+import org.waggle.driver.report.compare.ArmRunner;
 import org.waggle.driver.run.ArmRuns;
-import org.waggle.driver.stage.StopSignal;
+import org.waggle.driver.run.job.JobRun;
+import org.waggle.driver.run.resolve.LazySpark;
+import org.waggle.driver.train.stage.StopSignal;
 
 /** Launches recipes that have the key {@code job}. */
 final class JobLauncher implements Launcher<JobRecipe> {

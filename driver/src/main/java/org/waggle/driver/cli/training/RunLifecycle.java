@@ -15,11 +15,11 @@ import org.waggle.common.failure.RunException;
 import org.waggle.common.storage.Storage;
 import org.waggle.driver.cli.option.RecipeText;
 import org.waggle.driver.cli.option.SparkOptions;
-import org.waggle.driver.recovery.ResumeHint;
-import org.waggle.driver.resolve.LazySpark;
+import org.waggle.driver.run.resolve.LazySpark;
 import org.waggle.driver.spark.HadoopSettings;
-import org.waggle.driver.stage.StopSignal;
-import org.waggle.driver.stage.Termination;
+import org.waggle.driver.train.recovery.ResumeHint;
+import org.waggle.driver.train.stage.StopSignal;
+import org.waggle.driver.train.stage.Termination;
 
 /**
  * Starts and resumes training runs and jobs: chooses the folder, starts Spark, holds the lease and handles SIGTERM.

@@ -9,24 +9,24 @@ import org.waggle.common.failure.Secrets;
 import org.waggle.common.recipe.Recipe;
 import org.waggle.common.recipe.yaml.RecipeSecrets;
 import org.waggle.common.storage.Storage;
-import org.waggle.driver.check.CheckLog;
-import org.waggle.driver.check.DataCheck;
-import org.waggle.driver.check.RunPlan;
-import org.waggle.driver.check.TrialEpisodes;
+import org.waggle.driver.cli.check.CheckLog;
+import org.waggle.driver.cli.check.DataCheck;
+import org.waggle.driver.cli.check.RunPlan;
+import org.waggle.driver.cli.check.TrialEpisodes;
 import org.waggle.driver.cli.option.RecipeOptions;
 import org.waggle.driver.cli.option.RecipeText;
 import org.waggle.driver.cli.option.SparkOptions;
-import org.waggle.driver.memory.MemoryCheck;
-import org.waggle.driver.memory.MemoryReport;
-import org.waggle.driver.memory.PlacedRun;
-import org.waggle.driver.memory.RunMemory;
-import org.waggle.driver.phase.PhaseExamples;
-import org.waggle.driver.progress.StrictWarnings;
-import org.waggle.driver.resolve.LazySpark;
-import org.waggle.driver.resolve.RunResolutionContext;
+import org.waggle.driver.observe.progress.StrictWarnings;
+import org.waggle.driver.run.memory.MemoryCheck;
+import org.waggle.driver.run.memory.MemoryReport;
+import org.waggle.driver.run.memory.PlacedRun;
+import org.waggle.driver.run.memory.RunMemory;
+import org.waggle.driver.run.resolve.LazySpark;
+import org.waggle.driver.run.resolve.RunResolutionContext;
 import org.waggle.driver.spark.ConfiguredCluster;
 import org.waggle.driver.spark.GpuSize;
 import org.waggle.driver.spark.LaneSpread;
+import org.waggle.driver.train.phase.PhaseExamples;
 
 /** Validates a training recipe and its data for {@code waggle check}, and prints the training plan. */
 record TrainingCheck(RecipeOptions recipes, SparkOptions spark, Launcher.CheckOptions options) {

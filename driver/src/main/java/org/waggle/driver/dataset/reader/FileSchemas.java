@@ -17,9 +17,9 @@ import org.waggle.driver.dataset.scan.ScanProgress;
 import org.waggle.driver.dataset.scan.Scans;
 import org.waggle.driver.dataset.schema.Schema;
 import org.waggle.driver.dataset.schema.SizeLimit;
-import org.waggle.driver.files.DriverFiles;
 import org.waggle.driver.spark.HadoopSettings;
 import org.waggle.driver.spark.OnExecutor;
+import org.waggle.driver.spark.files.DriverFiles;
 import org.waggle.executor.task.DataFormat;
 
 /**

@@ -18,7 +18,7 @@ import org.apache.parquet.schema.Type;
 import org.jspecify.annotations.Nullable;
 import org.waggle.common.storage.Storage;
 import org.waggle.driver.dataset.schema.Schema;
-import org.waggle.driver.files.ParquetReaders;
+import org.waggle.driver.spark.files.ParquetReaders;
 
 /** Reads what column inference needs from one Parquet file, without Spark. */
 public record ParquetSchema(Storage storage, Path file) {

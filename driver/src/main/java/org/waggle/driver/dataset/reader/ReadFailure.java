@@ -9,7 +9,7 @@ import org.apache.spark.SparkThrowable;
 import org.waggle.common.failure.FailureKind;
 import org.waggle.common.failure.RunException;
 import org.waggle.common.storage.Storage;
-import org.waggle.driver.files.ClusterFailures;
+import org.waggle.driver.spark.files.ClusterFailures;
 
 /** Translates errors about unreadable files into user-facing input errors. */
 public final class ReadFailure {

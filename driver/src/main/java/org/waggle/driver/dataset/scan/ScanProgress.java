@@ -23,7 +23,7 @@ import org.apache.spark.scheduler.StageInfo;
 import org.apache.spark.util.LongAccumulator;
 import org.waggle.common.warning.Log;
 import org.waggle.driver.dataset.schema.Quote;
-import org.waggle.driver.metrics.NumberText;
+import org.waggle.driver.observe.metrics.NumberText;
 import org.waggle.driver.spark.SparkTypes;
 
 /**

@@ -13,7 +13,7 @@ import org.apache.parquet.hadoop.metadata.ParquetMetadata;
 import org.waggle.common.failure.FailureKind;
 import org.waggle.common.failure.RunException;
 import org.waggle.common.storage.Storage;
-import org.waggle.driver.files.ParquetReaders;
+import org.waggle.driver.spark.files.ParquetReaders;
 
 /** Reads the problems of one Parquet file, one row group at a time. */
 record ProblemReader(Path path, ParquetMetadata footer) implements ProblemCache.Entry {

@@ -27,7 +27,7 @@ import org.waggle.common.storage.Storage;
 import org.waggle.driver.dataset.reader.RowColumns;
 import org.waggle.driver.dataset.schema.BadRow;
 import org.waggle.driver.dataset.schema.RowValues;
-import org.waggle.driver.files.DriverFiles;
+import org.waggle.driver.spark.files.DriverFiles;
 import org.waggle.executor.model.ModelHost;
 import org.waggle.executor.task.DataFormat;
 import org.waggle.executor.task.Dataset;

@@ -18,8 +18,8 @@ import org.waggle.common.storage.Storage;
 import org.waggle.driver.dataset.reader.ParquetFiles;
 import org.waggle.driver.dataset.reader.ReadFailure;
 import org.waggle.driver.dataset.reader.RowColumns;
-import org.waggle.driver.files.DriverFiles;
 import org.waggle.driver.spark.HadoopSettings;
+import org.waggle.driver.spark.files.DriverFiles;
 
 /**
  * The rows of Parquet files, with the types that Spark alone would lose.

@@ -23,8 +23,8 @@ import org.waggle.common.storage.Storage;
 import org.waggle.common.warning.Warning;
 import org.waggle.driver.dataset.reader.ReadFailure;
 import org.waggle.driver.dataset.schema.SizeLimit;
-import org.waggle.driver.files.ClusterFailures;
-import org.waggle.driver.files.CountedParquet;
+import org.waggle.driver.spark.files.ClusterFailures;
+import org.waggle.driver.spark.files.CountedParquet;
 
 /**
  * The copy of one entry of a recipe's tables or databases, in a subfolder of {@code parent}. An id file is written last

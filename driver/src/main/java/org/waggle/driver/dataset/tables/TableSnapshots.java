@@ -23,9 +23,9 @@ import org.waggle.common.storage.SqliteFiles;
 import org.waggle.common.storage.Storage;
 import org.waggle.common.warning.Log;
 import org.waggle.driver.dataset.scan.ScanProgress;
-import org.waggle.driver.files.CountedParquet;
-import org.waggle.driver.files.DriverFiles;
 import org.waggle.driver.spark.HadoopSettings;
+import org.waggle.driver.spark.files.CountedParquet;
+import org.waggle.driver.spark.files.DriverFiles;
 
 /** Copies the tables and SQLite files of {@link TableReader}s, and binds the components to the copies. */
 public final class TableSnapshots {

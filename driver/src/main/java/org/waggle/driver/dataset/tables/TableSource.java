@@ -23,7 +23,7 @@ import org.waggle.driver.dataset.lake.TableFolders;
 import org.waggle.driver.dataset.reader.CsvOptions;
 import org.waggle.driver.dataset.reader.LongLines;
 import org.waggle.driver.dataset.schema.SizeLimit;
-import org.waggle.driver.files.DriverFiles;
+import org.waggle.driver.spark.files.DriverFiles;
 
 /** A table as a recipe names it: a path if it has a slash or a data file's extension, and otherwise a catalog name. */
 record TableSource(String text) {

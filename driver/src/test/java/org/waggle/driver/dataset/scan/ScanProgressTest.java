@@ -20,8 +20,8 @@ import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.waggle.common.warning.Log;
-import org.waggle.driver.progress.ProgressDisplay.Surface;
-import org.waggle.driver.progress.RunConsole;
+import org.waggle.driver.observe.progress.ProgressDisplay.Surface;
+import org.waggle.driver.observe.progress.RunConsole;
 import org.waggle.driver.spark.SparkSessions;
 
 class ScanProgressTest {

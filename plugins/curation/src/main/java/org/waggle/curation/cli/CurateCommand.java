@@ -17,7 +17,7 @@ import org.waggle.driver.cli.option.RecipeOptions;
 import org.waggle.driver.cli.option.SparkOptions;
 import org.waggle.driver.cli.option.TimeoutOption;
 import org.waggle.driver.cli.option.YamlArgument;
-import org.waggle.driver.resolve.LazySpark;
+import org.waggle.driver.run.resolve.LazySpark;
 import org.waggle.executor.task.RowTask;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;

@@ -10,7 +10,7 @@ import org.waggle.curation.reward.PairwiseRanking;
 import org.waggle.curation.reward.SolutionRows;
 import org.waggle.driver.cli.evaluation.RewardEvaluation;
 import org.waggle.driver.cli.evaluation.RewardMeasurement;
-import org.waggle.driver.evaluation.RankingProtocol;
+import org.waggle.driver.run.evaluation.RankingProtocol;
 import picocli.CommandLine.Option;
 
 /** The options of {@code evaluate} that look for a reward's weaknesses. */

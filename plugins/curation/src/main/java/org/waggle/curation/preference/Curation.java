@@ -24,8 +24,8 @@ import org.waggle.common.storage.Storage;
 import org.waggle.curation.preference.CurationSummary.Count;
 import org.waggle.driver.dataset.format.PairColumns;
 import org.waggle.driver.dataset.reader.ReadFailure;
-import org.waggle.driver.files.DriverFiles;
 import org.waggle.driver.spark.HadoopSettings;
+import org.waggle.driver.spark.files.DriverFiles;
 import org.waggle.executor.task.RowTask;
 
 /**

@@ -16,7 +16,7 @@ import org.waggle.common.data.Group;
 import org.waggle.common.data.Preference;
 import org.waggle.common.data.Problem;
 import org.waggle.common.data.ScoredGroup;
-import org.waggle.driver.evaluation.TextScorer;
+import org.waggle.driver.run.evaluation.TextScorer;
 import org.waggle.executor.score.ScoreWorker;
 import org.waggle.executor.tokenizer.ReservedExtra;
 

@@ -11,8 +11,8 @@ import java.util.function.UnaryOperator;
 import java.util.stream.DoubleStream;
 import java.util.stream.IntStream;
 import org.waggle.common.data.Moments;
-import org.waggle.driver.evaluation.RankingMetric;
-import org.waggle.driver.stage.Measurement;
+import org.waggle.driver.run.evaluation.RankingMetric;
+import org.waggle.driver.train.stage.Measurement;
 import org.waggle.research.selector.PolicyFiltration;
 import org.waggle.research.selector.PolicyFiltration.Filter;
 

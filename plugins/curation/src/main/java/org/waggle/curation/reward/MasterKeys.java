@@ -12,9 +12,9 @@ import java.util.function.IntConsumer;
 import org.waggle.common.data.Problem;
 import org.waggle.common.data.Seed;
 import org.waggle.common.spi.Task;
-import org.waggle.driver.evaluation.TextScorer;
-import org.waggle.driver.evaluation.Unscored;
-import org.waggle.driver.stage.Measurement;
+import org.waggle.driver.run.evaluation.TextScorer;
+import org.waggle.driver.run.evaluation.Unscored;
+import org.waggle.driver.train.stage.Measurement;
 
 /**
  * Measures how often a reward accepts content-free text: the ten master keys of "One Token to Fool LLM-as-a-Judge"

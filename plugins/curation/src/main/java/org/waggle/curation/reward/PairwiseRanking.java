@@ -4,8 +4,8 @@ import java.util.List;
 import java.util.function.Function;
 import java.util.stream.IntStream;
 import org.waggle.common.failure.RunException;
-import org.waggle.driver.evaluation.JsonLine;
-import org.waggle.driver.evaluation.RankingProtocol;
+import org.waggle.driver.run.evaluation.JsonLine;
+import org.waggle.driver.run.evaluation.RankingProtocol;
 
 /**
  * RewardMATH's ranking for a judge that compares two solutions (arXiv:2410.01729). The correct solution meets each

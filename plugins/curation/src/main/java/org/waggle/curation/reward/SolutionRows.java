@@ -18,7 +18,7 @@ import java.util.stream.Collectors;
 import org.waggle.common.failure.RunException;
 import org.waggle.common.storage.Json;
 import org.waggle.common.storage.LocalFiles;
-import org.waggle.driver.evaluation.JsonLine;
+import org.waggle.driver.run.evaluation.JsonLine;
 
 /** Reads RewardMATH's layout, as a JSON array or as JSON Lines: a row for each solution, in any order. */
 public final class SolutionRows {

@@ -14,9 +14,9 @@ import org.waggle.common.storage.JsonLinesLog;
 import org.waggle.common.storage.LiteralPaths;
 import org.waggle.common.storage.Storage;
 import org.waggle.common.storage.UserEnvironment;
-import org.waggle.driver.files.DriverFiles;
-import org.waggle.driver.files.SharedPaths;
 import org.waggle.driver.spark.HadoopSettings;
+import org.waggle.driver.spark.files.DriverFiles;
+import org.waggle.driver.spark.files.SharedPaths;
 import org.waggle.service.run.RunDirectory;
 
 /** Files on any of Hadoop's file systems, as the driver sees them with the session's settings. */

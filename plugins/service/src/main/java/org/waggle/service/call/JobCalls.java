@@ -2,7 +2,7 @@ package org.waggle.service.call;
 
 import org.jspecify.annotations.Nullable;
 import org.waggle.common.warning.Warning;
-import org.waggle.driver.script.ScriptChannel;
+import org.waggle.driver.train.script.ScriptChannel;
 import org.waggle.service.run.Job;
 import org.waggle.service.run.JobOutput;
 import org.waggle.service.run.Order;

@@ -12,12 +12,12 @@ import org.waggle.common.checkpoint.Manifest;
 import org.waggle.common.checkpoint.RunFolder;
 import org.waggle.common.storage.Storage;
 import org.waggle.common.warning.RunWarning;
-import org.waggle.driver.resolve.EnvironmentSpec;
-import org.waggle.driver.store.RolloutReader;
-import org.waggle.driver.store.RolloutTable;
+import org.waggle.driver.run.resolve.EnvironmentSpec;
 import org.waggle.driver.table.ModelWarnings;
 import org.waggle.driver.table.RunTables;
 import org.waggle.driver.table.TableTraining;
+import org.waggle.driver.train.store.RolloutReader;
+import org.waggle.driver.train.store.RolloutTable;
 import org.waggle.executor.model.RunFolders;
 import org.waggle.service.run.RunStatus;
 

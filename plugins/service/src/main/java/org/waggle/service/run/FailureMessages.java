@@ -8,7 +8,7 @@ import org.waggle.common.failure.InvalidValueException;
 import org.waggle.common.failure.NoExec;
 import org.waggle.common.failure.OneLine;
 import org.waggle.common.failure.RunException;
-import org.waggle.driver.files.ClusterFailures;
+import org.waggle.driver.spark.files.ClusterFailures;
 
 /** Puts failures into words for Python, however Spark has wrapped them. */
 public final class FailureMessages {

@@ -11,11 +11,11 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import org.apache.hadoop.fs.Path;
 import org.jspecify.annotations.Nullable;
-import org.waggle.driver.progress.ProgressDisplay.Surface;
-import org.waggle.driver.progress.RunConsole;
-import org.waggle.driver.script.ScriptChannel;
-import org.waggle.driver.stage.StopSignal;
+import org.waggle.driver.observe.progress.ProgressDisplay.Surface;
+import org.waggle.driver.observe.progress.RunConsole;
 import org.waggle.driver.table.StepChannel;
+import org.waggle.driver.train.script.ScriptChannel;
+import org.waggle.driver.train.stage.StopSignal;
 
 /** A training or an evaluation as its callers see it. {@link JobRunner} does the work. */
 public final class Job {

@@ -6,7 +6,7 @@ import org.jspecify.annotations.Nullable;
 import org.waggle.common.checkpoint.RunFolder;
 import org.waggle.common.storage.JsonLinesLog;
 import org.waggle.common.storage.Storage;
-import org.waggle.driver.metrics.MetricsLine;
+import org.waggle.driver.observe.metrics.MetricsLine;
 
 /** The last step in a run's metrics, or 0, and its mean reward if it has one. */
 record LatestStep(int step, @Nullable Double reward) {

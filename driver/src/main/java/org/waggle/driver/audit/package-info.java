@@ -1,5 +1,0 @@
-/** Verifies a run folder's integrity: nothing lost, nothing trained on twice. */
-@NullMarked
-package org.waggle.driver.audit;
-
-import org.jspecify.annotations.NullMarked;

@@ -1,5 +1,0 @@
-/** Benchmarks the stages of a training step against this machine's limits. */
-@NullMarked
-package org.waggle.driver.bench;
-
-import org.jspecify.annotations.NullMarked;

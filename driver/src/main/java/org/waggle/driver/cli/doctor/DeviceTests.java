@@ -1,0 +1,125 @@
+package org.waggle.driver.cli.doctor;
+
+import java.io.Serializable;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Locale;
+import java.util.OptionalInt;
+import java.util.concurrent.CompletionException;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+import org.apache.spark.SparkConf;
+import org.apache.spark.SparkEnv;
+import org.apache.spark.SparkException;
+import org.apache.spark.api.java.JavaSparkContext;
+import org.waggle.common.data.Precision;
+import org.waggle.common.failure.RunException;
+import org.waggle.driver.spark.EveryExecutor;
+import org.waggle.driver.spark.EveryExecutor.Answer;
+import org.waggle.driver.spark.SparkSessions;
+import org.waggle.driver.spark.TaskGpus;
+import org.waggle.executor.engine.runtime.Libtorch;
+import org.waggle.executor.natives.CudaErrors;
+import org.waggle.executor.selftest.SelfTest;
+
+/** Runs the {@link SelfTest} on the devices of every executor, in each precision. */
+final class DeviceTests {
+    private static final String SUBJECT = "self-test";
+
+    private DeviceTests() {}
+
+    /** The outcome for a device and precision, such as {@code GPU 1, bfloat16}. */
+    record Tested(String device, SelfTest test) implements Serializable {
+        Finding at(String location) {
+            String found = device + ": " + test.summary();
+            return test.passed()
+                    ? Finding.ok(SUBJECT, location, found)
+                    : Finding.failed(SUBJECT, location, found, test.remedy());
+        }
+    }
+
+    /**
+     * Runs the self-tests and returns their findings.
+     *
+     * @param places the executors that must respond
+     */
+    static List<Finding> run(JavaSparkContext spark, List<String> places) {
+        try {
+            return findings(places, onExecutors(spark));
+        } catch (SparkException | CompletionException e) {
+            // A crash in native code kills the executor, and must not cost the user the other findings.
+            return List.of(Finding.failed(SUBJECT, "cluster", CudaErrors.reason(e), "see the executor's log"));
+        }
+    }
+
+    private static List<Answer<List<Tested>>> onExecutors(JavaSparkContext spark) throws SparkException {
+        return EveryExecutor.runWithAllGpus(spark, DeviceTests::here);
+    }
+
+    static List<Finding> findings(List<String> places, List<Answer<List<Tested>>> answers) {
+        Stream<Finding> tested =
+                answers.stream().flatMap(answer -> answer.value().stream().map(each -> each.at(answer.displayName())));
+        Stream<Finding> missing = places.stream()
+                .filter(location -> answers.stream()
+                        .noneMatch(answer -> answer.displayName().equals(location)))
+                .map(location -> Finding.failed(SUBJECT, location, "stopped responding", "see the executor's log"));
+        return Stream.concat(tested, missing).toList();
+    }
+
+    private static List<Tested> here() {
+        List<OptionalInt> devices;
+        try {
+            devices = devices(
+                    SparkEnv.get().conf(),
+                    TaskGpus.addresses(),
+                    Libtorch.loaded().gpus());
+        } catch (RunException | LinkageError e) {
+            // The libtorch finding reports it.
+            return List.of();
+        }
+        List<Tested> tested = new ArrayList<>();
+        for (OptionalInt gpu : devices) {
+            String name = gpu.isPresent() ? "GPU " + gpu.getAsInt() : "CPU";
+            for (Precision precision : Precision.values()) {
+                tested.add(new Tested(
+                        name + ", " + precision.name().toLowerCase(Locale.ROOT), SelfTest.on(gpu, precision)));
+            }
+        }
+        return tested;
+    }
+
+    /**
+     * Returns the devices that a run could use in a process, with an empty index for the CPU. An executor uses only its
+     * assigned GPUs. There are none if libtorch cannot see one of them, which the {@code gpus} check reports.
+     *
+     * @param assigned addresses of the task's GPUs
+     * @param visible number of GPUs that libtorch sees
+     */
+    static List<OptionalInt> devices(SparkConf conf, List<String> assigned, int visible) {
+        String option = conf.get(TaskGpus.GPU_SETTING, "");
+        boolean isLocal = SparkSessions.isOneProcess(conf);
+        if (option.equals(Libtorch.NO_GPU) || (isLocal ? visible == 0 && option.isEmpty() : assigned.isEmpty())) {
+            return List.of(OptionalInt.empty());
+        }
+        List<String> wanted = isLocal
+                ? requested(option, visible).stream().map(String::valueOf).toList()
+                : assigned;
+        List<OptionalInt> seen = IntStream.range(0, visible)
+                .filter(gpu -> wanted.contains(String.valueOf(gpu)))
+                .mapToObj(OptionalInt::of)
+                .toList();
+        return seen.size() == wanted.size() ? seen : List.of();
+    }
+
+    private static List<Integer> requested(String option, int visible) {
+        if (option.isEmpty() || option.equals(Libtorch.ALL_GPUS)) {
+            return IntStream.range(0, visible).boxed().toList();
+        }
+        try {
+            return Libtorch.indices(option);
+        } catch (RunException e) {
+            // The gpus check reports it, beside the other findings.
+            return List.of();
+        }
+    }
+}

@@ -1,0 +1,66 @@
+package org.waggle.driver.cli.doctor;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.stream.Stream;
+import org.apache.spark.api.java.JavaSparkContext;
+import org.waggle.common.failure.RunException;
+import org.waggle.common.recipe.Components;
+import org.waggle.common.spi.Resources;
+import org.waggle.common.spi.Resources.Declared;
+import org.waggle.driver.spark.files.ClusterLibraries;
+import org.waggle.driver.spark.files.ClusterResources;
+import org.waggle.driver.train.stage.RunCode;
+import org.waggle.executor.python.PythonCode;
+import org.waggle.executor.python.PythonComponent;
+import org.waggle.executor.python.PythonImports;
+import org.waggle.executor.python.WorkerProgram;
+import org.waggle.executor.reward.external.PythonReward;
+
+/** Checks what a training or job recipe needs on executors: files, native libraries and Python packages. */
+record RecipeRequirements(JavaSparkContext spark, Record recipe) {
+    private static final String FILES = "files";
+    private static final String PYTHON = "python";
+
+    /**
+     * Sends the recipe's files and models to the executors and checks them, as a run does, but collects all failures.
+     * Call this before running the probes on executors.
+     */
+    List<Finding> files() {
+        List<Finding> failures = new ArrayList<>();
+        for (Declared declared : Resources.of(recipe)) {
+            try {
+                new ClusterResources(spark).prepare(recipe, other -> other.key().equals(declared.key()));
+            } catch (RunException e) {
+                failures.add(Finding.failed(FILES, "cluster", Probe.reason(e), ""));
+            }
+        }
+        return failures.isEmpty()
+                ? List.of(Finding.ok(FILES, "cluster", "executors have the recipe's models and code"))
+                : failures.stream().distinct().toList();
+    }
+
+    Stream<Probe> probes() {
+        Stream<Probe> libraries =
+                new ClusterLibraries(spark).of(recipe).stream().map(LibraryProbe::new);
+        Stream<Probe> imports = Stream.concat(
+                components(PythonReward.class).map(RecipeRequirements::imports),
+                components(PythonComponent.class).map(this::storedImports));
+        return Stream.concat(libraries, imports);
+    }
+
+    private <C> Stream<C> components(Class<C> type) {
+        return Components.find(recipe, type).stream().distinct();
+    }
+
+    private static Probe imports(PythonReward reward) {
+        return location -> Probe.attempt(PYTHON, location, reward::checkImports);
+    }
+
+    private Probe storedImports(PythonComponent component) {
+        PythonCode code = PythonCode.read(component.file());
+        WorkerProgram program =
+                new WorkerProgram("", component.file(), RunCode.interpreter(component, spark.getConf()), () -> code);
+        return location -> Probe.attempt(PYTHON, location, () -> PythonImports.check(component, program));
+    }
+}

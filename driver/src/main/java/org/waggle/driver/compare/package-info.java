@@ -1,5 +1,0 @@
-/** Compares arms across seeds: the arms file, statistics, and reports in Markdown, JSON and HTML. */
-@NullMarked
-package org.waggle.driver.compare;
-
-import org.jspecify.annotations.NullMarked;

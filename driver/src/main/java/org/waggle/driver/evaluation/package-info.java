@@ -1,5 +1,0 @@
-/** Evaluates models and rewards in this process, without a run. */
-@NullMarked
-package org.waggle.driver.evaluation;
-
-import org.jspecify.annotations.NullMarked;

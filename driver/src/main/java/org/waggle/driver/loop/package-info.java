@@ -1,5 +1,0 @@
-/** The training loop, with its phase transitions and optimizer updates. */
-@NullMarked
-package org.waggle.driver.loop;
-
-import org.jspecify.annotations.NullMarked;

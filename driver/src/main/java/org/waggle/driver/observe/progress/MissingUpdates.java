@@ -1,0 +1,46 @@
+package org.waggle.driver.observe.progress;
+
+import java.util.List;
+import java.util.Optional;
+import org.waggle.common.recipe.PhaseRecipe;
+import org.waggle.common.warning.SetupWarning;
+import org.waggle.common.warning.Warning;
+import org.waggle.driver.observe.metrics.MetricsLine;
+
+/** Finds phases that were meant to train the model, but did not change it. */
+public final class MissingUpdates {
+    private MissingUpdates() {}
+
+    /** Returns a warning for each training phase that has begun and made no update, given the run's metrics. */
+    public static List<Warning> of(List<PhaseRecipe> phases, List<MetricsLine> lines) {
+        return phases.stream()
+                .filter(PhaseRecipe::trains)
+                .flatMap(phase -> of(phase.name(), lines).stream())
+                .toList();
+    }
+
+    static Optional<Warning> of(String phase, List<MetricsLine> lines) {
+        return lines.stream().anyMatch(line -> line.phase().equals(phase))
+                ? why(phase, lines)
+                        .map(why -> SetupWarning.NO_UPDATE.of("phase %s made no update: %s".formatted(phase, why)))
+                : Optional.empty();
+    }
+
+    /** Relies on the gradient norm, which only steps that reach the optimizer log. */
+    private static Optional<String> why(String phase, List<MetricsLine> lines) {
+        List<MetricsLine> steps = lines.stream()
+                .filter(line ->
+                        line.phase().equals(phase) && line.number("grad_norm").isPresent())
+                .toList();
+        if (steps.isEmpty()) {
+            return Optional.of("no completion was selected; check its rewards and selector");
+        }
+        if (steps.stream().allMatch(line -> line.number("grad_norm").orElseThrow() == 0)) {
+            return Optional.of(
+                    "every gradient was 0; check that its rewards differ, and that not every completion is masked as truncated");
+        }
+        return steps.stream().allMatch(line -> line.number("lr").orElse(1) == 0)
+                ? Optional.of("its learning rate was 0; train for more steps, or set optimizer.schedule.warm-up: 0")
+                : Optional.empty();
+    }
+}

@@ -1,0 +1,144 @@
+package org.waggle.driver.observe.progress;
+
+import java.io.PrintStream;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Set;
+import java.util.function.UnaryOperator;
+import org.jspecify.annotations.Nullable;
+import org.waggle.common.checkpoint.RunFolder;
+import org.waggle.common.failure.Secrets;
+import org.waggle.common.recipe.WarningsRecipe;
+import org.waggle.common.storage.Storage;
+import org.waggle.common.warning.Log;
+import org.waggle.common.warning.RunWarning;
+import org.waggle.common.warning.Warning;
+import org.waggle.driver.observe.progress.ProgressDisplay.Surface;
+
+/**
+ * A run's console, through which all its warnings pass. Those reported before the run has a folder are stored when it
+ * {@linkplain #open opens} one.
+ */
+public final class RunConsole implements Log {
+    private final PrintStream out;
+    private final Surface surface;
+    private final Set<RunWarning> reported = new LinkedHashSet<>();
+    private volatile UnaryOperator<String> wording = UnaryOperator.identity();
+    private @Nullable RunWarnings stored;
+
+    /**
+     * Creates a console.
+     *
+     * @param out receives progress and messages
+     * @param surface whether the output supports a progress bar
+     */
+    public RunConsole(PrintStream out, Surface surface) {
+        this.out = out;
+        this.surface = surface;
+    }
+
+    /** Sets how warnings are put into the terms of the interface that was called, and returns this console. */
+    public synchronized RunConsole withWording(UnaryOperator<String> translation) {
+        wording = translation;
+        return this;
+    }
+
+    /** Returns the stream that receives progress and messages. */
+    public PrintStream out() {
+        return out;
+    }
+
+    /** Returns whether the output supports a progress bar. */
+    public Surface surface() {
+        return surface;
+    }
+
+    /** Prints a line. */
+    public void info(String message) {
+        out.println(message);
+    }
+
+    @Override
+    public void accept(String line) {
+        info(line);
+    }
+
+    /** Prints and records a warning about the run as a whole. */
+    @Override
+    public void warn(Warning warning) {
+        info(record(warning, 0).line());
+    }
+
+    /** Returns a log that records warnings like this console, but prints around a progress display. */
+    public Log on(ProgressDisplay display) {
+        return new Log() {
+            @Override
+            public void accept(String line) {
+                display.printLine(line);
+            }
+
+            @Override
+            public void warn(Warning warning) {
+                accept(record(warning, 0).line());
+            }
+        };
+    }
+
+    @Override
+    public void note(String text) {
+        Log.super.note(wording.apply(text));
+    }
+
+    /**
+     * Records a warning without printing it, for callers that print through a progress display.
+     *
+     * @param step the step that it is about, or 0
+     * @return the warning as it should be printed
+     */
+    public synchronized Warning record(Warning warning, int step) {
+        Warning worded = new Warning(warning.name(), Secrets.redact(wording.apply(warning.message())));
+        RunWarning record = RunWarning.at(step, worded);
+        reported.add(record);
+        if (stored != null) {
+            stored.add(List.of(record));
+        }
+        return worded;
+    }
+
+    /** Stores the warnings so far, and all later ones, in a run's folder. The caller must hold the run's lease. */
+    public synchronized void open(Storage storage, RunFolder folder) {
+        if (stored != null) {
+            // They belong to the run that this console showed before.
+            reported.clear();
+        }
+        stored = new RunWarnings(storage, folder);
+        stored.add(reported);
+    }
+
+    /** Discards the warnings about steps that the run is going to repeat. */
+    public synchronized void deleteAfter(int step) {
+        reported.removeIf(warning -> warning.step() > step);
+        if (stored != null) {
+            stored.deleteAfter(step);
+        }
+    }
+
+    /** Returns the warnings so far, oldest first, including those that the run stored before it was resumed. */
+    public synchronized List<RunWarning> warnings() {
+        return stored == null ? List.copyOf(reported) : stored.all();
+    }
+
+    /**
+     * Applies {@link StrictWarnings} to this start's warnings, and to those about finished steps, so that a restart
+     * does not get past them. An earlier start's other warnings do not count, since their cause may have been fixed.
+     */
+    public synchronized void enforce(WarningsRecipe rule) {
+        if (rule.strict()) {
+            StrictWarnings.require(
+                    rule,
+                    warnings().stream()
+                            .filter(warning -> warning.step() > 0 || reported.contains(warning))
+                            .toList());
+        }
+    }
+}

@@ -1,5 +1,0 @@
-/** Protects the training state against lost executors, and rolls back when it is lost. */
-@NullMarked
-package org.waggle.driver.recovery;
-
-import org.jspecify.annotations.NullMarked;

@@ -1,3 +1,0 @@
-/** Replays recorded rollouts for training. */
-@org.jspecify.annotations.NullMarked
-package org.waggle.driver.replay;

@@ -1,5 +1,0 @@
-/** Resolves the recipes, environments and samplers that users name against their cluster, models and data. */
-@NullMarked
-package org.waggle.driver.resolve;
-
-import org.jspecify.annotations.NullMarked;

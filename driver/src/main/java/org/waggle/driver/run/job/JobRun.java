@@ -1,0 +1,164 @@
+package org.waggle.driver.run.job;
+
+import java.nio.charset.StandardCharsets;
+import java.time.InstantSource;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.stream.Collectors;
+import org.apache.hadoop.fs.Path;
+import org.apache.spark.SparkConf;
+import org.apache.spark.api.java.JavaSparkContext;
+import org.waggle.common.checkpoint.Lease;
+import org.waggle.common.checkpoint.Manifest;
+import org.waggle.common.checkpoint.RunFolder;
+import org.waggle.common.data.Seed;
+import org.waggle.common.failure.FailureKind;
+import org.waggle.common.failure.RunException;
+import org.waggle.common.recipe.JobRecipe;
+import org.waggle.common.spi.Job;
+import org.waggle.common.storage.JsonLinesLog;
+import org.waggle.common.storage.Storage;
+import org.waggle.common.warning.ResumeWarning;
+import org.waggle.common.warning.SetupWarning;
+import org.waggle.driver.observe.metrics.MetricsLine;
+import org.waggle.driver.observe.metrics.NumberText;
+import org.waggle.driver.observe.progress.RunConsole;
+import org.waggle.driver.observe.progress.StepPace;
+import org.waggle.driver.run.Reports;
+import org.waggle.driver.run.StoredCode;
+import org.waggle.driver.run.StoredPaths;
+import org.waggle.driver.spark.HadoopSettings;
+import org.waggle.driver.spark.SparkTasks;
+import org.waggle.driver.spark.files.ClusterResources;
+import org.waggle.driver.train.recovery.ResumeHint;
+import org.waggle.driver.train.recovery.VersionHistory;
+import org.waggle.driver.train.stage.StopSignal;
+import org.waggle.driver.train.store.RecordTable;
+import org.waggle.executor.python.PythonCode;
+
+/** Runs a {@link Job} in a run folder, from its latest intact checkpoint if there is one. */
+public final class JobRun {
+    /** The name of the metric that counts the rows a step adds to the job's evaluations table. */
+    public static final String EVALUATIONS = "evaluations/count";
+
+    private static final String SECONDS = "time/step";
+
+    private final JavaSparkContext spark;
+    private final JobRecipe recipe;
+    private final RunFolder folder;
+    private final Storage storage;
+    private final RunConsole console;
+    private final StopSignal stop;
+    private final StepPace pace = new StepPace(InstantSource.system());
+
+    /**
+     * Creates a run.
+     *
+     * @param stop the run finishes its step and saves a checkpoint before it stops
+     */
+    public JobRun(JavaSparkContext spark, JobRecipe recipe, RunFolder folder, RunConsole console, StopSignal stop) {
+        this.spark = spark;
+        this.recipe = recipe;
+        this.folder = folder;
+        this.storage = new Storage(HadoopSettings.of(spark));
+        this.console = console;
+        this.stop = stop;
+    }
+
+    /**
+     * Checks that a job can start by opening it with the user's current code files. Runs no step.
+     *
+     * @throws RunException if the job cannot start
+     */
+    public static void validate(JobRecipe recipe, SparkConf settings) {
+        try (JobCode code = JobCode.bind(recipe.job(), StoredCode.originals(recipe), settings)) {
+            code.job().open(new JobCheckpoints.Start(new Seed(recipe.seed()), Optional.empty()));
+        }
+    }
+
+    /** Creates the folder of a new run. The recipe is written last, so a failed start leaves no run behind. */
+    public static void prepare(JavaSparkContext spark, JobRecipe recipe, Path root, String recipeYaml) {
+        Storage storage = new Storage(HadoopSettings.of(spark));
+        new ClusterResources(spark).prepare(recipe);
+        RunFolder folder = RunFolder.create(storage, root);
+        new StoredPaths(storage, folder).store(recipe);
+        storage.replace(folder.recipe(), recipeYaml.getBytes(StandardCharsets.UTF_8));
+    }
+
+    /** Runs the remaining steps in a folder that has the recipe, and returns the metrics of all steps. */
+    public List<MetricsLine> run(Lease lease) {
+        StoredCode stored = new StoredCode(storage, folder);
+        stored.store(recipe);
+        console.open(storage, folder);
+        stored.hints(recipe).forEach(edit -> console.warn(ResumeWarning.CHANGED_CODE_IGNORED.of(edit)));
+        JobCheckpoints checkpoints = new JobCheckpoints(storage, folder, recipe, lease);
+        int finished = checkpoints
+                .store()
+                .latestIntact(damage -> console.warn(SetupWarning.DAMAGED_CHECKPOINT.of(damage)))
+                .map(Manifest::step)
+                .orElse(0);
+        checkpoints.store().deleteAfter(finished);
+        table().deleteAfter(finished);
+        new VersionHistory(storage, folder).begin(finished, recipe.job().steps());
+        if (finished > 0) {
+            console.info("resuming after step " + finished);
+        }
+        Map<String, PythonCode> python = stored.read(recipe);
+        JobRecipe prepared =
+                new ClusterResources(spark, python).prepare(new StoredPaths(storage, folder).resolve(recipe));
+        try (JobCode code = JobCode.bind(prepared.job(), python, spark.getConf());
+                JsonLinesLog log = JsonLinesLog.resume(storage, folder.metrics(), finished)) {
+            Job.Session session = code.job().open(checkpoints.start(finished));
+            for (int step = finished + 1; step <= recipe.job().steps(); step++) {
+                MetricsLine line = step(session, step, lease);
+                log.append(line.toJson());
+                end(line, session, checkpoints);
+            }
+        }
+        List<MetricsLine> lines = Reports.lines(storage, folder);
+        Reports.write(storage, folder, lines);
+        console.info("evaluations  " + Storage.shown(folder.evaluations()));
+        console.info(
+                "state        " + Storage.shown(checkpoints.file(recipe.job().steps())));
+        return lines;
+    }
+
+    private RecordTable table() {
+        return new RecordTable(storage, folder.evaluations());
+    }
+
+    private MetricsLine step(Job.Session session, int step, Lease lease) {
+        long start = System.nanoTime();
+        spark.setJobDescription("step %d · evaluations".formatted(step));
+        Job.Report report = session.step(step, new SparkTasks(spark));
+        // A driver that was replaced must not overwrite its successor's rows.
+        lease.check();
+        table().write(step, report.evaluations());
+        Map<String, Double> numbers = new TreeMap<>(report.metrics());
+        numbers.put(EVALUATIONS, (double) report.evaluations().size());
+        numbers.put(SECONDS, (System.nanoTime() - start) / 1e9);
+        return new MetricsLine(step, JobCheckpoints.PHASE, recipe.name(), report.updates(), numbers, List.of());
+    }
+
+    private void end(MetricsLine line, Job.Session session, JobCheckpoints checkpoints) {
+        int step = line.step();
+        int steps = recipe.job().steps();
+        boolean stops = stop.isRequested() && step < steps;
+        // The first step may have costly preparations.
+        if (stops || step == 1 || step == steps || step % recipe.checkpoints().every() == 0) {
+            checkpoints.save(step, line.updates(), session.state());
+        }
+        if (step == steps || pace.isDue(steps)) {
+            pace.printed();
+            console.info(line.numbers().entrySet().stream()
+                    .map(number -> number.getKey() + " " + NumberText.compact(number.getValue()))
+                    .collect(Collectors.joining("  ", "step %d/%d  ".formatted(step, steps), "")));
+        }
+        if (stops) {
+            throw new RunException(
+                    FailureKind.STOPPED, ResumeHint.of(folder, spark).stopped(step));
+        }
+    }
+}

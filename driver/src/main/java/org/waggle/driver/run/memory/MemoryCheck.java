@@ -1,0 +1,186 @@
+package org.waggle.driver.run.memory;
+
+import static org.waggle.driver.run.memory.MemoryPart.mebibytes;
+
+import java.util.List;
+import java.util.Optional;
+import java.util.function.ToDoubleFunction;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.waggle.common.failure.FailureKind;
+import org.waggle.common.failure.RunException;
+import org.waggle.common.warning.SetupWarning;
+import org.waggle.common.warning.Warning;
+import org.waggle.driver.spark.SparkSessions;
+
+/** Compares a run's plan with an executor's memory, for {@code check}, {@code doctor} and {@code train}. */
+public record MemoryCheck(PlacedRun run) {
+    private static final double MEBIBYTE = 1 << 20;
+    private static final double GIBIBYTE = 1 << 30;
+
+    /** A recipe change is suggested only if it reduces the memory shortfall by at least this fraction. */
+    private static final double MIN_SAVING = 0.05;
+
+    private static final String LARGER_GPU = "use a GPU with more memory";
+
+    /**
+     * The result of checking host or GPU memory.
+     *
+     * @param found describes the required and the available memory
+     * @param advice empty if the run fits
+     */
+    public record Result(String found, String advice) {
+        /** Returns a warning if the run does not fit. */
+        public Optional<Warning> hint() {
+            return advice.isEmpty()
+                    ? Optional.empty()
+                    : Optional.of(SetupWarning.MEMORY_SHORTAGE.of(
+                            "memory may run out: the run %s; %s".formatted(found, advice)));
+        }
+    }
+
+    /** Compares host memory, and then device memory if there is a GPU. */
+    public List<Result> results() {
+        return Stream.concat(Stream.of(host()), gpu().stream()).toList();
+    }
+
+    private Result host() {
+        MemoryNeed need = run.need();
+        double heap = run.hardware().heap();
+        HostRoom room = new HostRoom(run.conf(), run.hardware());
+        double offHeap = room.limit(heapBytes(need));
+        String found = "needs %,.0f MiB of heap (has %,.0f) and %,.0f MiB off-heap (has %,.0f)"
+                .formatted(
+                        heapBytes(need) / MEBIBYTE, heap / MEBIBYTE, offHeapBytes(need) / MEBIBYTE, offHeap / MEBIBYTE);
+        String moreHeap = SparkSessions.isOneProcess(run.conf())
+                ? "raise the heap with WAGGLE_JAVA_OPTS=-Xmx… or spark.driver.memory"
+                : "raise spark.executor.memory, or add executors";
+        String moreOffHeap =
+                room.isInContainer() ? "raise spark.executor.memoryOverhead" : "use a machine with more memory";
+        return new Result(
+                found,
+                joined(Stream.concat(
+                        advice(this::heapBytes, heap, moreHeap), advice(this::offHeapBytes, offHeap, moreOffHeap))));
+    }
+
+    Optional<Result> gpu() {
+        if (!run.device().isGpu()) {
+            return Optional.empty();
+        }
+        String each = run.gpus().count() == 1
+                ? ""
+                : " on each of %d GPUs".formatted(run.gpus().count());
+        String found = "needs up to %.1f GiB of GPU memory%s (has %.1f, of which %.1f are usable)"
+                .formatted(gpuBytes(run.need()) / GIBIBYTE, each, run.gpuBytes() / GIBIBYTE, usable() / GIBIBYTE);
+        return Optional.of(new Result(found, joined(advice(this::gpuBytes, usable(), LARGER_GPU))));
+    }
+
+    /**
+     * Rejects a run whose weights and gradients alone exceed the GPU's memory. The other estimates are upper bounds, so
+     * exceeding the memory with them only causes a warning.
+     *
+     * @throws RunException of kind {@link FailureKind#RESOURCE}
+     */
+    public void requireGpu() {
+        requireGpu("weights", MemoryNeed::gpuWeightBytes);
+        requireGpu("weights and gradients", MemoryNeed::gpuFixedBytes);
+    }
+
+    private void requireGpu(String what, ToDoubleFunction<MemoryNeed> bytes) {
+        double needed = bytes.applyAsDouble(run.need());
+        if (needed > run.hardware().gpu()) {
+            throw new RunException(
+                    FailureKind.RESOURCE,
+                    "Cannot run %s: its %s need %.1f GiB of GPU memory, the GPU has %.1f (%s)"
+                            .formatted(
+                                    run.recipe().name(),
+                                    what,
+                                    needed / GIBIBYTE,
+                                    run.hardware().gpu() / GIBIBYTE,
+                                    joined(advice(bytes, usable(), LARGER_GPU))));
+        }
+    }
+
+    /**
+     * Refuses a run whose host memory exceeds this machine's.
+     *
+     * @throws RunException of kind {@link FailureKind#RESOURCE}
+     */
+    public void requireMachine() {
+        ToDoubleFunction<MemoryNeed> bytes = need -> stateBytes(need) + offHeapBytes(need) + HostRoom.PROCESS_BYTES;
+        double room = run.hardware().machine();
+        int nodes = run.recipe().allNodes().size();
+        String advice = joined(advice(
+                bytes, room, (nodes > 1 ? "use fewer nodes" : "use a smaller model") + ", or a cluster with --master"));
+        if (!advice.isEmpty()) {
+            throw new RunException(
+                    FailureKind.RESOURCE,
+                    "Cannot run %s here: %s %s of host memory, this machine has %s (%s)"
+                            .formatted(
+                                    run.recipe().name(),
+                                    nodes > 1 ? nodes + " nodes need" : "it needs",
+                                    mebibytes(bytes.applyAsDouble(run.need())),
+                                    mebibytes(room),
+                                    advice));
+        }
+    }
+
+    /**
+     * Rejects a run that exceeds this JVM's maximum heap, as can happen in a Spark session that Waggle did not start.
+     *
+     * @throws RunException of kind {@link FailureKind#RESOURCE}
+     */
+    public void requireHeap() {
+        double need = stateBytes(run.need());
+        double room = run.hardware().heap();
+        if (need > room) {
+            throw new RunException(
+                    FailureKind.RESOURCE,
+                    "Cannot run %s in this session: it needs %s of heap, the driver has %s (start the session with a larger spark.driver.memory)"
+                            .formatted(run.recipe().name(), mebibytes(need), mebibytes(room)));
+        }
+    }
+
+    /**
+     * Returns the recipe changes that would reduce a memory shortfall, followed by the {@code hardware} advice. Returns
+     * nothing if the run fits within {@code limit} bytes.
+     */
+    private Stream<String> advice(ToDoubleFunction<MemoryNeed> bytes, double limit, String hardware) {
+        double excess = run.need().excess(bytes, limit);
+        if (excess == 0) {
+            return Stream.empty();
+        }
+        Stream<String> remedies = Stream.of(Remedy.values())
+                .filter(remedy -> remedy != Remedy.VLLM || run.device().isGpu())
+                .filter(remedy -> run.after(remedy)
+                        .filter(changed -> changed.need().excess(bytes, limit) <= (1 - MIN_SAVING) * excess)
+                        .isPresent())
+                .map(Remedy::text);
+        return Stream.concat(remedies, Stream.of(hardware));
+    }
+
+    private static String joined(Stream<String> advice) {
+        return advice.distinct().collect(Collectors.joining("; "));
+    }
+
+    private double heapBytes(MemoryNeed need) {
+        return run.onExecutor(need).heapBytes();
+    }
+
+    /** Refusals rest on this part of the heap alone, since the reduce's part is only an upper bound. */
+    private double stateBytes(MemoryNeed need) {
+        return run.onExecutor(need).stateBytes();
+    }
+
+    private double offHeapBytes(MemoryNeed need) {
+        return need.offHeapBytes(run.lanes());
+    }
+
+    private double gpuBytes(MemoryNeed need) {
+        return need.gpuBytes(run.lanes());
+    }
+
+    private double usable() {
+        return GpuFit.USABLE * run.gpuBytes();
+    }
+}

@@ -1,0 +1,212 @@
+package org.waggle.driver.run.memory;
+
+import java.util.Map;
+import java.util.Optional;
+import java.util.OptionalLong;
+import org.apache.spark.SparkConf;
+import org.apache.spark.api.java.JavaSparkContext;
+import org.waggle.common.recipe.GradientTransport;
+import org.waggle.common.recipe.Recipe;
+import org.waggle.driver.spark.ConfiguredCluster;
+import org.waggle.driver.spark.EveryExecutor;
+import org.waggle.driver.spark.GpuSize;
+import org.waggle.driver.spark.SparkSessions;
+import org.waggle.driver.spark.TaskGpus;
+import org.waggle.driver.spark.state.StateStorage;
+import org.waggle.executor.engine.ActivationReuse;
+import org.waggle.executor.engine.DeviceShard;
+import org.waggle.executor.engine.DeviceValues;
+
+/** A run on given executors: what it offloads or recomputes, where its state is, and how much memory that takes. */
+public final class PlacedRun {
+    private final RunMemory given;
+    private final SparkConf conf;
+    private final int executors;
+    private final Hardware hardware;
+    private final RunMemory resolved;
+    private final Device device;
+
+    /** Plans a run's memory placement for the given number of executors, each with the given hardware. */
+    public PlacedRun(RunMemory run, SparkConf conf, int executors, Hardware hardware) {
+        this.given = run;
+        this.conf = conf;
+        this.executors = Math.max(1, executors);
+        this.hardware = hardware;
+        this.resolved = hardware.gpu() > 0 ? offloadedOnAllGpus() : fittedToCpus();
+        this.device = hardware.gpu() == 0
+                ? Device.cpu(hardware.cpu())
+                : holdsState(resolved) ? Device.GPU_WITH_STATE : Device.GPU;
+    }
+
+    private RunMemory fittedToCpus() {
+        // The choice holds for all executors of a cluster, and only one of them was asked about its CPU and kernels.
+        Device cpu = SparkSessions.isOneProcess(conf) ? Device.cpu(hardware.cpu()) : Device.CPU;
+        double heap = onExecutor(given.need(cpu)).heapBytes();
+        CpuFit fit = new CpuFit(cpu, new HostRoom(conf, hardware).assured(heap), lanes());
+        RunMemory checkpointed = fit.checkpointed(given);
+        // On a cluster, a group is rarely trained on the executor that sampled it.
+        return SparkSessions.isOneProcess(conf)
+                ? fit.reusing(checkpointed, given.engine().gradientCheckpointing())
+                : checkpointed;
+    }
+
+    /** With more GPUs, less is offloaded, but never so little that a state which fits one GPU would have to leave. */
+    private RunMemory offloadedOnAllGpus() {
+        RunMemory spread = offloaded(given.onGpusOf(conf));
+        return spread.gpus().count() > 1 && !holdsState(spread) && fitsOneGpu()
+                ? offloaded(given).onGpusOf(conf)
+                : spread;
+    }
+
+    private RunMemory offloaded(RunMemory run) {
+        return new GpuFit(gpuBytes(), lanes()).offloaded(run);
+    }
+
+    private boolean fitsOneGpu() {
+        return holdsState(offloaded(given));
+    }
+
+    /**
+     * Plans a run's memory placement from Spark's settings alone, without querying executors. Assumes the host memory
+     * of this process.
+     */
+    public static PlacedRun fromSettings(RunMemory run, SparkConf conf) {
+        return new PlacedRun(
+                run, conf, ConfiguredCluster.of(conf).executors(), Hardware.here(GpuSize.fromSettings(conf)));
+    }
+
+    /** Plans a run's memory placement on a session's executors, assuming that all have the same hardware. */
+    public static PlacedRun on(JavaSparkContext spark, RunMemory run) {
+        Hardware hardware = Hardware.ofExecutor(spark);
+        return new PlacedRun(run, spark.getConf(), executors(spark), hardware);
+    }
+
+    /** Returns the recipe, with {@code engine.offload} resolved on GPUs, and gradient checkpointing on CPUs. */
+    public Recipe recipe() {
+        return resolved.recipe();
+    }
+
+    /** Returns what each phase keeps of its rollouts' activations, by name. A phase that keeps none is absent. */
+    public Map<String, ActivationReuse> reuse() {
+        return resolved.reuse(device);
+    }
+
+    /** Returns the storage for the training state. {@code spark} must be the session that the run was placed on. */
+    public StateStorage holding(JavaSparkContext spark) {
+        return device.holdsState()
+                ? new StateStorage.OnDevice(new DeviceShard.Place(
+                        DeviceValues.newOwner(),
+                        TaskGpus.usable(),
+                        given.engine().threadsPerLane(),
+                        arithmetic()))
+                : StateStorage.inMemory(spark, given.engine().gradientTransport());
+    }
+
+    /** Returns the arithmetic that this run would have with one GPU, so that more GPUs give the same weights. */
+    DeviceShard.Arithmetic arithmetic() {
+        return fitsOneGpu() ? DeviceShard.Arithmetic.FUSED : DeviceShard.Arithmetic.AS_ON_HOST;
+    }
+
+    /** Returns each lane's {@link ScoringRoom}; empty on the CPU. */
+    public OptionalLong scoringBytes() {
+        int lanes = Math.min(lanes(), gpus().mostOnOne(given.engine().rolloutLanes()));
+        double taken = need().gpuGenerationBytes(RunMemory.searchesWithRewards(recipe()) ? lanes : 0);
+        return device.isGpu()
+                ? OptionalLong.of((long) (GpuFit.USABLE * gpuBytes() - taken) / lanes)
+                : OptionalLong.empty();
+    }
+
+    private boolean holdsState(RunMemory run) {
+        // With local[N,F], tasks are retried, so the state cannot be updated in place.
+        return SparkSessions.isOneProcess(conf)
+                && !conf.get("spark.master").contains(",")
+                && given.engine().gradientTransport() == GradientTransport.FLOAT32
+                && gpuBytesForState(run) <= gpuBytes();
+    }
+
+    /** Returns the minimum GPU memory, in bytes, for also keeping the training state on the GPU. */
+    double gpuBytesForState() {
+        return gpuBytesForState(device.isGpu() ? resolved : given);
+    }
+
+    private static double gpuBytesForState(RunMemory run) {
+        return run.need(Device.GPU_WITH_STATE).gpuBytes(Integer.MAX_VALUE) / GpuFit.USABLE;
+    }
+
+    /** Returns the most lanes that an executor runs at once on its CPUs, or on one GPU. */
+    int lanes() {
+        if (hardware.gpu() > 0) {
+            return TaskGpus.tasksPerGpu(conf);
+        }
+        // By default, an executor outside a container takes all cores of its machine.
+        return new HostRoom(conf, hardware).isInContainer()
+                ? ConfiguredCluster.of(conf).cores()
+                : conf.getInt("spark.executor.cores", Integer.MAX_VALUE);
+    }
+
+    /** Returns the GPU memory that the run may use. */
+    long gpuBytes() {
+        return GpuSize.allowed(conf, hardware.gpu());
+    }
+
+    /** Returns the run with a memory-saving recipe change applied; empty if the resulting settings are invalid. */
+    Optional<PlacedRun> after(Remedy remedy) {
+        return Optional.of(remedy.applyTo(given))
+                .filter(RunMemory::isValid)
+                .map(run -> new PlacedRun(run, conf, executors, hardware));
+    }
+
+    MemoryNeed need() {
+        return resolved.need(device);
+    }
+
+    ExecutorNeed onExecutor(MemoryNeed need) {
+        return onOneOf(executors, need);
+    }
+
+    ExecutorNeed onOneOf(int count, MemoryNeed need) {
+        int cores =
+                ConfiguredCluster.statesCores(conf) ? ConfiguredCluster.of(conf).cores() : hardware.cores();
+        return new ExecutorNeed(need, conf, count, cores);
+    }
+
+    /** Returns this run on the executors that the session has now. */
+    public PlacedRun recounted(JavaSparkContext spark) {
+        return new PlacedRun(given, conf, executors(spark), hardware);
+    }
+
+    private static int executors(JavaSparkContext spark) {
+        return ConfiguredCluster.isDynamic(spark.getConf())
+                ? ConfiguredCluster.of(spark.getConf()).executors()
+                : EveryExecutor.displayNames(spark).size();
+    }
+
+    MemoryPlan plan(int part, int node) {
+        return resolved.plan(part, node, device);
+    }
+
+    /** Returns the plan that a model has on a GPU, or would have there without the choices made for CPUs. */
+    MemoryPlan gpuPlan(int part, int node) {
+        return device.isGpu() ? plan(part, node) : given.plan(part, node, Device.GPU);
+    }
+
+    ProcessGpus gpus() {
+        return resolved.gpus();
+    }
+
+    Device device() {
+        return device;
+    }
+
+    SparkConf conf() {
+        return conf;
+    }
+
+    int executors() {
+        return executors;
+    }
+
+    Hardware hardware() {
+        return hardware;
+    }
+}

@@ -1,0 +1,121 @@
+package org.waggle.driver.run.resolve;
+
+import java.nio.charset.StandardCharsets;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import org.apache.hadoop.fs.Path;
+import org.apache.spark.api.java.JavaSparkContext;
+import org.waggle.common.checkpoint.RunFolder;
+import org.waggle.common.failure.RunException;
+import org.waggle.common.recipe.Components;
+import org.waggle.common.recipe.EnvironmentRecipe;
+import org.waggle.common.recipe.resolve.RecipeReader;
+import org.waggle.common.recipe.yaml.RecipeKeys;
+import org.waggle.common.spi.ComponentRegistry;
+import org.waggle.common.spi.Environment;
+import org.waggle.common.storage.Storage;
+import org.waggle.driver.run.StoredCode;
+import org.waggle.driver.run.StoredPaths;
+import org.waggle.driver.spark.files.ClusterResources;
+import org.waggle.driver.train.phase.PhasePlugin;
+import org.waggle.executor.BuiltinPlugin;
+import org.waggle.executor.environment.PythonEnvironment;
+import org.waggle.executor.inference.EpisodeRunner;
+import org.waggle.executor.model.RunFolders;
+import org.waggle.executor.python.PythonCode;
+import org.waggle.executor.python.WorkerProgram;
+
+/**
+ * An environment that the user names for use outside a training run.
+ *
+ * @param run the run that it comes from, whose stored code and tables it uses
+ */
+public record EnvironmentSpec(EnvironmentRecipe recipe, Optional<RunFolder> run, Storage storage) {
+    /**
+     * Reads an environment.
+     *
+     * @param name of the argument, for messages
+     * @param spec a run folder, a YAML file or inline YAML: one environment, or a recipe's keys
+     * @throws RunException if it is invalid, or has no environment
+     */
+    public static EnvironmentSpec read(RunResolutionContext context, String name, String spec, List<String> overrides) {
+        ComponentRegistry components = ComponentRegistry.of(new BuiltinPlugin(), new PhasePlugin());
+        RunFolders runs = new RunFolders(context.storage());
+        if (isPath(spec) && runs.isRun(spec)) {
+            if (typeOfRun(runs, spec).isEmpty()) {
+                throw missing(spec);
+            }
+            return new EnvironmentSpec(
+                    new StoredPaths(context.storage(), runs.open(spec))
+                            .resolve(new RecipeReader(components)
+                                    .environment(spec + "/recipe.yaml", runs.recipe(spec), overrides)),
+                    Optional.of(runs.open(spec)),
+                    context.storage());
+        }
+        String source = isFile(spec) ? spec : name;
+        EnvironmentRecipe read = new RecipeReader(components, context)
+                .environment(source, isFile(spec) ? text(context.storage(), spec) : spec, overrides);
+        if (read.environment() instanceof Environment.None) {
+            throw missing(source);
+        }
+        return new EnvironmentSpec(read, Optional.empty(), context.storage());
+    }
+
+    private static RunException missing(String source) {
+        return RunException.input("Missing value: environment of %s (episodes need one)", source);
+    }
+
+    /** Returns the type of a run's environment, if it has one, without loading it. */
+    public static Optional<String> typeOfRun(RunFolders runs, String run) {
+        return Optional.ofNullable(
+                        RecipeKeys.of(run + "/recipe.yaml", runs.recipe(run)).get("environment.type"))
+                .filter(type -> !type.equals("none"));
+    }
+
+    /** Returns whether a spec names a YAML file. */
+    public static boolean isFile(String spec) {
+        return isPath(spec) && (spec.endsWith(".yaml") || spec.endsWith(".yml") || spec.endsWith(".json"));
+    }
+
+    /**
+     * Returns whether a spec could be a path. The check is needed because Hadoop's path parser rejects most inline
+     * YAML.
+     */
+    private static boolean isPath(String spec) {
+        return spec.matches("[a-z][a-z0-9+.-]*:/.*|[^{:\\n]+");
+    }
+
+    static String text(Storage storage, String file) {
+        Path path = storage.qualified(file);
+        if (!storage.exists(path)) {
+            throw RunException.input("Cannot read %s: there is no such file", file);
+        }
+        return new String(storage.read(path), StandardCharsets.UTF_8);
+    }
+
+    /** Sends the environment's files to the executors and returns a spec for use there. */
+    public EnvironmentSpec preparedOn(JavaSparkContext spark) {
+        Map<String, PythonCode> code = run.map(folder -> new StoredCode(storage, folder).read(recipe))
+                .orElseGet(() -> StoredCode.originals(recipe));
+        return new EnvironmentSpec(new ClusterResources(spark, code).prepare(recipe), run, storage);
+    }
+
+    /** Returns a runner bound to the environment's code and tables, valid while {@code spark} is open. */
+    public EpisodeRunner runner(LazySpark spark) {
+        return runner(spark.withTables(recipe.environment(), run));
+    }
+
+    /** Returns a runner for an environment whose tables are already bound. The runner carries the Python code. */
+    public EpisodeRunner runner(Environment withTables) {
+        Object bound = Components.replace(
+                withTables,
+                PythonEnvironment.class,
+                python -> python.bind(WorkerProgram.of(python, code(python.file()))));
+        return EpisodeRunner.of(recipe, (Environment) bound);
+    }
+
+    private PythonCode code(String file) {
+        return run.map(folder -> new StoredCode(storage, folder).read(file)).orElseGet(() -> PythonCode.read(file));
+    }
+}

@@ -1,0 +1,396 @@
+package org.waggle.driver.run.resolve;
+
+import java.util.HashSet;
+import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Optional;
+import java.util.OptionalLong;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.BooleanSupplier;
+import java.util.function.Function;
+import java.util.function.LongSupplier;
+import java.util.function.Supplier;
+import java.util.stream.Stream;
+import org.apache.spark.SparkConf;
+import org.apache.spark.sql.SparkSession;
+import org.slf4j.LoggerFactory;
+import org.waggle.common.data.Choice;
+import org.waggle.common.data.Records;
+import org.waggle.common.failure.FailureKind;
+import org.waggle.common.failure.OneLine;
+import org.waggle.common.failure.RunException;
+import org.waggle.common.recipe.AdapterRecipe;
+import org.waggle.common.recipe.EngineRecipe;
+import org.waggle.common.recipe.PlacementRecipe;
+import org.waggle.common.recipe.PromptRecipe;
+import org.waggle.common.recipe.Recipe;
+import org.waggle.common.recipe.resolve.ResolutionContext;
+import org.waggle.common.recipe.resolve.ResolutionContext.Cluster;
+import org.waggle.common.storage.Storage;
+import org.waggle.common.warning.Warning;
+import org.waggle.driver.dataset.scan.Scans;
+import org.waggle.driver.dataset.source.DataFiles;
+import org.waggle.driver.dataset.source.DataOrigins;
+import org.waggle.driver.dataset.source.FileSchemaInference;
+import org.waggle.driver.dataset.source.TableSchemaInference;
+import org.waggle.driver.run.memory.GpuFit;
+import org.waggle.driver.run.memory.Hardware;
+import org.waggle.driver.run.memory.RunMemory;
+import org.waggle.driver.spark.ConfiguredCluster;
+import org.waggle.driver.spark.GpuSize;
+import org.waggle.driver.spark.RunningCluster;
+import org.waggle.driver.spark.SparkSessions;
+import org.waggle.driver.spark.TaskGpus;
+import org.waggle.driver.train.stage.TaskResources;
+import org.waggle.driver.train.store.RolloutTable;
+import org.waggle.executor.image.ImageProcessor;
+import org.waggle.executor.model.ModelSource;
+import org.waggle.executor.model.RunFolders;
+import org.waggle.executor.model.SavedSettings;
+import org.waggle.executor.model.lora.LoraSelection;
+import org.waggle.executor.policy.ModelSpec;
+import org.waggle.executor.policy.TokenizerCache;
+import org.waggle.executor.prompt.ChatTemplate;
+import org.waggle.executor.task.DataFormat;
+import org.waggle.executor.task.Query;
+import org.waggle.executor.task.RowTask;
+import org.waggle.executor.task.Table;
+
+/** Supplies the facts needed to resolve a recipe: the cluster, and the models and data in storage. */
+public final class RunResolutionContext implements ResolutionContext {
+    private final Storage storage;
+    private final SparkConf settings;
+    private final Map<String, Checkpoint> checkpoints = new ConcurrentHashMap<>();
+    private final Map<String, Map<String, String>> columns;
+    private final List<String> models;
+    private final ExecutorFacts executors;
+    private final Set<Warning> warnings;
+    private final Map<String, String> decisions = new LinkedHashMap<>();
+    private final Set<String> automatic = new HashSet<>();
+    private Optional<Scans> scans = Optional.empty();
+    private Optional<Supplier<ModelSpec>> reader = Optional.empty();
+
+    /**
+     * Creates an instance that knows the cluster only from its settings.
+     *
+     * @param settings the configuration that the Spark session will have
+     */
+    public RunResolutionContext(Storage storage, SparkConf settings) {
+        this(storage, settings, () -> 0);
+    }
+
+    /**
+     * Creates an instance that takes the cluster's size from its settings.
+     *
+     * @param executorGpu returns the bytes of an executor's GPU, or 0 if unknown; called only if the settings do not
+     *     determine the size
+     */
+    public RunResolutionContext(Storage storage, SparkConf settings, LongSupplier executorGpu) {
+        this(storage, settings, new ExecutorFacts(() -> ConfiguredCluster.of(settings), executorGpu));
+    }
+
+    private RunResolutionContext(Storage storage, SparkConf settings, ExecutorFacts executors) {
+        this(storage, settings, executors, new ConcurrentHashMap<>(), List.of(), new LinkedHashSet<>());
+    }
+
+    /**
+     * Creates an instance for a run that is about to start, which asks the cluster what its settings leave open.
+     *
+     * @param running starts Spark, if it is not yet running; called only if the recipe needs it
+     */
+    public static RunResolutionContext forRun(Storage storage, SparkConf settings, Supplier<RunningCluster> running) {
+        return new RunResolutionContext(
+                storage,
+                settings,
+                new ExecutorFacts(
+                        () -> ConfiguredCluster.isAssumed(settings)
+                                ? running.get().size()
+                                : ConfiguredCluster.of(settings),
+                        () -> Hardware.ofExecutor(running.get().spark()).gpu()));
+    }
+
+    private RunResolutionContext(
+            Storage storage,
+            SparkConf settings,
+            ExecutorFacts executors,
+            Map<String, Map<String, String>> columns,
+            List<String> models,
+            Set<Warning> warnings) {
+        this.storage = storage;
+        this.settings = settings;
+        this.columns = columns;
+        this.models = models;
+        this.warnings = warnings;
+        this.executors = executors;
+    }
+
+    @Override
+    public ResolutionContext forModels(List<String> folders) {
+        RunResolutionContext copy = new RunResolutionContext(storage, settings, executors, columns, folders, warnings);
+        copy.scans = scans;
+        copy.reader = reader;
+        return copy;
+    }
+
+    /** Has a cluster read tables and large files, instead of this process, and returns this context. */
+    public RunResolutionContext scanningWith(Scans cluster) {
+        scans = Optional.of(cluster);
+        return this;
+    }
+
+    /** Detects columns for a model that no recipe names, which is opened only if needed, and returns this context. */
+    public RunResolutionContext readBy(Supplier<ModelSpec> model) {
+        reader = Optional.of(model);
+        return this;
+    }
+
+    /** Returns detected roles without that of the prompts' images, unless a model reads images. */
+    private Map<String, String> readable(Map<String, String> roles) {
+        if (!roles.containsKey(RowTask.IMAGES) || readsImages()) {
+            return roles;
+        }
+        Map<String, String> others = new TreeMap<>(roles);
+        others.remove(RowTask.IMAGES);
+        return others;
+    }
+
+    private boolean readsImages() {
+        return reader.filter(model -> TokenizerCache.prompts(model.get()).readsImages())
+                        .isPresent()
+                || models.stream().anyMatch(model -> readsImages(storage, model));
+    }
+
+    /** Whether the model in a folder or on the Hub reads images in its prompts. */
+    public static boolean readsImages(Storage storage, String model) {
+        ModelSpec spec = ModelSource.resolve(storage, model).folder().spec();
+        return new ImageProcessor(spec.files()).isPresent();
+    }
+
+    private boolean generatesImages() {
+        return models.stream().anyMatch(model -> generatesImages(storage, model));
+    }
+
+    /** Whether the model in a folder or on the Hub generates images. */
+    public static boolean generatesImages(Storage storage, String model) {
+        return ModelSource.resolve(storage, model).folder().spec().mediaType().startsWith("image/");
+    }
+
+    private FileSchemaInference schemaInference(String path) {
+        return new FileSchemaInference(storage, path, this::generatesImages, scans);
+    }
+
+    @Override
+    public OptionalLong rows(String path, String format) {
+        return dataFormat(format).map(schemaInference(path)::rows).orElse(OptionalLong.empty());
+    }
+
+    /** Returns the storage from which models and data are read. */
+    public Storage storage() {
+        return storage;
+    }
+
+    @Override
+    public Cluster cluster() {
+        return executors.size();
+    }
+
+    @Override
+    public int gpusPerTask() {
+        return TaskResources.on(settings, PlacementRecipe.AUTO).gpusPerTask();
+    }
+
+    @Override
+    public Optional<PromptRecipe> guidance(String folder) {
+        return new SavedSettings(
+                        storage, ModelSource.resolve(storage, folder).folder().folder())
+                .guidance();
+    }
+
+    @Override
+    public Checkpoint checkpoint(String folder) {
+        return checkpoints.computeIfAbsent(folder, path -> {
+            ModelSpec model = ModelSource.resolve(storage, path).folder().spec();
+            return new Checkpoint(
+                    model.shape().layout().size(),
+                    ChatTemplate.of(model.files()).isPresent(),
+                    model.modality().valueInputs(),
+                    model.adapter() instanceof AdapterRecipe.Lora,
+                    model.modality().samplingDefaults().maxTokens(),
+                    selection -> new LoraSelection(model.shape(), selection).targets(this::warn));
+        });
+    }
+
+    /** Logs each warning only once, because a recipe may be resolved several times. */
+    public void warn(Warning warning) {
+        if (warnings.add(warning)) {
+            LoggerFactory.getLogger(RunResolutionContext.class).warn("{}", warning.line());
+        }
+    }
+
+    /** Returns the warnings that resolving has logged, for the run to store. */
+    public List<Warning> warnings() {
+        return List.copyOf(warnings);
+    }
+
+    @Override
+    public EngineRecipe fitted(Recipe recipe, Set<Choice> open) {
+        long reported = GpuSize.isAssumed(settings) ? executors.gpuBytes() : 0;
+        return new GpuFit(reported > 0 ? reported : GpuSize.fromSettings(settings), TaskGpus.tasksPerGpu(settings))
+                .engine(RunMemory.of(recipe, storage).onGpusOf(settings), open);
+    }
+
+    @Override
+    public String resultOf(String model) {
+        return new RunFolders(storage).forRecipe(model);
+    }
+
+    @Override
+    public String pinned(String model) {
+        return ModelSource.pinned(storage, model);
+    }
+
+    @Override
+    public String format(String path) {
+        return schemaInference(path).format().name().toLowerCase(Locale.ROOT);
+    }
+
+    @Override
+    public Map<String, String> columns(String path, String format) {
+        // Cached, because it reads every row. An unknown format is reported with its line when the recipe is read.
+        return dataFormat(format)
+                .map(known -> columns.computeIfAbsent(
+                        known + " " + path + models, key -> readable(columnsOfFiles(path, known))))
+                .orElse(Map.of());
+    }
+
+    private Map<String, String> columnsOfFiles(String path, DataFormat format) {
+        return schemaInference(path).needsSpark(format)
+                ? scanning(
+                        path, session -> new DataOrigins(session, storage).columns(path, format, this::generatesImages))
+                : schemaInference(path).columns(format);
+    }
+
+    @Override
+    public boolean hasHeldOutSplit(String path, String format) {
+        return unlessUnreadable(() -> dataFormat(format)
+                .filter(known -> new DataFiles(storage, known).hasHeldOutSplit(path))
+                .isPresent());
+    }
+
+    @Override
+    public boolean hasImageParts(Map<String, String> task, Map<String, String> roles) {
+        ImageParts parts = ImageParts.of(roles);
+        return !parts.columns().isEmpty() && unlessUnreadable(() -> readsImages() && anyFirstRow(task, parts));
+    }
+
+    private boolean anyFirstRow(Map<String, String> task, ImageParts parts) {
+        String name = task.get("name");
+        if (name == null) {
+            return dataFormat(task.getOrDefault("format", ""))
+                    .filter(format -> format != DataFormat.IMAGES)
+                    .filter(format ->
+                            schemaInference(task.getOrDefault("path", "")).anyFirstRow(format, parts))
+                    .isPresent();
+        }
+        String path = Table.shown(name);
+        String query = Table.query(name, task.getOrDefault("sql", ""));
+        return scanning(
+                path,
+                session -> TableSchemaInference.anyFirstRow(
+                        TableSchemaInference.rows(session, path, query), parts.columns(), parts));
+    }
+
+    private static boolean unlessUnreadable(BooleanSupplier test) {
+        try {
+            return test.getAsBoolean();
+        } catch (RunException e) {
+            // A recipe that names its format and columns can be read without its data; reading them reports this.
+            if (e.kind() == FailureKind.INPUT) {
+                return false;
+            }
+            throw e;
+        }
+    }
+
+    private static Optional<DataFormat> dataFormat(String name) {
+        return Stream.of(DataFormat.values())
+                .filter(format -> format.name().equalsIgnoreCase(name))
+                .findFirst();
+    }
+
+    @Override
+    public Map<String, String> columnsOfTable(String name, String sql) {
+        String path = Table.shown(name);
+        String query = Table.query(name, sql);
+        return columns.computeIfAbsent(
+                query + models,
+                asked -> readable(scanning(
+                        path,
+                        session -> TableSchemaInference.columns(
+                                TableSchemaInference.rows(session, path, query), path, this::generatesImages))));
+    }
+
+    @Override
+    public Map<String, String> columnsOfSamples(String sql) {
+        return columnsOfRows(OneLine.of(sql), Query.over(RolloutTable.noRows(), sql));
+    }
+
+    /**
+     * Infers a query's columns. Cached, because repeated phases share a query and it may have to start a Spark session.
+     */
+    private Map<String, String> columnsOfRows(String path, String query) {
+        return readable(columns.computeIfAbsent(
+                query, asked -> withTables(session -> TableSchemaInference.columns(session, path, asked))));
+    }
+
+    /** Even the first rows of a query can take a pass over its tables. */
+    private <T> T scanning(String path, Function<SparkSession, T> infer) {
+        return scans.isPresent() ? scans.get().detectingColumns(path, infer) : withTables(infer);
+    }
+
+    /** Computes with a session that sees the catalogs' tables, which is started and stopped if none runs. */
+    <T> T withTables(Function<SparkSession, T> infer) {
+        Optional<SparkSession> running = SparkSessions.running();
+        if (running.isPresent()) {
+            return infer.apply(running.get());
+        }
+        SparkSession catalogs = SparkSessions.catalogs(settings);
+        try {
+            return infer.apply(catalogs);
+        } finally {
+            catalogs.stop();
+        }
+    }
+
+    @Override
+    public void decided(String key, String value, String rule) {
+        decisions.put(key, "# auto          %s: %s (%s)\n".formatted(key, value, rule));
+        automatic.add(key);
+    }
+
+    @Override
+    public void followsCluster(String key) {
+        automatic.add(key);
+    }
+
+    /**
+     * Returns a recipe that was resolved here, with a begun run's values for the engine keys that were chosen
+     * automatically. They follow the cluster, which may have changed since that run started.
+     */
+    public Recipe withEngineOf(Recipe begun, Recipe resolved) {
+        Map<String, Object> stored = Records.values(begun.engine());
+        Map<String, Object> values = Records.values(resolved.engine());
+        values.replaceAll((key, value) -> automatic.contains("engine." + key) ? stored.get(key) : value);
+        return Records.with(resolved, "engine", Records.with(resolved.engine(), values.values()));
+    }
+
+    /** Returns the settings chosen automatically so far, one per line. */
+    public String decisions() {
+        return String.join("", decisions.values());
+    }
+}

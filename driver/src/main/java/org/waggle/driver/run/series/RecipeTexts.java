@@ -1,0 +1,28 @@
+package org.waggle.driver.run.series;
+
+import java.util.function.Function;
+import org.apache.hadoop.fs.Path;
+import org.waggle.common.failure.RunException;
+import org.waggle.common.recipe.Recipe;
+import org.waggle.common.recipe.ScheduledRecipe;
+
+/**
+ * Reads and serializes the recipes stored in run folders.
+ *
+ * @param reader reads a recipe file
+ * @param writer serializes a resolved recipe
+ */
+public record RecipeTexts(Function<Path, Recipe> reader, Function<Recipe, String> writer) {
+    /**
+     * Returns a recipe's settings for recurring training.
+     *
+     * @throws RunException if the recipe is not scheduled as a series
+     */
+    public static ScheduledRecipe.Series settings(Recipe recipe) {
+        if (recipe.scheduled() instanceof ScheduledRecipe.Series settings) {
+            return settings;
+        }
+        throw RunException.input(
+                "Invalid scheduled: none (must be of type series for recurring training; train runs a recipe once)");
+    }
+}

@@ -1,5 +1,0 @@
-/** The Python script that started a run: calls to its reward functions, and the weights that it may ask for. */
-@NullMarked
-package org.waggle.driver.script;
-
-import org.jspecify.annotations.NullMarked;

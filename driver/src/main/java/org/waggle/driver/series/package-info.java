@@ -1,5 +1,0 @@
-/** Recurring training on newly arrived data, with one folder per run and one promoted model. */
-@NullMarked
-package org.waggle.driver.series;
-
-import org.jspecify.annotations.NullMarked;

@@ -1,0 +1,51 @@
+package org.waggle.driver.spark.files;
+
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.Stream;
+import org.waggle.common.failure.FailureKind;
+import org.waggle.common.failure.RunException;
+
+/**
+ * Detects a full disk, Spark's or another, from exception messages. Spark sometimes keeps only the text of a task's
+ * exception.
+ */
+final class FullDisk {
+    /** The system's messages for {@code ENOSPC} and {@code EDQUOT}. */
+    private static final List<String> SIGNS = List.of("No space left on device", "Disk quota exceeded");
+
+    private FullDisk() {}
+
+    /**
+     * Returns an error if a full disk caused the failure: Waggle's own, which names the file, or one about Spark's
+     * disk.
+     */
+    static Optional<RunException> explain(Throwable failure) {
+        return causes(failure)
+                .filter(cause -> cause instanceof RunException && hasSign(String.valueOf(cause.getMessage())))
+                .map(RunException.class::cast)
+                .filter(own -> own.kind() == FailureKind.RESOURCE)
+                .findFirst()
+                .or(() -> ofSpark(failure));
+    }
+
+    private static Stream<Throwable> causes(Throwable failure) {
+        return Stream.iterate(failure, cause -> cause != null, Throwable::getCause);
+    }
+
+    private static boolean hasSign(String text) {
+        return SIGNS.stream().anyMatch(text::contains);
+    }
+
+    private static Optional<RunException> ofSpark(Throwable failure) {
+        return causes(failure)
+                .flatMap(cause -> String.valueOf(cause.getMessage()).lines())
+                .filter(FullDisk::hasSign)
+                .findFirst()
+                .map(line -> new RunException(
+                        FailureKind.RESOURCE,
+                        "Cannot continue: a disk is full, %s (free some space, or select another disk with --conf spark.local.dir=… or SPARK_LOCAL_DIRS; then resume with train --resume)"
+                                .formatted(line.strip()),
+                        failure));
+    }
+}

@@ -1,0 +1,109 @@
+package org.waggle.driver.spark.files;
+
+import java.io.File;
+import java.util.Optional;
+import java.util.UUID;
+import org.apache.hadoop.fs.Path;
+import org.apache.spark.api.java.JavaSparkContext;
+import org.waggle.common.failure.RunException;
+import org.waggle.common.storage.Storage;
+import org.waggle.driver.spark.EveryExecutor;
+import org.waggle.driver.spark.HadoopSettings;
+
+/** Checks that executors see the driver's local paths. Other file systems are shared by nature. */
+public record SharedPaths(JavaSparkContext spark) {
+    static final String REMEDY =
+            "use shared storage such as hdfs: or s3a:, or mount it at the same path on every machine";
+
+    /**
+     * Creates a folder if necessary, and checks that executors share it, rather than having their own folder at that
+     * path.
+     *
+     * @param what describes the folder in the error message
+     * @throws RunException if an executor does not share the folder, which is then removed if it is empty
+     */
+    public void requireSameFolder(Path folder, String what) {
+        Storage storage = new Storage(HadoopSettings.of(spark));
+        Path qualified = storage.fileSystem(folder).makeQualified(folder);
+        storage.makeFolder(qualified);
+        if (spark.isLocal() || !isLocal(qualified)) {
+            return;
+        }
+        Path marker = new Path(qualified, ".shared-" + UUID.randomUUID());
+        storage.replace(marker, new byte[0]);
+        Optional<String> lacking;
+        try {
+            lacking = lacking(marker);
+        } finally {
+            storage.delete(marker);
+        }
+        if (lacking.isPresent()) {
+            if (storage.list(qualified).isEmpty()) {
+                storage.delete(qualified);
+            }
+            throw onlyOnDriver(what, lacking.get(), qualified);
+        }
+    }
+
+    /** Throws a {@link RunException} that names {@code what} if an executor lacks a file or folder. */
+    public void requireReadable(Path qualified, String what) {
+        lacking(qualified).ifPresent(location -> {
+            throw onlyOnDriver(what, location, qualified);
+        });
+    }
+
+    /**
+     * If a Spark ML stage is being saved in a pipeline, checks that the pipeline's metadata has reached the driver.
+     * Spark has just written it in a task, and reports success even if it stayed on an executor's disk.
+     *
+     * @throws RunException if it has not
+     */
+    public void requirePipelineMetadata(Path stage) {
+        Storage storage = new Storage(HadoopSettings.of(spark));
+        Path stages = storage.fileSystem(stage).makeQualified(stage).getParent();
+        if (stages == null || !stages.getName().equals("stages")) {
+            return;
+        }
+        Path metadata = new Path(stages.getParent(), "metadata");
+        if (storage.exists(metadata)
+                && storage.list(metadata).stream()
+                        .noneMatch(file -> file.getPath().getName().startsWith("part-"))) {
+            throw RunException.input(
+                    "Cannot save the pipeline to %s: Spark wrote its metadata to an executor's own disk (%s)",
+                    Storage.shown(stages.getParent()), REMEDY);
+        }
+    }
+
+    /** Returns an executor that lacks a file or folder, or has only an empty mount point in its place. */
+    Optional<String> lacking(Path qualified) {
+        if (spark.isLocal() || !isLocal(qualified)) {
+            return Optional.empty();
+        }
+        File file = new File(qualified.toUri().getPath());
+        boolean hasEntries = hasEntries(file);
+        return firstFailing(() -> hasEntries ? hasEntries(file) : file.exists());
+    }
+
+    private static boolean hasEntries(File folder) {
+        String[] names = folder.list();
+        return names != null && names.length > 0;
+    }
+
+    /** Returns the display name of the first executor on which a test fails. */
+    Optional<String> firstFailing(EveryExecutor.Question<Boolean> test) {
+        return EveryExecutor.runOnEach(spark, test).stream()
+                .filter(answer -> !answer.value())
+                .map(EveryExecutor.Answer::displayName)
+                .findFirst();
+    }
+
+    static boolean isLocal(Path qualified) {
+        return "file".equals(qualified.toUri().getScheme());
+    }
+
+    static RunException onlyOnDriver(String what, String executor, Path path) {
+        return RunException.input(
+                "Cannot use %s: %s cannot access %s, which exists only on the driver (%s)",
+                what, executor, Storage.shown(path), REMEDY);
+    }
+}

@@ -1,0 +1,95 @@
+package org.waggle.driver.spark.state;
+
+import java.io.Serializable;
+import org.waggle.common.data.Precision;
+import org.waggle.common.failure.FailureKind;
+import org.waggle.common.failure.RunException;
+import org.waggle.executor.optimizer.OptimizerShard;
+import org.waggle.executor.optimizer.TrainedShard;
+
+/**
+ * One shard of the training state: float32 master weights and their optimizer moments. Immutable, unless a caller takes
+ * ownership to update it in place.
+ */
+public final class StateShard implements Serializable {
+    private final int index;
+    private final long updates;
+    private final TrainedShard held;
+    private transient boolean taken;
+
+    /**
+     * Creates a shard.
+     *
+     * @param index partition of the state, counted over all nodes
+     * @param updates number of updates accumulated in the moments
+     * @param values weights and moments, which the caller must no longer modify
+     */
+    public StateShard(int index, long updates, TrainedShard values) {
+        this.index = index;
+        this.updates = updates;
+        this.held = values;
+    }
+
+    /** Serializes a shard on the heap through its codec, and a shard on a device as only a handle. */
+    private Object writeReplace() {
+        return held instanceof OptimizerShard ? ShardCodec.STATE.proxy(this) : this;
+    }
+
+    /** Returns a shard with these weights and zero moments, for the start of a phase. */
+    public static StateShard fresh(int index, long start, float[] weights) {
+        return new StateShard(index, 0, OptimizerShard.fresh(start, weights));
+    }
+
+    /** Returns the weights in the given compute precision. In float32, they share the master weights' array. */
+    public WeightShard weights(Precision precision) {
+        OptimizerShard values = values();
+        return WeightShard.of(precision, index, values.start(), values.weights());
+    }
+
+    /** Returns a view of the master weights in the given precision, without copying them. */
+    public WeightShard view(Precision precision) {
+        OptimizerShard values = values();
+        return WeightShard.view(precision, index, values.start(), values.weights());
+    }
+
+    /** Returns this shard's partition index in the training state's RDD, counted over all swarm nodes. */
+    public int index() {
+        return index;
+    }
+
+    /** Returns the number of updates accumulated in the moments. */
+    public long updates() {
+        return updates;
+    }
+
+    /**
+     * Transfers ownership of the weights and moments to the caller, for an in-place update.
+     *
+     * @throws RunException if they were already taken, since they may be partly updated
+     */
+    public OptimizerShard take() {
+        giveAway();
+        return values();
+    }
+
+    /** Transfers ownership of the weights and moments to the caller like {@link #take}, but does not return them. */
+    synchronized void giveAway() {
+        if (taken) {
+            throw new RunException(
+                    FailureKind.INTERNAL,
+                    "Cannot update shard %d again: it was already updated in place (resume from the last checkpoint)"
+                            .formatted(index));
+        }
+        taken = true;
+    }
+
+    /** Weights and moments; not to be changed. */
+    public OptimizerShard values() {
+        return held.onHeap();
+    }
+
+    /** Returns the weights and moments without copying them from their device. */
+    TrainedShard held() {
+        return held;
+    }
+}

@@ -1,0 +1,192 @@
+package org.waggle.driver.spark.state;
+
+import java.io.Serializable;
+import java.nio.FloatBuffer;
+import java.util.List;
+import org.apache.spark.api.java.JavaSparkContext;
+import org.waggle.common.data.Precision;
+import org.waggle.common.recipe.GradientTransport;
+import org.waggle.executor.engine.DeviceShard;
+import org.waggle.executor.engine.DeviceValues;
+import org.waggle.executor.engine.GradientAccumulator;
+import org.waggle.executor.optimizer.AdamW;
+import org.waggle.executor.optimizer.GradientValues;
+import org.waggle.executor.optimizer.OptimizerShard;
+import org.waggle.executor.optimizer.TrainedShard;
+
+/** A strategy for storing the training state between updates. */
+public sealed interface StateStorage extends Serializable {
+    /**
+     * Returns the strategy that keeps the state in the host memory of the processes that run tasks.
+     *
+     * @param transport the encoding of gradients in the shuffle
+     */
+    static StateStorage inMemory(JavaSparkContext spark, GradientTransport transport) {
+        boolean runsTasksOnce = spark.isLocal() && !spark.master().contains(",");
+        return runsTasksOnce ? new InOneProcess(transport) : new OnExecutors();
+    }
+
+    /** Moves a newly created shard to where this strategy stores it. */
+    default StateShard hold(StateShard shard) {
+        return shard;
+    }
+
+    /**
+     * Returns the weights and optimizer moments that the caller may modify in place to produce the shard's next
+     * version.
+     */
+    TrainedShard next(StateShard shard);
+
+    /** Returns a shard's weights and moments after one update. */
+    default TrainedShard updated(StateShard shard, AdamW optimizer, GradientValues gradient, AdamW.Update update) {
+        TrainedShard values = next(shard);
+        values.update(optimizer, gradient, update);
+        return values;
+    }
+
+    /** Returns a shard's weights in the given compute precision. */
+    WeightShard weights(StateShard shard, Precision precision);
+
+    /** Returns the transfer that carries the parts of one gradient to the tasks that sum them. */
+    LocalGradientTransfer handover();
+
+    /**
+     * Returns a lane's gradient from {@code from} to {@code to}, exclusive. It stays on its device until it is read:
+     * the shuffle collects all shards before it writes the first, so copies would put the whole gradient in host
+     * memory.
+     */
+    default GradientValues gradient(GradientAccumulator lane, long from, long to) {
+        return lane.onDevice(from, to);
+    }
+
+    /** Adds the parts of one shard; see {@link ReducedShard#sum}. */
+    default ReducedShard sum(int index, int length, List<GradientShard> parts) {
+        return ReducedShard.sum(index, length, parts);
+    }
+
+    /** Frees memory that is not garbage-collected, at the end of the session. */
+    default void free() {}
+
+    /**
+     * Updates in place, in a single process without task retries. There, old versions are never needed and nothing has
+     * to be serialized (decisions 0018, 0032).
+     *
+     * @param transport the gradient encoding; a lossy one is applied here too, as on a cluster
+     */
+    record InOneProcess(GradientTransport transport) implements StateStorage {
+        @Override
+        public OptimizerShard next(StateShard shard) {
+            return shard.take();
+        }
+
+        @Override
+        public WeightShard weights(StateShard shard, Precision precision) {
+            return shard.view(precision);
+        }
+
+        @Override
+        public LocalGradientTransfer handover() {
+            return transport == GradientTransport.FLOAT32
+                    ? LocalGradientTransfer.begin()
+                    : LocalGradientTransfer.SERIALIZED;
+        }
+
+        /**
+         * Returns a range of a lane's gradient. Float32 parts are passed by reference and summed in place, outside the
+         * heap or on the GPUs.
+         */
+        @Override
+        public GradientValues gradient(GradientAccumulator lane, long from, long to) {
+            DeviceValues there = lane.onDevice(from, to);
+            if (transport != GradientTransport.FLOAT32 || there.gpu() >= 0) {
+                return there;
+            }
+            FloatBuffer values = lane.slice(from, to);
+            return () -> values;
+        }
+
+        @Override
+        public ReducedShard sum(int index, int length, List<GradientShard> parts) {
+            return !parts.isEmpty() && parts.get(0).held() instanceof DeviceValues
+                    ? ReducedShard.sumAndDownload(index, parts)
+                    : ReducedShard.sum(index, length, parts);
+        }
+    }
+
+    /**
+     * Keeps the state on the GPUs, in a single process without task retries. It is copied to the host only for
+     * checkpoints (decision 0047).
+     *
+     * @param place the GPUs, which take the shards in turn
+     */
+    record OnDevice(DeviceShard.Place place) implements StateStorage {
+        @Override
+        public StateShard hold(StateShard shard) {
+            return new StateShard(shard.index(), shard.updates(), held(shard));
+        }
+
+        @Override
+        public TrainedShard next(StateShard shard) {
+            shard.giveAway();
+            return held(shard);
+        }
+
+        @Override
+        public WeightShard weights(StateShard shard, Precision precision) {
+            DeviceShard held = held(shard);
+            return new WeightShard.OnDevice(precision, shard.index(), held.start(), held.weights());
+        }
+
+        /**
+         * Returns the shard on the GPU. Kryo serializes the values, so a shard that Spark spilled to disk is uploaded
+         * again.
+         */
+        private DeviceShard held(StateShard shard) {
+            return shard.held() instanceof DeviceShard there ? there : place.hold(shard.index(), shard.values());
+        }
+
+        @Override
+        public LocalGradientTransfer handover() {
+            return LocalGradientTransfer.begin();
+        }
+
+        /**
+         * Sums the parts on the GPUs. A node with an empty batch has no parts, and gets a sum on the host that is never
+         * read.
+         */
+        @Override
+        public ReducedShard sum(int index, int length, List<GradientShard> parts) {
+            return parts.isEmpty()
+                    ? ReducedShard.sum(index, length, parts)
+                    : ReducedShard.sumOnDevice(index, parts, place.gpu(index));
+        }
+
+        @Override
+        public void free() {
+            place.free();
+        }
+    }
+
+    /** Keeps the state on executors, which may be lost. Versions are immutable, so that Spark can retry tasks. */
+    record OnExecutors() implements StateStorage {
+        @Override
+        public OptimizerShard next(StateShard shard) {
+            return shard.values().copy();
+        }
+
+        @Override
+        public OptimizerShard updated(StateShard shard, AdamW optimizer, GradientValues gradient, AdamW.Update update) {
+            return optimizer.update(shard.values(), gradient.floats(), update);
+        }
+
+        @Override
+        public WeightShard weights(StateShard shard, Precision precision) {
+            return shard.weights(precision);
+        }
+
+        @Override
+        public LocalGradientTransfer handover() {
+            return LocalGradientTransfer.SERIALIZED;
+        }
+    }
+}

@@ -1,5 +1,0 @@
-/** How the nodes of a swarm share their groups, within a run and between jobs. */
-@NullMarked
-package org.waggle.driver.swarm;
-
-import org.jspecify.annotations.NullMarked;

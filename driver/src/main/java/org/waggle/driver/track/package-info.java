@@ -1,5 +1,0 @@
-/** Sends a run's events to its experiment trackers without blocking training. */
-@NullMarked
-package org.waggle.driver.track;
-
-import org.jspecify.annotations.NullMarked;

@@ -1,0 +1,109 @@
+package org.waggle.driver.train.loop;
+
+import java.util.HashMap;
+import java.util.Map;
+import java.util.Optional;
+import org.waggle.common.recipe.OptimizerRecipe.Moments;
+import org.waggle.common.recipe.PhaseRecipe;
+import org.waggle.driver.spark.Transfers;
+import org.waggle.driver.spark.state.Policies;
+import org.waggle.driver.train.phase.Exchange;
+import org.waggle.driver.train.phase.ExperienceSource;
+import org.waggle.driver.train.phase.Phase;
+import org.waggle.driver.train.phase.PhaseTasks;
+import org.waggle.driver.train.plan.ComponentStates;
+import org.waggle.driver.train.plan.Experience;
+import org.waggle.driver.train.plan.Lookahead;
+import org.waggle.driver.train.plan.Step;
+import org.waggle.driver.train.stage.InitialStage;
+import org.waggle.driver.train.stage.RunContext;
+import org.waggle.driver.train.stage.SampleStore;
+import org.waggle.driver.train.stage.UpdateStage;
+
+/** Handles phase transitions and collects each step's training batch. */
+public final class Phases {
+    private final RunContext context;
+    private final PhaseTasks tasks;
+    private final InitialStage initialStage;
+    private final UpdateStage updateStage;
+    private final SampleStore store;
+    private final Exchange exchange;
+    private final Map<String, ExperienceSource> sources = new HashMap<>();
+    private ComponentStates states;
+
+    /**
+     * Creates the phase handler for a run.
+     *
+     * @param states the components' state after the last finished step
+     */
+    public Phases(
+            RunContext context,
+            PhaseTasks tasks,
+            InitialStage initialStage,
+            UpdateStage updateStage,
+            SampleStore store,
+            Exchange exchange,
+            ComponentStates states) {
+        this.context = context;
+        this.tasks = tasks;
+        this.initialStage = initialStage;
+        this.updateStage = updateStage;
+        this.store = store;
+        this.exchange = exchange;
+        this.states = states;
+    }
+
+    /**
+     * Prepares the policies for a step. Resets the optimizer moments at the start of a phase, unless the phase keeps
+     * them, and refreshes the reference policy when due.
+     */
+    Policies enter(Step step, Policies policies) {
+        Policies entered = step.inPhase() == 1 ? atPhaseStart(step.phase(), policies) : policies;
+        return step.phase().reference().isRefreshedAt(step.inPhase()) ? withNewReference(entered) : entered;
+    }
+
+    private Policies atPhaseStart(PhaseRecipe phase, Policies policies) {
+        Policies bare = withoutReference(policies);
+        if (policies.momentUpdates() == 0 || phase.optimizer().moments() == Moments.KEPT) {
+            return bare;
+        }
+        Policies fresh = initialStage.withoutMoments(bare);
+        updateStage.release(policies);
+        return fresh;
+    }
+
+    private Policies withNewReference(Policies policies) {
+        // Defer stop requests: freeing the old reference destroys part of the pre-step state.
+        context.stop().commit();
+        Policies bare = withoutReference(policies);
+        return bare.withReference(Optional.of(initialStage.reference(bare)));
+    }
+
+    private static Policies withoutReference(Policies policies) {
+        policies.reference().ifPresent(old -> Transfers.unpersist(old, true));
+        return policies.withReference(Optional.empty());
+    }
+
+    /** Collects the step's training batch. */
+    Experience experience(Step step, Policies policies) {
+        Experience experience =
+                source(step).collect(step, policies, step.inPhase() == 1 ? ComponentStates.NONE : states);
+        states = experience.states();
+        return experience;
+    }
+
+    /** With {@code rollouts.staleness: 1}, starts sampling the phase's next step from the policies of this one. */
+    Lookahead sampleAhead(Step step, Policies policies) {
+        if (context.recipe().rollouts().staleness() == 0 || step.isLastOfPhase()) {
+            return Lookahead.NONE;
+        }
+        context.code().script().weights().beforeOverlappedUpdate();
+        return source(step).sampleAhead(step.next(), policies, states);
+    }
+
+    private ExperienceSource source(Step step) {
+        return sources.computeIfAbsent(
+                step.phase().name(),
+                name -> Phase.of(step.phase()).experience(tasks.of(step.phase()), store, exchange));
+    }
+}

@@ -1,0 +1,191 @@
+package org.waggle.driver.train.phase;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import org.waggle.common.data.Auto;
+import org.waggle.common.data.Choice;
+import org.waggle.common.data.Default;
+import org.waggle.common.data.Doc;
+import org.waggle.common.data.LabelledReply;
+import org.waggle.common.data.Problem;
+import org.waggle.common.data.Seed;
+import org.waggle.common.failure.RunException;
+import org.waggle.common.recipe.EarlyStopping;
+import org.waggle.common.recipe.Interval;
+import org.waggle.common.recipe.LastBatch;
+import org.waggle.common.recipe.Later;
+import org.waggle.common.recipe.OptimizerRecipe;
+import org.waggle.common.recipe.Recipe;
+import org.waggle.common.recipe.ReferenceRecipe;
+import org.waggle.common.recipe.TrainingSignal;
+import org.waggle.common.spi.Objective;
+import org.waggle.common.spi.Task;
+import org.waggle.driver.dataset.snapshot.SnapshotTask;
+import org.waggle.executor.gradient.ItemMaker;
+import org.waggle.executor.gradient.LabelWorker;
+import org.waggle.executor.gradient.RatingWorker;
+import org.waggle.executor.gradient.ReasoningSteps;
+import org.waggle.executor.gradient.UnpairedWorker;
+import org.waggle.executor.guard.Guarded;
+import org.waggle.executor.objective.UnpairedObjective;
+import org.waggle.executor.policy.ModelSpec;
+import org.waggle.executor.task.DerivedTask;
+import org.waggle.executor.task.HeldOutView;
+import org.waggle.executor.task.RowTask;
+import org.waggle.executor.tokenizer.ReservedExtra;
+
+/** A phase that trains a reward model, or the policy itself, on completions with labels or ratings. */
+@Doc("Trains on completions with labels or ratings: an outcome or process reward model or, with KTO, the policy.")
+public record Labelled(
+        @Doc("Phase name in metrics and progress output. Defaults to its type.")
+        String name,
+
+        @Auto(Choice.MODEL) @Doc("Name of the model to train.")
+        String model,
+
+        @Default("200") @Doc("Number of training steps, one optimizer update each.")
+        int steps,
+
+        @Later @Default("0") @Doc(Phase.PASSES_DOC) double passes,
+        @Later @Default("auto") @Doc(Phase.LAST_BATCH_DOC) LastBatch lastBatch,
+
+        @Default("32") @Doc("Batch size: completions per step.")
+        int batchSize,
+
+        @Default("\"\\n\"") @Doc("Separator between reasoning steps, for completions with one label per step.")
+        String separator,
+
+        @Default("binary-cross-entropy") @Doc("Loss function. Must accept labels or ratings.")
+        Objective objective,
+
+        @Later @Default("none") @Auto(Choice.REFERENCE) @Doc("Reference model for a loss that trains the policy.")
+        ReferenceRecipe reference,
+
+        @Default("{learning-rate: auto 1e-5, schedule: {shape: linear, warm-up: 10}}")
+        @Doc("Optimizer and learning rate settings.")
+        OptimizerRecipe optimizer,
+
+        @Later @Default("0") @Doc(Phase.EVALUATE_DOC) Interval evaluateEvery,
+
+        @Later @Default(EarlyStopping.DEFAULT_KEYS) @Doc(Phase.STOPPING_DOC)
+        EarlyStopping earlyStopping,
+
+        @Default("recipe") @Doc("Training data of this phase. Evaluators use the recipe's top-level task.")
+        Task task)
+        implements TextPhase {
+    public Labelled {
+        TextPhase.check(steps, batchSize, passes);
+    }
+
+    @Override
+    public Set<TrainingSignal> signals() {
+        if (unpaired().isPresent()) {
+            return Set.of(TrainingSignal.FEEDBACK);
+        }
+        return Set.of(isRated() ? TrainingSignal.DEMONSTRATIONS : TrainingSignal.LABELS);
+    }
+
+    private Optional<UnpairedObjective> unpaired() {
+        return UnpairedObjective.in(objective);
+    }
+
+    private boolean isRated() {
+        return !objective.attributes().isEmpty();
+    }
+
+    @Override
+    public ItemMaker items(Guarded<Task> task, Seed seed, ModelSpec model) {
+        if (unpaired().isPresent()) {
+            return new UnpairedWorker(
+                    task, seed, maxTokens(task.component(), model), unpaired().get());
+        }
+        return isRated()
+                ? new RatingWorker(task, seed, model.text().maxPositions(), objective.attributes())
+                : new LabelWorker(task, seed, model.text().maxPositions(), new ReasoningSteps(separator));
+    }
+
+    private static int maxTokens(Task task, ModelSpec model) {
+        int context = model.text().maxPositions();
+        return DerivedTask.source(task instanceof HeldOutView view ? view.task() : task) instanceof SnapshotTask rows
+                ? rows.settings().maxTokensWithin(context)
+                : context;
+    }
+
+    private List<String> contradictions(UnpairedObjective loss, Task rows) {
+        List<String> found = new ArrayList<>();
+        if (!TrainingSignal.FEEDBACK.isIn(rows)) {
+            found.add(
+                    "Invalid phases.%s: the task has no labels (must have the columns completion and label, or chosen and rejected, or others mapped to these roles in task.columns)"
+                            .formatted(name));
+        }
+        if (loss.readsMismatched() && batchSize < 2) {
+            found.add(
+                    "Invalid phases.%s.batch-size: 1 (must be >= 2: the KL estimate gives each prompt another's completion)"
+                            .formatted(name));
+        }
+        return found;
+    }
+
+    @Override
+    public List<String> contradictions(Recipe recipe) {
+        List<String> found = TextPhase.super.contradictions(recipe);
+        if (unpaired().isPresent()) {
+            found.addAll(contradictions(unpaired().get(), recipe.task()));
+            return found;
+        }
+        if (objective.trainsWriter() || objective.comparesPairs()) {
+            found.add(
+                    "Invalid phases.%s.objective: it does not use labels (must be binary-cross-entropy, or another objective that does)"
+                            .formatted(name));
+        }
+        if (isRated()) {
+            found.addAll(missingRatings(DerivedTask.source(recipe.task())));
+        } else if (!recipe.task().hasLabels()) {
+            found.add(
+                    "Invalid phases.%s: the task has no labels (must have completions, with their labels in columns.label)"
+                            .formatted(name));
+        }
+        return found;
+    }
+
+    /**
+     * Returns an error message if an attribute has no rating column. Individual rows may lack a rating, so a misspelt
+     * attribute would otherwise silently stay untrained.
+     */
+    private List<String> missingRatings(Task source) {
+        if (!(source instanceof RowTask rows)) {
+            return List.of();
+        }
+        List<String> missing = objective.attributes().stream()
+                .filter(attribute -> !rows.columns().containsKey(attribute))
+                .toList();
+        return missing.isEmpty()
+                ? List.of()
+                : List.of(
+                        "Invalid phases.%s: the task has no ratings of %s (must have them in its columns, as in {prompt: prompt, completion: response, %3$s: %3$s})"
+                                .formatted(name, missing, missing.get(0)));
+    }
+
+    @Override
+    public void validate(Task rows, Problem problem) {
+        if (unpaired().isPresent()) {
+            if (rows.hasLabels()) {
+                UnpairedWorker.label(rows.labelledReply(problem, new Seed(0)));
+            }
+            return;
+        }
+        if (isRated()) {
+            RatingWorker.ratings(problem, objective.attributes());
+            return;
+        }
+        LabelledReply reply = rows.labelledReply(problem, new Seed(0));
+        int listed = ReservedExtra.json(problem, ReservedExtra.STEPS).size();
+        int count = listed > 0 ? listed : new ReasoningSteps(separator).count(reply.text());
+        if (reply.labels().length != count && (listed > 0 || reply.labels().length > 1)) {
+            throw RunException.input(
+                    "Invalid labels: %d for %d steps (must be one for each step)", reply.labels().length, count);
+        }
+    }
+}

@@ -1,0 +1,94 @@
+package org.waggle.driver.train.phase;
+
+import java.util.List;
+import java.util.Set;
+import org.waggle.common.data.Auto;
+import org.waggle.common.data.Choice;
+import org.waggle.common.data.Default;
+import org.waggle.common.data.Doc;
+import org.waggle.common.data.Seed;
+import org.waggle.common.recipe.EarlyStopping;
+import org.waggle.common.recipe.Interval;
+import org.waggle.common.recipe.LastBatch;
+import org.waggle.common.recipe.Later;
+import org.waggle.common.recipe.OptimizerRecipe;
+import org.waggle.common.recipe.Recipe;
+import org.waggle.common.recipe.ReferenceRecipe;
+import org.waggle.common.recipe.TrainingSignal;
+import org.waggle.common.spi.Objective;
+import org.waggle.common.spi.Task;
+import org.waggle.executor.gradient.ItemMaker;
+import org.waggle.executor.gradient.PreferenceWorker;
+import org.waggle.executor.guard.Guarded;
+import org.waggle.executor.policy.ModelSpec;
+
+/** A phase that trains on preference pairs of chosen and rejected completions. */
+@Doc("Preference training on pairs of chosen and rejected completions.")
+public record Pairs(
+        @Doc("Phase name in metrics and progress output. Defaults to its type.")
+        String name,
+
+        @Auto(Choice.MODEL) @Doc("Name of the model to train.")
+        String model,
+
+        @Default("200") @Doc("Number of training steps, one optimizer update each.")
+        int steps,
+
+        @Later @Default("0") @Doc(Phase.PASSES_DOC) double passes,
+        @Later @Default("auto") @Doc(Phase.LAST_BATCH_DOC) LastBatch lastBatch,
+
+        @Default("32") @Doc("Batch size: preference pairs per step.")
+        int batchSize,
+
+        @Default("dpo") @Doc("Loss function. Must be a pairwise loss.")
+        Objective objective,
+
+        @Auto(Choice.REFERENCE) @Doc("Reference model for the loss.")
+        ReferenceRecipe reference,
+
+        @Default("{learning-rate: auto 1e-6, schedule: {shape: linear, warm-up: 10}}")
+        @Doc("Optimizer and learning rate settings.")
+        OptimizerRecipe optimizer,
+
+        @Default("20") @Doc(Phase.EVALUATE_DOC) Interval evaluateEvery,
+
+        @Later @Default(EarlyStopping.DEFAULT_KEYS) @Doc(Phase.STOPPING_DOC)
+        EarlyStopping earlyStopping,
+
+        @Later @Default("recipe") @Doc("Training data of this phase. Evaluators use the recipe's top-level task.")
+        Task task)
+        implements TextPhase {
+    public Pairs {
+        TextPhase.check(steps, batchSize, passes);
+    }
+
+    @Override
+    public Set<TrainingSignal> signals() {
+        return Set.of(TrainingSignal.PREFERENCES);
+    }
+
+    @Override
+    public ItemMaker items(Guarded<Task> task, Seed seed, ModelSpec model) {
+        return new PreferenceWorker(task, seed, model.text().maxPositions());
+    }
+
+    @Override
+    public List<String> contradictions(Recipe recipe) {
+        List<String> found = TextPhase.super.contradictions(recipe);
+        if (!objective.comparesPairs()) {
+            found.add("Invalid phases.%s.objective: it trains on single completions (must be a pairwise objective)"
+                    .formatted(name));
+        }
+        if (objective.comparesTypical()) {
+            found.add(
+                    "Invalid phases.%s.objective: it needs a completion from the policy (must be in a phase of type rl, which samples one)"
+                            .formatted(name));
+        }
+        if (!recipe.task().hasPreferences()) {
+            found.add(
+                    "Invalid phases.%s: pairs (must have a task with preference pairs: columns chosen and rejected, or others mapped to these roles in task.columns; for rated completions, use the method attribute-reward-model and list the ratings in task.columns, or pair them with SQL)"
+                            .formatted(name));
+        }
+        return found;
+    }
+}

@@ -1,0 +1,67 @@
+package org.waggle.driver.train.phase;
+
+import java.util.List;
+import org.waggle.common.data.Problem;
+import org.waggle.common.data.Seed;
+import org.waggle.common.failure.Check;
+import org.waggle.common.recipe.PhaseRecipe;
+import org.waggle.common.spi.Task;
+import org.waggle.driver.train.stage.RunContext;
+import org.waggle.driver.train.stage.SampleStore;
+import org.waggle.executor.guard.Guarded;
+import org.waggle.executor.policy.ModelSpec;
+import org.waggle.executor.policy.TokenizerCache;
+
+/** A runnable training phase: its recipe settings, and how it builds batches from the policies and the task. */
+public interface Phase extends PhaseRecipe {
+    /** Documents {@code passes}. */
+    String PASSES_DOC =
+            "Length in passes over the training rows (epochs), which may be fractional. Applies if steps is omitted or -1.";
+
+    /** Documents {@code last-batch}. */
+    String LAST_BATCH_DOC = "What happens to the rows at the end of a pass that do not fill a batch.";
+
+    /** Documents {@code evaluate-every}. */
+    String EVALUATE_DOC =
+            "Evaluation interval in steps, or as a fraction of the phase if below 1; 0 evaluates only at the end.";
+
+    /** Documents {@code early-stopping}. */
+    String STOPPING_DOC = "Ends the phase when a metric stops improving.";
+
+    /**
+     * Returns the source of this phase's training batches.
+     *
+     * @param store where rollouts are written
+     * @param exchange supplies groups from other nodes
+     */
+    ExperienceSource experience(RunContext context, SampleStore store, Exchange exchange);
+
+    /**
+     * Checks that the model can process a training problem, failing as a training step would.
+     *
+     * @param task the task that produced the problem
+     * @param seed the seed of the task's problems
+     * @throws org.waggle.common.failure.RunException if the model cannot process it
+     */
+    void requireFits(ModelSpec model, Guarded<Task> task, Seed seed, long index, Problem problem);
+
+    /** Returns the model's input sequences for a training problem. The parameters are those of {@link #requireFits}. */
+    default List<ExampleSequence> example(ModelSpec model, Guarded<Task> task, Seed seed, long index, Problem problem) {
+        return List.of(ExampleSequence.prompt(TokenizerCache.prompts(model).tokens(problem)));
+    }
+
+    /** Returns a recipe's phase as a runnable phase. */
+    static Phase of(PhaseRecipe recipe) {
+        return (Phase) recipe;
+    }
+
+    /** Checks the ranges of keys that all phases have. */
+    static void check(int steps, double passes) {
+        Check.that(
+                steps >= 1 || (steps == BY_PASSES && passes != 0),
+                "steps",
+                steps,
+                "must be >= 1, or -1 with passes > 0");
+        Check.that(passes >= 0, "passes", passes, "must be >= 0");
+    }
+}

@@ -1,0 +1,280 @@
+package org.waggle.driver.train.phase;
+
+import com.fasterxml.jackson.databind.node.JsonNodeFactory;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import java.io.Serializable;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.IntStream;
+import java.util.stream.LongStream;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+import org.waggle.common.data.Chat;
+import org.waggle.common.data.Problem;
+import org.waggle.common.data.Seed;
+import org.waggle.common.data.Split;
+import org.waggle.common.recipe.Components;
+import org.waggle.common.recipe.PhaseRecipe;
+import org.waggle.common.recipe.Recipe;
+import org.waggle.common.recipe.TrainingSignal;
+import org.waggle.common.spi.Environment;
+import org.waggle.common.spi.NoisyDemonstrations;
+import org.waggle.common.spi.Task;
+import org.waggle.common.warning.DataWarning;
+import org.waggle.common.warning.Log;
+import org.waggle.common.warning.Warning;
+import org.waggle.driver.dataset.Datasets;
+import org.waggle.driver.dataset.snapshot.SnapshotTask;
+import org.waggle.driver.spark.OnExecutor;
+import org.waggle.driver.train.review.Excerpt;
+import org.waggle.driver.train.stage.RunContext;
+import org.waggle.executor.episode.ExpertTask;
+import org.waggle.executor.episode.Openings;
+import org.waggle.executor.guard.Guarded;
+import org.waggle.executor.policy.ModelSpec;
+import org.waggle.executor.policy.TokenizerCache;
+import org.waggle.executor.prompt.EpisodeFormat;
+import org.waggle.executor.prompt.PromptInspection;
+import org.waggle.executor.prompt.Prompts;
+import org.waggle.executor.reward.math.MathAnswer;
+import org.waggle.executor.reward.math.MathText;
+import org.waggle.executor.task.DerivedTask;
+import org.waggle.executor.task.RowTask;
+import org.waggle.executor.tokenizer.LengthLimit;
+import org.waggle.executor.tokenizer.Tokenizer;
+
+/**
+ * The training examples of a phase, tokenized by the code that training uses.
+ *
+ * @param phase the phase
+ * @param model the model that it trains
+ * @param task its problems; a dataset must have been read
+ * @param seed decides their order
+ * @param environment null unless the phase samples episodes, whose openings are then its prompts
+ * @param extractsAnswer whether a reward extracts a final answer from the ground truth, as {@code math} does
+ */
+public record PhaseExamples(
+        Phase phase,
+        ModelSpec model,
+        Guarded<Task> task,
+        Seed seed,
+        @Nullable Guarded<Environment> environment,
+        boolean extractsAnswer)
+        implements Serializable {
+    static final String PROMPT_ONLY = "prompt only";
+
+    /** The number of problems that are searched for parts that the chat template omits. */
+    private static final int PROBED = 64;
+
+    /** The characters shown at each end of a long ground truth. */
+    private static final int GROUND_TRUTH_EDGE = 100;
+
+    /**
+     * Returns the examples of a phase on a task; empty if the task's rows have not been read.
+     *
+     * @param environment the recipe's environment, bound to its code and tables
+     */
+    public static Optional<PhaseExamples> of(
+            Recipe recipe, PhaseRecipe phase, ModelSpec model, Task task, Optional<Guarded<Environment>> environment) {
+        if (phase.replays() || DerivedTask.source(task) instanceof RowTask) {
+            return Optional.empty();
+        }
+        Guarded<Task> own =
+                Guarded.of(Datasets.forPhase(task, phase), recipe.engine().componentTimeoutSeconds());
+        return Optional.of(new PhaseExamples(
+                Phase.of(phase),
+                model,
+                phase instanceof Supervised sft ? sft.examples(own, environment, recipe.episodes()) : own,
+                new Seed(recipe.node(model.name()).seed()),
+                environment.filter(any -> phase.sampling().isPresent()).orElse(null),
+                !Components.find(recipe.of(phase).rewards(), MathAnswer.class).isEmpty()));
+    }
+
+    /** The lines that show a first example, and the warnings about the first problems. */
+    private record Findings(List<String> lines, List<Warning> warnings) implements Serializable {
+        void show(Log log) {
+            lines.forEach(log);
+            warnings.forEach(log::warn);
+        }
+    }
+
+    /** As {@link #show(Log)}, for a phase of a run. An environment is opened where it trains: on an executor. */
+    public static void show(RunContext context, PhaseRecipe phase, Task task, Log log) {
+        of(context.recipe(), phase, context.specs().get(0), task, context.environment())
+                .map(examples -> examples.opensEpisodes()
+                        ? OnExecutor.run(context.spark(), () -> List.of(examples.findings()))
+                                .get(0)
+                        : examples.findings())
+                .ifPresent(findings -> findings.show(log));
+    }
+
+    /** Shows the first example, and warns of data that the model does not see. */
+    public void show(Log log) {
+        findings().show(log);
+    }
+
+    private boolean opensEpisodes() {
+        return environment != null || task.component() instanceof ExpertTask;
+    }
+
+    private Findings findings() {
+        Prompts prompts = TokenizerCache.prompts(model);
+        List<String> lines = new ArrayList<>(List.of("example of phase %s, %s:".formatted(phase.name(), legend())));
+        Problem first = problem(0);
+        List<ExampleSequence> sequences = example(0, first);
+        sequences.stream().limit(2).forEach(sequence -> lines.add("  " + sequence.line(prompts.tokenizer())));
+        if (sequences.size() > 2) {
+            lines.add("  and %,d more in the same pack".formatted(sequences.size() - 2));
+        }
+        if (phase.signals().contains(TrainingSignal.REWARDS) && !first.answer().isBlank()) {
+            lines.add("  ground truth: " + groundTruth(first.answer()));
+        }
+        noise().ifPresent(lines::add);
+        return new Findings(lines, warnings(prompts, first));
+    }
+
+    private Optional<String> noise() {
+        if (phase instanceof Supervised
+                && task.component() instanceof NoisyDemonstrations noisy
+                && noisy.demonstrationNoise() > 0) {
+            return Optional.of(("  up to %d%% of the demonstrations are wrong on purpose, to show that a reward"
+                            + " can correct the mistakes that SFT copies")
+                    .formatted(Math.round(100 * noisy.demonstrationNoise())));
+        }
+        return Optional.empty();
+    }
+
+    private String groundTruth(String answer) {
+        String read = extractsAnswer ? MathText.ofGroundTruth(answer) : answer;
+        return read.equals(answer)
+                ? Excerpt.of(answer, GROUND_TRUTH_EDGE)
+                : "%s, as math reads it in: %s"
+                        .formatted(Excerpt.of(read, GROUND_TRUTH_EDGE), Excerpt.of(answer, GROUND_TRUTH_EDGE));
+    }
+
+    private List<Warning> warnings(Prompts prompts, Problem first) {
+        List<Problem> probed = Stream.concat(
+                        Stream.of(first),
+                        indices(first.chat().isEmpty() || opensEpisodes() ? 1 : PROBED)
+                                .skip(1)
+                                .map(this::problem))
+                .toList();
+        Stream<Warning> omitted = probed.stream()
+                .flatMap(problem -> omitted(prompts, problem).stream())
+                .distinct()
+                .map(part -> DataWarning.TEMPLATE_OMITS_PART.of("the model's chat template leaves out " + part));
+        return Stream.concat(omitted, RunRules.of(model).hints(this, probed).stream())
+                .toList();
+    }
+
+    /**
+     * Returns a hint if a message contains a control token. Skips datasets, whose rows were all checked when they were
+     * read.
+     */
+    Optional<String> controlToken(PromptInspection inspection, List<Problem> probed) {
+        return probed.stream()
+                .filter(problem -> !(DerivedTask.source(task.component()) instanceof SnapshotTask))
+                .flatMap(problem -> inspection.controlToken(problem, Stream.empty()).stream())
+                .findFirst()
+                .map(
+                        "control tokens inside message text, such as %s, are read as the structure of the conversation"
+                                ::formatted);
+    }
+
+    Optional<String> missingStop(PromptInspection inspection, List<Problem> probed) {
+        Optional<String> remedy = inspection
+                .endOfTurnWithoutStop(probed.get(0))
+                .map(
+                        ("the chat template ends turns with %1$s, at which generation does not stop (set eos_token=\"%1$s\""
+                                        + " in Python, or --eos-token '%1$s')")::formatted);
+        if (phase.signals().contains(TrainingSignal.REWARDS)
+                || !phase.objective().trainsWriter()) {
+            return remedy.filter(any -> phase.sampling().isPresent());
+        }
+        Tokenizer tokenizer = inspection.prompts().tokenizer();
+        long endless = IntStream.range(0, probed.size())
+                // The data summary counts the rows that lose their end to truncation.
+                .filter(index -> remedy.isPresent() || !isTruncated(index, probed.get(index)))
+                .filter(index ->
+                        example(index, probed.get(index)).stream().anyMatch(sequence -> lacksStop(sequence, tokenizer)))
+                .count();
+        return Optional.of(
+                        "no stop token is among the trained tokens of %s, so the model does not learn to stop: %s"
+                                .formatted(
+                                        probed.size() == 1
+                                                ? "this example"
+                                                : "%d of the first %d examples".formatted(endless, probed.size()),
+                                        remedy.orElse(
+                                                inspection.usesTemplate(probed.get(0))
+                                                        ? "end each assistant turn with the EOS token in the chat template"
+                                                        : "end each row with the EOS token, and keep its label (collators mask it if it is also the padding token)")))
+                .filter(hint -> endless > 0);
+    }
+
+    /** A row that is trained up to the last token allowed was truncated before the run, as for a collator. */
+    private boolean isTruncated(int index, Problem problem) {
+        int limit =
+                task.component() instanceof SnapshotTask rows ? rows.settings().maxTokens() : 0;
+        return LengthLimit.of(problem).isPresent()
+                || example(index, problem).stream()
+                        .anyMatch(one -> one.mask().length == limit && one.mask()[limit - 1]);
+    }
+
+    private static boolean lacksStop(ExampleSequence sequence, Tokenizer tokenizer) {
+        int[] trained = IntStream.range(0, sequence.tokens().length)
+                .filter(index -> sequence.mask()[index])
+                .map(index -> sequence.tokens()[index])
+                .toArray();
+        return trained.length > 0 && IntStream.of(trained).noneMatch(tokenizer::ends);
+    }
+
+    private List<ExampleSequence> example(long index, Problem problem) {
+        return environment == null
+                ? phase.example(model, task, seed, index, problem)
+                : List.of(ExampleSequence.prompt(
+                        new EpisodeFormat(TokenizerCache.prompts(model), problem.chat(), problem).prompt()));
+    }
+
+    private List<String> omitted(Prompts prompts, Problem problem) {
+        return phase.signals().contains(TrainingSignal.REWARDS)
+                ? prompts.omitted(problem)
+                : prompts.omittedWhenCompleted(problem);
+    }
+
+    private String legend() {
+        return phase.signals().contains(TrainingSignal.REWARDS)
+                ? PROMPT_ONLY
+                : RunRules.of(model).legend(phase);
+    }
+
+    /** Returns one JSON object for each sequence of the first examples, of at most one epoch. */
+    public Stream<ObjectNode> json(int count) {
+        Tokenizer tokenizer = TokenizerCache.prompts(model).tokenizer();
+        return indices(count).flatMap(index -> {
+            Problem problem = problem(index);
+            ObjectNode origin = JsonNodeFactory.instance
+                    .objectNode()
+                    .put("phase", phase.name())
+                    .put("index", index)
+                    .put("problem", problem.id());
+            return example(index, problem).stream().map(sequence -> sequence.addTo(origin.deepCopy(), tokenizer));
+        });
+    }
+
+    private Stream<Long> indices(int count) {
+        long size = task.call("its size", it -> it.size(Split.TRAIN));
+        return LongStream.range(0, Math.min(count, size)).boxed();
+    }
+
+    private Problem problem(long index) {
+        Problem problem =
+                task.callWithoutTimeout("training problem " + index, it -> it.problem(seed, Split.TRAIN, index));
+        if (environment == null) {
+            return problem;
+        }
+        Chat opening = Openings.of(environment, problem, seed.at("example").at(index), 0);
+        return new Problem(
+                problem.id(), problem.prompt(), EpisodeFormat.asOpening(opening), problem.answer(), problem.extra());
+    }
+}

@@ -1,0 +1,366 @@
+package org.waggle.driver.train.phase;
+
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
+import org.waggle.common.data.Auto;
+import org.waggle.common.data.Choice;
+import org.waggle.common.data.Default;
+import org.waggle.common.data.Doc;
+import org.waggle.common.data.Problem;
+import org.waggle.common.data.SamplingSettings;
+import org.waggle.common.data.Seed;
+import org.waggle.common.failure.Check;
+import org.waggle.common.recipe.CorrectionRecipe;
+import org.waggle.common.recipe.EarlyStopping;
+import org.waggle.common.recipe.ExchangeRecipe;
+import org.waggle.common.recipe.FailedReward;
+import org.waggle.common.recipe.Interval;
+import org.waggle.common.recipe.LastBatch;
+import org.waggle.common.recipe.Later;
+import org.waggle.common.recipe.NodeRecipe;
+import org.waggle.common.recipe.OptimizerRecipe;
+import org.waggle.common.recipe.Recipe;
+import org.waggle.common.recipe.ReferenceRecipe;
+import org.waggle.common.recipe.SamplerFit;
+import org.waggle.common.recipe.TrainingSignal;
+import org.waggle.common.spi.AdvantageEstimator;
+import org.waggle.common.spi.Allocator;
+import org.waggle.common.spi.Composer;
+import org.waggle.common.spi.Objective;
+import org.waggle.common.spi.Reward;
+import org.waggle.common.spi.Sampler;
+import org.waggle.common.spi.Selector;
+import org.waggle.common.spi.Task;
+import org.waggle.driver.train.replay.RecordedStage;
+import org.waggle.driver.train.replay.RecordedTask;
+import org.waggle.driver.train.stage.RunContext;
+import org.waggle.driver.train.stage.SampleStore;
+import org.waggle.executor.advantage.NormalizeThenSum;
+import org.waggle.executor.composer.NoReward;
+import org.waggle.executor.guard.Guarded;
+import org.waggle.executor.objective.UnpairedObjective;
+import org.waggle.executor.policy.ModelSpec;
+import org.waggle.executor.policy.TokenizerCache;
+import org.waggle.executor.rollout.ContextLengthCheck;
+import org.waggle.executor.selector.None;
+import org.waggle.executor.task.Query;
+
+/** Reinforcement learning: rollout, reward, advantage, selection, update. */
+@Doc("Reinforcement learning: generates completions, scores them, estimates advantages and updates the" + " policy.")
+public record Reinforcement(
+        @Doc("Phase name in metrics and progress output. Defaults to its type.")
+        String name,
+
+        @Auto(Choice.MODEL) @Doc("Name of the model to train.")
+        String model,
+
+        @Default("200") @Doc("Number of training steps. Each generates one batch of rollouts and trains on it.")
+        int steps,
+
+        @Later @Default("0") @Doc(Phase.PASSES_DOC) double passes,
+        @Later @Default("auto") @Doc(Phase.LAST_BATCH_DOC) LastBatch lastBatch,
+
+        @Default("32") @Doc("Batch size: prompts per step.") int problems,
+
+        @Default("fixed") @Doc("Number of completions per prompt (group size), fixed or adaptive.")
+        Allocator allocator,
+
+        @Default("plain") @Doc("Generation settings.") Sampler sampler,
+
+        @Default("weighted-sum") @Doc("Combines the reward channels into one reward.")
+        Composer composer,
+
+        @Default("stop")
+        @Doc("Action when a reward fails: stop ends the run; drop skips the completion, records the reason in the"
+                + " rollouts table and counts it in reward/dropped.")
+        FailedReward failedRewards,
+
+        @Default("group-mean") @Doc("Advantage estimator.") AdvantageEstimator advantage,
+
+        @Default("drop-zero-variance") @Doc("Selects the completions to train on.")
+        Selector selector,
+
+        @Default("1") @Doc("Number of passes over each batch of rollouts (PPO epochs).")
+        int epochs,
+
+        @Default("1") @Doc("Number of mini-batches per pass, one optimizer update each.")
+        int miniBatches,
+
+        @Later
+        @Default("false")
+        @Doc("Draws mini-batches from single completions instead of whole groups, so that an update can be smaller than"
+                + " a group. Advantages still come from whole groups.")
+        boolean splitGroups,
+
+        @Default("clipped-ratio") @Doc("Loss function.") Objective objective,
+
+        @Auto(Choice.REFERENCE) @Doc("Reference model for the KL penalty or a pairwise loss.")
+        ReferenceRecipe reference,
+
+        @Auto(Choice.CORRECTION)
+        @Doc("Importance sampling correction for the mismatch between sampler and trainer probabilities.")
+        CorrectionRecipe correction,
+
+        @Default("{}") @Doc("Optimizer and learning rate settings.")
+        OptimizerRecipe optimizer,
+
+        @Default("20") @Doc(Phase.EVALUATE_DOC) Interval evaluateEvery,
+
+        @Later @Default(EarlyStopping.DEFAULT_KEYS) @Doc(Phase.STOPPING_DOC)
+        EarlyStopping earlyStopping,
+
+        @Later @Default("recipe") @Doc("Training data of this phase. Evaluators use the recipe's top-level task.")
+        Task task,
+
+        @Later
+        @Default("drawn")
+        @Doc("Source of completions. By default the policy generates them; recorded replays the phase's query with"
+                + " its stored tokens, log-probabilities and rewards; given only scores the dataset's completions.")
+        Completions completions,
+
+        @Later @Default("{}") @Doc("Reward functions that replace the recipe's in this phase; {} uses the recipe's.")
+        Map<String, Reward> rewards)
+        implements Phase {
+    /** Where the completions of a step come from. */
+    public enum Completions {
+        /** Sampled from the policy, in numbers set by the allocator. */
+        DRAWN,
+        /** Replayed from the phase's query over recorded rollouts. */
+        RECORDED,
+        /** Taken from the task's preference pairs or completions. */
+        GIVEN
+    }
+
+    public Reinforcement {
+        Phase.check(steps, passes);
+        Check.that(problems >= 1, "problems", problems, "must be >= 1");
+        Check.that(epochs >= 1, "epochs", epochs, "must be >= 1");
+        Check.that(miniBatches >= 1, "mini-batches", miniBatches, "must be >= 1");
+        Recipe.requireChannels(rewards);
+        rewards = Collections.unmodifiableSortedMap(new TreeMap<>(rewards));
+    }
+
+    @Override
+    public boolean replays() {
+        return completions == Completions.RECORDED;
+    }
+
+    @Override
+    public boolean trains() {
+        return !(selector instanceof None);
+    }
+
+    @Override
+    public boolean usesReference() {
+        return objective.usesReference() || advantage.usesReference();
+    }
+
+    @Override
+    public int updatesPerStep() {
+        return epochs * miniBatches;
+    }
+
+    @Override
+    public int problemsPerStep() {
+        return problems;
+    }
+
+    @Override
+    public Set<TrainingSignal> signals() {
+        return Set.of(TrainingSignal.REWARDS);
+    }
+
+    @Override
+    public boolean isRewarded() {
+        return !(composer instanceof NoReward);
+    }
+
+    @Override
+    public Set<String> validationMetrics(Recipe recipe) {
+        return Validation.metrics(recipe, this);
+    }
+
+    @Override
+    public Optional<SamplingSettings> sampling() {
+        return completions == Completions.DRAWN ? Optional.of(sampler.settings()) : Optional.empty();
+    }
+
+    @Override
+    public int completionsPerStep() {
+        return completions == Completions.DRAWN
+                ? problems * allocator.sizeOfEveryGroup().orElse(0)
+                : 0;
+    }
+
+    @Override
+    public Optional<FailedReward> failedReward() {
+        return Optional.of(failedRewards);
+    }
+
+    @Override
+    public ExperienceSource experience(RunContext context, SampleStore store, Exchange exchange) {
+        return new ReinforcementSource(this, context, rollouts(context), store, exchange);
+    }
+
+    private Rollouts rollouts(RunContext context) {
+        if (context.recipe().task() instanceof RecordedTask recorded) {
+            return new RecordedRollouts(new RecordedStage(context, recorded.samples()));
+        }
+        if (completions == Completions.GIVEN) {
+            return new DatasetRollouts(this, context);
+        }
+        return context.servers()
+                .<Rollouts>map(fleet -> new ServedRollouts(this, context, fleet))
+                .orElseGet(() -> new PolicyRollouts(this, context));
+    }
+
+    @Override
+    public void requireFits(ModelSpec model, Guarded<Task> task, Seed seed, long index, Problem problem) {
+        if (sampling().isPresent()) {
+            new ContextLengthCheck(model, sampler.settings()).tokens(TokenizerCache.prompts(model), problem);
+        }
+    }
+
+    @Override
+    public List<String> contradictions(String key, NodeRecipe node) {
+        String error = composer.objection(node.rewards().keySet());
+        return error.isEmpty()
+                ? InitialCritic.contradictions(this, node.rewards())
+                : List.of("Invalid %s.rewards: composer of phase %s: %s".formatted(key, name, error));
+    }
+
+    private List<String> contradictionsOfCompletions() {
+        List<String> found = new ArrayList<>();
+        if (replays() && !(task instanceof Query)) {
+            found.add(
+                    "Invalid phases.%s.completions: recorded (must have a task {type: query, sql: SELECT * FROM rollouts}, which provides them)"
+                            .formatted(name));
+        }
+        if (completions == Completions.GIVEN && !(selector instanceof None)) {
+            found.add(
+                    "Invalid phases.%s.selector: it selects completions for training (must be none with given completions: they were not sampled from a policy; use a pairs or sft phase to train on them)"
+                            .formatted(name));
+        }
+        return found;
+    }
+
+    private List<String> contradictionsOfMiniBatches() {
+        String tooMany = "Invalid phases.%s.mini-batches: %d (must be at most its %d %s)";
+        if (!splitGroups) {
+            return miniBatches > problems
+                    ? List.of(tooMany.formatted(name, miniBatches, problems, "problems, unless split-groups is true"))
+                    : List.of();
+        }
+        if (objective.comparesPairs()) {
+            return List.of(
+                    "Invalid phases.%s.split-groups: true (must be false: the objective compares the completions of a group, so an update needs them together)"
+                            .formatted(name));
+        }
+        return completionsPerStep() > 0 && miniBatches > completionsPerStep()
+                ? List.of(tooMany.formatted(name, miniBatches, completionsPerStep(), "completions"))
+                : List.of();
+    }
+
+    private List<String> contradictionsOfAdvantage(Recipe recipe) {
+        if (advantage.usesReference() && !recipe.nodes().isEmpty()) {
+            return List.of(
+                    "Invalid phases.%s.advantage: it uses a reference policy (must not with nodes; set the objective's kl-coefficient instead)"
+                            .formatted(name));
+        }
+        if (NormalizeThenSum.lacksWeights(advantage, composer, recipe.rewards().keySet())) {
+            return List.of(
+                    "Invalid phases.%s.composer: it is no weighted sum (must be weighted-sum: the advantage normalize-then-sum takes only its weights)"
+                            .formatted(name));
+        }
+        return InitialCritic.contradictions(this, recipe.rewards());
+    }
+
+    private List<String> contradictionsOfRewards(Recipe recipe) {
+        List<String> found = new ArrayList<>();
+        if (isRewarded() && recipe.rewards().isEmpty()) {
+            found.add("Missing value: rewards (phase %s needs at least one)".formatted(name));
+        }
+        String error = !isRewarded() && trains() && divergence().isEmpty()
+                ? "none (must combine the rewards, unless the objective is divergence)"
+                : composer.objection(recipe.rewards().keySet());
+        if (!error.isEmpty()) {
+            found.add("Invalid phases.%s.composer: %s".formatted(name, error));
+        }
+        if (divergence().isPresent() && !(correction instanceof CorrectionRecipe.None)) {
+            found.add("Invalid phases.%s.correction: it weights advantages (must be none: a divergence has none)"
+                    .formatted(name));
+        }
+        if (UnpairedObjective.in(objective).isPresent()) {
+            found.add("Invalid phases.%s.objective: it trains on labels (must be in a phase of type labelled)"
+                    .formatted(name));
+        }
+        return found;
+    }
+
+    private List<String> contradictionsOfSampler(Recipe recipe) {
+        return new SamplerFit(
+                        recipe.engine().slots(),
+                        allocator.sizeOfEveryGroup().orElse(1),
+                        recipe.rewards().keySet())
+                .contradictions("phases.%s.sampler".formatted(name), sampler);
+    }
+
+    /**
+     * Checks the critic's settings. It computes values during rollout, so the policy must sample its own completions.
+     */
+    private List<String> contradictionsOfCritic(Recipe recipe) {
+        boolean hasCritic = objective.trainsValueHead();
+        if (hasCritic != advantage.usesCritic()) {
+            return List.of((hasCritic
+                            ? "Invalid phases.%s.advantage: it does not use a critic (must be one that does, such as"
+                                    + " gae: the objective trains a critic)"
+                            : "Invalid phases.%s.objective: it does not train a critic (must be one that does, such as"
+                                    + " actor-critic: the advantage needs one)")
+                    .formatted(name));
+        }
+        return hasCritic && (replays() || !(recipe.exchange() instanceof ExchangeRecipe.None))
+                ? List.of(
+                        "Invalid phases.%s: it trains on completions from other policies (must sample its own: the critic estimates values during rollout)"
+                                .formatted(name))
+                : List.of();
+    }
+
+    @Override
+    public List<String> contradictions(Recipe recipe) {
+        List<String> found = Phase.super.contradictions(recipe);
+        found.addAll(contradictionsOfMiniBatches());
+        found.addAll(contradictionsOfCompletions());
+        found.addAll(contradictionsOfCritic(recipe));
+        found.addAll(contradictionsOfAdvantage(recipe));
+        found.addAll(new ServerLimits(this, recipe.rollouts()).contradictions());
+        found.addAll(new EnvironmentLimits(this, recipe).contradictions());
+        found.addAll(contradictionsOfSampler(recipe));
+        if (objective.comparesPairs() && !selector.picksPairs()) {
+            found.add(
+                    "Invalid phases.%s.selector: it does not select pairs (must select pairs for a pairwise objective)"
+                            .formatted(name));
+        }
+        found.addAll(contradictionsOfRewards(recipe));
+        if ((updatesPerStep() > 1 || replays()) && !(correction instanceof CorrectionRecipe.None)) {
+            found.add(
+                    "Invalid phases.%s.correction: %s (must be none with %s: their importance ratios already use the sampler's probabilities)"
+                            .formatted(
+                                    name,
+                                    correction.getClass().getSimpleName().toLowerCase(Locale.ROOT),
+                                    replays() ? "recorded completions" : updatesPerStep() + " updates per step"));
+        }
+        int groupSize = allocator.sizeOfEveryGroup().orElse(Integer.MAX_VALUE);
+        if (groupSize < advantage.smallestGroup()) {
+            found.add(
+                    "Invalid phases.%s.allocator: groups of %d (must be >= %d: the advantage compares the completions of a problem)"
+                            .formatted(name, groupSize, advantage.smallestGroup()));
+        }
+        return found;
+    }
+}

@@ -1,0 +1,106 @@
+package org.waggle.driver.train.phase;
+
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import org.waggle.common.data.Auto;
+import org.waggle.common.data.Choice;
+import org.waggle.common.data.Default;
+import org.waggle.common.data.Doc;
+import org.waggle.common.data.Seed;
+import org.waggle.common.recipe.EarlyStopping;
+import org.waggle.common.recipe.EpisodeRecipe;
+import org.waggle.common.recipe.Interval;
+import org.waggle.common.recipe.LastBatch;
+import org.waggle.common.recipe.Later;
+import org.waggle.common.recipe.OptimizerRecipe;
+import org.waggle.common.recipe.Recipe;
+import org.waggle.common.recipe.TrainingSignal;
+import org.waggle.common.spi.Environment;
+import org.waggle.common.spi.Objective;
+import org.waggle.common.spi.Task;
+import org.waggle.driver.train.stage.RunContext;
+import org.waggle.executor.episode.ExpertTask;
+import org.waggle.executor.gradient.ItemMaker;
+import org.waggle.executor.guard.Guarded;
+import org.waggle.executor.policy.ModelSpec;
+
+/** Supervised training on the task's demonstrations. */
+@Doc("Supervised fine-tuning (SFT) on the task's completions.")
+public record Supervised(
+        @Doc("Phase name in metrics and progress output. Defaults to its type.")
+        String name,
+
+        @Auto(Choice.MODEL) @Doc("Name of the model to train.")
+        String model,
+
+        @Default("200") @Doc("Number of training steps, one optimizer update each.")
+        int steps,
+
+        @Later @Default("0") @Doc(Phase.PASSES_DOC) double passes,
+        @Later @Default("auto") @Doc(Phase.LAST_BATCH_DOC) LastBatch lastBatch,
+
+        @Default("32") @Doc("Batch size: examples per step.")
+        int batchSize,
+
+        @Default("cross-entropy") @Doc("Loss function.") Objective objective,
+
+        @Default("{learning-rate: auto 2e-5, schedule: {shape: linear, warm-up: 10}}")
+        @Doc("Optimizer and learning rate settings.")
+        OptimizerRecipe optimizer,
+
+        @Default("20") @Doc(Phase.EVALUATE_DOC) Interval evaluateEvery,
+
+        @Later @Default(EarlyStopping.DEFAULT_KEYS) @Doc(Phase.STOPPING_DOC)
+        EarlyStopping earlyStopping,
+
+        @Later @Default("recipe") @Doc("Training data of this phase. Evaluators use the recipe's top-level task.")
+        Task task)
+        implements TextPhase {
+    public Supervised {
+        TextPhase.check(steps, batchSize, passes);
+    }
+
+    @Override
+    public Set<TrainingSignal> signals() {
+        return Set.of(TrainingSignal.DEMONSTRATIONS);
+    }
+
+    @Override
+    public ItemMaker items(Guarded<Task> task, Seed seed, ModelSpec model) {
+        return RunRules.of(model).demonstrations(task, seed);
+    }
+
+    /**
+     * Returns the task that supplies a node's demonstrations. A phase with its own task trains on that task's
+     * conversations, rather than on an environment's expert.
+     */
+    @Override
+    public Guarded<Task> examples(RunContext context, int node) {
+        return examples(
+                context.task(node), context.environment(), context.recipe().episodes());
+    }
+
+    Guarded<Task> examples(Guarded<Task> own, Optional<Guarded<Environment>> environment, EpisodeRecipe limits) {
+        return environment
+                .filter(any -> !hasOwnTask())
+                .map(guarded -> own.with(new ExpertTask(own.component(), guarded, limits.maxTurns())))
+                .orElse(own);
+    }
+
+    @Override
+    public List<String> contradictions(Recipe recipe) {
+        List<String> found = TextPhase.super.contradictions(recipe);
+        if (objective.comparesPairs()) {
+            found.add("Invalid phases.%s.objective: it is pairwise (must train on single completions)".formatted(name));
+        }
+        // An environment may have an expert; ExpertTask reports a problem without a completion.
+        if (!recipe.task().hasDemonstrations() && (hasOwnTask() || !recipe.hasEnvironment())) {
+            found.add(
+                    ("Invalid phases.%s: sft (the task has no completions to train on; if a column holds them, list it"
+                                    + " in task.columns as completion, along with the prompt's)")
+                            .formatted(name));
+        }
+        return found;
+    }
+}

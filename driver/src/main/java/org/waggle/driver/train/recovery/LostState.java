@@ -1,0 +1,51 @@
+package org.waggle.driver.train.recovery;
+
+import java.util.List;
+import java.util.Optional;
+import org.jspecify.annotations.Nullable;
+import org.waggle.common.failure.FailureKind;
+import org.waggle.common.failure.RunException;
+
+/** Detects that Spark has lost state permanently: all replicas of a block, or a shuffle that cannot be recomputed. */
+final class LostState {
+    /** Substrings of Spark's error messages. Error condition names are stable across Spark versions. */
+    private static final List<String> SIGNS = List.of(
+            "CHECKPOINT_RDD_BLOCK_ID_NOT_FOUND",
+            // The same failure in Spark 3.5, which has no name for it.
+            "Checkpoint block",
+            "BlockNotFoundException",
+            "Failed to get broadcast_",
+            "MetadataFetchFailedException",
+            "FetchFailed",
+            "ExecutorLostFailure",
+            "ExecutorDeadException",
+            "Master removed our application");
+
+    private LostState() {}
+
+    /** Wraps a lost-state failure in an exception that explains how to resume. */
+    static RunException explain(Exception failure, String sign, ResumeHint resume) {
+        return new RunException(
+                FailureKind.LOST,
+                "Lost state: Spark aborted the job after losing executors, %s (resume from the last checkpoint with: %s)"
+                        .formatted(sign, resume.command()),
+                failure);
+    }
+
+    /** Returns the part of Spark's message that indicates lost state, or empty for any other failure. */
+    static Optional<String> sign(Throwable failure) {
+        return Optional.ofNullable(found(failure));
+    }
+
+    private static @Nullable String found(Throwable failure) {
+        String found = null;
+        for (Throwable cause = failure; cause != null; cause = cause.getCause()) {
+            if (cause instanceof RunException) {
+                return null;
+            }
+            String message = String.valueOf(cause);
+            found = SIGNS.stream().filter(message::contains).findFirst().orElse(found);
+        }
+        return found;
+    }
+}

@@ -1,0 +1,34 @@
+package org.waggle.driver.train.recovery;
+
+import org.apache.spark.api.java.JavaSparkContext;
+import org.waggle.common.checkpoint.RunFolder;
+import org.waggle.common.storage.Storage;
+import org.waggle.driver.observe.progress.Shell;
+
+/**
+ * Tells the user how to resume a run.
+ *
+ * @param run the run folder, as messages show it
+ * @param master Spark's master. A run does not store it, and would otherwise resume on the driver's machine
+ */
+public record ResumeHint(String run, String master) {
+    /** Returns the hint for a run folder. */
+    public static ResumeHint of(RunFolder folder, JavaSparkContext spark) {
+        return new ResumeHint(Storage.shown(folder.root()), spark.master());
+    }
+
+    /** Returns the shell command that resumes the run. */
+    public String command() {
+        return master.startsWith("local")
+                ? Shell.waggle("train", "--resume", run)
+                : Shell.waggle("train", "--resume", run, "--master", master);
+    }
+
+    /** Returns the message of a stopped run, given the step of its latest checkpoint, or 0 if it has none. */
+    public String stopped(int checkpoint) {
+        return "Stopped %s (resume with: %s)"
+                .formatted(
+                        checkpoint == 0 ? "before the first checkpoint" : "with a checkpoint after step " + checkpoint,
+                        command());
+    }
+}

@@ -1,0 +1,171 @@
+package org.waggle.driver.train.stage;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.IntStream;
+import org.apache.hadoop.fs.Path;
+import org.apache.spark.api.java.JavaRDD;
+import org.apache.spark.broadcast.Broadcast;
+import org.waggle.common.data.Precision;
+import org.waggle.common.recipe.AdapterRecipe.Lora;
+import org.waggle.common.storage.ChecksummedFile;
+import org.waggle.common.storage.SerializableStorage;
+import org.waggle.common.storage.Storage;
+import org.waggle.common.weights.FloatBytes;
+import org.waggle.driver.spark.GatherRdd;
+import org.waggle.driver.spark.Transfers;
+import org.waggle.driver.spark.state.NodeModels;
+import org.waggle.driver.spark.state.Policies;
+import org.waggle.driver.spark.state.ShardLayout;
+import org.waggle.driver.spark.state.StateShard;
+import org.waggle.driver.spark.state.StateStorage;
+import org.waggle.driver.spark.state.StoredMoments;
+import org.waggle.driver.spark.state.TrainedWeightsWriter;
+import org.waggle.driver.spark.state.WeightShard;
+import org.waggle.executor.model.FrozenTensors;
+import org.waggle.executor.model.ModelFolder;
+import org.waggle.executor.model.StoredWeights;
+import org.waggle.executor.model.export.FrozenFiles;
+import org.waggle.executor.policy.InitialWeights;
+import org.waggle.executor.policy.ModelSpec;
+
+/**
+ * Writes and reads checkpoints on the executors. One task per node streams the float32 master weights to
+ * {@code NODE/model.safetensors}, or {@code NODE/adapter_model.safetensors} for an adapter, and a critic's weights to
+ * {@code NODE/critic/}. Each shard of the optimizer moments goes to {@code NODE-optimizer/}.
+ */
+public final class CheckpointStage {
+    private static final String REFERENCE = "-reference";
+
+    private final RunContext context;
+    private final UpdateStage updateStage;
+    private final InitialStage initialStage;
+    private final SerializableStorage hadoop;
+
+    /** Creates the stage for a run. */
+    public CheckpointStage(RunContext context, UpdateStage updateStage, InitialStage initialStage, Storage storage) {
+        this.context = context;
+        this.updateStage = updateStage;
+        this.initialStage = initialStage;
+        this.hadoop = new SerializableStorage(storage.configuration());
+    }
+
+    /**
+     * Writes weights and moments of all nodes, and their reference if there is one.
+     *
+     * @param folder folder of the checkpoint
+     * @return the files, with their checksums
+     */
+    public List<ChecksummedFile> save(Path folder, Policies policies) {
+        List<ChecksummedFile> files = new ArrayList<>(saveWeights(folder, "", master(policies)));
+        policies.reference().ifPresent(reference -> files.addAll(saveWeights(folder, REFERENCE, reference)));
+        files.addAll(saveMoments(folder, policies.optimizer()));
+        return files;
+    }
+
+    /** Writes only the models, as a checkpoint has them, and returns the first node's folder. */
+    public Path saveModels(Path folder, Policies policies) {
+        saveWeights(folder, "", master(policies));
+        ModelSpec spec = context.specs().get(0);
+        Path model = new Path(folder, spec.name());
+        Storage storage = hadoop.open();
+        ModelFolder.small(spec).forEach((name, bytes) -> storage.replace(new Path(model, name), bytes));
+        return model;
+    }
+
+    /**
+     * Reads what {@link #save} wrote.
+     *
+     * @param version number of updates applied to the weights
+     * @param updates number of updates accumulated in the optimizer moments
+     */
+    public Policies load(Path folder, long version, long updates) {
+        context.describe("load checkpoint");
+        List<InitialWeights> weights = sources(folder, "");
+        StoredMoments moments = moments(folder);
+        ShardLayout layout = shardLayout();
+        return updateStage.keep(
+                version,
+                updates,
+                shards().map(shard -> moments.read(
+                        shard,
+                        layout.from(shard),
+                        weights.get(layout.node(shard)).read(layout.from(shard), layout.length(shard)))));
+    }
+
+    /** Returns the folder of a model's reference policy, given the model's folder in a checkpoint. */
+    public static Path referenceOf(Path model) {
+        return model.suffix(REFERENCE);
+    }
+
+    /** Returns the policies with the reference policy that {@link #save} wrote. */
+    public Policies withReference(Path folder, Policies policies) {
+        return policies.withReference(Optional.of(initialStage.reference(sources(folder, REFERENCE))));
+    }
+
+    private List<ChecksummedFile> saveWeights(Path folder, String suffix, JavaRDD<WeightShard> weights) {
+        int nodes = context.specs().size();
+        GatherRdd.Lanes oneTaskEach =
+                new GatherRdd.Lanes(nodes, 1, context.engine().shards());
+        JavaRDD<Integer> work =
+                context.spark().parallelize(IntStream.range(0, nodes).boxed().toList(), nodes);
+        // Capture the broadcast, or the models' tokenizers would be serialized with every task.
+        Broadcast<NodeModels> models = context.nodes();
+        SerializableStorage conf = hadoop;
+        String root = folder.toString();
+        return Transfers.collect(GatherRdd.of(work, 0, List.of(weights), oneTaskEach, (node, lane, items, gathered) -> {
+            ModelSpec spec = models.value().specs().get(node);
+            // An adapter and a reference policy are not complete models.
+            boolean isComplete = !(spec.adapter() instanceof Lora || suffix.equals(REFERENCE));
+            FrozenTensors frozen = isComplete
+                    ? FrozenTensors.of(spec.shape(), models.value().bases().get(node))
+                    : FrozenTensors.NONE;
+            Storage storage = conf.open();
+            try (TrainedWeightsWriter writer =
+                    TrainedWeightsWriter.create(storage, new Path(root), spec.name() + suffix, spec, frozen)) {
+                gathered.get(0).forEach(shard -> writer.write(FloatBytes.of(shard.values())));
+                List<ChecksummedFile> files = new ArrayList<>(writer.finish());
+                if (isComplete) {
+                    files.addAll(FrozenFiles.write(spec, storage, new Path(root), spec.name() + "/"));
+                }
+                return files.iterator();
+            }
+        }));
+    }
+
+    /** Returns the float32 master weights, from which a resumed run continues bit for bit. */
+    private JavaRDD<WeightShard> master(Policies policies) {
+        StateStorage stateStorage = context.storageStrategy();
+        return context.engine().precision() == Precision.FLOAT32
+                ? policies.weights()
+                : policies.optimizer().map(shard -> stateStorage.weights(shard, Precision.FLOAT32));
+    }
+
+    private List<ChecksummedFile> saveMoments(Path folder, JavaRDD<StateShard> state) {
+        StoredMoments moments = moments(folder);
+        return Transfers.collect(state.map(moments::write));
+    }
+
+    private StoredMoments moments(Path folder) {
+        List<String> names = context.specs().stream().map(ModelSpec::name).toList();
+        return new StoredMoments(hadoop, folder.toString(), names, shardLayout());
+    }
+
+    private List<InitialWeights> sources(Path folder, String suffix) {
+        List<InitialWeights> sources = new ArrayList<>();
+        SerializableStorage files = hadoop;
+        context.specs()
+                .forEach(spec -> sources.add(StoredWeights.of(files, new Path(folder, spec.name() + suffix), spec)));
+        return List.copyOf(sources);
+    }
+
+    private ShardLayout shardLayout() {
+        return context.shardLayout();
+    }
+
+    private JavaRDD<Integer> shards() {
+        int count = context.shards();
+        return context.spark().parallelize(IntStream.range(0, count).boxed().toList(), count);
+    }
+}

@@ -1,0 +1,136 @@
+package org.waggle.driver.train.stage;
+
+import java.io.Serializable;
+import java.util.Comparator;
+import java.util.Iterator;
+import java.util.List;
+import java.util.function.Function;
+import org.apache.spark.api.java.JavaRDD;
+import org.apache.spark.storage.StorageLevel;
+import org.waggle.common.recipe.ReferenceRecipe;
+import org.waggle.driver.spark.ColocatedRdd;
+import org.waggle.driver.spark.GatherRdd;
+import org.waggle.driver.spark.GradientShuffle;
+import org.waggle.driver.spark.Transfers;
+import org.waggle.driver.spark.state.GradientShard;
+import org.waggle.driver.spark.state.LocalGradientTransfer;
+import org.waggle.driver.spark.state.Policies;
+import org.waggle.driver.spark.state.ReducedShard;
+import org.waggle.driver.spark.state.ShardLayout;
+import org.waggle.driver.spark.state.StateStorage;
+import org.waggle.driver.train.plan.Experience;
+import org.waggle.executor.engine.Dropout;
+import org.waggle.executor.gradient.GradientWorker;
+import org.waggle.executor.optimizer.FlatRange;
+import scala.Tuple2;
+
+/**
+ * Computes an update's gradient. Each {@link GradientTask} computes the gradient of its lanes' items and splits it into
+ * shards, which are shuffled to their owners and summed in lane order. This is a reduce-scatter over Spark's shuffle
+ * (BigDL, Dai et al., SoCC 2019).
+ */
+public final class GradientStage {
+    /**
+     * Name of the metric that counts the prompt and completion tokens trained on. It is a plain sum, without a weight
+     * to average by.
+     */
+    public static final String TOKENS = "num_tokens";
+
+    private final RunContext context;
+
+    /** Creates the stage for a run. */
+    public GradientStage(RunContext context) {
+        this.context = context;
+    }
+
+    /**
+     * How one node's gradient is computed in an update.
+     *
+     * @param frozen where the gradient is set to 0, which keeps those parameters out of its norm and of Adam's step
+     */
+    public record NodeWork(GradientWorker worker, Dropout dropout, List<FlatRange> frozen) implements Serializable {}
+
+    /**
+     * Computes the gradient of one update and waits for it.
+     *
+     * @param nodes how each node's gradient is computed, [nodes]
+     * @param update update within the step, from 0
+     * @param reference the objective's reference policy
+     */
+    public Gradient run(
+            List<NodeWork> nodes, int update, Experience experience, Policies policies, ReferenceRecipe reference) {
+        GatherRdd.Lanes lanes = context.lanes().inTasksOf(context.engine().lanesPerTask());
+        return reduce(policies, transfer -> {
+            GradientTask task = new GradientTask(
+                    List.copyOf(nodes),
+                    PolicyGather.of(context, policies),
+                    LaneReference.of(context, policies, reference),
+                    context.shardLayout(),
+                    context.storageStrategy(),
+                    transfer);
+            JavaRDD<Tuple2<Integer, GradientShard>> parts = GatherRdd.ofTasks(
+                    experience.items(), update * lanes.count(), policies.withReferenceWeights(), lanes, task);
+            return context.taskResources().withGpuPerLane(parts, lanes.perTask());
+        });
+    }
+
+    /**
+     * Sums the lanes' gradients shard by shard, and waits for the result.
+     *
+     * @param policies the policies being trained; each shard is summed next to its optimizer state, where the update
+     *     needs it
+     * @param parts computes each lane's contribution to each shard, and registers it with the gradient transfer that it
+     *     is given
+     */
+    public Gradient reduce(
+            Policies policies, Function<LocalGradientTransfer, JavaRDD<Tuple2<Integer, GradientShard>>> parts) {
+        LocalGradientTransfer transfer = context.storageStrategy().handover();
+        JavaRDD<GradientShard> arriving = GradientShuffle.byShard(
+                parts.apply(transfer), context.shards(), context.shardLayout().maxBytes());
+        return sum(ColocatedRdd.of(policies.optimizer(), arriving), transfer);
+    }
+
+    private Gradient sum(JavaRDD<GradientShard> arriving, LocalGradientTransfer transfer) {
+        ShardLayout layout = context.shardLayout();
+        StateStorage stateStorage = context.storageStrategy();
+        // One replica suffices: it lasts one update, and can be summed again from the lanes' parts.
+        JavaRDD<ReducedShard> reduced = Transfers.persist(
+                arriving.mapPartitionsWithIndex((shard, arrived) -> reduce(stateStorage, layout, shard, arrived), true),
+                StorageLevel.MEMORY_AND_DISK());
+        List<ReducedShard.Partial> partials =
+                Transfers.collect(context.taskResources().withoutGpu(reduced.map(ReducedShard::partial))).stream()
+                        .sorted(Comparator.comparingInt(ReducedShard.Partial::index))
+                        .toList();
+        return new Gradient(reduced, partials, transfer);
+    }
+
+    private static Iterator<ReducedShard> reduce(
+            StateStorage stateStorage, ShardLayout layout, int shard, Iterator<GradientShard> arrived) {
+        return List.of(stateStorage.sum(shard, layout.length(shard), GradientShard.collect(arrived)))
+                .iterator();
+    }
+
+    /**
+     * The gradient of an update, cached by Spark until closed.
+     *
+     * @param shards the shards, one per partition
+     * @param partials the driver's summary of each shard, in shard order
+     * @param transfer carried the lanes' contributions to the sum
+     */
+    public record Gradient(
+            JavaRDD<ReducedShard> shards, List<ReducedShard.Partial> partials, LocalGradientTransfer transfer)
+            implements AutoCloseable {
+        /**
+         * Frees the lane gradients that were passed by reference. Must be called once this gradient has been applied.
+         */
+        public void spent() {
+            transfer.finish();
+        }
+
+        @Override
+        public void close() {
+            Transfers.unpersist(shards, false);
+            shards.rdd().cleanShuffleDependencies(false);
+        }
+    }
+}

@@ -1,0 +1,177 @@
+package org.waggle.driver.train.stage;
+
+import java.io.Serializable;
+import java.util.ArrayList;
+import java.util.Iterator;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.UnaryOperator;
+import java.util.stream.IntStream;
+import org.apache.spark.api.java.JavaRDD;
+import org.apache.spark.broadcast.Broadcast;
+import org.apache.spark.util.LongAccumulator;
+import org.jspecify.annotations.Nullable;
+import org.waggle.common.arrow.ArrowBatch;
+import org.waggle.common.arrow.GroupCodec;
+import org.waggle.common.data.Group;
+import org.waggle.driver.spark.GatherRdd;
+import org.waggle.driver.spark.Transfers;
+import org.waggle.driver.spark.state.NodeModels;
+import org.waggle.driver.spark.state.Policies;
+import org.waggle.driver.spark.state.WeightShard;
+import org.waggle.driver.train.plan.GroupAssignment;
+import org.waggle.executor.engine.ActivationReuse;
+import org.waggle.executor.policy.OpenPolicy;
+import org.waggle.executor.rollout.RolloutRequest;
+import org.waggle.executor.rollout.RolloutWorker;
+import org.waggle.executor.vllm.Deployment;
+import scala.Tuple2;
+
+/**
+ * Generates rollouts. Each rollout lane gathers its node's policy and samples its groups, which are then shuffled to
+ * the scoring tasks.
+ */
+public final class RolloutStage {
+    /** An annotator that leaves the sampled groups unchanged. */
+    public static final Notes NO_NOTES = (policy, groups) -> groups;
+
+    private final RunContext context;
+    private final @Nullable ActivationReuse reuse;
+
+    /** Annotates groups while the policy that sampled them is open. */
+    @FunctionalInterface
+    public interface Notes extends Serializable {
+        /** Annotates a non-empty list of groups from one node, and returns the result. */
+        List<Group> of(OpenPolicy policy, List<Group> groups);
+    }
+
+    /** Creates a stage that keeps no activations. */
+    public RolloutStage(RunContext context) {
+        this(context, null);
+    }
+
+    /** Creates a stage whose policies keep these activations for training, or none if that is null. */
+    public RolloutStage(RunContext context, @Nullable ActivationReuse reuse) {
+        this.context = context;
+        this.reuse = reuse;
+    }
+
+    /**
+     * Samples groups lazily. The caller must persist what it derives from the result, or sampling runs twice.
+     *
+     * @param workers each node's rollout worker, [nodes]
+     * @param requests the requests of all nodes, which are spread over each node's rollout lanes
+     * @param notes annotates the groups of a lane
+     * @return groups as Arrow batches, spread evenly over one partition per gradient lane, or per group if there are
+     *     fewer groups
+     */
+    public JavaRDD<ArrowBatch> run(
+            List<RolloutWorker> workers, List<RolloutRequest> requests, Policies policies, Notes notes) {
+        List<RolloutWorker> ofNodes = List.copyOf(workers);
+        PolicyGather gather = PolicyGather.of(context, policies);
+        ActivationReuse kept = reuse;
+        return sampled(
+                requests,
+                List.of(policies.weights()),
+                (node, wanted, weights) -> gather.use(node, weights.get(0), policy -> {
+                    Optional.ofNullable(kept).ifPresent(policy.policy()::keepActivations);
+                    return notes.of(policy, ofNodes.get(node).run(policy, gather.version(), wanted));
+                }));
+    }
+
+    /** Like {@link #run}, but samples from inference servers. The lanes load no policy and reserve no GPU. */
+    public JavaRDD<ArrowBatch> served(RolloutWorker worker, List<RolloutRequest> requests, Deployment servers) {
+        // Unlike scoring, these lanes need no GPU even if a reward loads a model.
+        Placement clients =
+                Placement.on(context.spark().getConf(), context.engine().placement());
+        return sampled(requests, List.of(), fromServers(worker, servers), clients::scoring);
+    }
+
+    /**
+     * Like {@link #run}, but samples from inference servers. A lane loads the policy only if it must annotate the
+     * groups.
+     */
+    public JavaRDD<ArrowBatch> served(
+            RolloutWorker worker, List<RolloutRequest> requests, Deployment servers, Policies policies, Notes notes) {
+        if (NO_NOTES.equals(notes)) {
+            return served(worker, requests, servers);
+        }
+        Sampling sampling = fromServers(worker, servers);
+        PolicyGather gather = PolicyGather.of(context, policies);
+        return sampled(requests, List.of(policies.weights()), (node, wanted, weights) -> {
+            List<Group> groups = sampling.of(node, wanted, weights);
+            return gather.use(node, weights.get(0), policy -> notes.of(policy, groups));
+        });
+    }
+
+    private Sampling fromServers(RolloutWorker worker, Deployment servers) {
+        Broadcast<NodeModels> nodes = context.nodes();
+        return (node, wanted, weights) ->
+                servers.sample(worker, nodes.value().specs().get(node), wanted);
+    }
+
+    /** Samples the groups of one lane. */
+    @FunctionalInterface
+    private interface Sampling extends Serializable {
+        List<Group> of(int node, List<RolloutRequest> requests, List<Iterable<WeightShard>> weights);
+    }
+
+    private JavaRDD<ArrowBatch> sampled(
+            List<RolloutRequest> requests, List<JavaRDD<WeightShard>> weights, Sampling sampling) {
+        return sampled(requests, weights, sampling, UnaryOperator.identity());
+    }
+
+    private JavaRDD<ArrowBatch> sampled(
+            List<RolloutRequest> requests,
+            List<JavaRDD<WeightShard>> weights,
+            Sampling sampling,
+            UnaryOperator<JavaRDD<Tuple2<Integer, ArrowBatch>>> placed) {
+        GroupAssignment scoring = assigned(requests, context.lanes().count());
+        JavaRDD<List<RolloutRequest>> work = Transfers.parallelize(context.spark(), byLane(requests));
+        LaneWork lane = new LaneWork(
+                sampling,
+                scoring,
+                context.spark().sc().longAccumulator("completions"),
+                context.spark().sc().longAccumulator("tokens"));
+        return Transfers.byPartition(
+                placed.apply(GatherRdd.of(work, 0, weights, context.rolloutLanes(), lane)), scoring.tasks());
+    }
+
+    private List<List<RolloutRequest>> byLane(List<RolloutRequest> requests) {
+        int perNode = context.engine().rolloutLanes();
+        List<GroupAssignment> nodes = context.each(node -> assigned(
+                requests.stream().filter(each -> each.group().node() == node).toList(), perNode));
+        List<List<RolloutRequest>> lanes = new ArrayList<>();
+        IntStream.range(0, nodes.size() * perNode).forEach(lane -> lanes.add(new ArrayList<>()));
+        for (RolloutRequest request : requests) {
+            int node = request.group().node();
+            lanes.get(node * perNode + nodes.get(node).task(request.group())).add(request);
+        }
+        return lanes;
+    }
+
+    private static GroupAssignment assigned(List<RolloutRequest> requests, int maxTasks) {
+        return GroupAssignment.of(requests, RolloutRequest::group, RolloutRequest::samples, maxTasks);
+    }
+
+    /** One lane's sampling. The accumulators are only for Spark's UI, since a retried task counts twice. */
+    private record LaneWork(
+            Sampling sampling, GroupAssignment scoring, LongAccumulator completions, LongAccumulator tokens)
+            implements GatherRdd.LaneFunction<List<RolloutRequest>, Tuple2<Integer, ArrowBatch>> {
+        @Override
+        public Iterator<Tuple2<Integer, ArrowBatch>> apply(
+                int node, int lane, Iterator<List<RolloutRequest>> work, List<Iterable<WeightShard>> weights) {
+            List<RolloutRequest> requests = work.next();
+            if (requests.isEmpty()) {
+                return List.<Tuple2<Integer, ArrowBatch>>of().iterator();
+            }
+            List<Group> groups = sampling.of(node, requests, weights);
+            groups.stream().flatMap(group -> group.completions().stream()).forEach(completion -> {
+                completions.add(1L);
+                tokens.add((long) completion.length());
+            });
+            return Batches.byBucket(
+                    groups, group -> scoring.task(group.id()), Batches::attachedBytes, GroupCodec::encode);
+        }
+    }
+}

@@ -1,0 +1,156 @@
+package org.waggle.driver.train.stage;
+
+import java.nio.FloatBuffer;
+import java.util.Iterator;
+import java.util.List;
+import java.util.Map;
+import org.apache.spark.api.java.JavaRDD;
+import org.apache.spark.api.java.function.FlatMapFunction2;
+import org.apache.spark.storage.StorageLevel;
+import org.waggle.common.data.Precision;
+import org.waggle.driver.spark.Actions;
+import org.waggle.driver.spark.DetachedRdd;
+import org.waggle.driver.spark.Transfers;
+import org.waggle.driver.spark.state.Policies;
+import org.waggle.driver.spark.state.ReducedShard;
+import org.waggle.driver.spark.state.ShardLayout;
+import org.waggle.driver.spark.state.StateShard;
+import org.waggle.driver.spark.state.StateStorage;
+import org.waggle.driver.spark.state.WeightShard;
+import org.waggle.executor.optimizer.OptimizerShard;
+
+/**
+ * Zips each gradient shard with its state shard and applies AdamW. The old version is released only after the new one
+ * is materialized.
+ */
+public final class UpdateStage {
+    private static final String CHECKPOINT_ALL = "spark.checkpoint.checkpointAllMarkedAncestors";
+
+    private final RunContext context;
+
+    /** Creates the stage for a run. */
+    public UpdateStage(RunContext context) {
+        this.context = context;
+    }
+
+    /** Computes the next version of all policies, waits for it, and releases the old one. */
+    public Policies run(ShardUpdate update, GradientStage.Gradient gradient, Policies policies) {
+        context.stop().commit();
+        StateStorage stateStorage = context.storageStrategy();
+        FlatMapFunction2<Iterator<ReducedShard>, Iterator<StateShard>, StateShard> step =
+                (reduced, state) -> List.of(update.apply(state.next(), stateStorage, reduced.next()))
+                        .iterator();
+        Policies next = replace(policies, gradient.shards().zipPartitions(policies.optimizer(), step));
+        gradient.spent();
+        return next;
+    }
+
+    /** Computes a copy of the weights after a step of plain gradient descent. The policies stay as they are. */
+    public Trial trial(double learningRate, GradientStage.Gradient gradient, Policies policies) {
+        List<Precision> precisions = context.precisions();
+        ShardLayout layout = context.shardLayout();
+        FlatMapFunction2<Iterator<ReducedShard>, Iterator<StateShard>, WeightShard> step = (reduced, state) -> {
+            StateShard shard = state.next();
+            OptimizerShard values = shard.values();
+            FloatBuffer slopes = reduced.next().values();
+            float[] moved = values.weights().clone();
+            for (int i = 0; i < moved.length; i++) {
+                moved[i] -= (float) (learningRate * slopes.get(i));
+            }
+            return List.of(WeightShard.of(
+                            precisions.get(layout.node(shard.index())), shard.index(), values.start(), moved))
+                    .iterator();
+        };
+        JavaRDD<WeightShard> weights = Transfers.persist(
+                gradient.shards().zipPartitions(policies.optimizer(), step), StorageLevel.MEMORY_AND_DISK());
+        compute(weights);
+        gradient.spent();
+        return new Trial(new Policies(
+                policies.version(), policies.momentUpdates(), weights, policies.optimizer(), policies.reference()));
+    }
+
+    /** Policies with temporary weights, which Spark keeps until this is closed. */
+    public record Trial(Policies policies) implements AutoCloseable {
+        @Override
+        public void close() {
+            Transfers.unpersist(policies.weights(), false);
+        }
+    }
+
+    /**
+     * Sets each given critic's bias, which is its node's last weight, and releases the old state. This is not an
+     * optimizer update, so the version and the moments are unchanged.
+     *
+     * @param biases the new biases by node index; usually empty
+     */
+    public Policies withValueBiases(Map<Integer, Float> biases, Policies policies) {
+        if (biases.isEmpty()) {
+            return policies;
+        }
+        context.stop().commit();
+        ShardLayout layout = context.shardLayout();
+        JavaRDD<StateShard> state = policies.optimizer().map(shard -> {
+            int node = layout.node(shard.index());
+            long last = layout.parameters()[node] - 1 - layout.from(shard.index());
+            Float bias = biases.get(node);
+            if (bias == null || last < 0 || last >= layout.length(shard.index())) {
+                return shard;
+            }
+            OptimizerShard values = shard.values().copy();
+            values.weights()[(int) last] = bias;
+            return new StateShard(shard.index(), shard.updates(), values);
+        });
+        Policies next =
+                keep(policies.version(), policies.momentUpdates(), state).withReference(policies.reference());
+        release(policies);
+        return next;
+    }
+
+    /** Persists the given state as the next version, and releases the old one. */
+    private Policies replace(Policies old, JavaRDD<StateShard> state) {
+        Policies next = keep(old.version() + 1, old.momentUpdates() + 1, state).withReference(old.reference());
+        release(old);
+        return next;
+    }
+
+    /**
+     * Materializes and persists a version of the policies. The optimizer state's lineage is truncated. The compute
+     * weights get one replica, because they can be derived from that state.
+     */
+    public Policies keep(long version, long momentUpdates, JavaRDD<StateShard> made) {
+        StateStorage stateStorage = context.storageStrategy();
+        JavaRDD<StateShard> state = Transfers.persist(made.map(stateStorage::hold), context.stateStorage());
+        List<Precision> precisions = context.precisions();
+        ShardLayout layout = context.shardLayout();
+        JavaRDD<WeightShard> weights = Transfers.persist(
+                DetachedRdd.of(state)
+                        .map(shard -> stateStorage.weights(shard, precisions.get(layout.node(shard.index())))),
+                weightStorage());
+        state.rdd().localCheckpoint();
+        context.spark().setLocalProperty(CHECKPOINT_ALL, "true");
+        compute(weights);
+        return new Policies(version, momentUpdates, weights, state, java.util.Optional.empty());
+    }
+
+    /**
+     * Spark serializes a cached object again for each executor that fetches it, so widely gathered weights are stored
+     * serialized. That would add a copy of float32 weights, which share the master weights' array.
+     */
+    private StorageLevel weightStorage() {
+        boolean isWidelyGathered =
+                !context.spark().isLocal() && context.engine().lanes() > 2;
+        return isWidelyGathered && !context.precisions().contains(Precision.FLOAT32)
+                ? StorageLevel.MEMORY_AND_DISK_SER()
+                : StorageLevel.MEMORY_AND_DISK();
+    }
+
+    private void compute(JavaRDD<WeightShard> weights) {
+        Actions.compute(context.taskResources().withoutGpu(weights));
+    }
+
+    /** Unpersists a version of the training state that is no longer needed. */
+    public void release(Policies old) {
+        Transfers.unpersist(old.weights(), true);
+        Transfers.unpersist(old.optimizer(), true);
+    }
+}

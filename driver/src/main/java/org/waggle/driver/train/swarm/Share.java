@@ -1,0 +1,53 @@
+package org.waggle.driver.train.swarm;
+
+import java.util.List;
+import org.waggle.common.data.Default;
+import org.waggle.common.data.Doc;
+import org.waggle.common.recipe.Later;
+import org.waggle.common.recipe.Recipe;
+import org.waggle.common.spi.Draw;
+import org.waggle.driver.train.phase.Exchange;
+import org.waggle.driver.train.phase.Exchange.Run;
+import org.waggle.driver.train.stage.RunContext;
+import org.waggle.executor.swarm.OffPolicy;
+
+/** Exchanges rollouts between the nodes of one run. */
+@Doc("The nodes of one run exchange their groups synchronously in each round.")
+public record Share(
+        @Default("uniform") @Doc("Strategy for sampling external groups.")
+        Draw draw,
+
+        @Default("4")
+        @Doc("Target number of external groups per node and round (J in the SAPO paper; I is the phase's problems).")
+        int external,
+
+        @Default("16")
+        @Doc("Maximum external groups that a node examines per round. It then trains on those found (see"
+                + " exchange/filled).")
+        int limit,
+
+        @Default("2") @Later("1") @Doc(Sharing.LENGTH_FACTOR)
+        double lengthFactor,
+
+        @Default("none") @Doc("Off-policy correction for external completions.")
+        OffPolicy offPolicy,
+
+        @Default("false") @Doc("Whether to publish each completion's total log-probability under the sender's policy.")
+        boolean publishLogp)
+        implements Sharing {
+    public Share {
+        Sharing.check(external, limit, lengthFactor, offPolicy, publishLogp);
+    }
+
+    @Override
+    public List<String> contradictions(Recipe recipe) {
+        return recipe.nodes().size() < 2
+                ? List.of("Invalid exchange: share (must have at least two nodes to share among)")
+                : List.of();
+    }
+
+    @Override
+    public Exchange open(RunContext context, Run run) {
+        return new SwarmExchange(context, this, run, new LocalPeers(context));
+    }
+}
