@@ -1,4 +1,4 @@
-package org.waggle.driver.run.memory;
+package org.waggle.driver.run.memory.estimate;
 
 import java.util.ArrayList;
 import java.util.Arrays;

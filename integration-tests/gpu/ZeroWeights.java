@@ -1,4 +1,4 @@
-package org.waggle.driver.run.memory;
+package org.waggle.driver.run.memory.estimate;
 
 import ai.djl.pytorch.engine.PtNDManager;
 import java.util.Map;

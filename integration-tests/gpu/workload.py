@@ -73,7 +73,7 @@ class Setup:
             True,
         )
         quantization = common.recipe.Quantization.valueOf(self.quantization.upper())
-        return machine.jvm.org.waggle.driver.run.memory.GpuWorkload(json.dumps(self.config), self.lora, quantization, settings)
+        return machine.jvm.org.waggle.driver.run.memory.estimate.GpuWorkload(json.dumps(self.config), self.lora, quantization, settings)
 
 
 class Workload:
@@ -142,6 +142,6 @@ def _define_classes(machine: Machine) -> None:
     options = ["-J-XX:TieredStopAtLevel=1", "-proc:none", "-cp", jvm.System.getProperty("java.class.path"), "-d", out]
     subprocess.run([javac, *options, *Path(__file__).parent.glob("*.java")], check=True)
     handles = jvm.java.lang.invoke.MethodHandles
-    lookup = handles.privateLookupIn(get_java_class(jvm.org.waggle.driver.run.memory.MemoryPlan), handles.lookup())
+    lookup = handles.privateLookupIn(get_java_class(jvm.org.waggle.driver.run.memory.estimate.MemoryPlan), handles.lookup())
     for file in out.rglob("*.class"):
         lookup.defineClass(file.read_bytes())

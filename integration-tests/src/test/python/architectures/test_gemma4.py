@@ -38,7 +38,7 @@ def test_the_written_tensors_are_those_of_transformers_at_full_size(waggle, sett
 
     for text in (json.dumps(settings), config.to_json_string()):
         shape = root.executor.engine.config.ModelConfig.read(text, "config.json")
-        tensors = root.executor.model.StoredWeights.tensors(shape.layout().parameters())
+        tensors = root.executor.model.storage.StoredWeights.tensors(shape.layout().parameters())
 
         assert {tensor["name"]: tensor["shape"] for tensor in json.loads(root.common.storage.Json.line(tensors))} == expected
         assert shape.maxPositions() == config.max_position_embeddings

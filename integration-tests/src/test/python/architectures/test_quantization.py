@@ -51,7 +51,7 @@ def read_4bit(
     layers = root.executor.policy.QuantizedLayers(
         root.common.recipe.Quantization.parse(kind), java.util.Collections.singleton("w")
     )
-    weights = root.executor.model.StoredWeights(hadoop, str(file), java.util.Collections.singletonList(parameter), layers)
+    weights = root.executor.model.storage.StoredWeights(hadoop, str(file), java.util.Collections.singletonList(parameter), layers)
     matrix = weights.quantized(parameter).get()
     return matrix.codes(), floats(waggle, matrix.scales()), floats(waggle, weights.read(first, shape.numel() - first - 1))
 

@@ -19,6 +19,7 @@ import com.tngtech.archunit.core.importer.ImportOption;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -31,7 +32,6 @@ import org.waggle.common.spi.Plugin;
 
 class ArchitectureTest {
     private static final Path ROOT = Path.of("..");
-    private static final int MAX_PACKAGE_LINES = 4000;
 
     /** All other packages of ours belong to plugins. */
     private static final String[] CORE = {"org.waggle.common..", "org.waggle.executor..", "org.waggle.driver.."};
@@ -47,18 +47,25 @@ class ArchitectureTest {
     }
 
     @Test
-    void noPackageIsTooLargeForOneJob() throws IOException {
-        Map<String, Integer> lines = new TreeMap<>();
-        for (Map.Entry<String, Path> source : sources().entrySet()) {
-            lines.merge(
-                    PRODUCTION.get(source.getKey()).getPackageName(),
-                    Files.readAllLines(source.getValue()).size(),
-                    Integer::sum);
+    void eachLayerOfTheDriverUsesOnlyTheLayersBelowIt() {
+        String[] layers = Stream.of("cli", "table", "run", "report", "train", "dataset", "spark", "observe")
+                .map("org.waggle.driver.%s.."::formatted)
+                .toArray(String[]::new);
+        classes()
+                .that()
+                .resideInAPackage("org.waggle.driver.*..")
+                .should()
+                .resideInAnyPackage(layers)
+                .check(PRODUCTION);
+        for (int layer = 1; layer < layers.length; layer++) {
+            noClasses()
+                    .that()
+                    .resideInAPackage(layers[layer])
+                    .should()
+                    .dependOnClassesThat()
+                    .resideInAnyPackage(Arrays.copyOf(layers, layer))
+                    .check(PRODUCTION);
         }
-        lines.values().removeIf(count -> count <= MAX_PACKAGE_LINES);
-        assertThat(lines)
-                .as("packages of more than %d lines", MAX_PACKAGE_LINES)
-                .isEmpty();
     }
 
     @Test

@@ -28,8 +28,8 @@ import org.waggle.driver.observe.progress.RunConsole;
 import org.waggle.driver.run.RunSetup;
 import org.waggle.driver.run.TrainingRun;
 import org.waggle.driver.spark.SparkSessions;
+import org.waggle.driver.train.context.StopSignal;
 import org.waggle.driver.train.phase.PhasePlugin;
-import org.waggle.driver.train.stage.StopSignal;
 import org.waggle.executor.BuiltinPlugin;
 
 /** The driver coordinates: no weights and no gradients pass through it, and nothing piles up. */

@@ -21,11 +21,11 @@ import org.apache.spark.sql.SparkSession;
 import org.apache.spark.storage.BlockUpdatedInfo;
 import org.waggle.driver.observe.progress.ProgressDisplay.Surface;
 import org.waggle.driver.observe.progress.RunConsole;
-import org.waggle.driver.run.StepListener;
+import org.waggle.driver.run.journal.StepListener;
 import org.waggle.driver.spark.EveryExecutor;
 import org.waggle.driver.spark.SparkSessions;
 import org.waggle.driver.table.TableTraining;
-import org.waggle.driver.train.stage.StopSignal;
+import org.waggle.driver.train.context.StopSignal;
 
 /** Trains for many steps, and compares what the JVMs hold and what a step costs between an early and the last step. */
 final class LongRun extends SparkListener implements StepListener {

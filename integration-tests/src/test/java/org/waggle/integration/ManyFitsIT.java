@@ -22,9 +22,9 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.waggle.driver.observe.progress.ProgressDisplay.Surface;
 import org.waggle.driver.observe.progress.RunConsole;
-import org.waggle.driver.run.StepListener;
+import org.waggle.driver.run.journal.StepListener;
 import org.waggle.driver.table.TableTraining;
-import org.waggle.driver.train.stage.StopSignal;
+import org.waggle.driver.train.context.StopSignal;
 import org.waggle.ml.PolicyTrainer;
 
 /** A fit leaves nothing behind in the user's session, whose Kryo does not know Waggle's types. */

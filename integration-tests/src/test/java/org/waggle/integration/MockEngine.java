@@ -27,7 +27,7 @@ import org.waggle.executor.gradient.TrainerScores;
 import org.waggle.executor.model.Model;
 import org.waggle.executor.model.ModelFolder;
 import org.waggle.executor.model.QuantizedModels;
-import org.waggle.executor.model.StoredWeights;
+import org.waggle.executor.model.storage.StoredWeights;
 import org.waggle.executor.policy.InitialWeights;
 import org.waggle.executor.policy.OpenPolicy;
 import org.waggle.executor.policy.SlotPlanner;

@@ -22,7 +22,7 @@ import org.waggle.common.checkpoint.Manifest;
 import org.waggle.common.checkpoint.RunFolder;
 import org.waggle.common.storage.Storage;
 import org.waggle.driver.observe.metrics.MetricsLine;
-import org.waggle.driver.run.Reports;
+import org.waggle.driver.run.journal.Reports;
 
 /** Reads the files of a local run folder. */
 record RunFiles(java.nio.file.Path root) {

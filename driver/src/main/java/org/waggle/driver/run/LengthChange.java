@@ -13,6 +13,7 @@ import org.waggle.common.recipe.resolve.RecipeReader;
 import org.waggle.common.recipe.yaml.RecipeWriter;
 import org.waggle.common.spi.ComponentRegistry;
 import org.waggle.common.storage.Storage;
+import org.waggle.driver.run.input.RowCounts;
 import org.waggle.driver.train.plan.Lengths;
 
 /** Changes the length of a stored run's last phase. The caller must hold the run's lease. */

@@ -13,13 +13,13 @@ import org.waggle.driver.observe.progress.RunConsole;
 import org.waggle.driver.run.memory.MemoryCheck;
 import org.waggle.driver.run.memory.MemoryReport;
 import org.waggle.driver.run.memory.PlacedRun;
-import org.waggle.driver.run.memory.RunMemory;
-import org.waggle.driver.run.memory.ScoringRoom;
 import org.waggle.driver.run.memory.StateRoom;
+import org.waggle.driver.run.memory.estimate.RunMemory;
+import org.waggle.driver.run.memory.inference.ScoringRoom;
 import org.waggle.driver.spark.HadoopSettings;
 import org.waggle.driver.spark.RunningCluster;
 import org.waggle.driver.spark.state.StateStorage;
-import org.waggle.driver.train.stage.StopSignal;
+import org.waggle.driver.train.context.StopSignal;
 import org.waggle.executor.engine.ActivationReuse;
 
 /**

@@ -23,6 +23,7 @@ import org.waggle.common.storage.Storage;
 import org.waggle.common.warning.SetupWarning;
 import org.waggle.driver.dataset.tables.ReferenceCheck;
 import org.waggle.driver.observe.LatestMetrics;
+import org.waggle.driver.observe.ResidentMemory;
 import org.waggle.driver.observe.metrics.MetricsLine;
 import org.waggle.driver.observe.progress.ClosingSummary.Effort;
 import org.waggle.driver.observe.progress.MissingUpdates;
@@ -31,15 +32,29 @@ import org.waggle.driver.observe.progress.ProgressDisplay.Progress;
 import org.waggle.driver.observe.progress.RunConsole;
 import org.waggle.driver.observe.progress.StrictWarnings;
 import org.waggle.driver.report.track.Trackers;
-import org.waggle.driver.run.memory.ResidentMemory;
+import org.waggle.driver.run.input.RowCounts;
+import org.waggle.driver.run.input.RunData;
+import org.waggle.driver.run.input.RunResources;
+import org.waggle.driver.run.input.StoredCode;
+import org.waggle.driver.run.journal.FinalReport;
+import org.waggle.driver.run.journal.Reports;
+import org.waggle.driver.run.journal.RunCheckpoints;
+import org.waggle.driver.run.journal.RunEvaluation;
+import org.waggle.driver.run.journal.RunJournal;
+import org.waggle.driver.run.journal.StepListener;
+import org.waggle.driver.run.journal.VersionHistory;
+import org.waggle.driver.run.preflight.RewardCheck;
+import org.waggle.driver.run.session.RunPart;
+import org.waggle.driver.run.session.Session;
 import org.waggle.driver.spark.HadoopSettings;
 import org.waggle.driver.spark.state.Policies;
 import org.waggle.driver.spark.state.StateStorage;
-import org.waggle.driver.train.loop.AdapterDropout;
+import org.waggle.driver.train.context.RunCode;
+import org.waggle.driver.train.context.StopSignal;
 import org.waggle.driver.train.loop.Learner;
 import org.waggle.driver.train.loop.Phases;
 import org.waggle.driver.train.loop.TrainingLoop;
-import org.waggle.driver.train.phase.Exchange;
+import org.waggle.driver.train.phase.AdapterDropout;
 import org.waggle.driver.train.phase.PhaseTasks;
 import org.waggle.driver.train.plan.ComponentStates;
 import org.waggle.driver.train.plan.Lengths;
@@ -49,10 +64,8 @@ import org.waggle.driver.train.recovery.ExecutorLosses;
 import org.waggle.driver.train.recovery.Recovery;
 import org.waggle.driver.train.recovery.ResumeHint;
 import org.waggle.driver.train.recovery.StateProtection;
-import org.waggle.driver.train.recovery.VersionHistory;
-import org.waggle.driver.train.stage.RunCode;
+import org.waggle.driver.train.rollout.Exchange;
 import org.waggle.driver.train.stage.SampleStore;
-import org.waggle.driver.train.stage.StopSignal;
 import org.waggle.executor.model.Model;
 import org.waggle.executor.model.Models;
 import org.waggle.executor.python.PythonCode;
@@ -162,7 +175,7 @@ public final class TrainingRun {
     }
 
     /** Returns the step of the latest checkpoint, or 0 if there is none. */
-    static int newest(CheckpointStore store) {
+    public static int newest(CheckpointStore store) {
         return store.latest().map(Manifest::step).orElse(0);
     }
 

@@ -1,4 +1,4 @@
-/** The life cycle of a run: its folder, checkpoints, messages and reports. */
+/** Creates, starts and resumes a training run. */
 @NullMarked
 package org.waggle.driver.run;
 

@@ -9,7 +9,7 @@ import org.waggle.common.failure.RunException;
 import org.waggle.driver.dataset.format.InferenceRows;
 import org.waggle.driver.dataset.image.RowImages;
 import org.waggle.driver.dataset.schema.BadRow;
-import org.waggle.driver.run.memory.MemoryAdvice;
+import org.waggle.driver.run.memory.inference.MemoryAdvice;
 import org.waggle.driver.table.RowsWithColumns.Input;
 import org.waggle.driver.table.RowsWithColumns.Result;
 import org.waggle.executor.engine.Activations;

@@ -13,7 +13,7 @@ import org.waggle.common.checkpoint.RunFolder;
 import org.waggle.common.failure.RunException;
 import org.waggle.common.storage.Storage;
 import org.waggle.driver.observe.metrics.MetricsLine;
-import org.waggle.driver.run.Reports;
+import org.waggle.driver.run.journal.Reports;
 import org.waggle.driver.spark.HadoopSettings;
 import org.waggle.driver.spark.files.DriverFiles;
 import org.waggle.driver.train.store.RolloutTable;

@@ -10,7 +10,7 @@ import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.LinkedBlockingQueue;
 import org.waggle.common.failure.FailureKind;
 import org.waggle.common.failure.RunException;
-import org.waggle.driver.run.StepListener;
+import org.waggle.driver.run.journal.StepListener;
 import org.waggle.driver.train.plan.Schedule;
 import org.waggle.driver.train.plan.Step;
 import org.waggle.driver.train.script.ScriptChannel;

@@ -11,7 +11,7 @@ import org.apache.spark.SparkEnv;
 import org.apache.spark.api.java.JavaSparkContext;
 import org.apache.spark.sql.SparkSession;
 import org.junit.jupiter.api.Test;
-import org.waggle.executor.model.ModelHost;
+import org.waggle.executor.model.storage.ModelHost;
 
 class HadoopSettingsTest {
     private static final String KEY = "fs.s3a.access.key";

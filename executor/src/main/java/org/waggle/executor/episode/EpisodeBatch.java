@@ -15,7 +15,7 @@ import java.util.function.Supplier;
 import org.waggle.common.failure.RunException;
 import org.waggle.common.spi.Generator;
 import org.waggle.executor.guard.Background;
-import org.waggle.executor.model.ModelHost;
+import org.waggle.executor.model.storage.ModelHost;
 import org.waggle.executor.prompt.Prompts;
 
 /**

@@ -17,7 +17,7 @@ import org.waggle.common.failure.OneLine;
 import org.waggle.common.failure.RunException;
 import org.waggle.common.spi.Component;
 import org.waggle.common.spi.Task;
-import org.waggle.executor.model.ModelHost;
+import org.waggle.executor.model.storage.ModelHost;
 
 /**
  * Wraps calls to a component. An exception, a timeout or an invalid result stops the run with one message that names

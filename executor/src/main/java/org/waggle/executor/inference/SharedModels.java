@@ -3,7 +3,7 @@ package org.waggle.executor.inference;
 import java.util.OptionalInt;
 import java.util.function.Function;
 import org.waggle.common.storage.Storage;
-import org.waggle.executor.model.ModelHost;
+import org.waggle.executor.model.storage.ModelHost;
 import org.waggle.executor.policy.OpenPolicy;
 import org.waggle.executor.policy.PolicyCache;
 

@@ -1,5 +1,8 @@
 package org.waggle.executor.model;
 
+import static org.waggle.executor.model.peft.AdapterTensors.A;
+import static org.waggle.executor.model.peft.AdapterTensors.B;
+
 import java.io.File;
 import java.util.List;
 import java.util.Map;
@@ -30,6 +33,11 @@ import org.waggle.executor.engine.SavedModules;
 import org.waggle.executor.engine.config.ClassifierConfig;
 import org.waggle.executor.hub.HubId;
 import org.waggle.executor.model.lora.LoraTargets;
+import org.waggle.executor.model.peft.AdapterConfig;
+import org.waggle.executor.model.peft.AdapterModules;
+import org.waggle.executor.model.peft.AdapterTensors;
+import org.waggle.executor.model.storage.MultimodalNames;
+import org.waggle.executor.model.storage.StoredWeights;
 import org.waggle.executor.policy.ModelSpec;
 import org.waggle.executor.policy.TokenizerCache;
 import org.waggle.executor.prompt.ChatTemplate;
@@ -42,9 +50,6 @@ import org.waggle.executor.tokenizer.Tokenizer;
  * @param baseRevision commit of the base model on the Hub; empty for the revision in the adapter's configuration
  */
 record AdapterFolder(Storage storage, Path folder, String baseRevision) {
-    static final String A = ".lora_A.weight";
-    static final String B = ".lora_B.weight";
-
     /** Suffix of a VeLoRA buffer that only its backward pass uses. */
     private static final String FOR_GRADIENTS = ".lora_velora_embed";
 
@@ -78,12 +83,16 @@ record AdapterFolder(Storage storage, Path folder, String baseRevision) {
                 .with(
                         lora,
                         AdapterConfig.beside(
-                                tokenizer.files(), lora, place, base.spec().modality()));
+                                tokenizer.files(),
+                                lora,
+                                place.path(),
+                                place.hub(),
+                                base.spec().modality()));
         requireTargetsAlone(tensors, repeated(base, lora), spec.trained(), adapter.modules());
         TokenizerCache.prompts(spec);
         Model model = new Model(
                 spec,
-                stored.weights(new ModelFolder(storage, folder), spec.trained()),
+                stored.weights(spec.trained(), this::open),
                 base.weights(),
                 Stream.of(base.hints().stream(), tokenizer.hints().stream(), hints(adapter, stored, spec))
                         .flatMap(hints -> hints)
@@ -239,6 +248,10 @@ record AdapterFolder(Storage storage, Path folder, String baseRevision) {
         return RunException.input(
                 "Cannot read %s: base_model_name_or_path is %s (must be %s)",
                 new Path(folder, AdapterConfig.FILE), adapter.base(), expected);
+    }
+
+    private StoredWeights open(List<Parameter> tensors) {
+        return new ModelFolder(storage, folder).stored(WeightFiles.ADAPTER, tensors, AdapterConfig.FILE);
     }
 
     private Path weights() {

@@ -4,7 +4,6 @@ import java.nio.file.Files;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Optional;
 import java.util.stream.Stream;
 import org.apache.hadoop.fs.Path;
@@ -17,6 +16,8 @@ import org.waggle.executor.engine.config.ModelConfig;
 import org.waggle.executor.hub.HubDownloader;
 import org.waggle.executor.hub.HubEnvironment;
 import org.waggle.executor.hub.HubId;
+import org.waggle.executor.model.peft.AdapterConfig;
+import org.waggle.executor.model.storage.SnapshotPaths;
 import org.waggle.executor.prompt.ChatTemplate;
 import org.waggle.executor.tokenizer.TokenizerFiles;
 
@@ -116,30 +117,7 @@ public record HubModels(Storage storage, HubEnvironment environment) {
     }
 
     Path folder(HubId pinned) {
-        return local(environment.cache().snapshot(pinned));
-    }
-
-    /**
-     * Converts a local path to a Hadoop path with the {@code file} scheme, since the default file system may be HDFS.
-     */
-    static Path local(java.nio.file.Path path) {
-        return new Path("file", null, path.toAbsolutePath().toString());
-    }
-
-    /**
-     * On an executor, maps a file in the driver's cache to its own, fetching the model if necessary; returns any other
-     * path unchanged.
-     */
-    static Path localized(Path file) {
-        return Stream.iterate(file.getParent(), Objects::nonNull, Path::getParent)
-                .flatMap(folder -> HubId.ofSnapshot(folder.toString())
-                        .flatMap(id -> ModelHost.find().snapshots().flatMap(offered -> offered.find(id)))
-                        .map(copy -> new Path(
-                                local(copy),
-                                file.toString().substring(folder.toString().length() + 1)))
-                        .stream())
-                .findFirst()
-                .orElse(file);
+        return SnapshotPaths.local(environment.cache().snapshot(pinned));
     }
 
     private List<String> required(HubId pinned) {

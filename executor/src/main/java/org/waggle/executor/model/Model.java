@@ -18,6 +18,9 @@ import org.waggle.executor.engine.WeightSource;
 import org.waggle.executor.engine.config.ClassifierConfig;
 import org.waggle.executor.engine.config.PlainLlama;
 import org.waggle.executor.model.lora.LoraCheck;
+import org.waggle.executor.model.peft.AdapterConfig;
+import org.waggle.executor.model.storage.FrozenWeights;
+import org.waggle.executor.model.storage.StoredWeights;
 import org.waggle.executor.policy.DummyModel;
 import org.waggle.executor.policy.ImageTower;
 import org.waggle.executor.policy.InitialWeights;
@@ -134,7 +137,8 @@ public record Model(ModelSpec spec, InitialWeights weights, InitialWeights base,
 
     /** This model with a new adapter, which is trained instead of its weights. */
     Model withAdapter(Lora lora, ModelSource source, Seed runSeed) {
-        ModelSpec adapted = spec.with(lora, AdapterConfig.beside(spec.files(), lora, source, spec.modality()));
+        ModelSpec adapted =
+                spec.with(lora, AdapterConfig.beside(spec.files(), lora, source.path(), source.hub(), spec.modality()));
         return new Model(
                 adapted,
                 new RandomAdapter(

@@ -14,6 +14,9 @@ import org.waggle.common.weights.WeightFiles;
 import org.waggle.executor.engine.config.QuantizationConfig;
 import org.waggle.executor.hub.HubEnvironment;
 import org.waggle.executor.hub.HubId;
+import org.waggle.executor.model.peft.AdapterConfig;
+import org.waggle.executor.model.storage.ModelHost;
+import org.waggle.executor.model.storage.SnapshotPaths;
 import org.waggle.executor.model.unread.UnreadParts;
 
 /**
@@ -50,7 +53,7 @@ public record ModelSource(Storage storage, Path path, Optional<HubId> hub, Strin
                 name,
                 id -> ModelHost.find()
                         .snapshots()
-                        .map(offered -> offered.find(id).map(HubModels::local))
+                        .map(offered -> offered.find(id).map(SnapshotPaths::local))
                         .orElseGet(() -> models.cached(id)
                                 .or(() -> LOCAL.matcher(id.toString()).matches()
                                         ? Optional.empty()

@@ -27,7 +27,10 @@ import org.waggle.common.storage.Storage;
 import org.waggle.executor.engine.ScoredToken;
 import org.waggle.executor.model.lora.FrozenParameters;
 import org.waggle.executor.model.lora.LoraCheck;
+import org.waggle.executor.model.lora.PaddedAdapter;
 import org.waggle.executor.model.lora.PromptTuning;
+import org.waggle.executor.model.peft.AdapterConfig;
+import org.waggle.executor.model.peft.AdapterModules;
 import org.waggle.executor.model.unread.GenerationSettings;
 import org.waggle.executor.policy.Modality;
 import org.waggle.executor.policy.ModelSpec;
@@ -107,7 +110,12 @@ public final class Models {
         }
         AdapterConfig config = AdapterConfig.read(
                 saved.text(AdapterConfig.FILE), saved.folder().toString());
-        return config.root().has(AdapterModules.LAYERS) ? model : config.padded(model);
+        if (config.root().has(AdapterModules.LAYERS)) {
+            return model;
+        }
+        ModelSpec spec = config.padded(model.spec());
+        PaddedAdapter weights = new PaddedAdapter(model.weights(), model.spec().trained(), spec.trained());
+        return new Model(spec, weights, model.base(), model.hints());
     }
 
     private static Model open(String name, Recipe recipe, Storage storage) {

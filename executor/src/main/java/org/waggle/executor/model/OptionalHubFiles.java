@@ -20,6 +20,7 @@ import org.waggle.common.warning.Warning;
 import org.waggle.executor.hub.HubDownloader;
 import org.waggle.executor.hub.HubEnvironment;
 import org.waggle.executor.hub.HubId;
+import org.waggle.executor.model.storage.MultimodalNames;
 import org.waggle.executor.prompt.ChatTemplate;
 
 /**

@@ -20,6 +20,8 @@ import org.waggle.common.storage.Storage;
 import org.waggle.common.warning.ModelWarning;
 import org.waggle.common.warning.Warning;
 import org.waggle.executor.engine.ModelShape;
+import org.waggle.executor.model.peft.AdapterConfig;
+import org.waggle.executor.model.storage.MultimodalNames;
 import org.waggle.executor.policy.TokenizerCache;
 import org.waggle.executor.prompt.ChatTemplate;
 import org.waggle.executor.prompt.TokenizerEdits;

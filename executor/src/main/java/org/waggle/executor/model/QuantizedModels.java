@@ -17,6 +17,7 @@ import org.waggle.common.weights.WeightFiles;
 import org.waggle.executor.engine.ParameterLayout.Parameter;
 import org.waggle.executor.model.fourbit.PackedTensor;
 import org.waggle.executor.model.lora.LoraTargets;
+import org.waggle.executor.model.storage.StoredWeights;
 import org.waggle.executor.policy.ModelSpec;
 import org.waggle.executor.policy.QuantizedLayers;
 

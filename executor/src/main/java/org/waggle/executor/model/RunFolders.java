@@ -12,6 +12,7 @@ import org.waggle.common.checkpoint.SeriesFolder;
 import org.waggle.common.failure.RunException;
 import org.waggle.common.storage.ChecksummedFile;
 import org.waggle.common.storage.Storage;
+import org.waggle.executor.model.peft.AdapterConfig;
 
 /**
  * Locates a run's models, recipe and data for the commands that read them.

@@ -29,7 +29,7 @@ import org.waggle.common.failure.RunException;
 import org.waggle.common.storage.JarText;
 import org.waggle.common.storage.Json;
 import org.waggle.executor.guard.Background;
-import org.waggle.executor.model.ModelHost;
+import org.waggle.executor.model.storage.ModelHost;
 
 /** A running {@code worker.py}. Each request or response is one line: a request id, a space and JSON. */
 public final class PythonProcess {

@@ -11,7 +11,7 @@ import java.util.function.Supplier;
 import org.waggle.common.data.Group;
 import org.waggle.common.spi.Reward;
 import org.waggle.executor.guard.Background;
-import org.waggle.executor.model.ModelHost;
+import org.waggle.executor.model.storage.ModelHost;
 
 /**
  * Schedules the reward calls of one lane. A reward whose {@link Reward#concurrentGroups} is above 1 works ahead in the

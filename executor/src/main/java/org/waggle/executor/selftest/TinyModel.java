@@ -15,7 +15,7 @@ import org.waggle.executor.engine.ParameterLayout.Parameter;
 import org.waggle.executor.engine.TextShape;
 import org.waggle.executor.engine.config.ModelConfig;
 import org.waggle.executor.engine.tuned.DecoderShape;
-import org.waggle.executor.model.FrozenWeights;
+import org.waggle.executor.model.storage.FrozenWeights;
 import org.waggle.executor.policy.DummyModel;
 import org.waggle.executor.policy.ModelSpec;
 import org.waggle.executor.policy.OpenPolicy;

@@ -54,7 +54,7 @@ import org.waggle.executor.gradient.PreferenceWorker;
 import org.waggle.executor.gradient.ReferenceLogRatios;
 import org.waggle.executor.gradient.UnpairedWorker;
 import org.waggle.executor.guard.Guarded;
-import org.waggle.executor.model.StoredWeights;
+import org.waggle.executor.model.storage.StoredWeights;
 import org.waggle.executor.objective.CrossEntropy;
 import org.waggle.executor.objective.Dpo;
 import org.waggle.executor.objective.Kto;

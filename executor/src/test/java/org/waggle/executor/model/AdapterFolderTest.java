@@ -28,6 +28,7 @@ import org.waggle.common.weights.FloatBytes;
 import org.waggle.common.weights.TensorSpec;
 import org.waggle.common.weights.WeightFiles;
 import org.waggle.common.weights.WeightFilesWriter;
+import org.waggle.executor.model.peft.AdapterConfig;
 import org.waggle.executor.prompt.ChatTemplate;
 import org.waggle.executor.tokenizer.Tokenizer;
 

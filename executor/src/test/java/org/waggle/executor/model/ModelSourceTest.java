@@ -25,6 +25,7 @@ import org.waggle.executor.hub.HubCache;
 import org.waggle.executor.hub.HubEnvironment;
 import org.waggle.executor.hub.HubId;
 import org.waggle.executor.inference.ModelLoader;
+import org.waggle.executor.model.peft.AdapterConfig;
 
 /** A shell script stands in for {@code hf}, and a folder for the hub. */
 class ModelSourceTest {

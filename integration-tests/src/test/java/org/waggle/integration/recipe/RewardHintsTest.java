@@ -13,7 +13,7 @@ import org.waggle.common.recipe.resolve.RecipeReader;
 import org.waggle.common.warning.Warning;
 import org.waggle.driver.observe.metrics.MetricsLine;
 import org.waggle.driver.recipe.ShippedRecipe;
-import org.waggle.driver.report.hint.Hints;
+import org.waggle.driver.report.health.Hints;
 
 class RewardHintsTest {
     private static final String RECIPE = """

@@ -15,10 +15,10 @@ import org.waggle.common.recipe.ModelRecipe;
 import org.waggle.common.recipe.Recipe;
 import org.waggle.common.spi.Allocator;
 import org.waggle.common.storage.Storage;
-import org.waggle.driver.cli.check.RunPlan;
+import org.waggle.driver.cli.dryrun.RunPlan;
 import org.waggle.driver.recipe.ShippedRecipe;
 import org.waggle.driver.run.memory.PlacedRun;
-import org.waggle.driver.run.memory.RunMemory;
+import org.waggle.driver.run.memory.estimate.RunMemory;
 import org.waggle.executor.allocator.Fixed;
 
 class RunPlanTest {

@@ -20,9 +20,9 @@ import org.waggle.driver.table.ModelWarnings;
 import org.waggle.driver.table.RunTables;
 import org.waggle.driver.table.TableModel;
 import org.waggle.executor.model.Model;
-import org.waggle.executor.model.StoredWeights;
 import org.waggle.executor.model.export.ExportDtype;
 import org.waggle.executor.model.export.ModelExport;
+import org.waggle.executor.model.storage.StoredWeights;
 
 /** Saves a {@link PolicyModel} with its weights. It can safely overwrite the path that the weights are read from. */
 final class PolicyModelWriter extends MLWriter {

@@ -5,7 +5,7 @@ import java.util.Optional;
 import java.util.function.BiFunction;
 import java.util.stream.Stream;
 import org.apache.spark.SparkConf;
-import org.waggle.driver.run.memory.RunMemory;
+import org.waggle.driver.run.memory.estimate.RunMemory;
 import org.waggle.driver.spark.ConfiguredCluster;
 import org.waggle.driver.spark.EveryExecutor.Answer;
 

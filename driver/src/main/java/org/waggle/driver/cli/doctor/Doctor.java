@@ -12,7 +12,7 @@ import org.waggle.common.storage.Storage;
 import org.waggle.common.warning.Log;
 import org.waggle.driver.cli.doctor.Cluster.Span;
 import org.waggle.driver.cli.doctor.Machine.Round;
-import org.waggle.driver.run.memory.RunMemory;
+import org.waggle.driver.run.memory.estimate.RunMemory;
 import org.waggle.driver.spark.EveryExecutor;
 import org.waggle.driver.spark.EveryExecutor.Answer;
 import org.waggle.driver.spark.HadoopSettings;

@@ -7,7 +7,7 @@ import org.waggle.driver.run.memory.DiskCheck;
 import org.waggle.driver.run.memory.Hardware;
 import org.waggle.driver.run.memory.MemoryCheck;
 import org.waggle.driver.run.memory.PlacedRun;
-import org.waggle.driver.run.memory.RunMemory;
+import org.waggle.driver.run.memory.estimate.RunMemory;
 import org.waggle.driver.spark.EveryExecutor.Answer;
 
 /** Compares each executor's host memory, device memory and local disk with a recipe's plan. */

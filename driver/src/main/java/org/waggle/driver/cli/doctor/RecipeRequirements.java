@@ -10,7 +10,7 @@ import org.waggle.common.spi.Resources;
 import org.waggle.common.spi.Resources.Declared;
 import org.waggle.driver.spark.files.ClusterLibraries;
 import org.waggle.driver.spark.files.ClusterResources;
-import org.waggle.driver.train.stage.RunCode;
+import org.waggle.driver.train.context.RunCode;
 import org.waggle.executor.python.PythonCode;
 import org.waggle.executor.python.PythonComponent;
 import org.waggle.executor.python.PythonImports;

@@ -27,7 +27,7 @@ import org.waggle.driver.run.evaluation.RankingMetric;
 import org.waggle.driver.run.evaluation.RankingProtocol;
 import org.waggle.driver.run.evaluation.TaskEvaluation;
 import org.waggle.driver.run.evaluation.TextScorer;
-import org.waggle.driver.train.stage.Measurement;
+import org.waggle.driver.train.stage.heldout.Measurement;
 import org.waggle.executor.policy.ModelSpec;
 import org.waggle.executor.policy.TokenizerCache;
 import picocli.CommandLine.Model.ArgSpec;

@@ -18,7 +18,7 @@ import org.waggle.common.spi.ComponentRegistry;
 import org.waggle.common.storage.LocalFiles;
 import org.waggle.common.storage.Storage;
 import org.waggle.common.warning.SetupWarning;
-import org.waggle.driver.run.RecipeValidation;
+import org.waggle.driver.run.preflight.RecipeValidation;
 import org.waggle.driver.run.resolve.ReplayQueries;
 import org.waggle.driver.run.resolve.RunResolutionContext;
 import org.waggle.driver.train.phase.PhasePlugin;

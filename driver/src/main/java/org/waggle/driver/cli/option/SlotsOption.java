@@ -2,7 +2,7 @@ package org.waggle.driver.cli.option;
 
 import java.util.List;
 import java.util.stream.Stream;
-import org.waggle.driver.run.memory.InferencePlan;
+import org.waggle.driver.run.memory.inference.InferencePlan;
 import org.waggle.executor.policy.SlotPlanner;
 import picocli.CommandLine.Option;
 

@@ -4,7 +4,7 @@ import java.util.concurrent.Callable;
 import org.waggle.common.checkpoint.RunFolder;
 import org.waggle.common.storage.Storage;
 import org.waggle.driver.cli.option.Storages;
-import org.waggle.driver.run.Reports;
+import org.waggle.driver.run.journal.Reports;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Parameters;
 

@@ -17,9 +17,9 @@ import org.waggle.common.storage.Storage;
 import org.waggle.driver.cli.option.RecipeOptions;
 import org.waggle.driver.cli.option.RecipeText;
 import org.waggle.driver.report.compare.Arm;
-import org.waggle.driver.run.ArmRuns;
+import org.waggle.driver.run.arms.ArmRuns;
 import org.waggle.driver.run.resolve.RunResolutionContext;
-import org.waggle.driver.train.phase.StepMetrics;
+import org.waggle.driver.train.rollout.StepMetrics;
 
 /**
  * The recipe of each arm and seed. Machine-dependent defaults are resolved for all arms when a comparison starts. A

@@ -6,7 +6,7 @@ import java.util.OptionalInt;
 import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
 import org.waggle.common.failure.RunException;
-import org.waggle.driver.cli.check.DataCheck;
+import org.waggle.driver.cli.dryrun.DataCheck;
 import org.waggle.driver.cli.option.RecipeOptions;
 import org.waggle.driver.cli.option.RecipeText;
 import org.waggle.driver.cli.option.SparkOptions;

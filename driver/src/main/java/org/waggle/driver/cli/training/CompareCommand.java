@@ -16,7 +16,7 @@ import org.waggle.driver.report.compare.ArmRunner;
 import org.waggle.driver.report.compare.ArmsFile;
 import org.waggle.driver.report.compare.Comparison;
 import org.waggle.driver.report.compare.ComparisonReport;
-import org.waggle.driver.run.ArmRuns;
+import org.waggle.driver.run.arms.ArmRuns;
 import org.waggle.driver.run.resolve.LazySpark;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;

@@ -18,10 +18,10 @@ import org.waggle.driver.cli.option.SparkOptions;
 import org.waggle.driver.observe.metrics.MetricsLine;
 import org.waggle.driver.report.compare.Arm;
 import org.waggle.driver.report.compare.ArmRunner;
-import org.waggle.driver.run.ArmRuns;
+import org.waggle.driver.run.arms.ArmRuns;
 import org.waggle.driver.run.job.JobRun;
 import org.waggle.driver.run.resolve.LazySpark;
-import org.waggle.driver.train.stage.StopSignal;
+import org.waggle.driver.train.context.StopSignal;
 
 /** Launches recipes that have the key {@code job}. */
 final class JobLauncher implements Launcher<JobRecipe> {

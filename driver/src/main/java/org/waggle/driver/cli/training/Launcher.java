@@ -10,17 +10,17 @@ import org.jspecify.annotations.Nullable;
 import org.waggle.common.checkpoint.Lease;
 import org.waggle.common.checkpoint.RunFolder;
 import org.waggle.common.recipe.resolve.JobRecipes;
-import org.waggle.driver.cli.check.DataCheck;
+import org.waggle.driver.cli.dryrun.DataCheck;
 import org.waggle.driver.cli.option.RecipeOptions;
 import org.waggle.driver.cli.option.RecipeText;
 import org.waggle.driver.cli.option.SparkOptions;
 import org.waggle.driver.observe.progress.ProgressDisplay.Surface;
 import org.waggle.driver.observe.progress.RunConsole;
 import org.waggle.driver.report.compare.ArmRunner;
-import org.waggle.driver.run.ArmRuns;
-import org.waggle.driver.run.memory.RunMemory;
+import org.waggle.driver.run.arms.ArmRuns;
+import org.waggle.driver.run.memory.estimate.RunMemory;
 import org.waggle.driver.run.resolve.LazySpark;
-import org.waggle.driver.train.stage.StopSignal;
+import org.waggle.driver.train.context.StopSignal;
 
 /**
  * The operations that commands perform differently for training runs and for jobs. The shared logic is in

@@ -17,9 +17,9 @@ import org.waggle.driver.cli.option.RecipeText;
 import org.waggle.driver.cli.option.SparkOptions;
 import org.waggle.driver.run.resolve.LazySpark;
 import org.waggle.driver.spark.HadoopSettings;
+import org.waggle.driver.train.context.StopSignal;
+import org.waggle.driver.train.context.Termination;
 import org.waggle.driver.train.recovery.ResumeHint;
-import org.waggle.driver.train.stage.StopSignal;
-import org.waggle.driver.train.stage.Termination;
 
 /**
  * Starts and resumes training runs and jobs: chooses the folder, starts Spark, holds the lease and handles SIGTERM.

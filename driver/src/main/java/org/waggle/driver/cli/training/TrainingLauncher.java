@@ -18,16 +18,16 @@ import org.waggle.driver.cli.option.RecipeText;
 import org.waggle.driver.cli.option.SparkOptions;
 import org.waggle.driver.observe.progress.RunConsole;
 import org.waggle.driver.report.compare.ArmRunner;
-import org.waggle.driver.run.ArmRuns;
-import org.waggle.driver.run.ChangedInputs;
 import org.waggle.driver.run.LengthChange;
 import org.waggle.driver.run.RunSetup;
 import org.waggle.driver.run.TrainingRun;
-import org.waggle.driver.run.memory.RunMemory;
+import org.waggle.driver.run.arms.ArmRuns;
+import org.waggle.driver.run.input.ChangedInputs;
+import org.waggle.driver.run.memory.estimate.RunMemory;
 import org.waggle.driver.run.resolve.LazySpark;
 import org.waggle.driver.run.resolve.RunResolutionContext;
 import org.waggle.driver.spark.HadoopSettings;
-import org.waggle.driver.train.stage.StopSignal;
+import org.waggle.driver.train.context.StopSignal;
 
 /** Launches recipes that train models. */
 final class TrainingLauncher implements Launcher<Recipe> {

@@ -37,6 +37,15 @@ public record LineDecoder(DataFormat format) implements RowDecoder {
             .enable(JsonWriteFeature.ESCAPE_NON_ASCII)
             .build();
 
+    /** Returns a row's columns; a missing node if it is invalid, which the validation of rows reports. */
+    public static JsonNode parsedOrMissing(byte[] row) {
+        try {
+            return JSON.readTree(row);
+        } catch (IOException e) {
+            return JSON.missingNode();
+        }
+    }
+
     @Override
     public JsonNode decode(Row row) throws BadRow {
         String wrong = row.getAs(RowColumns.WRONG);

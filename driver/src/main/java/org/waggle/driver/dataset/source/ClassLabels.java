@@ -14,6 +14,7 @@ import org.apache.hadoop.fs.Path;
 import org.apache.parquet.hadoop.ParquetFileReader;
 import org.apache.spark.sql.types.StructField;
 import org.waggle.common.storage.Storage;
+import org.waggle.driver.dataset.reader.LineDecoder;
 import org.waggle.driver.dataset.reader.ParquetSchema;
 import org.waggle.driver.dataset.reader.ReadFailure;
 import org.waggle.executor.task.DataFormat;
@@ -58,7 +59,7 @@ public record ClassLabels(Map<String, List<String>> names) {
     static ClassLabels read(Storage storage, DataFormat format, Path file) {
         Path info = new Path(file.getParent(), "dataset_info.json");
         if (format == DataFormat.ARROW && storage.exists(info)) {
-            return of(ImageMetadata.parsed(storage.read(info)).path("features"));
+            return of(LineDecoder.parsedOrMissing(storage.read(info)).path("features"));
         }
         return format == DataFormat.PARQUET ? ofFooter(storage, file) : new ClassLabels(Map.of());
     }
@@ -77,8 +78,8 @@ public record ClassLabels(Map<String, List<String>> names) {
     private static ClassLabels ofFooter(Storage storage, Path file) {
         try (ParquetFileReader reader = new ParquetSchema(storage, file).open()) {
             String json = reader.getFileMetaData().getKeyValueMetaData().getOrDefault("huggingface", "{}");
-            return of(
-                    ImageMetadata.parsed(json.getBytes(StandardCharsets.UTF_8)).at("/info/features"));
+            return of(LineDecoder.parsedOrMissing(json.getBytes(StandardCharsets.UTF_8))
+                    .at("/info/features"));
         } catch (IOException e) {
             throw ReadFailure.unreadable(file, e);
         }

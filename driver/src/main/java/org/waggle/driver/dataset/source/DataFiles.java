@@ -23,8 +23,15 @@ import org.waggle.common.failure.RunException;
 import org.waggle.common.storage.MissingPath;
 import org.waggle.common.storage.Storage;
 import org.waggle.common.storage.UndecodableFile;
+import org.waggle.driver.dataset.imagefolder.ImageLayout;
+import org.waggle.driver.dataset.imagefolder.ImageNames;
 import org.waggle.driver.dataset.lake.TableFolders;
-import org.waggle.driver.dataset.source.DataFile.Use;
+import org.waggle.driver.dataset.layout.DataFile;
+import org.waggle.driver.dataset.layout.DataFile.Use;
+import org.waggle.driver.dataset.layout.DatasetCard;
+import org.waggle.driver.dataset.layout.FilePattern;
+import org.waggle.driver.dataset.layout.FolderLayout;
+import org.waggle.driver.dataset.layout.StreamLogs;
 import org.waggle.executor.task.DataFormat;
 
 /**

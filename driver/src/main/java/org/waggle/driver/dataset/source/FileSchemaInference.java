@@ -13,6 +13,8 @@ import org.apache.hadoop.fs.Path;
 import org.waggle.common.failure.RunException;
 import org.waggle.common.storage.Storage;
 import org.waggle.driver.dataset.format.DatasetFormats;
+import org.waggle.driver.dataset.imagefolder.ImageColumns;
+import org.waggle.driver.dataset.layout.FirstRows;
 import org.waggle.driver.dataset.reader.FileSchemas;
 import org.waggle.driver.dataset.reader.LineDecoder;
 import org.waggle.driver.dataset.scan.Scans;

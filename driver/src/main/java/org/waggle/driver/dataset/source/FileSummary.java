@@ -11,7 +11,10 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.waggle.common.failure.ShortList;
 import org.waggle.common.storage.Storage;
+import org.waggle.driver.dataset.imagefolder.ImageNames;
 import org.waggle.driver.dataset.lake.ConnectedTable;
+import org.waggle.driver.dataset.layout.DataFile;
+import org.waggle.driver.dataset.layout.SplitName;
 import org.waggle.executor.task.DataFormat;
 import org.waggle.executor.task.Dataset;
 

@@ -10,7 +10,9 @@ import java.util.stream.Stream;
 import org.apache.hadoop.fs.FileStatus;
 import org.waggle.common.failure.RunException;
 import org.waggle.common.storage.Storage;
+import org.waggle.driver.dataset.imagefolder.ImageDetection;
 import org.waggle.driver.dataset.lake.TableFolders;
+import org.waggle.driver.dataset.layout.DataFile;
 import org.waggle.executor.task.DataFormat;
 
 /** Infers the file type of a dataset from the names of its files. */

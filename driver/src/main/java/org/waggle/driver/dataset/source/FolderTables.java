@@ -12,7 +12,8 @@ import org.waggle.common.failure.RunException;
 import org.waggle.common.warning.Warning;
 import org.waggle.driver.dataset.lake.ConnectedTable;
 import org.waggle.driver.dataset.lake.TableFolders;
-import org.waggle.driver.dataset.source.DataFile.Use;
+import org.waggle.driver.dataset.layout.DataFile;
+import org.waggle.driver.dataset.layout.DataFile.Use;
 
 /** The Delta, Iceberg and Hudi tables among a dataset's folders. A path that matches only files has none. */
 record FolderTables(DataFiles finder, String path, TableFolders tables) {

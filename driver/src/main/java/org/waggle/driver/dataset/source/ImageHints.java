@@ -7,6 +7,9 @@ import java.util.stream.Stream;
 import org.waggle.common.storage.Storage;
 import org.waggle.common.warning.DataWarning;
 import org.waggle.common.warning.Warning;
+import org.waggle.driver.dataset.imagefolder.ImageLayout;
+import org.waggle.driver.dataset.imagefolder.ImageNames;
+import org.waggle.driver.dataset.layout.DataFile;
 import org.waggle.executor.task.DataFormat;
 import org.waggle.executor.task.Dataset;
 

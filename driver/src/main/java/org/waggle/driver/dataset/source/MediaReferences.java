@@ -28,7 +28,7 @@ import org.waggle.driver.dataset.reader.RowColumns;
 import org.waggle.driver.dataset.schema.BadRow;
 import org.waggle.driver.dataset.schema.RowValues;
 import org.waggle.driver.spark.files.DriverFiles;
-import org.waggle.executor.model.ModelHost;
+import org.waggle.executor.model.storage.ModelHost;
 import org.waggle.executor.task.DataFormat;
 import org.waggle.executor.task.Dataset;
 import org.waggle.executor.task.RowTask;
@@ -100,7 +100,7 @@ public final class MediaReferences implements Serializable {
     }
 
     /** Returns a path relative to the dataset's folder, so that moving the folder changes no split or order. */
-    String name(String reference) {
+    public String name(String reference) {
         return reference.startsWith(root) ? reference.substring(root.length()) : reference;
     }
 
@@ -110,7 +110,7 @@ public final class MediaReferences implements Serializable {
      *
      * @param file URI of the file that has the row; empty for a table
      */
-    JsonNode of(JsonNode value, String file) throws BadRow {
+    public JsonNode of(JsonNode value, String file) throws BadRow {
         if (value.hasNonNull("bytes")) {
             return value.get("bytes");
         }

@@ -25,6 +25,7 @@ import org.apache.spark.sql.types.StructType;
 import org.waggle.common.failure.RunException;
 import org.waggle.common.storage.SerializableStorage;
 import org.waggle.common.storage.Storage;
+import org.waggle.driver.dataset.imagefolder.ImageColumns;
 import org.waggle.driver.dataset.reader.ColumnDecoder;
 import org.waggle.driver.dataset.reader.ColumnPreview;
 import org.waggle.driver.dataset.reader.ColumnText;

@@ -29,6 +29,7 @@ import org.waggle.common.failure.FailureKind;
 import org.waggle.common.failure.RunException;
 import org.waggle.driver.dataset.format.DatasetFormats;
 import org.waggle.driver.dataset.format.PromptImageColumn;
+import org.waggle.driver.dataset.imagefolder.ImageColumns;
 import org.waggle.driver.dataset.reader.ColumnText;
 import org.waggle.driver.dataset.reader.JsonColumns;
 import org.waggle.driver.dataset.reader.ReadFailure;

@@ -10,9 +10,13 @@ import org.waggle.common.failure.RunException;
 import org.waggle.common.storage.Storage;
 import org.waggle.common.warning.DataWarning;
 import org.waggle.common.warning.Warning;
+import org.waggle.driver.dataset.layout.DataFile;
+import org.waggle.driver.dataset.layout.DataFile.Use;
+import org.waggle.driver.dataset.layout.FirstRows;
+import org.waggle.driver.dataset.layout.FolderLayout;
+import org.waggle.driver.dataset.layout.SplitName;
 import org.waggle.driver.dataset.schema.Quote;
 import org.waggle.driver.dataset.schema.Schema;
-import org.waggle.driver.dataset.source.DataFile.Use;
 import org.waggle.executor.task.DataFormat;
 import org.waggle.executor.task.Dataset;
 

@@ -7,7 +7,7 @@ import java.util.function.ToLongFunction;
 import java.util.stream.Stream;
 import org.waggle.common.failure.RunException;
 import org.waggle.driver.observe.metrics.MetricsLine;
-import org.waggle.driver.train.phase.StepMetrics;
+import org.waggle.driver.train.rollout.StepMetrics;
 
 /**
  * The results of running one arm with one seed.

@@ -3,7 +3,7 @@ package org.waggle.driver.report.compare;
 import java.util.List;
 import org.waggle.common.data.Doc;
 import org.waggle.common.failure.Check;
-import org.waggle.driver.train.phase.StepMetrics;
+import org.waggle.driver.train.rollout.StepMetrics;
 
 /**
  * The input file of {@code waggle compare}: the arms and the seeds to run them with.

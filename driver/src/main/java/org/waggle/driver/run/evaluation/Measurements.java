@@ -6,7 +6,7 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
 import java.util.SortedMap;
-import org.waggle.driver.train.stage.Measurement;
+import org.waggle.driver.train.stage.heldout.Measurement;
 
 /** Formats measurements as a text table or JSON. */
 public final class Measurements {

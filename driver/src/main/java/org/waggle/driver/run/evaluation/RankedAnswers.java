@@ -14,7 +14,7 @@ import java.util.function.Predicate;
 import java.util.stream.DoubleStream;
 import java.util.stream.IntStream;
 import org.waggle.common.failure.RunException;
-import org.waggle.driver.train.stage.Measurement;
+import org.waggle.driver.train.stage.heldout.Measurement;
 import org.waggle.executor.task.RowTask;
 
 /**

@@ -1,7 +1,7 @@
 package org.waggle.driver.run.evaluation;
 
 import java.util.SortedMap;
-import org.waggle.driver.train.stage.Measurement;
+import org.waggle.driver.train.stage.heldout.Measurement;
 
 /** An additional metric of {@link RankedAnswers}, which accumulates the problems of one file. */
 public interface RankingMetric {

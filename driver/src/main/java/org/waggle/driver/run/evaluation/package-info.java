@@ -1,4 +1,4 @@
-/** Evaluates models and rewards in this process, without a run. */
+/** Evaluates models and rewards without a run, on Spark or in this process. */
 @NullMarked
 package org.waggle.driver.run.evaluation;
 

@@ -6,7 +6,7 @@ import java.util.UUID;
 import org.apache.spark.SparkConf;
 import org.waggle.common.recipe.Components;
 import org.waggle.common.spi.Job;
-import org.waggle.driver.train.stage.RunCode;
+import org.waggle.driver.train.context.RunCode;
 import org.waggle.executor.python.PythonCode;
 import org.waggle.executor.python.WorkerProgram;
 import org.waggle.executor.reward.external.AdaptedPython;

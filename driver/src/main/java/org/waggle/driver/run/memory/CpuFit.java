@@ -3,6 +3,9 @@ package org.waggle.driver.run.memory;
 import java.util.stream.Stream;
 import org.waggle.common.recipe.EngineRecipe;
 import org.waggle.common.recipe.GradientCheckpointing;
+import org.waggle.driver.run.memory.estimate.Device;
+import org.waggle.driver.run.memory.estimate.MemoryNeed;
+import org.waggle.driver.run.memory.estimate.RunMemory;
 import org.waggle.executor.engine.ActivationReuse.Extent;
 
 /**

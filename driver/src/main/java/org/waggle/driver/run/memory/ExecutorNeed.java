@@ -1,16 +1,17 @@
 package org.waggle.driver.run.memory;
 
-import static org.waggle.driver.run.memory.MemoryPart.mebibytes;
+import static org.waggle.driver.run.memory.estimate.MemoryPart.mebibytes;
 
 import java.util.List;
 import org.apache.spark.SparkConf;
 import org.waggle.common.recipe.EngineRecipe;
 import org.waggle.common.recipe.GradientTransport;
+import org.waggle.driver.run.memory.estimate.MemoryNeed;
 import org.waggle.driver.spark.ConfiguredCluster;
 import org.waggle.driver.spark.GatheredShards;
 import org.waggle.driver.spark.GradientShuffle;
 import org.waggle.driver.spark.SparkSessions;
-import org.waggle.driver.train.stage.TaskResources;
+import org.waggle.driver.train.context.TaskResources;
 
 /**
  * The heap and local disk that one executor needs for its share of the training state, and for moving gradients and

@@ -7,6 +7,9 @@ import java.util.stream.Stream;
 import org.waggle.common.data.Choice;
 import org.waggle.common.recipe.EngineRecipe;
 import org.waggle.common.recipe.Offload;
+import org.waggle.driver.run.memory.estimate.Device;
+import org.waggle.driver.run.memory.estimate.RunMemory;
+import org.waggle.driver.run.memory.estimate.SlotRange;
 import org.waggle.executor.policy.SlotPlanner;
 
 /**
@@ -20,7 +23,7 @@ public record GpuFit(long bytes, int lanes) {
      * The fraction of GPU memory that a plan may use. The rest is for the CUDA context, kernel workspaces and
      * fragmentation.
      */
-    static final double USABLE = 0.9;
+    public static final double USABLE = 0.9;
 
     private static final int MIN_MICRO_BATCH_TOKENS = 1024;
 

@@ -1,6 +1,6 @@
 package org.waggle.driver.run.memory;
 
-import static org.waggle.driver.run.memory.MemoryPart.mebibytes;
+import static org.waggle.driver.run.memory.estimate.MemoryPart.mebibytes;
 
 import java.util.List;
 import java.util.Optional;
@@ -11,6 +11,7 @@ import org.waggle.common.failure.FailureKind;
 import org.waggle.common.failure.RunException;
 import org.waggle.common.warning.SetupWarning;
 import org.waggle.common.warning.Warning;
+import org.waggle.driver.run.memory.estimate.MemoryNeed;
 import org.waggle.driver.spark.SparkSessions;
 
 /** Compares a run's plan with an executor's memory, for {@code check}, {@code doctor} and {@code train}. */

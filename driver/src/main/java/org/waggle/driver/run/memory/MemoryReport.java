@@ -1,11 +1,13 @@
 package org.waggle.driver.run.memory;
 
-import static org.waggle.driver.run.memory.MemoryPart.mebibytes;
+import static org.waggle.driver.run.memory.estimate.MemoryPart.mebibytes;
 
 import java.util.ArrayList;
 import java.util.List;
 import org.waggle.common.warning.Log;
 import org.waggle.common.warning.Warning;
+import org.waggle.driver.run.memory.estimate.JudgePlan;
+import org.waggle.driver.run.memory.estimate.MemoryNeed;
 import org.waggle.driver.spark.ConfiguredCluster;
 import org.waggle.driver.spark.GpuSize;
 import org.waggle.driver.spark.SparkSessions;

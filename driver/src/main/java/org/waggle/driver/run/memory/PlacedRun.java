@@ -7,6 +7,11 @@ import org.apache.spark.SparkConf;
 import org.apache.spark.api.java.JavaSparkContext;
 import org.waggle.common.recipe.GradientTransport;
 import org.waggle.common.recipe.Recipe;
+import org.waggle.driver.run.memory.estimate.Device;
+import org.waggle.driver.run.memory.estimate.MemoryNeed;
+import org.waggle.driver.run.memory.estimate.MemoryPlan;
+import org.waggle.driver.run.memory.estimate.ProcessGpus;
+import org.waggle.driver.run.memory.estimate.RunMemory;
 import org.waggle.driver.spark.ConfiguredCluster;
 import org.waggle.driver.spark.EveryExecutor;
 import org.waggle.driver.spark.GpuSize;
@@ -107,7 +112,7 @@ public final class PlacedRun {
         return fitsOneGpu() ? DeviceShard.Arithmetic.FUSED : DeviceShard.Arithmetic.AS_ON_HOST;
     }
 
-    /** Returns each lane's {@link ScoringRoom}; empty on the CPU. */
+    /** Returns each lane's {@code ScoringRoom}; empty on the CPU. */
     public OptionalLong scoringBytes() {
         int lanes = Math.min(lanes(), gpus().mostOnOne(given.engine().rolloutLanes()));
         double taken = need().gpuGenerationBytes(RunMemory.searchesWithRewards(recipe()) ? lanes : 0);

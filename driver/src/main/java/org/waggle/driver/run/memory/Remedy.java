@@ -6,6 +6,8 @@ import org.waggle.common.recipe.AdapterRecipe.Lora;
 import org.waggle.common.recipe.GradientCheckpointing;
 import org.waggle.common.recipe.Offload;
 import org.waggle.common.recipe.RolloutsRecipe;
+import org.waggle.driver.run.memory.estimate.RunMemory;
+import org.waggle.driver.run.memory.estimate.SlotRange;
 import org.waggle.executor.model.QuantizedModels;
 import org.waggle.executor.model.lora.LoraTargets;
 import org.waggle.executor.policy.ModelSpec;

@@ -1,6 +1,7 @@
 package org.waggle.driver.run.memory;
 
 import java.util.stream.IntStream;
+import org.waggle.driver.run.memory.estimate.MemoryNeed;
 import org.waggle.driver.spark.RunningCluster;
 
 /**

@@ -1,4 +1,4 @@
-/** Estimates and measures a run's memory use. */
+/** Fits a run to its executors' memory and disks, and reports the result. */
 @NullMarked
 package org.waggle.driver.run.memory;
 

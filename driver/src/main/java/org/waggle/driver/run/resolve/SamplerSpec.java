@@ -15,7 +15,7 @@ import org.waggle.common.spi.Component;
 import org.waggle.common.spi.ComponentRegistry;
 import org.waggle.common.spi.Sampler;
 import org.waggle.common.storage.Storage;
-import org.waggle.driver.train.phase.MediaCheck;
+import org.waggle.driver.run.preflight.MediaCheck;
 import org.waggle.driver.train.phase.PhasePlugin;
 import org.waggle.driver.train.phase.RunRules;
 import org.waggle.executor.BuiltinPlugin;

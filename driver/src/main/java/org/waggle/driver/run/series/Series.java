@@ -23,11 +23,11 @@ import org.waggle.driver.dataset.incremental.Skipped;
 import org.waggle.driver.observe.metrics.MetricsLine;
 import org.waggle.driver.observe.progress.RunConsole;
 import org.waggle.driver.observe.progress.StrictWarnings;
-import org.waggle.driver.run.Reports;
 import org.waggle.driver.run.TrainingRun;
+import org.waggle.driver.run.journal.Reports;
 import org.waggle.driver.spark.HadoopSettings;
+import org.waggle.driver.train.context.StopSignal;
 import org.waggle.driver.train.plan.Lengths;
-import org.waggle.driver.train.stage.StopSignal;
 
 /**
  * Recurring training with one recipe. Each invocation starts or resumes one run, and is safe to kill at any time: the

@@ -6,7 +6,7 @@ import java.util.concurrent.Future;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
-import org.waggle.driver.train.stage.StopSignal;
+import org.waggle.driver.train.context.StopSignal;
 
 /** Stops training when its time is up, but not before one step has finished. */
 final class TimeLimit implements AutoCloseable {

@@ -20,7 +20,7 @@ import org.waggle.executor.hub.SnapshotFile;
 import org.waggle.executor.hub.SnapshotOffer;
 import org.waggle.executor.model.HubModels;
 import org.waggle.executor.model.Model;
-import org.waggle.executor.model.StoredWeights;
+import org.waggle.executor.model.storage.StoredWeights;
 
 /**
  * Offers Hub models in the driver's cache to executors, including those that join later. An executor fetches a model

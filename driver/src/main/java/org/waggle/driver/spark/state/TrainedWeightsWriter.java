@@ -11,8 +11,8 @@ import org.waggle.common.weights.TensorSpec;
 import org.waggle.common.weights.WeightFiles;
 import org.waggle.common.weights.WeightFilesWriter;
 import org.waggle.executor.engine.ParameterLayout.Parameter;
-import org.waggle.executor.model.FrozenTensors;
-import org.waggle.executor.model.StoredWeights;
+import org.waggle.executor.model.storage.FrozenTensors;
+import org.waggle.executor.model.storage.StoredWeights;
 import org.waggle.executor.policy.ModelSpec;
 
 /** Writes a model's trainable weights in flat-vector order, in the format that {@link StoredWeights#of} reads. */

@@ -9,7 +9,7 @@ import org.waggle.common.data.TrainingItem;
 import org.waggle.common.data.TrainingSequence;
 import org.waggle.common.recipe.PhaseRecipe;
 import org.waggle.common.recipe.TrainingSignal;
-import org.waggle.driver.train.review.Excerpt;
+import org.waggle.driver.train.rollout.Excerpt;
 import org.waggle.executor.tokenizer.Tokenizer;
 
 /**

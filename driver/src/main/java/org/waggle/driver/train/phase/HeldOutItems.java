@@ -15,7 +15,7 @@ import org.waggle.common.failure.RunException;
 import org.waggle.common.recipe.TrainingSignal;
 import org.waggle.common.spi.Task;
 import org.waggle.driver.dataset.snapshot.SnapshotTask;
-import org.waggle.driver.train.stage.ValidationStage;
+import org.waggle.driver.train.stage.heldout.ValidationStage;
 import org.waggle.executor.gradient.ItemMaker;
 import org.waggle.executor.guard.Guarded;
 import org.waggle.executor.policy.ModelSpec;

@@ -37,9 +37,19 @@ import org.waggle.common.spi.Reward;
 import org.waggle.common.spi.Sampler;
 import org.waggle.common.spi.Selector;
 import org.waggle.common.spi.Task;
+import org.waggle.driver.train.context.RunContext;
+import org.waggle.driver.train.plan.ExperienceSource;
 import org.waggle.driver.train.replay.RecordedStage;
 import org.waggle.driver.train.replay.RecordedTask;
-import org.waggle.driver.train.stage.RunContext;
+import org.waggle.driver.train.rollout.DatasetRollouts;
+import org.waggle.driver.train.rollout.Exchange;
+import org.waggle.driver.train.rollout.InitialCritic;
+import org.waggle.driver.train.rollout.PolicyRollouts;
+import org.waggle.driver.train.rollout.RecordedRollouts;
+import org.waggle.driver.train.rollout.ReinforcementSource;
+import org.waggle.driver.train.rollout.RolloutPhase;
+import org.waggle.driver.train.rollout.Rollouts;
+import org.waggle.driver.train.rollout.ServedRollouts;
 import org.waggle.driver.train.stage.SampleStore;
 import org.waggle.executor.advantage.NormalizeThenSum;
 import org.waggle.executor.composer.NoReward;
@@ -126,7 +136,7 @@ public record Reinforcement(
 
         @Later @Default("{}") @Doc("Reward functions that replace the recipe's in this phase; {} uses the recipe's.")
         Map<String, Reward> rewards)
-        implements Phase {
+        implements Phase, RolloutPhase {
     /** Where the completions of a step come from. */
     public enum Completions {
         /** Sampled from the policy, in numbers set by the allocator. */

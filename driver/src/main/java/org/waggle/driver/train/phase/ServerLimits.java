@@ -4,7 +4,7 @@ import java.util.ArrayList;
 import java.util.List;
 import org.apache.spark.SparkConf;
 import org.waggle.common.recipe.RolloutsRecipe;
-import org.waggle.driver.train.stage.RunContext;
+import org.waggle.driver.train.context.RunContext;
 
 /** Finds the settings of a phase that do not work with rollouts from inference servers. */
 public record ServerLimits(Reinforcement phase, RolloutsRecipe rollouts) {

@@ -19,7 +19,7 @@ import org.waggle.common.recipe.TrainingSignal;
 import org.waggle.common.spi.Environment;
 import org.waggle.common.spi.Objective;
 import org.waggle.common.spi.Task;
-import org.waggle.driver.train.stage.RunContext;
+import org.waggle.driver.train.context.RunContext;
 import org.waggle.executor.episode.ExpertTask;
 import org.waggle.executor.gradient.ItemMaker;
 import org.waggle.executor.guard.Guarded;

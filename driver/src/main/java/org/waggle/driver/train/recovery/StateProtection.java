@@ -6,7 +6,7 @@ import java.util.function.Supplier;
 import org.apache.spark.SparkConf;
 import org.apache.spark.api.java.JavaSparkContext;
 import org.waggle.driver.spark.state.Replication;
-import org.waggle.driver.train.stage.RunContext;
+import org.waggle.driver.train.context.RunContext;
 
 /**
  * Limits the work lost with an executor, through a second replica or recovery checkpoints (decision 0051). Both

@@ -14,6 +14,7 @@ import org.waggle.driver.spark.GatherRdd;
 import org.waggle.driver.spark.Transfers;
 import org.waggle.driver.spark.state.Policies;
 import org.waggle.driver.spark.state.WeightShard;
+import org.waggle.driver.train.context.RunContext;
 import org.waggle.driver.train.stage.ScoreStage.Scored;
 
 /** Annotates already scored groups with values that need the trainer's weights, such as entropies and critic values. */

@@ -23,10 +23,11 @@ import org.waggle.driver.spark.state.StateStorage;
 import org.waggle.driver.spark.state.StoredMoments;
 import org.waggle.driver.spark.state.TrainedWeightsWriter;
 import org.waggle.driver.spark.state.WeightShard;
-import org.waggle.executor.model.FrozenTensors;
+import org.waggle.driver.train.context.RunContext;
 import org.waggle.executor.model.ModelFolder;
-import org.waggle.executor.model.StoredWeights;
 import org.waggle.executor.model.export.FrozenFiles;
+import org.waggle.executor.model.storage.FrozenTensors;
+import org.waggle.executor.model.storage.StoredWeights;
 import org.waggle.executor.policy.InitialWeights;
 import org.waggle.executor.policy.ModelSpec;
 

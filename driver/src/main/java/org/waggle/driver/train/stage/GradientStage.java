@@ -18,6 +18,7 @@ import org.waggle.driver.spark.state.Policies;
 import org.waggle.driver.spark.state.ReducedShard;
 import org.waggle.driver.spark.state.ShardLayout;
 import org.waggle.driver.spark.state.StateStorage;
+import org.waggle.driver.train.context.RunContext;
 import org.waggle.driver.train.plan.Experience;
 import org.waggle.executor.engine.Dropout;
 import org.waggle.executor.gradient.GradientWorker;

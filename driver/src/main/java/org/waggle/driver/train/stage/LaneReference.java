@@ -9,11 +9,12 @@ import org.waggle.common.recipe.ReferenceRecipe;
 import org.waggle.driver.spark.state.NodeModels;
 import org.waggle.driver.spark.state.Policies;
 import org.waggle.driver.spark.state.WeightShard;
+import org.waggle.driver.train.context.RunContext;
 import org.waggle.executor.inference.ReferenceModel;
 import org.waggle.executor.policy.OpenPolicy;
 
 /** Opens, inside a lane, the reference policy that an objective compares with. */
-interface LaneReference extends Serializable {
+public interface LaneReference extends Serializable {
     /**
      * Calls {@code work} with a node's reference policy, or with null if there is none.
      *

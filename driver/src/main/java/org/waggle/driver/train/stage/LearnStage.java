@@ -18,6 +18,7 @@ import org.waggle.common.spi.LearnedReward;
 import org.waggle.common.spi.Reward;
 import org.waggle.common.spi.StepContext;
 import org.waggle.driver.spark.Transfers;
+import org.waggle.driver.train.context.RunContext;
 import org.waggle.driver.train.plan.ComponentStates;
 import org.waggle.driver.train.plan.Step;
 import org.waggle.executor.guard.Guarded;

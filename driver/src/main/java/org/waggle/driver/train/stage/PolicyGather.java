@@ -9,9 +9,10 @@ import org.waggle.driver.spark.TaskGpus;
 import org.waggle.driver.spark.state.NodeModels;
 import org.waggle.driver.spark.state.Policies;
 import org.waggle.driver.spark.state.WeightShard;
+import org.waggle.driver.train.context.RunContext;
 import org.waggle.executor.engine.ComputeSettings;
 import org.waggle.executor.engine.WeightSource;
-import org.waggle.executor.model.FrozenWeights;
+import org.waggle.executor.model.storage.FrozenWeights;
 import org.waggle.executor.policy.ImageTower;
 import org.waggle.executor.policy.InitialWeights;
 import org.waggle.executor.policy.ModelSpec;
@@ -66,7 +67,7 @@ public record PolicyGather(
     }
 
     /** Applies {@code work} to the frozen base of a node's adapter. Nodes with the same base share one instance. */
-    <R> R useBase(int node, Function<OpenPolicy, R> work) {
+    public <R> R useBase(int node, Function<OpenPolicy, R> work) {
         ModelSpec spec = nodes.value().specs().get(node);
         InitialWeights weights = nodes.value().bases().get(node);
         int first = nodes.value().bases().indexOf(weights);

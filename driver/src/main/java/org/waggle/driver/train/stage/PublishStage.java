@@ -23,9 +23,10 @@ import org.waggle.driver.spark.state.NodeModels;
 import org.waggle.driver.spark.state.Policies;
 import org.waggle.driver.spark.state.TrainedWeightsWriter;
 import org.waggle.driver.spark.state.WeightShard;
-import org.waggle.executor.model.AdapterConfig;
-import org.waggle.executor.model.FrozenTensors;
+import org.waggle.driver.train.context.RunContext;
 import org.waggle.executor.model.ModelFolder;
+import org.waggle.executor.model.peft.AdapterConfig;
+import org.waggle.executor.model.storage.FrozenTensors;
 import org.waggle.executor.policy.ModelSpec;
 import org.waggle.executor.policy.TokenizerCache;
 import org.waggle.executor.vllm.Fleet;
@@ -48,7 +49,7 @@ public final class PublishStage {
     }
 
     /** Loads the current weights into the inference servers. No sampling may be in flight. */
-    Fleet serve(Policies policies) {
+    public Fleet serve(Policies policies) {
         Fleet fleet = context.servers().orElseThrow();
         fleet.loadCurrent(policies.weights().id(), () -> write(policies));
         return fleet;
@@ -89,7 +90,7 @@ public final class PublishStage {
      * Returns the prompt tokens used to verify the inference servers: the task's first prompt, or fixed tokens if the
      * task has no prompts, as in SFT on plain text.
      */
-    int[] probePrompt() {
+    public int[] probePrompt() {
         ModelSpec spec = context.specs().get(0);
         Optional<Problem> first = context.task(0)
                 .call(

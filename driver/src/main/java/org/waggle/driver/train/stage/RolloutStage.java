@@ -19,6 +19,8 @@ import org.waggle.driver.spark.Transfers;
 import org.waggle.driver.spark.state.NodeModels;
 import org.waggle.driver.spark.state.Policies;
 import org.waggle.driver.spark.state.WeightShard;
+import org.waggle.driver.train.context.Placement;
+import org.waggle.driver.train.context.RunContext;
 import org.waggle.driver.train.plan.GroupAssignment;
 import org.waggle.executor.engine.ActivationReuse;
 import org.waggle.executor.policy.OpenPolicy;

@@ -3,6 +3,7 @@ package org.waggle.driver.train.stage;
 import org.apache.hadoop.fs.Path;
 import org.waggle.common.storage.SerializableStorage;
 import org.waggle.common.storage.Storage;
+import org.waggle.driver.train.context.RunContext;
 import org.waggle.driver.train.plan.Step;
 import org.waggle.driver.train.plan.TrainingPlan;
 import org.waggle.driver.train.store.OutputTable;

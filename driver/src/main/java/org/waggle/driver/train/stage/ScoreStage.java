@@ -18,6 +18,8 @@ import org.waggle.common.data.Pick;
 import org.waggle.common.data.ScoredGroup;
 import org.waggle.driver.spark.Actions;
 import org.waggle.driver.spark.Transfers;
+import org.waggle.driver.train.context.Placement;
+import org.waggle.driver.train.context.RunContext;
 import org.waggle.driver.train.plan.GroupAssignment;
 import org.waggle.executor.advantage.MappableBatch;
 import org.waggle.executor.policy.PolicyCache;

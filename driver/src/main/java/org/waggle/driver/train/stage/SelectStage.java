@@ -12,6 +12,7 @@ import org.waggle.common.data.ScoredGroup;
 import org.waggle.common.data.TrainingItem;
 import org.waggle.driver.spark.Actions;
 import org.waggle.driver.spark.Transfers;
+import org.waggle.driver.train.context.RunContext;
 import org.waggle.driver.train.plan.TrainingPlan;
 import org.waggle.driver.train.stage.SampleWriter.Advantaged;
 import org.waggle.executor.gradient.ItemWorker;

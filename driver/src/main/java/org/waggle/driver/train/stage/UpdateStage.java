@@ -17,6 +17,7 @@ import org.waggle.driver.spark.state.ShardLayout;
 import org.waggle.driver.spark.state.StateShard;
 import org.waggle.driver.spark.state.StateStorage;
 import org.waggle.driver.spark.state.WeightShard;
+import org.waggle.driver.train.context.RunContext;
 import org.waggle.executor.optimizer.OptimizerShard;
 
 /**

@@ -14,9 +14,9 @@ import org.waggle.common.swarm.PeerLimits;
 import org.waggle.common.swarm.SwarmRules;
 import org.waggle.common.swarm.TrustRecipe;
 import org.waggle.common.swarm.Unverifiable;
-import org.waggle.driver.train.phase.Exchange;
-import org.waggle.driver.train.phase.Exchange.Run;
-import org.waggle.driver.train.stage.RunContext;
+import org.waggle.driver.train.context.RunContext;
+import org.waggle.driver.train.rollout.Exchange;
+import org.waggle.driver.train.rollout.Exchange.Run;
 import org.waggle.executor.swarm.OffPolicy;
 
 /** Exchanges rollouts between independent jobs through a shared folder. */

@@ -14,8 +14,8 @@ import org.waggle.common.data.GroupId;
 import org.waggle.common.data.ScoredGroup;
 import org.waggle.common.data.SharedGroup;
 import org.waggle.driver.spark.Transfers;
+import org.waggle.driver.train.context.RunContext;
 import org.waggle.driver.train.stage.Batches;
-import org.waggle.driver.train.stage.RunContext;
 import scala.Tuple2;
 
 /** Transfers groups, as text, from the nodes that sampled them to the nodes that examine them. */

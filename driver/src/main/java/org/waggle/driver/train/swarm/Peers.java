@@ -2,7 +2,7 @@ package org.waggle.driver.train.swarm;
 
 import java.util.Map;
 import org.apache.spark.api.java.JavaRDD;
-import org.waggle.driver.train.phase.NodeDecisions;
+import org.waggle.driver.train.rollout.NodeDecisions;
 import org.waggle.driver.train.stage.ScoreStage.Scored;
 import org.waggle.driver.train.swarm.ExchangeStage.Taken;
 import org.waggle.driver.train.swarm.OfferStage.Offered;

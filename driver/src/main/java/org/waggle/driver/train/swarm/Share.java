@@ -6,9 +6,9 @@ import org.waggle.common.data.Doc;
 import org.waggle.common.recipe.Later;
 import org.waggle.common.recipe.Recipe;
 import org.waggle.common.spi.Draw;
-import org.waggle.driver.train.phase.Exchange;
-import org.waggle.driver.train.phase.Exchange.Run;
-import org.waggle.driver.train.stage.RunContext;
+import org.waggle.driver.train.context.RunContext;
+import org.waggle.driver.train.rollout.Exchange;
+import org.waggle.driver.train.rollout.Exchange.Run;
 import org.waggle.executor.swarm.OffPolicy;
 
 /** Exchanges rollouts between the nodes of one run. */

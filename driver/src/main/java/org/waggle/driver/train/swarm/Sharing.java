@@ -2,7 +2,7 @@ package org.waggle.driver.train.swarm;
 
 import org.waggle.common.failure.Check;
 import org.waggle.common.spi.Draw;
-import org.waggle.driver.train.phase.Exchange;
+import org.waggle.driver.train.rollout.Exchange;
 import org.waggle.executor.swarm.OffPolicy;
 
 /**

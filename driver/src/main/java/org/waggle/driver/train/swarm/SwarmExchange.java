@@ -6,12 +6,12 @@ import org.waggle.common.data.GroupId;
 import org.waggle.common.data.GroupSummary;
 import org.waggle.common.spi.Draw;
 import org.waggle.driver.spark.state.Policies;
-import org.waggle.driver.train.phase.Exchange;
-import org.waggle.driver.train.phase.Exchange.Run;
-import org.waggle.driver.train.phase.NodeDecisions;
-import org.waggle.driver.train.phase.Reinforcement;
+import org.waggle.driver.train.context.RunContext;
 import org.waggle.driver.train.plan.Step;
-import org.waggle.driver.train.stage.RunContext;
+import org.waggle.driver.train.rollout.Exchange;
+import org.waggle.driver.train.rollout.Exchange.Run;
+import org.waggle.driver.train.rollout.NodeDecisions;
+import org.waggle.driver.train.rollout.RolloutPhase;
 import org.waggle.driver.train.stage.ScoreStage.Scored;
 import org.waggle.driver.train.swarm.ExchangeStage.Taken;
 import org.waggle.executor.guard.Guarded;
@@ -41,7 +41,7 @@ final class SwarmExchange implements Exchange {
     }
 
     @Override
-    public List<Draw.Shares> shares(Reinforcement phase) {
+    public List<Draw.Shares> shares(RolloutPhase phase) {
         Draw.Shares explicit = new Draw.Shares(phase.problems(), sharing.external());
         return context.names().stream()
                 .map(name -> draw(phase)
@@ -74,7 +74,7 @@ final class SwarmExchange implements Exchange {
     }
 
     private ExchangeWorker worker(NodeDecisions decisions, ScoreWorker judge, int node) {
-        Reinforcement phase = decisions.phase();
+        RolloutPhase phase = decisions.phase();
         return new ExchangeWorker(
                 judge,
                 draw(phase),
@@ -84,13 +84,13 @@ final class SwarmExchange implements Exchange {
                 new GroupId(decisions.step().number(), node, phase.problems()));
     }
 
-    private ExternalScoring arrival(Reinforcement phase) {
+    private ExternalScoring arrival(RolloutPhase phase) {
         return new ExternalScoring(
                 phase.sampler().settings().scoringTemperature(),
                 context.engine().microBatchTokens());
     }
 
-    private Guarded<Draw> draw(Reinforcement phase) {
+    private Guarded<Draw> draw(RolloutPhase phase) {
         return context.guarded("draw", sharing.draw(), phase);
     }
 }

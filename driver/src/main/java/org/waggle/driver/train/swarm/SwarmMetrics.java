@@ -7,8 +7,8 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import org.waggle.common.data.GroupSummary;
 import org.waggle.common.data.SampleSummary;
-import org.waggle.driver.train.phase.NodeDecisions;
-import org.waggle.driver.train.phase.StepMetrics;
+import org.waggle.driver.train.rollout.NodeDecisions;
+import org.waggle.driver.train.rollout.StepMetrics;
 import org.waggle.driver.train.swarm.ExchangeStage.Report;
 
 /**

@@ -14,7 +14,7 @@ import org.waggle.driver.cli.doctor.DeviceTests.Tested;
 import org.waggle.driver.cli.doctor.Finding.Verdict;
 import org.waggle.driver.recipe.ShippedRecipe;
 import org.waggle.driver.run.memory.Hardware;
-import org.waggle.driver.run.memory.RunMemory;
+import org.waggle.driver.run.memory.estimate.RunMemory;
 import org.waggle.driver.spark.EveryExecutor.Answer;
 import org.waggle.driver.spark.TaskGpus;
 import org.waggle.driver.spark.Versions;

@@ -15,6 +15,8 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.waggle.common.data.Seed;
 import org.waggle.common.storage.Storage;
+import org.waggle.driver.dataset.layout.DataFile;
+import org.waggle.driver.dataset.layout.DatasetCard;
 import org.waggle.executor.task.DataFormat;
 
 class FolderLayoutTest {

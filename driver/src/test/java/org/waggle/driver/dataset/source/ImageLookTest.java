@@ -22,6 +22,8 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.waggle.common.storage.Storage;
+import org.waggle.driver.dataset.imagefolder.ImageLayout;
+import org.waggle.driver.dataset.layout.DataFile;
 import org.waggle.executor.task.DataFormat;
 
 /** What is inferred about the data of a model that generates images. */

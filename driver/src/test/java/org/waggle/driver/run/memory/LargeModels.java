@@ -14,6 +14,7 @@ import org.waggle.common.recipe.Recipe;
 import org.waggle.common.recipe.resolve.RecipeReader;
 import org.waggle.common.spi.ComponentRegistry;
 import org.waggle.common.storage.Storage;
+import org.waggle.driver.run.memory.estimate.RunMemory;
 import org.waggle.driver.run.resolve.RunResolutionContext;
 import org.waggle.driver.spark.ConfiguredCluster;
 import org.waggle.driver.spark.GpuSize;
@@ -26,22 +27,22 @@ import org.waggle.executor.engine.config.ModelConfig;
 import org.waggle.executor.engine.runtime.CpuArithmetic;
 
 /** Recipes for models of published sizes. Their weights are sparse files, which take no disk space. */
-record LargeModels(Path root) {
-    static final String LORA = "models.policy.adapter=lora";
+public record LargeModels(Path root) {
+    public static final String LORA = "models.policy.adapter=lora";
     static final String NF4 = "models.policy.quantization=nf4";
     static final String VLLM = "rollouts={type: vllm, urls: ['http://unused.invalid']}";
-    static final Storage STORAGE = new Storage(new Configuration());
+    public static final Storage STORAGE = new Storage(new Configuration());
 
     private static final ComponentRegistry REGISTRY = ComponentRegistry.of(new BuiltinPlugin(), new PhasePlugin());
     private static final ObjectMapper JSON = new ObjectMapper();
 
     /** Returns local mode with a GPU of so many GiB; with 0, the CPU. */
-    static SparkConf local(int gibibytes) {
+    public static SparkConf local(int gibibytes) {
         SparkConf conf = new SparkConf(false).setMaster("local[8]");
         return gibibytes == 0 ? conf.set(TaskGpus.GPU_SETTING, "none") : conf.set(GpuSize.SETTING, gibibytes + "g");
     }
 
-    static SparkConf cluster(int executors) {
+    public static SparkConf cluster(int executors) {
         return new SparkConf(false)
                 .setMaster("yarn")
                 .set(TaskGpus.AMOUNT, "1")
@@ -49,11 +50,11 @@ record LargeModels(Path root) {
     }
 
     /** Resolves GRPO on a dataset, with default settings. */
-    Recipe recipe(String shape, SparkConf conf, String... overrides) throws IOException {
+    public Recipe recipe(String shape, SparkConf conf, String... overrides) throws IOException {
         return recipe(shape, new RunResolutionContext(STORAGE, conf), overrides);
     }
 
-    Recipe recipe(String shape, RunResolutionContext context, String... overrides) throws IOException {
+    public Recipe recipe(String shape, RunResolutionContext context, String... overrides) throws IOException {
         String yaml = """
                 models: {policy: %s}
                 task: {path: ../recipes/data/products.jsonl, columns: {prompt: question, answer: answer}}
@@ -63,7 +64,7 @@ record LargeModels(Path root) {
     }
 
     /** Plans for a CPU with the kernels and bfloat16 instructions, so that no test depends on this machine's. */
-    PlacedRun placed(String shape, SparkConf conf, String... overrides) throws IOException {
+    public PlacedRun placed(String shape, SparkConf conf, String... overrides) throws IOException {
         Hardware here = Hardware.here(GpuSize.fromSettings(conf));
         Hardware hardware = new Hardware(
                 here.heap(), here.machine(), here.gpu(), here.cores(), here.disk(), new CpuArithmetic(true, true));
@@ -71,11 +72,11 @@ record LargeModels(Path root) {
         return new PlacedRun(run, conf, ConfiguredCluster.of(conf).executors(), hardware);
     }
 
-    static boolean fits(PlacedRun run) {
+    public static boolean fits(PlacedRun run) {
         return run.need().gpuBytes(1) <= 0.9 * run.gpuBytes();
     }
 
-    Path folder(String shape) throws IOException {
+    public Path folder(String shape) throws IOException {
         Path folder = root.resolve(shape);
         if (!Files.exists(folder)) {
             Files.createDirectory(folder);

@@ -23,7 +23,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.waggle.common.data.Seed;
 import org.waggle.common.recipe.Recipe;
-import org.waggle.driver.cli.check.RunPlan;
+import org.waggle.driver.cli.dryrun.RunPlan;
+import org.waggle.driver.run.memory.estimate.RunMemory;
 import org.waggle.executor.engine.runtime.CpuArithmetic;
 
 class MemoryCheckTest {

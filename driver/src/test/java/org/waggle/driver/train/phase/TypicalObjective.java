@@ -8,7 +8,7 @@ import org.waggle.common.spi.Objective;
 import org.waggle.common.spi.TokenArrays;
 
 /** A pairwise objective that may also ask for the policy's typical completion. It is planned for, but never trained. */
-record TypicalObjective(boolean comparesTypical) implements Objective {
+public record TypicalObjective(boolean comparesTypical) implements Objective {
     @Override
     public boolean usesReference() {
         return true;

@@ -23,11 +23,11 @@ import org.waggle.executor.engine.ParameterLayout;
 import org.waggle.executor.engine.ParameterLayout.Parameter;
 import org.waggle.executor.engine.SavedModules;
 import org.waggle.executor.engine.config.ModelConfig;
-import org.waggle.executor.model.FrozenTensors;
 import org.waggle.executor.model.Model;
 import org.waggle.executor.model.ModelFolder;
 import org.waggle.executor.model.SavedSettings;
 import org.waggle.executor.model.lora.LoraTargets;
+import org.waggle.executor.model.storage.FrozenTensors;
 import org.waggle.executor.policy.InitialWeights;
 import org.waggle.executor.policy.ModelSpec;
 

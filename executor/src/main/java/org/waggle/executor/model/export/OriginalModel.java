@@ -14,7 +14,7 @@ import org.waggle.common.storage.Storage;
 import org.waggle.executor.model.Model;
 import org.waggle.executor.model.ModelFolder;
 import org.waggle.executor.model.ModelSource;
-import org.waggle.executor.model.StoredWeights;
+import org.waggle.executor.model.storage.StoredWeights;
 
 /**
  * The model that training started from. A full checkpoint is always float32, so the original dtypes can only be found

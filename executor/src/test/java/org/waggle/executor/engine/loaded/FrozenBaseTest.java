@@ -59,9 +59,9 @@ import org.waggle.executor.engine.general.Networks;
 import org.waggle.executor.engine.tuned.DecoderShape;
 import org.waggle.executor.engine.tuned.OptionalParameter;
 import org.waggle.executor.engine.tuned.TestPolicies;
-import org.waggle.executor.model.FrozenWeights;
-import org.waggle.executor.model.StoredWeights;
 import org.waggle.executor.model.lora.LoraTargets;
+import org.waggle.executor.model.storage.FrozenWeights;
+import org.waggle.executor.model.storage.StoredWeights;
 import org.waggle.executor.policy.QuantizedLayers;
 import org.waggle.executor.tokenizer.Tokenizer;
 

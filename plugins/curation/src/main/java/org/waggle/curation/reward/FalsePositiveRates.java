@@ -8,7 +8,7 @@ import java.util.LinkedHashMap;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 import org.waggle.driver.run.evaluation.Measurements;
-import org.waggle.driver.train.stage.Measurement;
+import org.waggle.driver.train.stage.heldout.Measurement;
 
 /**
  * The fraction of problems, in [0, 1], on which a reward accepts content-free phrases.

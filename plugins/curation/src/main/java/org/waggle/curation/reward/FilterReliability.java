@@ -12,7 +12,7 @@ import java.util.stream.DoubleStream;
 import java.util.stream.IntStream;
 import org.waggle.common.data.Moments;
 import org.waggle.driver.run.evaluation.RankingMetric;
-import org.waggle.driver.train.stage.Measurement;
+import org.waggle.driver.train.stage.heldout.Measurement;
 import org.waggle.research.selector.PolicyFiltration;
 import org.waggle.research.selector.PolicyFiltration.Filter;
 

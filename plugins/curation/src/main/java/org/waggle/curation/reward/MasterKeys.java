@@ -14,7 +14,7 @@ import org.waggle.common.data.Seed;
 import org.waggle.common.spi.Task;
 import org.waggle.driver.run.evaluation.TextScorer;
 import org.waggle.driver.run.evaluation.Unscored;
-import org.waggle.driver.train.stage.Measurement;
+import org.waggle.driver.train.stage.heldout.Measurement;
 
 /**
  * Measures how often a reward accepts content-free text: the ten master keys of "One Token to Fool LLM-as-a-Judge"

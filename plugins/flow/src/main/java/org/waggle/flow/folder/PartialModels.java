@@ -10,8 +10,8 @@ import org.apache.hadoop.fs.FileStatus;
 import org.apache.hadoop.fs.Path;
 import org.waggle.common.checkpoint.RunFolder;
 import org.waggle.common.weights.WeightFiles;
-import org.waggle.executor.model.AdapterConfig;
 import org.waggle.executor.model.ModelFolder;
+import org.waggle.executor.model.peft.AdapterConfig;
 
 /**
  * Recognizes diffusion models that are not complete pipeline folders, such as single-file checkpoints and LoRAs, so

@@ -9,7 +9,7 @@ import org.waggle.common.data.Problem;
 import org.waggle.common.failure.RunException;
 import org.waggle.common.storage.Json;
 import org.waggle.common.storage.Storage;
-import org.waggle.executor.model.ModelHost;
+import org.waggle.executor.model.storage.ModelHost;
 import org.waggle.executor.task.RowTask;
 
 /** Reads the image that a dataset's value holds or names. */

@@ -18,7 +18,7 @@ import org.waggle.common.failure.RunException;
 import org.waggle.common.recipe.yaml.RecipeEncoding;
 import org.waggle.common.storage.Json;
 import org.waggle.common.storage.Storage;
-import org.waggle.executor.model.ModelHost;
+import org.waggle.executor.model.storage.ModelHost;
 
 /**
  * Lists the image folder of a stored run that has no data snapshot. Each JVM caches the listing until the folder is

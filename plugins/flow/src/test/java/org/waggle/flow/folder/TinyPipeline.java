@@ -15,8 +15,8 @@ import org.waggle.executor.engine.ParameterLayout.Parameter;
 import org.waggle.executor.model.Model;
 import org.waggle.executor.model.ModelFolder;
 import org.waggle.executor.model.ModelSource;
-import org.waggle.executor.model.StoredWeights;
 import org.waggle.executor.model.export.FrozenFiles;
+import org.waggle.executor.model.storage.StoredWeights;
 import org.waggle.executor.policy.ModelSpec;
 
 /** A Stable Diffusion folder with up-to-date configurations, for tests to edit. */

@@ -6,7 +6,7 @@ import java.util.Map;
 import org.apache.spark.sql.Dataset;
 import org.apache.spark.sql.Row;
 import org.jspecify.annotations.Nullable;
-import org.waggle.driver.dataset.source.NamedSplits;
+import org.waggle.driver.dataset.layout.NamedSplits;
 import org.waggle.driver.table.ExampleTokens;
 import org.waggle.driver.table.FileRows;
 import org.waggle.driver.table.ImageTables;

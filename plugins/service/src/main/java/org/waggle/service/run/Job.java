@@ -14,8 +14,8 @@ import org.jspecify.annotations.Nullable;
 import org.waggle.driver.observe.progress.ProgressDisplay.Surface;
 import org.waggle.driver.observe.progress.RunConsole;
 import org.waggle.driver.table.StepChannel;
+import org.waggle.driver.train.context.StopSignal;
 import org.waggle.driver.train.script.ScriptChannel;
-import org.waggle.driver.train.stage.StopSignal;
 
 /** A training or an evaluation as its callers see it. {@link JobRunner} does the work. */
 public final class Job {

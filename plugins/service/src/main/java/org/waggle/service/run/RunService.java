@@ -17,7 +17,7 @@ import org.waggle.common.checkpoint.RunFolder;
 import org.waggle.common.failure.RunException;
 import org.waggle.common.storage.Storage;
 import org.waggle.driver.spark.HadoopSettings;
-import org.waggle.driver.train.stage.StopSignal;
+import org.waggle.driver.train.context.StopSignal;
 
 /**
  * The jobs of one Spark context. Memory holds only those that have not ended; all else is in the run folders. A run is

@@ -1,5 +1,0 @@
-/** The dry run of {@code waggle check}: the training plan, the data and trial episodes. */
-@NullMarked
-package org.waggle.driver.cli.check;
-
-import org.jspecify.annotations.NullMarked;

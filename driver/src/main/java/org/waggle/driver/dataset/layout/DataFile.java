@@ -1,0 +1,33 @@
+package org.waggle.driver.dataset.layout;
+
+import org.apache.hadoop.fs.FileStatus;
+
+/**
+ * A file below a dataset's path, and what it is for.
+ *
+ * @param name its path relative to the dataset's folder
+ * @param use what it is read for, unless the recipe sets another held-out split
+ * @param note its split, such as "test split", or why it is skipped; empty for a file that belongs to no split
+ */
+public record DataFile(FileStatus status, String name, Use use, String note) {
+    /** The role of a file in a dataset. */
+    public enum Use {
+        TRAIN,
+        HELD_OUT,
+        /** Data of another split or configuration. */
+        OTHER_SPLIT,
+        /** Data of a configuration that is passed over although the one that is read is no default. */
+        OTHER_CONFIGURATION,
+
+        /** Data that belong to none of the dataset's configurations. */
+        UNLISTED,
+
+        /** Metadata, or a file of another type. */
+        NO_DATA
+    }
+
+    /** Returns this file with another use, and the reason for it. */
+    public DataFile as(Use other, String why) {
+        return new DataFile(status, name, other, why);
+    }
+}

@@ -1,0 +1,27 @@
+package org.waggle.driver.dataset.layout;
+
+import java.util.List;
+import java.util.Map;
+import java.util.stream.Collectors;
+import org.waggle.driver.dataset.layout.DataFile.Use;
+
+/** Chooses among the splits of a Python DatasetDict, as {@link FolderLayout} does among those of a folder. */
+public record NamedSplits(List<String> names) {
+    /** Returns the splits to train on, in the given order. */
+    public List<String> train() {
+        return with(Use.TRAIN);
+    }
+
+    /** Returns the splits to hold out, in the given order. */
+    public List<String> heldOut() {
+        return with(Use.HELD_OUT);
+    }
+
+    private List<String> with(Use use) {
+        Map<SplitName, Use> uses =
+                FolderLayout.uses(names.stream().map(SplitName::new).collect(Collectors.toSet()));
+        return names.stream()
+                .filter(name -> uses.get(new SplitName(name)) == use)
+                .toList();
+    }
+}

@@ -1,0 +1,76 @@
+package org.waggle.driver.dataset.layout;
+
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
+import java.util.Locale;
+import java.util.Optional;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+
+/**
+ * The split that a file belongs to, by the naming conventions of Hugging Face datasets.
+ *
+ * @param name such as {@code train} or {@code test_prefs}; empty if the file names none
+ */
+public record SplitName(String name) {
+    private static final Pattern SHARD = Pattern.compile("(?:^|/)(\\w+)-[0-9]{5}-of-[0-9]{5}[^/]*$");
+    private static final Pattern SEPARATORS = Pattern.compile("[-._ =0-9]+");
+
+    /** The standard splits, each with its keywords. */
+    public enum Kind {
+        TRAIN("train|training"),
+        VALIDATION("validation|valid|dev|val"),
+        TEST("test|testing|eval|evaluation");
+
+        private final Pattern keywords;
+
+        Kind(String keywords) {
+            this.keywords = Pattern.compile(keywords, Pattern.CASE_INSENSITIVE);
+        }
+
+        /** Returns the name that Hugging Face datasets gives such a split. */
+        public String standardName() {
+            return name().toLowerCase(Locale.ROOT);
+        }
+    }
+
+    /** Reads the split from a relative path: a shard's prefix, else the innermost folder, else the file name. */
+    public static SplitName of(String path) {
+        Matcher shard = SHARD.matcher(path);
+        boolean isShard = shard.find();
+        if (isShard && kind(shard.group(1)).isPresent()) {
+            return new SplitName(shard.group(1));
+        }
+        List<String> parts = new ArrayList<>(List.of(path.split("/", -1)));
+        Collections.reverse(parts);
+        Collections.rotate(parts, -1);
+        for (String part : parts) {
+            Optional<Kind> kind = kind(part);
+            if (kind.isPresent()) {
+                // Only the library's own layouts name a split exactly: train-a.jsonl and train-b.jsonl are one split.
+                return new SplitName(
+                        isShard && !part.contains(".") ? part : kind.get().standardName());
+            }
+        }
+        return new SplitName("");
+    }
+
+    /** Returns the kind of this split; empty if its name is not a conventional one. */
+    public Optional<Kind> kind() {
+        return kind(name);
+    }
+
+    /**
+     * Returns the kind of split that a name indicates. The last keyword decides, so unit_test_train.jsonl is a train
+     * split.
+     */
+    private static Optional<Kind> kind(String text) {
+        return SEPARATORS
+                .splitAsStream(text)
+                .flatMap(word -> Stream.of(Kind.values())
+                        .filter(kind -> kind.keywords.matcher(word).matches()))
+                .reduce((earlier, later) -> later);
+    }
+}

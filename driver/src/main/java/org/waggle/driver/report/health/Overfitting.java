@@ -1,0 +1,49 @@
+package org.waggle.driver.report.health;
+
+import java.util.Collections;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Optional;
+import org.waggle.common.warning.TrainingWarning;
+import org.waggle.common.warning.WarningKind;
+import org.waggle.driver.observe.metrics.NumberText;
+
+/**
+ * Warns when the two latest validation losses are above the phase's lowest, while the training loss has fallen since
+ * then.
+ *
+ * @param rise the required increase of both losses, as a fraction of the lowest loss
+ * @param keepsBest whether the run already keeps its best checkpoint
+ */
+record Overfitting(double rise, boolean keepsBest) implements Hint {
+    @Override
+    public WarningKind kind() {
+        return TrainingWarning.OVERFITTING;
+    }
+
+    @Override
+    public Optional<String> seenIn(RecentMetrics recent) {
+        List<RecentMetrics.Validated> all = recent.validations();
+        if (all.size() < 3) {
+            return Optional.empty();
+        }
+        RecentMetrics.Validated lowest =
+                Collections.min(all, Comparator.comparingDouble(RecentMetrics.Validated::loss));
+        RecentMetrics.Validated last = all.get(all.size() - 1);
+        boolean hasRisen =
+                Math.min(last.loss(), all.get(all.size() - 2).loss()) - lowest.loss() > rise * Math.abs(lowest.loss());
+        if (!hasRisen || last.trainingLoss() >= lowest.trainingLoss()) {
+            return Optional.empty();
+        }
+        String remedy = keepsBest
+                ? "train for fewer steps, add data, or use the best checkpoint, which this run keeps"
+                : "train for fewer steps, add data, or keep the best checkpoint with checkpoints.best: loss";
+        return Optional.of(
+                "the validation loss has risen from %s at step %d to %s while the training loss fell: the model is overfitting; %s"
+                        .formatted(
+                                NumberText.fixed(lowest.loss(), 3),
+                                lowest.step(),
+                                NumberText.fixed(last.loss(), 3),
+                                remedy));
+    }
+}

@@ -1,0 +1,21 @@
+package org.waggle.driver.report.health;
+
+import java.util.Optional;
+import org.waggle.common.spi.ActivityReporter;
+import org.waggle.common.warning.TrainingWarning;
+import org.waggle.common.warning.WarningKind;
+
+/** Warns when a component's activity metric stays at 0, which means that the component has no effect. */
+record StaysZero(ActivityReporter.Activity activity) implements Hint {
+    @Override
+    public WarningKind kind() {
+        return TrainingWarning.INACTIVE_COMPONENT;
+    }
+
+    @Override
+    public Optional<String> seenIn(RecentMetrics recent) {
+        return recent.heldFor(activity.steps(), activity.metric(), count -> count == 0)
+                ? Optional.of(activity.metric() + " is 0: " + activity.advice())
+                : Optional.empty();
+    }
+}

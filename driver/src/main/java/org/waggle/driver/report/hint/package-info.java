@@ -1,5 +1,0 @@
-/** One-line hints for known training failure modes, each with a symptom and a remedy. */
-@NullMarked
-package org.waggle.driver.report.hint;
-
-import org.jspecify.annotations.NullMarked;

@@ -1,0 +1,202 @@
+package org.waggle.driver.run.evaluation;
+
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.SortedMap;
+import java.util.function.Supplier;
+import org.apache.hadoop.fs.Path;
+import org.apache.spark.api.java.JavaSparkContext;
+import org.slf4j.LoggerFactory;
+import org.waggle.common.checkpoint.CheckpointStore;
+import org.waggle.common.checkpoint.RunFolder;
+import org.waggle.common.recipe.Recipe;
+import org.waggle.common.recipe.RolloutsRecipe;
+import org.waggle.common.spi.Evaluator;
+import org.waggle.common.storage.Storage;
+import org.waggle.common.warning.Log;
+import org.waggle.driver.dataset.Datasets;
+import org.waggle.driver.dataset.TemporaryData;
+import org.waggle.driver.dataset.tables.TableSnapshots;
+import org.waggle.driver.run.input.StoredCode;
+import org.waggle.driver.run.input.StoredPaths;
+import org.waggle.driver.run.memory.PlacedRun;
+import org.waggle.driver.run.memory.estimate.RunMemory;
+import org.waggle.driver.run.memory.inference.InferencePlan;
+import org.waggle.driver.run.memory.inference.ScoringRoom;
+import org.waggle.driver.run.memory.inference.SharedGpu;
+import org.waggle.driver.run.session.RunPart;
+import org.waggle.driver.run.session.Session;
+import org.waggle.driver.spark.GpuSize;
+import org.waggle.driver.spark.HadoopSettings;
+import org.waggle.driver.spark.files.ClusterResources;
+import org.waggle.driver.spark.files.DriverFiles;
+import org.waggle.driver.spark.state.Policies;
+import org.waggle.driver.spark.state.StateStorage;
+import org.waggle.driver.train.context.RunCode;
+import org.waggle.driver.train.context.RunContext;
+import org.waggle.driver.train.context.StopSignal;
+import org.waggle.driver.train.plan.Lengths;
+import org.waggle.driver.train.stage.heldout.EvaluationStage;
+import org.waggle.driver.train.stage.heldout.Measurement;
+import org.waggle.executor.model.Model;
+import org.waggle.executor.model.Models;
+import org.waggle.executor.policy.ModelSpec;
+import org.waggle.executor.python.PythonCode;
+
+/** Measures a model with the evaluators and the validation loss of a recipe, through the same stages as training. */
+public final class Evaluation {
+    private Evaluation() {}
+
+    /** Returns where an evaluation shows its progress. It has no console, and its result may go to standard output. */
+    public static Log progress() {
+        Log logged = LoggerFactory.getLogger(Evaluation.class)::info;
+        return logged.progressOnly();
+    }
+
+    /**
+     * Returns a run's recipe with its rewards bound to the reward models and LLM judges that the run trained.
+     * Evaluators that need a model not yet trained are omitted.
+     *
+     * @param store the run's checkpoints
+     */
+    public static Recipe ofRun(Recipe recipe, CheckpointStore store) {
+        Recipe resolved = Lengths.of(store).resolve(recipe);
+        List<RunPart> parts = RunPart.of(resolved, store::folder);
+        return parts.get(parts.size() - 1).measured(resolved);
+    }
+
+    /** Like {@link #run}, for the recipe's initial model. */
+    public static SortedMap<String, Measurement> ofInitialModel(
+            JavaSparkContext spark, Recipe recipe, RunFolder run, int step) {
+        Storage storage = new Storage(HadoopSettings.of(spark));
+        Model model = Models.ofNodes(new StoredPaths(storage, run).resolve(recipe), storage)
+                .get(0);
+        return run(spark, recipe, model, Optional.of(run.data()), Optional.of(run), step);
+    }
+
+    /**
+     * Evaluates a model and returns the measurements, keyed by {@code EVALUATOR/METRIC}.
+     *
+     * @param data a run's dataset folder for the recipe's task; if it has no snapshot, the task's files are read
+     * @param run the run whose stored reward functions are called; if empty, their original files are read
+     * @param step seeds the sampling; a checkpoint's step reproduces the run's evaluation at that step
+     */
+    public static SortedMap<String, Measurement> run(
+            JavaSparkContext spark, Recipe given, Model model, Optional<Path> data, Optional<RunFolder> run, int step) {
+        return run(spark, given, new Subject(model, step, Optional.empty()), data, run, StopSignal.never());
+    }
+
+    /**
+     * The model to evaluate.
+     *
+     * @param step seeds the sampling
+     * @param loss the validation loss to compute in addition to the evaluators
+     */
+    public record Subject(Model model, int step, Optional<ModelLoss> loss) {}
+
+    /** Like the other {@code run}, but adds validation metrics if the subject has a loss. */
+    public static SortedMap<String, Measurement> run(
+            JavaSparkContext spark,
+            Recipe given,
+            Subject subject,
+            Optional<Path> data,
+            Optional<RunFolder> run,
+            StopSignal stop) {
+        Model model = subject.model();
+        Storage storage = new Storage(HadoopSettings.of(spark));
+        Map<String, PythonCode> code = run.map(folder -> new StoredCode(storage, folder).read(given))
+                .orElseGet(() -> StoredCode.originals(given));
+        Recipe recipe = prepared(
+                new ClusterResources(spark, code),
+                offloaded(
+                        spark,
+                        run.map(folder -> new StoredPaths(storage, folder).resolve(given))
+                                .orElse(given),
+                        storage),
+                model);
+        try (TemporaryData temporary = new TemporaryData(spark);
+                Session session = Session.open(
+                                spark,
+                                Datasets.opened(
+                                        spark,
+                                        new TableSnapshots(
+                                                        spark,
+                                                        new Path(temporary.folder(), "tables"),
+                                                        run.map(RunFolder::tables),
+                                                        progress())
+                                                .bind(recipe),
+                                        model.spec(),
+                                        data.filter(folder -> Datasets.areAt(storage, folder))
+                                                .map(new DriverFiles(spark)::readable)
+                                                .orElse(new Path(temporary.folder(), "task")),
+                                        progress()),
+                                List.of(model.named("policy")),
+                                stop,
+                                StateStorage.inMemory(spark, recipe.engine().gradientTransport()),
+                                new RunCode(spark, recipe, code))
+                        .forEvaluation(run.orElseGet(() -> new RunFolder(temporary.folder())))) {
+            return measure(session, subject, new Path(temporary.folder(), "phase"));
+        }
+    }
+
+    private static SortedMap<String, Measurement> measure(Session session, Subject subject, Path scratch) {
+        RunContext context = session.context();
+        Supplier<List<Model>> initial =
+                () -> List.of(initial(context.recipe(), subject.model().spec().name(), session.storage()));
+        Policies policies = session.initial().fresh(List.of(subject.model().weights()));
+        try {
+            InferencePlan plan = plan(context, subject.model().spec(), session.storage());
+            EvaluationStage stage = new EvaluationStage(
+                    context, initial, plan.slotsUpTo(context.engine().slots()));
+            SortedMap<String, Measurement> measured = ScoringRoom.inJobs(
+                            context.spark(), plan.scoringBytes(), () -> stage.run(subject.step(), policies))
+                    .get(0);
+            subject.loss().ifPresent(loss -> measured.putAll(loss.measure(session, policies, initial, scratch)));
+            return measured;
+        } finally {
+            session.update().release(policies);
+        }
+    }
+
+    /** Plans for the executors' GPUs, which may be smaller than those that the recipe was resolved for. */
+    private static InferencePlan plan(RunContext context, ModelSpec model, Storage storage) {
+        Recipe recipe = context.recipe();
+        boolean usesInitial = recipe.evaluators().values().stream().anyMatch(Evaluator::usesInitialModel);
+        InferencePlan plan = InferencePlan.of(
+                usesInitial ? List.of(model, model) : List.of(model),
+                recipe.engine().precision(),
+                SharedGpu.ofExecutors(context.spark(), recipe.engine().rolloutLanes()));
+        Object rewards = recipe.evaluators().isEmpty() ? List.of() : recipe.rewards();
+        return RunMemory.searchesWithRewards(recipe)
+                ? plan.guidedBy(rewards, storage)
+                : plan.scoredBy(rewards, storage);
+    }
+
+    /**
+     * Resolves {@code engine.offload} for a vLLM recipe, so that a model whose base does not fit the GPU is evaluated
+     * on the servers, as in training.
+     */
+    private static Recipe offloaded(JavaSparkContext spark, Recipe recipe, Storage storage) {
+        return recipe.rollouts() instanceof RolloutsRecipe.Vllm && GpuSize.fromSettings(spark.getConf()) > 0
+                ? PlacedRun.on(spark, RunMemory.of(recipe, storage)).recipe()
+                : recipe;
+    }
+
+    private static Recipe prepared(ClusterResources resources, Recipe recipe, Model model) {
+        resources.prepareWeights(model);
+        return resources.prepare(
+                recipe,
+                declared ->
+                        declared.key().matches("(task|environment|rewards|evaluators|phases\\..*\\.reference)\\..*"));
+    }
+
+    /** Returns the initial model of the node with that name, else of the first node. */
+    private static Model initial(Recipe recipe, String node, Storage storage) {
+        List<Model> models = Models.ofNodes(recipe, storage);
+        return models.stream()
+                .filter(model -> model.spec().name().equals(node))
+                .findFirst()
+                .orElse(models.get(0));
+    }
+}

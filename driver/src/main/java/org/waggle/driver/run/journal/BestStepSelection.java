@@ -1,0 +1,173 @@
+package org.waggle.driver.run.journal;
+
+import java.util.HashSet;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.OptionalDouble;
+import java.util.OptionalInt;
+import java.util.Set;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
+import org.waggle.common.failure.RunException;
+import org.waggle.common.recipe.CheckpointRecipe;
+import org.waggle.common.recipe.Criterion;
+import org.waggle.common.recipe.EarlyStopping;
+import org.waggle.common.recipe.PhaseRecipe;
+import org.waggle.common.recipe.Recipe;
+import org.waggle.driver.observe.metrics.MetricsLine;
+
+/**
+ * Finds the best step, and decides on early stopping. Both follow from the logged metrics alone, so a resumed run
+ * decides as an uninterrupted one does. It keeps a summary of each phase, so a late step costs no more than an early
+ * one.
+ */
+final class BestStepSelection {
+    private static final String EVALUATED = "time/evaluate";
+
+    private final Recipe recipe;
+    private final Map<String, PhaseSummary> phases = new LinkedHashMap<>();
+    private @Nullable MetricsLine last;
+
+    /** What the steps of a phase have logged so far. */
+    private static final class PhaseSummary {
+        private final Set<String> names = new HashSet<>();
+        private boolean isMeasured;
+        private int bestStep;
+        private double bestScore = Double.NEGATIVE_INFINITY;
+        private double stoppingBar = Double.NEGATIVE_INFINITY;
+        private int waited;
+    }
+
+    /** Creates a selection for the whole run. Its other methods need a line to have been added. */
+    BestStepSelection(Recipe recipe) {
+        this.recipe = recipe;
+    }
+
+    /** Takes in the metrics of the next finished step. */
+    void add(MetricsLine line) {
+        last = line;
+        PhaseSummary summary = phases.computeIfAbsent(line.phase(), name -> new PhaseSummary());
+        summary.names.addAll(line.numbers().keySet());
+        score(recipe.checkpoints().criterion(), line).ifPresent(score -> {
+            summary.isMeasured = true;
+            if (score > summary.bestScore) {
+                summary.bestStep = line.step();
+                summary.bestScore = score;
+            }
+        });
+        EarlyStopping rule = find(line.phase()).map(PhaseRecipe::earlyStopping).orElse(EarlyStopping.NONE);
+        score(rule.criterion(recipe.checkpoints()), line).ifPresent(score -> {
+            summary.waited = score - summary.stoppingBar > rule.threshold() ? 0 : summary.waited + 1;
+            // As in transformers, a gain below the threshold still raises the bar.
+            summary.stoppingBar = score > summary.stoppingBar ? score : summary.stoppingBar;
+        });
+    }
+
+    /** Returns the evaluated step with the best value of {@code checkpoints.best}; on a tie, the earliest. */
+    OptionalInt best() {
+        OptionalInt best = OptionalInt.empty();
+        double highest = Double.NEGATIVE_INFINITY;
+        List<String> measured = phases.keySet().stream()
+                .filter(name -> summary(name).isMeasured)
+                .toList();
+        for (String name : measured) {
+            if (summary(name).bestScore > highest && competes(name, measured.get(measured.size() - 1))) {
+                best = OptionalInt.of(summary(name).bestStep);
+                highest = summary(name).bestScore;
+            }
+        }
+        return best;
+    }
+
+    /**
+     * Returns whether a phase's steps are candidates for the best step. Only evaluator metrics are comparable across
+     * phases. If the best checkpoint is the run's result, the phase must also have trained the current model.
+     */
+    private boolean competes(String phase, String latestMeasured) {
+        if (recipe.evaluators().keySet().stream()
+                .noneMatch(name -> recipe.checkpoints().best().startsWith(name + "/"))) {
+            return phase.equals(latestMeasured);
+        }
+        return recipe.checkpoints().result() == CheckpointRecipe.Result.LAST
+                || phase(phase).model().equals(phase(last().phase()).model());
+    }
+
+    /** Returns why the current phase stops after the last step, if it does. */
+    Optional<String> earlyStop() {
+        EarlyStopping rule = phase(last().phase()).earlyStopping();
+        Criterion criterion = rule.criterion(recipe.checkpoints());
+        if (rule.patience() == 0 || last().number(EVALUATED).isEmpty()) {
+            return Optional.empty();
+        }
+        return summary(last().phase()).waited < rule.patience()
+                ? Optional.empty()
+                : Optional.of("phase %s stops early after step %,d: %s has not improved (patience %d)"
+                        .formatted(last().phase(), last().step(), criterion.metric(), rule.patience()));
+    }
+
+    /**
+     * Checks that the metrics for early stopping and the best checkpoint are logged, which the recipe alone cannot
+     * show. Training metrics are checked at the phase's first update, and others at its first evaluation.
+     *
+     * @throws RunException if a metric was not logged
+     */
+    void requireMetrics() {
+        PhaseRecipe phase = phase(last().phase());
+        CheckpointRecipe checkpoints = recipe.checkpoints();
+        if (phase.earlyStopping().patience() > 0) {
+            require("early stopping", phase.earlyStopping().criterion(checkpoints));
+        }
+        boolean isNeeded = checkpoints.result() == CheckpointRecipe.Result.BEST
+                || checkpoints.criterion().isOfTraining(recipe);
+        if (isNeeded && phase.equals(recipe.phases().get(recipe.phases().size() - 1))) {
+            require("the best checkpoint", checkpoints.criterion());
+        }
+    }
+
+    private void require(String purpose, Criterion criterion) {
+        String name = criterion.loggedName(recipe);
+        boolean isDue = last().number(criterion.isOfTraining(recipe) ? "grad_norm" : EVALUATED)
+                .isPresent();
+        if (isDue && !summary(last().phase()).names.contains(name)) {
+            throw RunException.input(
+                    "Invalid metric for %s: %s (phase %s logs %s)",
+                    purpose,
+                    criterion.metric(),
+                    last().phase(),
+                    last().numbers().keySet().stream()
+                            .filter(key -> !key.matches("(time|memory|driver)/.*"))
+                            .map(key -> ("train/" + key).replace("train/eval/", ""))
+                            .collect(Collectors.joining(", ")));
+        }
+    }
+
+    /** Returns a step's value by a criterion, where higher is better; empty unless the step was evaluated. */
+    private OptionalDouble score(Criterion criterion, MetricsLine line) {
+        return line.number(EVALUATED).isEmpty()
+                ? OptionalDouble.empty()
+                : line.number(criterion.loggedName(recipe)).stream()
+                        .map(criterion::score)
+                        .findFirst();
+    }
+
+    private MetricsLine last() {
+        return Objects.requireNonNull(last);
+    }
+
+    private PhaseSummary summary(String phase) {
+        return Objects.requireNonNull(phases.get(phase));
+    }
+
+    private PhaseRecipe phase(String name) {
+        return find(name).orElseThrow();
+    }
+
+    private Optional<PhaseRecipe> find(String name) {
+        return recipe.phases().stream()
+                .filter(phase -> phase.name().equals(name))
+                .findFirst();
+    }
+}

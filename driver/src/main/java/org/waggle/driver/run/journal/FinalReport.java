@@ -1,0 +1,35 @@
+package org.waggle.driver.run.journal;
+
+import java.util.List;
+import org.apache.hadoop.fs.Path;
+import org.waggle.common.checkpoint.RunFolder;
+import org.waggle.common.data.Problem;
+import org.waggle.common.data.Seed;
+import org.waggle.common.data.Split;
+import org.waggle.common.recipe.Recipe;
+import org.waggle.common.storage.Storage;
+import org.waggle.common.warning.RunWarning;
+import org.waggle.driver.observe.metrics.MetricsLine;
+import org.waggle.driver.observe.progress.ClosingSummary;
+import org.waggle.driver.observe.progress.ClosingSummary.Effort;
+import org.waggle.driver.run.session.Session;
+
+/** Writes the summary that a run ends with. */
+public record FinalReport(Recipe recipe, RunFolder folder, List<RunWarning> warnings) {
+    /** Returns the closing summary for the model saved at a path, with a command that tries it. */
+    public String summary(Session session, Path model, List<MetricsLine> lines, Effort effort) {
+        Split split = session.context().recipe().task().size(Split.HELD_OUT) > 0 ? Split.HELD_OUT : Split.TRAIN;
+        Problem example =
+                session.context().task().call("problem 0", it -> it.problem(new Seed(recipe.seed()), split, 0));
+        return new ClosingSummary(
+                        recipe.name(),
+                        Storage.shown(folder.root()),
+                        Storage.shown(model),
+                        Reports.withInitial(session.storage(), folder, lines),
+                        warnings,
+                        effort,
+                        new GenerateArguments(recipe, folder, session.storage())
+                                .of(session.models().get(0).spec(), example))
+                .text();
+    }
+}

@@ -1,0 +1,80 @@
+package org.waggle.driver.run.journal;
+
+import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
+import java.util.List;
+import org.apache.hadoop.fs.Path;
+import org.waggle.common.checkpoint.CheckpointStore;
+import org.waggle.common.checkpoint.RunFolder;
+import org.waggle.common.recipe.resolve.RecipeReader;
+import org.waggle.common.recipe.yaml.RecipeSecrets;
+import org.waggle.common.storage.GrowingFile;
+import org.waggle.common.storage.Storage;
+import org.waggle.driver.observe.metrics.MetricsFile;
+import org.waggle.driver.observe.metrics.MetricsLine;
+import org.waggle.driver.observe.progress.RunWarnings;
+import org.waggle.driver.report.ReportData;
+import org.waggle.driver.report.ReportPage;
+import org.waggle.driver.report.SampleGroup;
+import org.waggle.driver.train.store.RolloutTable;
+
+/** Builds a run's report from the files in its folder. */
+public final class Reports {
+
+    private Reports() {}
+
+    /** Reads a run's metrics lines; there are none before its first step. */
+    public static List<MetricsLine> lines(Storage storage, RunFolder folder) {
+        return read(storage, folder.metrics());
+    }
+
+    /** Returns a run's steps, with its evaluation before the first update in its place if it has one. */
+    public static List<MetricsLine> withInitial(Storage storage, RunFolder folder, List<MetricsLine> steps) {
+        List<MetricsLine> all = new ArrayList<>(steps);
+        for (MetricsLine initial : read(storage, folder.initialMetrics())) {
+            int place = (int)
+                    steps.stream().filter(line -> line.step() <= initial.step()).count();
+            if (place < steps.size()) {
+                all.add(place, initial);
+            }
+        }
+        return all;
+    }
+
+    private static List<MetricsLine> read(Storage storage, Path file) {
+        return storage.exists(file)
+                ? MetricsFile.parse(
+                        file.toString(), new String(GrowingFile.read(storage, file), StandardCharsets.UTF_8))
+                : List.of();
+    }
+
+    /** Writes {@code report.html}. */
+    public static void write(Storage storage, RunFolder folder, List<MetricsLine> lines) {
+        storage.replace(folder.report(), page(storage, folder, lines).getBytes(StandardCharsets.UTF_8));
+    }
+
+    /** Returns the report as HTML. The run may still be in progress. */
+    public static String page(Storage storage, RunFolder folder, List<MetricsLine> lines) {
+        String recipe = folder.readRecipe(storage);
+        String name = RecipeReader.name(folder.recipe().toString(), recipe);
+        int step = lines.isEmpty() ? 0 : lines.get(lines.size() - 1).step();
+        String placement = storage.exists(folder.placement())
+                ? new String(storage.read(folder.placement()), StandardCharsets.UTF_8)
+                : "";
+        String redacted = RecipeSecrets.redact(folder.recipe().toString(), recipe);
+        CheckpointStore store = new CheckpointStore(storage, folder.checkpoints());
+        String checkpoint = store.latest()
+                .map(latest -> folder.checkpoints().getName() + "/"
+                        + store.folder(latest.resultStep()).getName())
+                .orElse("");
+        return ReportPage.html(new ReportData(
+                name,
+                redacted,
+                placement,
+                checkpoint,
+                withInitial(storage, folder, lines),
+                RunWarnings.read(storage, folder),
+                Previews.read(storage, folder, step),
+                SampleGroup.pick(new RolloutTable(storage, folder.rollouts()))));
+    }
+}

@@ -1,0 +1,301 @@
+package org.waggle.driver.run.memory.estimate;
+
+import static org.waggle.driver.run.memory.estimate.MemoryPart.mebibytes;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.OptionalInt;
+import java.util.function.ToIntFunction;
+import java.util.stream.Stream;
+import org.waggle.common.data.Precision;
+import org.waggle.common.data.Records;
+import org.waggle.common.recipe.AuxiliaryGeneration;
+import org.waggle.common.recipe.EngineRecipe;
+import org.waggle.common.recipe.PhaseRecipe;
+import org.waggle.common.recipe.Recipe;
+import org.waggle.common.recipe.RolloutsRecipe;
+import org.waggle.common.recipe.StateReplicas;
+import org.waggle.common.spi.Evaluator;
+import org.waggle.common.spi.Objective;
+import org.waggle.driver.run.memory.estimate.MemoryPart.Owner;
+import org.waggle.driver.run.memory.estimate.MemoryPart.When;
+import org.waggle.executor.engine.ActivationMemory;
+import org.waggle.executor.engine.ActivationReuse.Extent;
+import org.waggle.executor.engine.Activations;
+import org.waggle.executor.engine.ComputeSettings;
+import org.waggle.executor.engine.GpuMemory;
+import org.waggle.executor.objective.UnpairedObjective;
+import org.waggle.executor.policy.ModelSpec;
+import org.waggle.executor.task.DerivedTask;
+import org.waggle.executor.task.RowTask;
+
+/**
+ * Estimates one trained model's memory use from its shape and its part of the recipe.
+ *
+ * @param reused what is kept of the rollouts' activations; empty on a GPU
+ */
+public record MemoryPlan(
+        Recipe recipe, PlannedModel planned, Device device, ProcessGpus gpus, Optional<Extent> reused) {
+    static final String GRADIENTS = "accumulated gradients";
+
+    static final String REDUCED_GRADIENT = "reduced gradient";
+    private static final int STATE_BYTES = 3 * Float.BYTES;
+    private static final int PREVIEW_SLOTS = 4;
+
+    /**
+     * Returns one line per memory part, followed by the totals, of which the last is that of the plan {@code onGpu}.
+     */
+    public List<String> lines(MemoryPlan onGpu) {
+        List<MemoryPart> parts = parts();
+        List<String> lines = new ArrayList<>(List.of("memory"));
+        parts.forEach(part -> lines.add(part.line()));
+        MemoryNeed.Stage.of(List.of(parts))
+                .filter(stage -> parts.stream().anyMatch(part -> part.when() == stage.work()))
+                .forEach(stage -> lines.add(sum(stage)));
+        lines.add("  on a GPU    %s with one lane of each kind"
+                .formatted(mebibytes(new MemoryNeed(
+                                MemoryNeed.Stage.of(List.of(onGpu.parts())).toList(), engine())
+                        .gpuBytes(1))));
+        return lines;
+    }
+
+    private String sum(MemoryNeed.Stage stage) {
+        MemoryNeed need = new MemoryNeed(List.of(stage), engine());
+        String lanes = device.isGpu()
+                ? "%s on a GPU with one lane, %s off-heap"
+                        .formatted(mebibytes(need.gpuBytes(1)), mebibytes(need.offHeapBytes(1)))
+                : "%s in a process with one lane, %s with all"
+                        .formatted(mebibytes(need.offHeapBytes(1)), mebibytes(need.offHeapBytes(Integer.MAX_VALUE)));
+        return "  total       %s: %s, and %s of heap"
+                .formatted(Records.kebab(stage.work().name()), lanes, mebibytes(need.heapBytes(1)));
+    }
+
+    List<MemoryPart> parts() {
+        List<MemoryPart> microBatch = device.isGpu() ? gpuMicroBatch() : rules().cpuMicroBatch(this);
+        double passBytes = microBatch.stream()
+                .filter(part -> part.owner() == Owner.LANE && part.onGpu() == device.isGpu())
+                .mapToDouble(MemoryPart::bytes)
+                .sum();
+        return Stream.of(
+                        device.holdsState() ? stateOnGpu() : state(),
+                        weights().trained(gpus.count()),
+                        otherVersions(),
+                        decodes() ? generation() : List.<MemoryPart>of(),
+                        reuse().map(RolloutReuse::parts).orElse(List.of()),
+                        gradient(),
+                        microBatch,
+                        TowerFootprint.parts(planned.towers(), this, passBytes))
+                .flatMap(List::stream)
+                .filter(part -> part.bytes() > 0)
+                .toList();
+    }
+
+    Optional<RolloutReuse> reuse() {
+        return reused.map(extent -> new RolloutReuse(this, extent));
+    }
+
+    private List<MemoryPart> state() {
+        double trained = sizes().trained();
+        Precision gathered = model().precision(precision());
+        List<MemoryPart> parts = new ArrayList<>();
+        parts.add(new MemoryPart(
+                When.ALWAYS,
+                Owner.RUN,
+                "master weights and moments",
+                trained * STATE_BYTES,
+                "float32, in %d shards; %d copies during an update with several executors"
+                        .formatted(engine().shards(), 2 * StateReplicas.max(engine().stateReplicas()))));
+        if (gathered != Precision.FLOAT32) {
+            parts.add(new MemoryPart(
+                    When.ALWAYS,
+                    Owner.RUN,
+                    "weights to gather",
+                    trained * gathered.bytes(),
+                    "as many copies; none in a single process"));
+        }
+        if (hasReference()) {
+            parts.add(
+                    new MemoryPart(When.ALWAYS, Owner.RUN, "reference model weights", trained * gathered.bytes(), ""));
+        }
+        parts.add(new MemoryPart(
+                When.GRADIENT,
+                Owner.RUN,
+                REDUCED_GRADIENT,
+                trained * Float.BYTES,
+                "float32; in a lane's memory in a single process"));
+        return parts;
+    }
+
+    private List<MemoryPart> stateOnGpu() {
+        int shards = gpus.mostOnOne(engine().shards());
+        double bytes = (double) sizes().trained() * STATE_BYTES * shards / engine().shards();
+        String remark = gpus.count() == 1 ? "float32" : "float32, %d of %d shards".formatted(shards, engine().shards());
+        return List.of(
+                new MemoryPart(When.ALWAYS, Owner.PROCESS, "master weights and moments", bytes, remark).on(device));
+    }
+
+    private List<MemoryPart> otherVersions() {
+        List<MemoryPart> parts = new ArrayList<>();
+        if (hasReference()) {
+            parts.add(weights().otherVersion("reference model weights", ""));
+        }
+        planned.references().forEach(model -> parts.addAll(new ReferenceFootprint(model, this).parts()));
+        if (recipe.evaluators().values().stream().anyMatch(Evaluator::usesInitialModel)) {
+            parts.add(weights().otherVersion("initial model weights", "; for evaluation"));
+        }
+        return parts;
+    }
+
+    private boolean decodes() {
+        return new AuxiliaryGeneration(recipe).evaluatesOnExecutors()
+                && (!recipe.evaluators().isEmpty()
+                        || recipe.phases().stream()
+                                .anyMatch(phase -> phase.sampling().isPresent()));
+    }
+
+    private List<MemoryPart> generation() {
+        boolean onlyPreviews = recipe.rollouts() instanceof RolloutsRecipe.Vllm
+                && recipe.evaluators().isEmpty();
+        int slots = onlyPreviews ? PREVIEW_SLOTS : engine().slots();
+        int tokens = planned.longestSequence(recipe);
+        return rules().generation(this, slots, tokens);
+    }
+
+    private List<MemoryPart> gradient() {
+        double bytes = (double) sizes().trained() * Float.BYTES;
+        boolean lanesTakeTurns = !gpus.isLocal() && engine().lanesPerTask() > gpus.count();
+        return List.of(
+                new MemoryPart(device.isGpu() ? When.GRADIENT : When.ALWAYS, Owner.LANE, GRADIENTS, bytes, "float32")
+                        .on(device),
+                ofLane("sum of a task's earlier lanes", lanesTakeTurns ? bytes : 0, "float32"),
+                ofLane("expanded base weights", rules().expanded(weights(), activations()), "at most"),
+                ofLane("dropout's masks", masks(), "at most"));
+    }
+
+    private double masks() {
+        boolean isSupervised =
+                recipe.phases().stream().anyMatch(phase -> phase.sampling().isEmpty());
+        long perToken = isSupervised ? sizes().adapter().masks(activations()) : 0;
+        return perToken == 0
+                ? 0
+                : (double) perToken * (device.isGpu() ? gpuMicroBatchTokens() : engine().microBatchTokens());
+    }
+
+    /** Returns the tokens of the largest micro-batch on a GPU. */
+    long gpuMicroBatchTokens() {
+        GpuMemory memory = sizes().gpu(precision());
+        return recipe.phases().stream()
+                .mapToLong(phase -> memory.microBatchTokens(
+                        engine().microBatchTokens(),
+                        sequencesPerItem(phase),
+                        longestTrained(phase, RowTask::plannedTokens)))
+                .max()
+                .orElse(engine().microBatchTokens());
+    }
+
+    private List<MemoryPart> gpuMicroBatch() {
+        GpuMemory memory = sizes().gpu(precision());
+        long tokens = gpuMicroBatchTokens();
+        long offloaded = memory.offloaded(engine().offload(), tokens);
+        return List.of(
+                ofLane(
+                        "micro-batch",
+                        (double) memory.training(activations(), tokens, engine().headChunkTokens()) - offloaded,
+                        "at most: activations and logits of %,d tokens".formatted(tokens)),
+                new MemoryPart(When.GRADIENT, Owner.LANE, "offloaded layer inputs", offloaded, "float32"));
+    }
+
+    /** Returns the tokens of the longest training item. Offline rows without a length limit may fill the context. */
+    int longestItem() {
+        return recipe.phases().stream()
+                .mapToInt(phase -> (int) Math.min(
+                        Integer.MAX_VALUE,
+                        (long) sequencesPerItem(phase)
+                                * longestTrained(
+                                        phase, rows -> rows.maxTokens() == 0 ? Integer.MAX_VALUE : rows.maxTokens())))
+                .max()
+                .orElse(0);
+    }
+
+    private static int sequencesPerItem(PhaseRecipe phase) {
+        Objective objective = phase.objective();
+        return UnpairedObjective.in(objective)
+                .map(unpaired -> unpaired.sequencesPerItem(phase.problemsPerStep()))
+                .orElse((objective.comparesPairs() ? 2 : 1) + (objective.comparesTypical() ? 1 : 0));
+    }
+
+    /**
+     * Returns the tokens of the longest sequence that a phase trains on; 0 for an offline phase on a generated task,
+     * which has no length limit.
+     *
+     * @param rowTokens gives the longest row of an offline phase's dataset
+     */
+    int longestTrained(PhaseRecipe phase, ToIntFunction<RowTask> rowTokens) {
+        if (phase.sampling().isPresent()) {
+            return planned.longestSequence(recipe);
+        }
+        return DerivedTask.source(recipe.of(phase).node(model().name()).task()) instanceof RowTask dataset
+                ? model().modality().withinContext(rowTokens.applyAsInt(dataset))
+                : 0;
+    }
+
+    MemoryPart ofLane(String what, double bytes, String remark) {
+        return new MemoryPart(When.GRADIENT, Owner.LANE, what, bytes, remark).on(device);
+    }
+
+    MemoryPart ofRolloutLane(String what, double bytes, String remark) {
+        return new MemoryPart(When.GENERATION, Owner.ROLLOUT_LANE, what, bytes, remark).on(device);
+    }
+
+    WeightMemory weights() {
+        return new WeightMemory(planned.base(), precision(), engine().offload(), device);
+    }
+
+    Activations activations() {
+        return ComputeSettings.of(engine(), OptionalInt.empty()).activations();
+    }
+
+    ModelSizes sizes() {
+        return planned.base().sizes();
+    }
+
+    private ModelSpec model() {
+        return planned.spec();
+    }
+
+    /** Returns whether a phase copies the policy as its reference. */
+    private boolean hasReference() {
+        return recipe.phases().stream().anyMatch(phase -> phase.reference().isRefreshedAt(1));
+    }
+
+    Precision precision() {
+        return engine().precision();
+    }
+
+    /** Returns the dtype of activations and caches. */
+    Precision computed() {
+        return device.computed(precision());
+    }
+
+    /** Estimates a gradient pass on the CPU, which must be this plan's device. */
+    ActivationMemory activationMemory() {
+        return model().shape().activationMemory(precision(), device.cpu().orElseThrow());
+    }
+
+    EngineRecipe engine() {
+        return recipe.engine();
+    }
+
+    MemoryPart layerActivations(String kept) {
+        int tokens = engine().microBatchTokens();
+        return ofLane(
+                "activations",
+                (double) activationMemory().layers(activations(), tokens),
+                "%,d tokens, %s".formatted(tokens, kept));
+    }
+
+    private MemoryRules rules() {
+        return MemoryRules.of(model());
+    }
+}

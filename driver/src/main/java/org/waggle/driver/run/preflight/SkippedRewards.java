@@ -1,0 +1,33 @@
+package org.waggle.driver.run.preflight;
+
+import java.util.List;
+import org.waggle.common.recipe.Recipe;
+import org.waggle.driver.dataset.snapshot.SnapshotTask;
+import org.waggle.executor.score.GroundTruthOnly;
+import org.waggle.executor.task.RowTask;
+
+/** Warns of rewards that {@link GroundTruthOnly} skips, so that a misnamed answer column does not go unnoticed. */
+final class SkippedRewards {
+    private SkippedRewards() {}
+
+    /** Returns warnings about rewards that are skipped for lack of a ground truth; none before the dataset is read. */
+    static List<String> hints(Recipe recipe) {
+        if (!(recipe.task() instanceof SnapshotTask rows)) {
+            return List.of();
+        }
+        boolean hasColumn = rows.settings().columns().containsKey(RowTask.ANSWER);
+        if (hasColumn && !rows.absent().contains(RowTask.ANSWER)) {
+            return List.of();
+        }
+        String where = hasColumn
+                ? "on rows without an answer"
+                : "on all rows: the data have no ground truth (add a column answer or solution, or set task.columns.answer)";
+        return recipe.phases().stream()
+                .filter(phase -> !phase.hasOwnTask())
+                .flatMap(phase -> GroundTruthOnly.wrap(recipe.of(phase).rewards()).entrySet().stream())
+                .filter(reward -> reward.getValue() instanceof GroundTruthOnly)
+                .map(reward -> "the reward %s is skipped %s".formatted(reward.getKey(), where))
+                .distinct()
+                .toList();
+    }
+}

@@ -1,0 +1,203 @@
+package org.waggle.driver.train.stage.heldout;
+
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Set;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.function.Supplier;
+import java.util.stream.Collectors;
+import org.apache.spark.api.java.JavaRDD;
+import org.waggle.common.arrow.ArrowBatch;
+import org.waggle.common.arrow.GroupCodec;
+import org.waggle.common.data.GroupId;
+import org.waggle.common.data.Seed;
+import org.waggle.common.data.Split;
+import org.waggle.common.recipe.Recipe;
+import org.waggle.common.spi.Evaluator;
+import org.waggle.common.spi.Reward;
+import org.waggle.common.spi.Sampler;
+import org.waggle.common.spi.StepContext;
+import org.waggle.common.spi.Task;
+import org.waggle.driver.spark.Transfers;
+import org.waggle.driver.spark.state.Policies;
+import org.waggle.driver.train.context.RunContext;
+import org.waggle.driver.train.stage.Batches;
+import org.waggle.driver.train.stage.RolloutStage;
+import org.waggle.executor.environment.PythonEnvironment;
+import org.waggle.executor.evaluator.EvaluatorTask;
+import org.waggle.executor.guard.Guarded;
+import org.waggle.executor.model.Model;
+import org.waggle.executor.policy.SlotPlanner;
+import org.waggle.executor.rollout.RolloutRequest;
+import org.waggle.executor.rollout.RolloutWorker;
+import org.waggle.executor.sampler.PlainSampler;
+import org.waggle.executor.score.ChannelWorker;
+import org.waggle.executor.score.EvaluationWorker;
+import org.waggle.executor.score.EvaluationWorker.Measured;
+import org.waggle.executor.score.ScoreWorker;
+import org.waggle.executor.task.HeldOutSets;
+
+/**
+ * Samples completions for held-out problems as in training, and scores them on the executors. Only metrics reach the
+ * driver.
+ */
+public final class EvaluationStage {
+    /** The metric that counts completions dropped because a reward failed; absent if there are none. */
+    public static final String DROPPED = "dropped";
+
+    private final RunContext context;
+    private final SlotPlanner slots;
+    private final HeldOutSampling sampling;
+    private final RolloutStage.Notes initialScores;
+
+    /**
+     * Creates the stage for a run.
+     *
+     * @param initial reads the models that training began with, [nodes]; called only if an evaluator uses them
+     */
+    public EvaluationStage(RunContext context, Supplier<List<Model>> initial) {
+        this(context, initial, SlotPlanner.fixed(context.engine().slots()));
+    }
+
+    /** Creates the stage for GPUs that the recipe's slots may not have been chosen for. */
+    public EvaluationStage(RunContext context, Supplier<List<Model>> initial, SlotPlanner slots) {
+        this.context = context;
+        this.slots = slots;
+        this.sampling = new HeldOutSampling(context);
+        this.initialScores = context.recipe().evaluators().values().stream().anyMatch(Evaluator::usesInitialModel)
+                ? InitialModels.of(context, initial.get())
+                : RolloutStage.NO_NOTES;
+    }
+
+    /**
+     * Checks the inference servers now, so that unsuitable ones do not fail a later step.
+     *
+     * @throws org.waggle.common.failure.RunException if none is usable
+     */
+    public void checkServers(Policies policies) {
+        new ServerCheckStage(context).run(policies);
+    }
+
+    /**
+     * Runs all of the recipe's evaluators on every node's policy, with the same problems for all nodes.
+     *
+     * @param step the step just finished, which seeds the sampling
+     * @return each node's measurements, keyed by EVALUATOR/METRIC, [nodes]
+     */
+    public List<SortedMap<String, Measurement>> run(int step, Policies policies) {
+        List<SortedMap<String, Measurement>> all = context.each(node -> new TreeMap<>());
+        context.recipe().evaluators().forEach((name, evaluator) -> {
+            if (context.recipe().problems(evaluator) == 0) {
+                return;
+            }
+            context.describe("step %d · evaluate %s".formatted(step, name));
+            List<SortedMap<String, Measurement>> nodes =
+                    SetMeasurements.of(context.recipe().task(), task -> {
+                        List<Measured> problems = measure(step, name, evaluator, task, policies);
+                        return context.each(node -> measurements(
+                                evaluator,
+                                problems.stream()
+                                        .filter(problem -> problem.group().node() == node)
+                                        .toList()));
+                    });
+            for (int node = 0; node < all.size(); node++) {
+                SortedMap<String, Measurement> own = all.get(node);
+                nodes.get(node).forEach((metric, measurement) -> own.put(name + "/" + metric, measurement));
+            }
+        });
+        return all;
+    }
+
+    private List<Measured> measure(int step, String name, Evaluator evaluator, Task task, Policies policies) {
+        Seed seed = context.seed().at("evaluation").at(name);
+        int timeout = context.engine().componentTimeoutSeconds();
+        SortedMap<String, Reward> rewards = context.code().evaluation(context.recipe(), step);
+        Set<String> columns = task.optionalColumns();
+        ChannelWorker channels = new ChannelWorker(
+                rewards,
+                timeout,
+                context.recipe().failedRewards(),
+                StepContext.single(seed).with(columns));
+        Sampler sampler = evaluator.search().orElseGet(() -> new PlainSampler(evaluator.sampling()));
+        RolloutWorker roller = new RolloutWorker(
+                context.task().with(new EvaluatorTask(task, evaluator)),
+                Split.HELD_OUT,
+                context.sampler(
+                        new Guarded<>("sampler of evaluator " + name, sampler, timeout),
+                        environment -> PythonEnvironment.withRewards(environment, rewards, columns)),
+                context.seed(),
+                seed,
+                slots.atLeast(sampler.slotsNeeded()),
+                sampler.usesRewards() ? ScoreWorker.summing(channels, sampler.rewardChannel()) : null);
+        EvaluationWorker worker =
+                new EvaluationWorker(new Guarded<>("evaluator " + name, evaluator, timeout), channels);
+        return sampling.run(
+                roller,
+                requests(step, evaluator, task),
+                policies,
+                evaluator.usesInitialModel() ? initialScores : RolloutStage.NO_NOTES,
+                rollouts -> fold(rollouts, worker));
+    }
+
+    private List<Measured> fold(JavaRDD<ArrowBatch> rollouts, EvaluationWorker given) {
+        EvaluationWorker worker = new EvaluationWorker(
+                given.evaluator(), context.code().inScript().evaluation(given.readChannels(), rollouts));
+        List<Measured> problems = new ArrayList<>();
+        Transfers.collect(rollouts.mapPartitions(
+                        batches -> List.of(worker.measure(Batches.rows(batches, GroupCodec::decode)))
+                                .iterator()))
+                .forEach(problems::addAll);
+        problems.sort(Comparator.comparing(Measured::group));
+        return problems;
+    }
+
+    private static SortedMap<String, Measurement> measurements(Evaluator evaluator, List<Measured> problems) {
+        SortedMap<String, Measurement> measured =
+                Measurement.over(problems.stream().map(Measured::metrics).toList(), evaluator::usesGeometricMean);
+        int dropped = problems.stream().mapToInt(Measured::dropped).sum();
+        if (dropped > 0) {
+            measured.put(DROPPED, new Measurement(dropped, 0));
+        }
+        return measured;
+    }
+
+    /** Returns a hint naming the evaluators that get fewer problems than they request; empty if none does. */
+    public static String fewer(Recipe recipe) {
+        SortedMap<String, Long> sizes = new TreeMap<>();
+        HeldOutSets.of(recipe.task()).forEach((name, set) -> sizes.put(" of set " + name, set.size(Split.HELD_OUT)));
+        if (sizes.isEmpty()) {
+            sizes.put("", recipe.task().size(Split.HELD_OUT));
+        }
+        String fewer = recipe.evaluators().entrySet().stream()
+                // Integer.MAX_VALUE means all problems.
+                .filter(entry -> entry.getValue().problems() < Integer.MAX_VALUE)
+                .flatMap(entry -> sizes.entrySet().stream()
+                        .filter(set -> set.getValue() < entry.getValue().problems())
+                        .map(set -> "the evaluator %s gets %,d instead of %,d problems%s"
+                                .formatted(
+                                        entry.getKey(),
+                                        set.getValue(),
+                                        entry.getValue().problems(),
+                                        set.getKey())))
+                .collect(Collectors.joining(", "));
+        if (fewer.isEmpty()) {
+            return "";
+        }
+        return sizes.values().stream().allMatch(size -> size == 0)
+                ? "no problems are held out, so the evaluators give no scores (set task.held-out to a number of prompts, or pass eval_dataset in Python)"
+                : fewer + " (no more are held out; see task.held-out)";
+    }
+
+    private List<RolloutRequest> requests(int step, Evaluator evaluator, Task task) {
+        long problems = Math.min(evaluator.problems(), task.size(Split.HELD_OUT));
+        List<RolloutRequest> requests = new ArrayList<>();
+        for (int node = 0; node < context.specs().size(); node++) {
+            for (int i = 0; i < problems; i++) {
+                requests.add(new RolloutRequest(new GroupId(step, node, i), i, 0, evaluator.samples(), 0));
+            }
+        }
+        return requests;
+    }
+}

@@ -1,0 +1,80 @@
+package org.waggle.driver.run.journal;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import java.io.IOException;
+import java.util.List;
+import java.util.Map;
+import org.junit.jupiter.api.Test;
+import org.waggle.driver.observe.metrics.MetricsLine;
+import org.waggle.driver.recipe.ShippedRecipe;
+
+class BestStepSelectionTest {
+    private static final String ACCURACY = "eval/held-out/pass@1";
+
+    private int step;
+
+    @Test
+    void anEvaluatorsBestStepIsTheEarliestHighestOfAllPhases() throws IOException {
+        BestStepSelection selection = selection("checkpoints.best=held-out/pass@1");
+        evaluated(selection, "warm-up", ACCURACY, Double.NaN);
+        assertThat(selection.best()).isEmpty();
+
+        evaluated(selection, "warm-up", ACCURACY, 0.5, 0.5);
+        evaluated(selection, "rl", ACCURACY, 0.5, 0.4);
+        assertThat(selection.best()).hasValue(2);
+
+        evaluated(selection, "rl", ACCURACY, 0.6);
+        assertThat(selection.best()).hasValue(6);
+    }
+
+    @Test
+    void aLossIsComparedWithinTheLatestEvaluatedPhase() throws IOException {
+        BestStepSelection selection = selection("checkpoints.best=train/loss");
+        evaluated(selection, "warm-up", "loss", 2, 1, 3);
+        selection.add(new MetricsLine(++step, "rl", "policy", step, Map.of("loss", 0.0), List.of()));
+        assertThat(selection.best()).hasValue(2);
+
+        evaluated(selection, "rl", "loss", 9, 8);
+        assertThat(selection.best()).hasValue(6);
+    }
+
+    @Test
+    void aGainBelowTheThresholdRaisesTheBarAndUsesUpPatience() throws IOException {
+        BestStepSelection selection =
+                selection("phases.rl.early-stopping={patience: 2, threshold: 0.1, metric: held-out/pass@1}");
+        evaluated(selection, "warm-up", ACCURACY, 0.9);
+        evaluated(selection, "rl", ACCURACY, 0.1, 0.1, 0.3, 0.38);
+        assertThat(selection.earlyStop()).isEmpty();
+
+        evaluated(selection, "rl", ACCURACY, 0.46);
+        assertThat(selection.earlyStop())
+                .hasValue("phase rl stops early after step 6: held-out/pass@1 has not improved (patience 2)");
+    }
+
+    @Test
+    void aMetricMustHaveBeenLoggedInThePhaseThatNeedsIt() throws IOException {
+        BestStepSelection selection = selection("checkpoints.best=train/entropy");
+        evaluated(selection, "warm-up", "entropy", 1);
+        evaluated(selection, "rl", "grad_norm", 1);
+        assertThatThrownBy(selection::requireMetrics)
+                .hasMessage("Invalid metric for the best checkpoint: train/entropy (phase rl logs train/grad_norm)");
+
+        evaluated(selection, "rl", "entropy", 1);
+        evaluated(selection, "rl", "grad_norm", 1);
+        selection.requireMetrics();
+    }
+
+    private static BestStepSelection selection(String setting) throws IOException {
+        return new BestStepSelection(new ShippedRecipe("uneven-sums.yaml").read(List.of(setting)));
+    }
+
+    private void evaluated(BestStepSelection selection, String phase, String metric, double... values) {
+        for (double value : values) {
+            step++;
+            selection.add(new MetricsLine(
+                    step, phase, "policy", step, Map.of("time/evaluate", 1.0, metric, value), List.of()));
+        }
+    }
+}

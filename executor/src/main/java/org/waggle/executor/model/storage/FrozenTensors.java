@@ -1,0 +1,99 @@
+package org.waggle.executor.model.storage;
+
+import java.util.Comparator;
+import java.util.List;
+import java.util.function.Consumer;
+import java.util.function.Predicate;
+import java.util.stream.LongStream;
+import java.util.stream.Stream;
+import org.waggle.common.architecture.Weight;
+import org.waggle.common.recipe.Quantization;
+import org.waggle.common.weights.Dtype;
+import org.waggle.common.weights.FloatBytes;
+import org.waggle.common.weights.TensorSpec;
+import org.waggle.common.weights.WeightFiles;
+import org.waggle.common.weights.WeightFilesWriter;
+import org.waggle.executor.engine.ModelShape;
+import org.waggle.executor.engine.ParameterLayout.Parameter;
+import org.waggle.executor.engine.UnusedProjections;
+import org.waggle.executor.model.fourbit.FourBitReader;
+import org.waggle.executor.model.fourbit.PackedTensor;
+import org.waggle.executor.policy.InitialWeights;
+
+/**
+ * The tensors of a multimodal model besides its text model, such as a vision encoder. They are never trained. Copying
+ * them byte for byte makes each checkpoint and export a complete model. Those that bitsandbytes packed are written in
+ * float32.
+ */
+public final class FrozenTensors {
+    /** The empty set of frozen tensors, as for a text-only model. */
+    public static final FrozenTensors NONE = new FrozenTensors(List.of(), writer -> {});
+
+    private final List<TensorSpec> tensors;
+    private final Consumer<WeightFilesWriter> copy;
+
+    private FrozenTensors(List<TensorSpec> tensors, Consumer<WeightFilesWriter> copy) {
+        this.tensors = tensors;
+        this.copy = copy;
+    }
+
+    /**
+     * Returns the non-text tensors that are stored with a model's base weights. Reads no file unless the model is
+     * multimodal.
+     */
+    public static FrozenTensors of(ModelShape shape, InitialWeights base) {
+        if (!MultimodalNames.isMultimodal(shape.layout().parameters()) || !(base instanceof StoredWeights stored)) {
+            return NONE;
+        }
+        try (WeightFiles files = stored.open()) {
+            // The widest types come first, so that every tensor is aligned.
+            List<TensorSpec> tensors = PackedTensor.names(files).stream()
+                    .filter(beside(stored.parameters()))
+                    .map(name -> PackedTensor.isPacked(files, name)
+                            ? new TensorSpec(
+                                    name,
+                                    Dtype.F32,
+                                    PackedTensor.spec(files, name).shape())
+                            : files.storedSpec(name))
+                    .sorted(Comparator.comparingInt(tensor -> -tensor.dtype().bytes()))
+                    .toList();
+            return new FrozenTensors(tensors, writer -> copy(stored, tensors, writer));
+        }
+    }
+
+    /** Selects the names of the frozen tensors in the file of a multimodal model with these parameters. */
+    static Predicate<String> beside(List<Parameter> parameters) {
+        return new UnusedProjections(parameters).or(MultimodalNames::isFrozen);
+    }
+
+    /** Returns all tensors of a weight file: the given parameters, followed by the frozen tensors. */
+    public List<TensorSpec> after(List<TensorSpec> parameters) {
+        return Stream.concat(parameters.stream(), tensors.stream()).toList();
+    }
+
+    /** Writes the bytes of the frozen tensors. Call this after writing the parameters. */
+    public void copyTo(WeightFilesWriter writer) {
+        copy.accept(writer);
+    }
+
+    private static void copy(StoredWeights source, List<TensorSpec> tensors, WeightFilesWriter writer) {
+        try (WeightFiles files = source.open()) {
+            for (TensorSpec tensor : tensors) {
+                if (PackedTensor.isPacked(files, tensor.name())) {
+                    writer.write(FloatBytes.of(dequantized(files, tensor)));
+                } else {
+                    files.copy(tensor.name(), writer);
+                }
+            }
+        }
+    }
+
+    private static float[] dequantized(WeightFiles files, TensorSpec tensor) {
+        List<Integer> shape =
+                LongStream.of(tensor.shape()).mapToObj(Math::toIntExact).toList();
+        Parameter matrix = new Parameter(tensor.name(), shape, 0, Weight.Role.LINEAR);
+        float[] values = new float[Math.toIntExact(matrix.size())];
+        new FourBitReader(files, matrix, Quantization.NONE).read(0, values, 0, values.length);
+        return values;
+    }
+}
