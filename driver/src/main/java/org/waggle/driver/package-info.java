@@ -1,4 +1,8 @@
-/** The run as a Spark application: the loop, its stages and the command line. */
+/**
+ * The run as a Spark application. Its layers are {@code cli}, {@code table}, {@code run}, {@code report},
+ * {@code train}, {@code dataset}, {@code spark} and {@code observe}, and each may use only those after it. See
+ * docs/internals/architecture.md.
+ */
 @NullMarked
 package org.waggle.driver;
 

@@ -1,4 +1,9 @@
-/** Training and inference on DataFrames, in a Spark session that the caller may own. */
+/**
+ * Training and inference on DataFrames, in a Spark session that the caller may own.
+ *
+ * <p>Spark ML and Python enter the driver here, through {@code TableTraining}, {@code TableModel} and
+ * {@code TableEvaluation}. This layer has no subpackages.
+ */
 @NullMarked
 package org.waggle.driver.table;
 

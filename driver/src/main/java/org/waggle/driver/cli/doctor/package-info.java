@@ -1,4 +1,7 @@
-/** Examines a cluster before a run: what it has, what is missing, and what to do. */
+/**
+ * Diagnoses a cluster's setup for {@code waggle doctor}: what its machines have, what is missing, and what to do. To
+ * try out a recipe and its data, see {@code cli.dryrun}.
+ */
 @NullMarked
 package org.waggle.driver.cli.doctor;
 

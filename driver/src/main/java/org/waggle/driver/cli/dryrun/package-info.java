@@ -1,4 +1,7 @@
-/** The dry run of {@code waggle check}: the training plan, the data and trial episodes. */
+/**
+ * Shows what a recipe would do, for {@code waggle check}: its training plan, its data and trial episodes. It creates no
+ * run. The checks that it shares with real runs are in {@code run.preflight}.
+ */
 @NullMarked
 package org.waggle.driver.cli.dryrun;
 

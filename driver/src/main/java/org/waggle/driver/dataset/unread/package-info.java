@@ -1,4 +1,8 @@
-/** Finds what a dataset holds that training does not read, or reads as something else. */
+/**
+ * Finds what a dataset holds that training does not read, or reads as something else. It works in the pass that
+ * validates the rows, and the snapshot's manifest keeps its warnings. Columns without a role are surveyed only if
+ * {@code task.columns} was detected.
+ */
 @NullMarked
 package org.waggle.driver.dataset.unread;
 

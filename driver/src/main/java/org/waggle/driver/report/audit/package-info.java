@@ -1,4 +1,7 @@
-/** Verifies a run folder's integrity: nothing lost, nothing trained on twice. */
+/**
+ * Verifies a run folder for {@code waggle audit}: its checkpoints are intact, and nothing was lost or trained on twice.
+ * Whether the model is learning is a question for {@code report.health}.
+ */
 @NullMarked
 package org.waggle.driver.report.audit;
 

@@ -1,4 +1,7 @@
-/** One-line hints for known training failure modes, each with a symptom and a remedy. */
+/**
+ * Watches a run's metrics during training for known failure modes, such as entropy collapse. Each {@code Hint} gives a
+ * symptom and a remedy in one line. Whether the run's files are intact is a question for {@code report.audit}.
+ */
 @NullMarked
 package org.waggle.driver.report.health;
 
