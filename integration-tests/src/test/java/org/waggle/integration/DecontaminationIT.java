@@ -36,6 +36,8 @@ import org.waggle.executor.task.Dataset;
 import org.waggle.executor.task.Decontamination;
 import org.waggle.executor.task.DerivedTask;
 import org.waggle.executor.task.HeldOut;
+import org.waggle.executor.task.Preprocessing;
+import org.waggle.executor.tokenizer.Truncation;
 
 /** Training problems that give held-out ones away. */
 @ExtendWith(SharedSpark.class)
@@ -71,7 +73,9 @@ class DecontaminationIT {
                 100,
                 BadRowAction.DROP,
                 BadRowAction.REFUSE,
-                decontamination);
+                decontamination,
+                Truncation.NONE,
+                new Preprocessing.Standard());
     }
 
     private Task opened(Task task, RequiredColumns required) {

@@ -31,12 +31,7 @@ public sealed interface AdapterRecipe extends Component {
             @Later @Default("0") @Doc("LoRA dropout in supervised phases, in [0, 1). The folder's rate is not used.")
             double dropout)
             implements AdapterRecipe {
-        /** Continues without dropout. */
-        public Kept() {
-            this(0);
-        }
 
-        /** Checks the range. */
         public Kept {
             checkDropout(dropout);
         }
@@ -96,15 +91,9 @@ public sealed interface AdapterRecipe extends Component {
 
         /** An adapter with the uniform initialization. */
         public Lora(int rank, double alpha, List<String> targets) {
-            this(rank, alpha, targets, Init.UNIFORM);
+            this(rank, alpha, targets, Init.UNIFORM, 0, List.of(), List.of(), false);
         }
 
-        /** An adapter on all layers, without dropout or fully trained modules. */
-        public Lora(int rank, double alpha, List<String> targets, Init init) {
-            this(rank, alpha, targets, init, 0, List.of(), List.of(), false);
-        }
-
-        /** Checks every range. */
         public Lora {
             Check.that(rank >= 1, "rank", rank, "must be >= 1");
             Check.that(alpha > 0 && Double.isFinite(alpha), "alpha", alpha, "must be > 0");

@@ -48,12 +48,6 @@ public record CheckpointRecipe(
         BEST
     }
 
-    /** Saves at a fixed step interval, and also keeps the best checkpoint by a metric. */
-    public CheckpointRecipe(int every, int keepLast, String best, int keepRollouts) {
-        this(Interval.of(every), keepLast, best, Criterion.Better.AUTO, Result.LAST, keepRollouts);
-    }
-
-    /** Checks every range. */
     public CheckpointRecipe {
         Check.that(!every.equals(Interval.of(0)), "every", every, "must be > 0, pass or never");
         Check.that(keepLast >= 1, "keep-last", keepLast, "must be >= 1");

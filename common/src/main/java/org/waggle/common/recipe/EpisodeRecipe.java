@@ -41,11 +41,6 @@ public record EpisodeRecipe(
         Check.that(maxPromptTokens >= 1, "max-prompt-tokens", maxPromptTokens, "must be >= 1");
     }
 
-    /** Creates limits with the default handling of malformed tool calls: the policy observes an error. */
-    public EpisodeRecipe(int maxTurns, int maxTurnTokens, int maxObservationTokens, int maxPromptTokens) {
-        this(maxTurns, maxTurnTokens, maxObservationTokens, maxPromptTokens, MalformedCalls.OBSERVE);
-    }
-
     /** Returns the most tokens that a prompt may have, given a model's context length and the sampler's max-tokens. */
     public int longestPrompt(int maxPositions, int maxTokens) {
         return Math.min(maxPromptTokens, maxPositions - maxTokens);

@@ -26,8 +26,7 @@ public sealed interface ModelRecipe extends Serializable {
         boolean isWhole = adapter() instanceof AdapterRecipe.None;
         AdapterRecipe adapter =
                 isWhole ? adapter() : new AdapterRecipe.Kept(adapter().dropout());
-        return new Pretrained(
-                folder, prompts(), adapter, EncoderInput.AUTO, false, "", Quantization.AUTO, "", "", frozen());
+        return new Pretrained(folder, prompts(), adapter, frozen());
     }
 
     /** Returns the adapter settings; full fine-tuning by default. */
@@ -81,7 +80,6 @@ public sealed interface ModelRecipe extends Serializable {
             @Doc("Jinja chat template, which episodes need; its text must be in the alphabet. Empty for plain prompts.")
             String chatTemplate)
             implements ModelRecipe {
-        /** Checks every range. */
         public RandomLlama {
             Check.that(!alphabet.isEmpty(), "alphabet", "''", "must have at least one character");
             Check.that(
@@ -176,7 +174,6 @@ public sealed interface ModelRecipe extends Serializable {
             @Later @Default("{}") @Doc("Image sizes of a vision-language model. Saved with the model.")
             ImageRecipe images)
             implements ModelRecipe {
-        /** Checks that the path is not blank. */
         public Pretrained {
             Check.that(!path.isBlank(), "path", "''", "must be a model folder");
             frozen = List.copyOf(frozen);
@@ -187,78 +184,20 @@ public sealed interface ModelRecipe extends Serializable {
             return !(eosToken + padToken + chatTemplate).isEmpty() || !images.equals(ImageRecipe.UNCHANGED);
         }
 
-        /** Creates settings that keep the processor's image sizes. */
-        public Pretrained(
-                String path,
-                PromptRecipe prompts,
-                AdapterRecipe adapter,
-                EncoderInput input,
-                boolean truncate,
-                String eosToken,
-                Quantization quantization,
-                String padToken,
-                String chatTemplate,
-                List<String> frozen) {
+        /** Creates settings that keep the input format, tokenizer, quantization and image sizes of the folder. */
+        public Pretrained(String path, PromptRecipe prompts, AdapterRecipe adapter, List<String> frozen) {
             this(
                     path,
                     prompts,
                     adapter,
-                    input,
-                    truncate,
-                    eosToken,
-                    quantization,
-                    padToken,
-                    chatTemplate,
+                    EncoderInput.AUTO,
+                    false,
+                    "",
+                    Quantization.AUTO,
+                    "",
+                    "",
                     frozen,
                     ImageRecipe.UNCHANGED);
-        }
-
-        /** Creates settings that freeze no parameter. */
-        public Pretrained(
-                String path,
-                PromptRecipe prompts,
-                AdapterRecipe adapter,
-                EncoderInput input,
-                boolean truncate,
-                String eosToken,
-                Quantization quantization,
-                String padToken,
-                String chatTemplate) {
-            this(path, prompts, adapter, input, truncate, eosToken, quantization, padToken, chatTemplate, List.of());
-        }
-
-        /** Creates settings that keep the tokenizer's padding token and chat template. */
-        public Pretrained(
-                String path,
-                PromptRecipe prompts,
-                AdapterRecipe adapter,
-                EncoderInput input,
-                boolean truncate,
-                String eosToken,
-                Quantization quantization) {
-            this(path, prompts, adapter, input, truncate, eosToken, quantization, "", "");
-        }
-
-        /** Creates settings that keep the saved model's quantization. */
-        public Pretrained(
-                String path,
-                PromptRecipe prompts,
-                AdapterRecipe adapter,
-                EncoderInput input,
-                boolean truncate,
-                String eosToken) {
-            this(path, prompts, adapter, input, truncate, eosToken, Quantization.AUTO);
-        }
-
-        /** Creates settings that keep the tokenizer's EOS token. */
-        public Pretrained(
-                String path, PromptRecipe prompts, AdapterRecipe adapter, EncoderInput input, boolean truncate) {
-            this(path, prompts, adapter, input, truncate, "");
-        }
-
-        /** Creates settings that keep the input format saved with an encoder model. */
-        public Pretrained(String path, PromptRecipe prompts, AdapterRecipe adapter) {
-            this(path, prompts, adapter, EncoderInput.AUTO, false);
         }
     }
 

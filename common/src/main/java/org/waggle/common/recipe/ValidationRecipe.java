@@ -77,11 +77,6 @@ public record ValidationRecipe(
         Check.that(batchSize >= 1, "batch-size", batchSize, "must be >= 1");
     }
 
-    /** Creates the settings of a run that neither evaluates before training nor passes its limits on. */
-    public ValidationRecipe(Scope loss, int examples, int finalExamples, int batchSize, Average average) {
-        this(loss, examples, finalExamples, batchSize, average, Initial.NEVER, false);
-    }
-
     /** Returns how many of the held-out examples each evaluation uses. */
     public long examplesOf(long heldOut) {
         return examples == 0 ? heldOut : Math.min(examples, heldOut);

@@ -71,6 +71,7 @@ public final class ExampleTokens {
                 false,
                 Packing.NONE,
                 Packing.NONE,
+                0,
                 0);
     }
 

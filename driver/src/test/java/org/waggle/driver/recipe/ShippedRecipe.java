@@ -65,7 +65,7 @@ public record ShippedRecipe(Path file) implements ResolutionContext {
 
     @Override
     public Cluster cluster() {
-        return new Cluster(3, 17, false);
+        return new Cluster(3, 17, 0);
     }
 
     @Override

@@ -77,11 +77,6 @@ public record GeneralizedAdvantage(
                 klCoefficient >= 0 && Double.isFinite(klCoefficient), "kl-coefficient", klCoefficient, "must be >= 0");
     }
 
-    /** GAE on raw returns, without a KL penalty or an initial critic. */
-    public GeneralizedAdvantage(double gamma, double lambda, boolean whitened) {
-        this(gamma, lambda, whitened, 0, "", false);
-    }
-
     @Override
     public boolean usesReference() {
         return klCoefficient > 0;

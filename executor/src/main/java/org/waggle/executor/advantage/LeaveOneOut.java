@@ -28,11 +28,6 @@ public record LeaveOneOut(
                 klCoefficient >= 0 && Double.isFinite(klCoefficient), "kl-coefficient", klCoefficient, "must be >= 0");
     }
 
-    /** RLOO without a KL penalty. */
-    public LeaveOneOut() {
-        this(0);
-    }
-
     @Override
     public boolean usesReference() {
         return klCoefficient > 0;

@@ -16,6 +16,8 @@ public final class PackedTokens {
     private final List<Row> branches = new ArrayList<>();
     private final IntStream.Builder parents = IntStream.builder();
     private final IntStream.Builder parentLengths = IntStream.builder();
+
+    /** The total number of packed tokens, written T in tensor shapes. */
     private int size;
 
     /**
@@ -73,11 +75,6 @@ public final class PackedTokens {
         }
         size += length;
         return start;
-    }
-
-    /** Returns the total number of packed tokens, written T in tensor shapes. */
-    int size() {
-        return size;
     }
 
     /**

@@ -15,13 +15,9 @@ import java.util.stream.Stream;
  */
 public record TokenScores(
         float[] logp, float[] entropy, float[][] values, float[][] means, float[] top1, Teacher.Scores teacher) {
-    /** Scores of a batch without a teacher. */
-    public TokenScores(float[] logp, float[] entropy, float[][] values, float[][] means, float[] top1) {
-        this(logp, entropy, values, means, top1, Teacher.Scores.NONE);
-    }
     /** Scores without top-1 flags. */
     public TokenScores(float[] logp, float[] entropy, float[][] values, float[][] means) {
-        this(logp, entropy, values, means, new float[0]);
+        this(logp, entropy, values, means, new float[0], Teacher.Scores.NONE);
     }
 
     /** Creates a text model's scores, without Gaussian means or top-1 flags. */

@@ -120,11 +120,6 @@ public record ItemWorker(List<Guarded<AdvantageEstimator>> estimators, Behaviour
         return counted;
     }
 
-    /** Returns the training item for a selector's pick. */
-    public TrainingItem item(ScoredGroup group, Pick pick, float[][] advantages) {
-        return items(group, List.of(pick), advantages).get(0);
-    }
-
     /** Returns the training items for a selector's picks of one group, which share one copy of its images. */
     public List<TrainingItem> items(ScoredGroup group, List<Pick> picks, float[][] advantages) {
         Map<String, Attachment> images =

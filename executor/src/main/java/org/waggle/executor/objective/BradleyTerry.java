@@ -48,14 +48,9 @@ public record BradleyTerry(
                 "must be >= 0");
     }
 
-    /** Creates the loss without the centering term. */
-    public BradleyTerry(int heads) {
-        this(heads, 0);
-    }
-
     /** Creates the loss for a single reward head, which trains on every pair once, without bootstrap resampling. */
     public BradleyTerry() {
-        this(1);
+        this(1, 0);
     }
 
     /**

@@ -40,15 +40,9 @@ public record ClippedRatio(
         @Later @Default("false") @Doc(KlPenalty.BIAS_CORRECTION)
         boolean klBiasCorrection)
         implements TokenObjective, AdvantageWeighted {
-    /** Checks every range. */
     public ClippedRatio {
         new ClipBounds(clipLow, clipHigh);
         new KlPenalty(klCoefficient, klBiasCorrection);
-    }
-
-    /** Creates the loss without KL bias correction: the KL penalty is not multiplied by the importance ratio. */
-    public ClippedRatio(Aggregation aggregation, double clipLow, double clipHigh, double klCoefficient) {
-        this(aggregation, clipLow, clipHigh, klCoefficient, false);
     }
 
     @Override

@@ -42,15 +42,9 @@ public record ClippedSequenceRatio(
         @Doc("Whether the ratio is the geometric mean of the tokens' ratios (GSPO) rather than their product (RLOO).")
         boolean lengthNormalized)
         implements SequenceObjective, AdvantageWeighted {
-    /** Checks every range. */
     public ClippedSequenceRatio {
         new ClipBounds(clipLow, clipHigh);
         new KlPenalty(klCoefficient, klBiasCorrection);
-    }
-
-    /** Creates the GSPO loss without KL bias correction: the KL penalty is not multiplied by the importance ratio. */
-    public ClippedSequenceRatio(Aggregation aggregation, double clipLow, double clipHigh, double klCoefficient) {
-        this(aggregation, clipLow, clipHigh, klCoefficient, false, true);
     }
 
     @Override

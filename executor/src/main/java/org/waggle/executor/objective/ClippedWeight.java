@@ -31,15 +31,9 @@ public record ClippedWeight(
         @Later @Default("false") @Doc(KlPenalty.BIAS_CORRECTION)
         boolean klBiasCorrection)
         implements TokenObjective, AdvantageWeighted {
-    /** Checks every range. */
     public ClippedWeight {
         Check.that(ratioCap > 0 && Double.isFinite(ratioCap), "ratio-cap", ratioCap, "must be > 0");
         new KlPenalty(klCoefficient, klBiasCorrection);
-    }
-
-    /** Creates the CISPO loss without KL bias correction: the KL penalty is not multiplied by the importance ratio. */
-    public ClippedWeight(Aggregation aggregation, double ratioCap, double klCoefficient) {
-        this(aggregation, ratioCap, klCoefficient, false);
     }
 
     @Override

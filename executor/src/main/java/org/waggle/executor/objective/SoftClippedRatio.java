@@ -35,17 +35,10 @@ public record SoftClippedRatio(
         @Later @Default("false") @Doc(KlPenalty.BIAS_CORRECTION)
         boolean klBiasCorrection)
         implements TokenObjective, AdvantageWeighted {
-    /** Checks every range. */
     public SoftClippedRatio {
         checkTemperature("positive-temperature", positiveTemperature);
         checkTemperature("negative-temperature", negativeTemperature);
         new KlPenalty(klCoefficient, klBiasCorrection);
-    }
-
-    /** Creates the loss without KL bias correction: the KL penalty is not multiplied by the importance ratio. */
-    public SoftClippedRatio(
-            Aggregation aggregation, double positiveTemperature, double negativeTemperature, double klCoefficient) {
-        this(aggregation, positiveTemperature, negativeTemperature, klCoefficient, false);
     }
 
     @Override

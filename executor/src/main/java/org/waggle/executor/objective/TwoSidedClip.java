@@ -36,7 +36,6 @@ public record TwoSidedClip(
         @Later @Default("false") @Doc(KlPenalty.BIAS_CORRECTION)
         boolean klBiasCorrection)
         implements TokenObjective, AdvantageWeighted {
-    /** Checks every range. */
     public TwoSidedClip {
         new ClipBounds(clipLow, clipHigh);
         Check.that(
@@ -45,12 +44,6 @@ public record TwoSidedClip(
                 ratioCap,
                 "must be > 1, the importance ratio of an unchanged policy");
         new KlPenalty(klCoefficient, klBiasCorrection);
-    }
-
-    /** Creates the loss without KL bias correction: the KL penalty is not multiplied by the importance ratio. */
-    public TwoSidedClip(
-            Aggregation aggregation, double clipLow, double clipHigh, double ratioCap, double klCoefficient) {
-        this(aggregation, clipLow, clipHigh, ratioCap, klCoefficient, false);
     }
 
     @Override

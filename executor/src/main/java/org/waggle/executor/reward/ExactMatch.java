@@ -20,15 +20,6 @@ public record ExactMatch(
         @Later("score") @Default("zero") @Doc(UnfinishedReasoning.DOC)
         UnfinishedReasoning unfinishedReasoning)
         implements CompletionVerifier {
-    /** Requires the whole ground truth. */
-    public ExactMatch() {
-        this(false);
-    }
-
-    /** Gives no credit for unfinished reasoning. */
-    public ExactMatch(boolean anyListed) {
-        this(anyListed, UnfinishedReasoning.ZERO);
-    }
 
     @Override
     public Set<String> neededColumns(Set<String> columns) {

@@ -37,11 +37,6 @@ public record FormatTags(
         }
     }
 
-    /** Gives no credit for unfinished reasoning. */
-    public FormatTags(List<String> tags) {
-        this(tags, UnfinishedReasoning.ZERO);
-    }
-
     @Override
     public Set<String> neededColumns(Set<String> columns) {
         return Set.of();

@@ -52,11 +52,6 @@ public record JsonSchemaMatch(
         }
     }
 
-    /** Gives no credit for unfinished reasoning. */
-    public JsonSchemaMatch(String schema) {
-        this(schema, UnfinishedReasoning.ZERO);
-    }
-
     private static JsonSchema compiled(String schema) throws JsonProcessingException {
         JsonNode node = MAPPER.readTree(schema);
         Check.that(node.isObject(), "schema", schema, "must be a JSON object");

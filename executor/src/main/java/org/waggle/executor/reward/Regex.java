@@ -42,11 +42,6 @@ public record Regex(
         }
     }
 
-    /** Gives no credit for unfinished reasoning. */
-    public Regex(String pattern, Extent extent) {
-        this(pattern, extent, UnfinishedReasoning.ZERO);
-    }
-
     @Override
     public Set<String> neededColumns(Set<String> columns) {
         return Set.of();

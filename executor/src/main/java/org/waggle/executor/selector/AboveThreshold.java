@@ -24,14 +24,8 @@ public record AboveThreshold(
                 "If true, the bound applies to the reward minus its group's mean, since a reward model's scores have no natural zero.")
         boolean relative)
         implements GroupSelector {
-    /** Checks that the threshold is a number. */
     public AboveThreshold {
         Check.that(Double.isFinite(threshold), "threshold", threshold, "must be finite");
-    }
-
-    /** Creates a selector with an absolute threshold. */
-    public AboveThreshold(double threshold) {
-        this(threshold, false);
     }
 
     @Override

@@ -60,20 +60,6 @@ public record Dataset(
             int maxTokens,
             BadRowAction tooLong,
             BadRowAction invalid) {
-        this(path, format, columns, extract, heldOut, maxTokens, tooLong, invalid, new Decontamination.None());
-    }
-
-    /** Creates a dataset with standard preprocessing and no truncation. */
-    public Dataset(
-            String path,
-            DataFormat format,
-            Map<String, String> columns,
-            Map<String, String> extract,
-            HeldOut heldOut,
-            int maxTokens,
-            BadRowAction tooLong,
-            BadRowAction invalid,
-            Decontamination decontaminate) {
         this(
                 path,
                 format,
@@ -83,7 +69,7 @@ public record Dataset(
                 maxTokens,
                 tooLong,
                 invalid,
-                decontaminate,
+                new Decontamination.None(),
                 Truncation.NONE,
                 new Preprocessing.Standard());
     }

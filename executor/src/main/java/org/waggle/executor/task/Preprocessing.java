@@ -56,21 +56,9 @@ public sealed interface Preprocessing extends Component {
             int maxCompletionTokens)
             implements Preprocessing {
 
-        /** Validates that the limits are not negative. */
         public Trl {
             Check.that(maxPromptTokens >= 0, "max-prompt-tokens", maxPromptTokens, "must be >= 0");
             Check.that(maxCompletionTokens >= 0, "max-completion-tokens", maxCompletionTokens, "must be >= 0");
-        }
-
-        /** Creates the rules without a limit on a pair's completions. */
-        public Trl(
-                boolean completionOnlyLoss,
-                boolean assistantOnlyLoss,
-                boolean shuffle,
-                Packing packing,
-                Packing heldOutPacking,
-                int maxPromptTokens) {
-            this(completionOnlyLoss, assistantOnlyLoss, shuffle, packing, heldOutPacking, maxPromptTokens, 0);
         }
 
         @Override

@@ -37,17 +37,6 @@ public record Query(
         extract = Collections.unmodifiableMap(new TreeMap<>(extract));
     }
 
-    /** A query whose rows are not truncated. */
-    public Query(
-            String sql,
-            Map<String, String> columns,
-            Map<String, String> extract,
-            int maxTokens,
-            BadRowAction tooLong,
-            BadRowAction invalid) {
-        this(sql, columns, extract, maxTokens, tooLong, invalid, Truncation.NONE);
-    }
-
     /**
      * Returns the equivalent table task.
      *

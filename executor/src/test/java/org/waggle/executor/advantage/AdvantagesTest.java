@@ -26,7 +26,7 @@ class AdvantagesTest {
     private static final GroupMean CENTRED = new GroupMean(Deviation.NONE, 1e-4);
     private static final GroupMean SAMPLE = new GroupMean(Deviation.SAMPLE, 1e-4);
     private static final GroupMean POPULATION = new GroupMean(Deviation.POPULATION, 1e-6);
-    private static final LeaveOneOut LEAVE_ONE_OUT = new LeaveOneOut();
+    private static final LeaveOneOut LEAVE_ONE_OUT = new LeaveOneOut(0);
 
     static Stream<Arguments> conventions() {
         return Stream.of(

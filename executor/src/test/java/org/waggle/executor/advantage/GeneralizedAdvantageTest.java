@@ -23,7 +23,7 @@ class GeneralizedAdvantageTest {
 
     @Test
     void aTokenIsCreditedWithWhatCameBeyondWhatWasExpected() {
-        GeneralizedAdvantage gae = new GeneralizedAdvantage(1, 0.5, false);
+        GeneralizedAdvantage gae = new GeneralizedAdvantage(1, 0.5, false, 0, "", false);
         // Behind the last token 1 - 0.25; behind the first 0.25 - 0.5, and half of that.
         assertThat(gae.estimate(group())).isDeepEqualTo(new float[][] {{0.125f, 0.75f}});
         assertThat(gae.returns(group())).isDeepEqualTo(new float[][] {{0.625f, 1}});
@@ -31,8 +31,10 @@ class GeneralizedAdvantageTest {
 
     @Test
     void withoutLookingAheadAndAtTheEndItIsTheNextValueOrTheReward() {
-        assertThat(new GeneralizedAdvantage(0.5, 0, false).returns(group())).isDeepEqualTo(new float[][] {{0.125f, 1}});
-        assertThat(new GeneralizedAdvantage(1, 1, false).returns(group())).isDeepEqualTo(new float[][] {{1, 1}});
+        assertThat(new GeneralizedAdvantage(0.5, 0, false, 0, "", false).returns(group()))
+                .isDeepEqualTo(new float[][] {{0.125f, 1}});
+        assertThat(new GeneralizedAdvantage(1, 1, false, 0, "", false).returns(group()))
+                .isDeepEqualTo(new float[][] {{1, 1}});
     }
 
     @Test
@@ -51,8 +53,8 @@ class GeneralizedAdvantageTest {
 
     @Test
     void theBatchIsWhitenedAndTheCriticDoesNotSeeIt() {
-        AdvantageEstimator fitted =
-                new GeneralizedAdvantage(1, 0.5, true).fittedTo(new LocalBatch(List.of(group())), Examples.CONTEXT);
+        AdvantageEstimator fitted = new GeneralizedAdvantage(1, 0.5, true, 0, "", false)
+                .fittedTo(new LocalBatch(List.of(group())), Examples.CONTEXT);
         // 0.125 and 0.75 have the mean 0.4375 and the deviation 0.3125.
         assertThat(fitted.estimate(group())[0]).containsExactly(new float[] {-1, 1}, within(1e-6f));
         assertThat(fitted.returns(group())).isDeepEqualTo(new float[][] {{0.625f, 1}});

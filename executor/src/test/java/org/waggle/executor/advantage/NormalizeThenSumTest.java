@@ -44,7 +44,7 @@ class NormalizeThenSumTest {
 
         assertThat(NormalizeThenSum.lacksWeights(WRAPPED, gated, CHANNELS)).isTrue();
         assertThat(NormalizeThenSum.lacksWeights(WRAPPED, WEIGHTS, CHANNELS)).isFalse();
-        assertThat(NormalizeThenSum.lacksWeights(new LeaveOneOut(), gated, CHANNELS))
+        assertThat(NormalizeThenSum.lacksWeights(new LeaveOneOut(0), gated, CHANNELS))
                 .isFalse();
     }
 

@@ -11,6 +11,7 @@ import org.waggle.common.recipe.Quantization;
 import org.waggle.common.recipe.RecipeTask;
 import org.waggle.common.spi.Component;
 import org.waggle.common.spi.Environment;
+import org.waggle.common.spi.Verifier.UnfinishedReasoning;
 import org.waggle.executor.Examples;
 import org.waggle.executor.advantage.BatchMean;
 import org.waggle.executor.advantage.ConstantBaseline;
@@ -65,6 +66,7 @@ import org.waggle.executor.objective.Slic;
 import org.waggle.executor.objective.SoftClippedRatio;
 import org.waggle.executor.objective.SquaredError;
 import org.waggle.executor.objective.TwoSidedClip;
+import org.waggle.executor.policy.SlotPlanner;
 import org.waggle.executor.reward.Column;
 import org.waggle.executor.reward.Ensemble;
 import org.waggle.executor.reward.ExactMatch;
@@ -107,6 +109,7 @@ import org.waggle.executor.task.Packing;
 import org.waggle.executor.task.Preprocessing;
 import org.waggle.executor.task.Query;
 import org.waggle.executor.task.Table;
+import org.waggle.executor.tokenizer.Truncation;
 
 /** An instance of every component of this module. Add a new component here to run its contract tests. */
 final class ExampleComponents {
@@ -141,7 +144,8 @@ final class ExampleComponents {
                     Map.of(),
                     512,
                     BadRowAction.DROP,
-                    BadRowAction.DROP),
+                    BadRowAction.DROP,
+                    Truncation.NONE),
             new RecipeTask(),
             new Blank(32),
             new TrlEnvironment(
@@ -151,25 +155,29 @@ final class ExampleComponents {
             new HeldOut.Files("data"),
             new HeldOut.Named(Map.of("easy", new HeldOut.Files("data"))),
             new Preprocessing.Standard(),
-            new Preprocessing.Trl(true, false, true, Packing.BFD, Packing.NONE, 0),
+            new Preprocessing.Trl(true, false, true, Packing.BFD, Packing.NONE, 0, 0),
             new Decontamination.None(),
             new Decontamination.NGrams(0.3, 13, "benchmarks/*.jsonl"),
-            new ExactMatch(),
+            new ExactMatch(false, UnfinishedReasoning.ZERO),
             new Column("answer"),
             new Numeric(0.01, false, Numeric.Reading.WHOLE),
             new Numeric(0, true, Numeric.Reading.LAST),
-            new FormatTags(List.of("think", "answer")),
-            new JsonSchemaMatch("{\"type\": \"integer\"}"),
+            new FormatTags(List.of("think", "answer"), UnfinishedReasoning.ZERO),
+            new JsonSchemaMatch("{\"type\": \"integer\"}", UnfinishedReasoning.ZERO),
             new HttpReward("http://localhost/score", Map.of("Authorization", "Bearer ${JUDGE}"), 10, 2),
-            new Inverted(new ExactMatch()),
+            new Inverted(new ExactMatch(false, UnfinishedReasoning.ZERO)),
             new RandomReward(0.5),
             new JavaReward(OwnReward.class.getName()),
             new JavaEnvironment(Environment.None.class.getName()),
             new Length(2, 3, 4),
             new Finished(),
             new EnvironmentReward(""),
-            new Ensemble(List.of(new ExactMatch(), new Inverted(new ExactMatch())), Ensemble.Aggregate.SAMPLE),
-            new MathAnswer(),
+            new Ensemble(
+                    List.of(
+                            new ExactMatch(false, UnfinishedReasoning.ZERO),
+                            new Inverted(new ExactMatch(false, UnfinishedReasoning.ZERO))),
+                    Ensemble.Aggregate.SAMPLE),
+            new MathAnswer(UnfinishedReasoning.ZERO),
             new ModelReward(
                     "scorer",
                     Prompting.AUTO,
@@ -207,12 +215,14 @@ final class ExampleComponents {
                     Precision.BFLOAT16,
                     1,
                     JudgeReasoning.BRIEF,
-                    Quantization.AUTO),
+                    Quantization.AUTO,
+                    SlotPlanner.AUTO,
+                    true),
             new VerdictForm.YesNo(),
             new VerdictForm.Grade(1, 10),
             new PythonReward("rewards.py", "score", "python3", 5),
-            new TrlReward("rewards.py", "score", "", 5),
-            new Regex("[0-9]+", Regex.Extent.WHOLE),
+            new TrlReward("rewards.py", "score", "", 5, TrlReward.Messages.TEXT, TrlReward.Location.EXECUTORS),
+            new Regex("[0-9]+", Regex.Extent.WHOLE, UnfinishedReasoning.ZERO),
             SUM,
             new Gated("other", 1, 0, SUM),
             new NoReward(),
@@ -229,39 +239,40 @@ final class ExampleComponents {
             new DropZeroVariance(),
             new BestOfGroup(0.5, false),
             new BestAndWorst(0.5),
-            new AboveThreshold(0),
+            new AboveThreshold(0, false),
             new GroupMean(GroupMean.Deviation.NONE, 1e-4),
             new GroupMean(GroupMean.Deviation.SAMPLE, 1e-4),
             new GroupMean(GroupMean.Deviation.POPULATION, 1e-6),
             new GroupMean(GroupMean.Deviation.BATCH, 1e-4),
-            new LeaveOneOut(),
-            new MaskTruncated(new LeaveOneOut()),
+            new LeaveOneOut(0),
+            new MaskTruncated(new LeaveOneOut(0)),
             new NoAdvantage(),
             new BatchMean(1e-8),
             new NormalizeThenSum(1e-4),
             new ConstantBaseline(0.5),
-            new TopEntropyTokens(0.2, new LeaveOneOut()),
+            new TopEntropyTokens(0.2, new LeaveOneOut(0)),
             new RunningMean(),
-            new GeneralizedAdvantage(1, 0.95, true),
+            new GeneralizedAdvantage(1, 0.95, true, 0, "", false),
             new GeneralizedAdvantage(1, 0.95, true, 0, "", true),
-            new GeneralizedAdvantage(0.9, 0, false),
-            new ClippedRatio(Aggregation.SEQUENCE_MEAN, 0.2, 0.28, 0.04),
-            new ClippedRatio(Aggregation.TOKEN_MEAN, 0.2, 0.2, 0),
-            new TwoSidedClip(Aggregation.TOKEN_MEAN, 0.2, 0.2, 1.5, 0),
-            new TwoSidedClip(Aggregation.SEQUENCE_MEAN, 0.2, 0.3, 1.15, 0.04),
-            new ClippedSequenceRatio(Aggregation.SEQUENCE_MEAN, 0.5, 0.5, 0.04),
+            new GeneralizedAdvantage(0.9, 0, false, 0, "", false),
+            new ClippedRatio(Aggregation.SEQUENCE_MEAN, 0.2, 0.28, 0.04, false),
+            new ClippedRatio(Aggregation.TOKEN_MEAN, 0.2, 0.2, 0, false),
+            new TwoSidedClip(Aggregation.TOKEN_MEAN, 0.2, 0.2, 1.5, 0, false),
+            new TwoSidedClip(Aggregation.SEQUENCE_MEAN, 0.2, 0.3, 1.15, 0.04, false),
+            new ClippedSequenceRatio(Aggregation.SEQUENCE_MEAN, 0.5, 0.5, 0.04, false, true),
             new ClippedRatio(Aggregation.TOKEN_MEAN, 0.2, 0.2, 0.5, true),
             new ClippedSequenceRatio(Aggregation.SEQUENCE_MEAN, 0.5, 0.5, 0.5, true, false),
-            new ClippedWeight(Aggregation.TOKEN_MEAN, 1.2, 0.04),
-            new SoftClippedRatio(Aggregation.SEQUENCE_MEAN, 1, 1.05, 0.04),
-            new EntropyBonus(new ClippedRatio(Aggregation.TOKEN_MEAN, 0.2, 0.2, 0), 0.01, Aggregation.SEQUENCE_MEAN),
+            new ClippedWeight(Aggregation.TOKEN_MEAN, 1.2, 0.04, false),
+            new SoftClippedRatio(Aggregation.SEQUENCE_MEAN, 1, 1.05, 0.04, false),
+            new EntropyBonus(
+                    new ClippedRatio(Aggregation.TOKEN_MEAN, 0.2, 0.2, 0, false), 0.01, Aggregation.SEQUENCE_MEAN),
             new BradleyTerry(),
-            new BradleyTerry(3),
+            new BradleyTerry(3, 0),
             new BradleyTerry(1, 0.1),
             new BinaryCrossEntropy(),
             new SquaredError(List.of("helpfulness", "correctness", "verbosity"), 4),
             new ActorCritic(
-                    new ClippedRatio(Aggregation.TOKEN_MEAN, 0.2, 0.2, 0),
+                    new ClippedRatio(Aggregation.TOKEN_MEAN, 0.2, 0.2, 0, false),
                     0.1,
                     0.2,
                     Aggregation.SEQUENCE_MEAN,

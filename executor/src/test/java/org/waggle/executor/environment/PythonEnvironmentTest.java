@@ -224,7 +224,13 @@ class PythonEnvironmentTest {
     @Test
     void rewardFunctionsReadLiveInstancesWhichAreThenReused() throws IOException {
         Environment counter = counter(true, 60);
-        TrlReward counts = new TrlReward(folder.resolve("mine.py").toString(), "counts", "", 60);
+        TrlReward counts = new TrlReward(
+                folder.resolve("mine.py").toString(),
+                "counts",
+                "",
+                60,
+                TrlReward.Messages.TEXT,
+                TrlReward.Location.EXECUTORS);
         Reward reward = counts.bind(program(counts), TrainerState.NONE);
         Environment environment = PythonEnvironment.withRewards(counter, Map.of("counts", reward), Set.of());
         List<Episode> episodes = Stream.of(2, 3)

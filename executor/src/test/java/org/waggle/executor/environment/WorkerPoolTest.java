@@ -294,7 +294,16 @@ class WorkerPoolTest {
         WorkerProgram program = program(TOOLS);
         Environment environment = PythonEnvironment.withRewards(
                 new TrlEnvironment(program.file(), List.of(), "Notes", 0, IN_ORDER, false, 0, "", 60).bind(program),
-                Map.of("totals", new TrlReward(program.file(), "totals", "", 60).bind(program, TrainerState.NONE)),
+                Map.of(
+                        "totals",
+                        new TrlReward(
+                                        program.file(),
+                                        "totals",
+                                        "",
+                                        60,
+                                        TrlReward.Messages.TEXT,
+                                        TrlReward.Location.EXECUTORS)
+                                .bind(program, TrainerState.NONE)),
                 Set.of());
         List<Episode> episodes = opened(environment, 3);
         List<String> processes = together(

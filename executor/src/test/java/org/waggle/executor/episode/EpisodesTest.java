@@ -69,7 +69,7 @@ class EpisodesTest {
     private static final String CALL = "<tool_call>\n{\"name\": \"f\", \"arguments\": {}}\n</tool_call>";
     private static final Chat QUESTION = Chats.of(Examples.PROBLEM);
 
-    private EpisodeRecipe limits = new EpisodeRecipe(10, 0, 256, 2048);
+    private EpisodeRecipe limits = new EpisodeRecipe(10, 0, 256, 2048, MalformedCalls.OBSERVE);
     private int maxTokens = 250;
     private int timeoutSeconds = 300;
 
@@ -190,7 +190,7 @@ class EpisodesTest {
 
     @Test
     void anInsertedEndOfTurnIsMasked() {
-        limits = new EpisodeRecipe(2, 1, 256, 2048);
+        limits = new EpisodeRecipe(2, 1, 256, 2048, MalformedCalls.OBSERVE);
         Completion completion = play(new Game(QUESTION), "a b c");
         assertThat(TOKENIZER.decodeVerbatim(completion.tokens())).startsWith("a" + END + "\n<|im_start|>user");
         assertThat(TOKENIZER.decodeVerbatim(trained(completion))).isEqualTo("aa");
@@ -241,7 +241,7 @@ class EpisodesTest {
 
     @Test
     void limitsHoldInTheMiddleOfAnObservation() {
-        limits = new EpisodeRecipe(1000, 0, 8, 2048);
+        limits = new EpisodeRecipe(1000, 0, 8, 2048, MalformedCalls.OBSERVE);
         for (maxTokens = 60; maxTokens < 260; maxTokens += 13) {
             Completion completion = play(tool(() -> "x ".repeat(100_000)), CALL + END);
             Trajectory trajectory = trajectory(completion);
@@ -264,9 +264,9 @@ class EpisodesTest {
                 FailedReward.STOP);
         assertThat(scored.rewards()).containsExactly(53);
         int[] ends = episode.trace().turnEnds();
-        float[] immediate = new GeneralizedAdvantage(1, 0, false).estimate(scored)[0];
+        float[] immediate = new GeneralizedAdvantage(1, 0, false, 0, "", false).estimate(scored)[0];
         assertThat(IntStream.of(ends).mapToObj(end -> immediate[end])).containsExactly(1f, 0f, 52f);
-        float[] discounted = new GeneralizedAdvantage(0.5, 1, false).estimate(scored)[0];
+        float[] discounted = new GeneralizedAdvantage(0.5, 1, false, 0, "", false).estimate(scored)[0];
         assertThat(discounted[ends[0]]).isEqualTo(1 + discounted[ends[1]] / 2);
     }
 

@@ -41,7 +41,7 @@ import org.waggle.executor.objective.TwoSidedClip;
 class GradientWorkerTest {
     private static final int TOKENS = 5;
     private static final Aggregation MEAN = Aggregation.TOKEN_MEAN;
-    private static final Objective GRPO = new ClippedRatio(MEAN, 0.2, 0.2, 0);
+    private static final Objective GRPO = new ClippedRatio(MEAN, 0.2, 0.2, 0, false);
     private static final DecoderShape SHAPE = new DecoderShape(37, 32, 48, 2, 4, 2, 8, 256, 10000, 1e-5, true);
     private static final Policy POLICY = TestPolicies.random(SHAPE, 0.3);
 
@@ -60,15 +60,16 @@ class GradientWorkerTest {
     static List<Objective> weightedByAdvantages() {
         return List.of(
                 GRPO,
-                new ClippedSequenceRatio(Aggregation.SEQUENCE_MEAN, 0.2, 0.2, 0),
-                new ClippedWeight(MEAN, 2, 0),
-                new SoftClippedRatio(MEAN, 1, 1.05, 0),
-                new TwoSidedClip(MEAN, 0.2, 0.2, 2, 0),
+                new ClippedSequenceRatio(Aggregation.SEQUENCE_MEAN, 0.2, 0.2, 0, false, true),
+                new ClippedWeight(MEAN, 2, 0, false),
+                new SoftClippedRatio(MEAN, 1, 1.05, 0, false),
+                new TwoSidedClip(MEAN, 0.2, 0.2, 2, 0, false),
                 new PolicyGradient(MEAN));
     }
 
     static List<Objective> withOtherTerms() {
-        return List.of(new ClippedRatio(MEAN, 0.2, 0.2, 0.1), new EntropyBonus(GRPO, 0.1, MEAN), new CrossEntropy());
+        return List.of(
+                new ClippedRatio(MEAN, 0.2, 0.2, 0.1, false), new EntropyBonus(GRPO, 0.1, MEAN), new CrossEntropy());
     }
 
     @ParameterizedTest

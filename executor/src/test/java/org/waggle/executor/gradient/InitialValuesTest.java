@@ -21,7 +21,7 @@ class InitialValuesTest {
                 .get(0);
 
         ScoredGroup group = new ScoredGroup(whole, scored.channels(), scored.rewards());
-        GeneralizedAdvantage gae = new GeneralizedAdvantage(1, 1, false);
+        GeneralizedAdvantage gae = new GeneralizedAdvantage(1, 1, false, 0, "", false);
         assertThat(gae.estimate(group)[0]).containsExactly(1 - 0.5f, 1 - 2);
         assertThat(CriticValues.ofHead(group)[0]).containsExactly(0.25f, 0);
         assertThat(InitialValues.subtractedFrom(

@@ -66,7 +66,7 @@ class ItemWorkerTest {
 
     @Test
     void whatIsLeftOfAGroupMayBeTooLittleToCompare() {
-        AdvantageEstimator comparing = new LeaveOneOut();
+        AdvantageEstimator comparing = new LeaveOneOut(0);
         float[][] advantages =
                 new ItemWorker(List.of(guarded(comparing)), EXTERNAL).advantages(Examples.scored(1, Double.NaN));
         assertThat(advantages[0]).isEmpty();
@@ -104,8 +104,9 @@ class ItemWorkerTest {
         assertThat(WORKER.choosesTokens()).isFalse();
         assertThat(WORKER.counted(group)).isSameAs(group);
         assertThat(worker.choosesTokens()).isTrue();
-        TrainingItem item =
-                worker.item(worker.counted(group), Pick.of(group.group().id(), 5), worker.advantages(group));
+        TrainingItem item = worker.items(
+                        worker.counted(group), List.of(Pick.of(group.group().id(), 5)), worker.advantages(group))
+                .get(0);
         assertThat(item.trainedTokens()).isEqualTo(1);
         assertThat(item.sequences().get(0).trained()[1]).isTrue();
 
@@ -118,7 +119,8 @@ class ItemWorkerTest {
     @Test
     void samplesAreFoundByTheirIndexWhereverTheyLie() {
         ScoredGroup group = group(0);
-        TrainingItem item = WORKER.item(group, Pick.of(group.group().id(), 5), WORKER.advantages(group));
+        TrainingItem item = WORKER.items(group, List.of(Pick.of(group.group().id(), 5)), WORKER.advantages(group))
+                .get(0);
         assertThat(item.sequences().get(0).tokens()).hasSize(6);
         assertThat(item.sequences().get(0).advantage()).hasSize(6).containsOnly(3);
     }
@@ -127,7 +129,9 @@ class ItemWorkerTest {
     void aSampleThatWasNotDrawnIsRefused() {
         ScoredGroup group = group(0);
         float[][] advantages = WORKER.advantages(group);
-        assertThatThrownBy(() -> WORKER.item(group, Pick.of(group.group().id(), 1), advantages))
+        assertThatThrownBy(() -> WORKER.items(
+                                group, List.of(Pick.of(group.group().id(), 1)), advantages)
+                        .get(0))
                 .isInstanceOf(RunException.class)
                 .hasMessage("Invalid sample: 1 (must be one of the 2 samples of group s000001-n0-g00000)");
     }

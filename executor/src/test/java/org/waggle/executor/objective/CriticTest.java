@@ -24,7 +24,7 @@ import org.waggle.executor.advantage.GeneralizedAdvantage;
 
 /** Objectives that train values: of a critic, and of several heads. */
 class CriticTest {
-    private static final ClippedRatio POLICY = new ClippedRatio(Aggregation.TOKEN_MEAN, 0.2, 0.2, 0);
+    private static final ClippedRatio POLICY = new ClippedRatio(Aggregation.TOKEN_MEAN, 0.2, 0.2, 0, false);
     private static final ActorCritic CRITIC = new ActorCritic(POLICY, 0.5, 0.2, Aggregation.TOKEN_MEAN, true, 1e-3);
 
     /** Two tokens without an advantage, whose return is 1. */

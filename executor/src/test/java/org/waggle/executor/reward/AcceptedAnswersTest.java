@@ -10,6 +10,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.waggle.common.data.Problem;
 import org.waggle.common.spi.Reward;
+import org.waggle.common.spi.Verifier.UnfinishedReasoning;
 import org.waggle.common.storage.Json;
 import org.waggle.executor.Examples;
 import org.waggle.executor.reward.math.MathAnswer;
@@ -25,7 +26,8 @@ class AcceptedAnswersTest {
     @ParameterizedTest
     @ValueSource(strings = {"[\"12\",\"15\"]", " ['12', ' 15', '']", "{\"target\":[\"12\",\"15\"]}"})
     void everyVerifierAcceptsAnyListedAnswer(String answer) {
-        for (Reward reward : List.of(new ExactMatch(true), new MathAnswer(), NUMERIC)) {
+        for (Reward reward : List.of(
+                new ExactMatch(true, UnfinishedReasoning.ZERO), new MathAnswer(UnfinishedReasoning.ZERO), NUMERIC)) {
             assertThat(scores(reward, answer, "12", "15", "13", "")).containsExactly(1, 1, 0, 0);
         }
     }
@@ -33,7 +35,11 @@ class AcceptedAnswersTest {
     @ParameterizedTest
     @ValueSource(strings = {"15625", "2\\sqrt{3}", "\\frac{\\pi}{3}", "(1,3)", "[1, 3]", "x^3", "\\text{Paris}"})
     void aFormulaMeansTheSameInsideAList(String formula) {
-        assertThat(scores(new MathAnswer(), Json.line(List.of(formula)), "So \\boxed{" + formula + "}", "\\boxed{3}"))
+        assertThat(scores(
+                        new MathAnswer(UnfinishedReasoning.ZERO),
+                        Json.line(List.of(formula)),
+                        "So \\boxed{" + formula + "}",
+                        "\\boxed{3}"))
                 .containsExactly(1, 0);
     }
 
@@ -54,8 +60,10 @@ class AcceptedAnswersTest {
     @Test
     void exactMatchRequiresTheListItselfByDefault() {
         String list = "[\"ash\",\"oak\"]";
-        assertThat(scores(new ExactMatch(), list, list, "ash")).containsExactly(1, 0);
-        assertThat(scores(new ExactMatch(true), list, list, "ash")).containsExactly(1, 1);
+        assertThat(scores(new ExactMatch(false, UnfinishedReasoning.ZERO), list, list, "ash"))
+                .containsExactly(1, 0);
+        assertThat(scores(new ExactMatch(true, UnfinishedReasoning.ZERO), list, list, "ash"))
+                .containsExactly(1, 1);
     }
 
     @Test

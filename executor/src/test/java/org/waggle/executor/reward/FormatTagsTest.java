@@ -6,10 +6,11 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.waggle.common.data.Completion;
+import org.waggle.common.spi.Verifier.UnfinishedReasoning;
 import org.waggle.executor.Examples;
 
 class FormatTagsTest {
-    private static final FormatTags REWARD = new FormatTags(List.of("think", "answer"));
+    private static final FormatTags REWARD = new FormatTags(List.of("think", "answer"), UnfinishedReasoning.ZERO);
 
     @Test
     void theTagsStandInTheirOrderWithNothingAround() {
@@ -54,13 +55,13 @@ class FormatTagsTest {
 
     @Test
     void tagsThatMeanNothingAreRefused() {
-        assertThatThrownBy(() -> new FormatTags(List.of()))
+        assertThatThrownBy(() -> new FormatTags(List.of(), UnfinishedReasoning.ZERO))
                 .isInstanceOf(IllegalArgumentException.class)
                 .hasMessage("Invalid tags: [] (must name at least one tag)");
-        assertThatThrownBy(() -> new FormatTags(List.of("a", "a")))
+        assertThatThrownBy(() -> new FormatTags(List.of("a", "a"), UnfinishedReasoning.ZERO))
                 .isInstanceOf(IllegalArgumentException.class)
                 .hasMessage("Invalid tags: [a, a] (must be unique)");
-        assertThatThrownBy(() -> new FormatTags(List.of("<a>")))
+        assertThatThrownBy(() -> new FormatTags(List.of("<a>"), UnfinishedReasoning.ZERO))
                 .isInstanceOf(IllegalArgumentException.class)
                 .hasMessage("Invalid tags: <a> (must be letters, digits, '_', '-')");
     }

@@ -75,7 +75,7 @@ class SelectorsTest {
     @Test
     void theThresholdItselfIsNotAboveIt() {
         assertThat(selected(new AboveThreshold(0, true), -4, -1, -5, -2)).containsExactly(1, 3);
-        assertThat(selected(new AboveThreshold(0.5), 0.5, 0.6, 0.4, 1)).containsExactly(1, 3);
+        assertThat(selected(new AboveThreshold(0.5, false), 0.5, 0.6, 0.4, 1)).containsExactly(1, 3);
     }
 
     @Test
@@ -90,7 +90,8 @@ class SelectorsTest {
         assertThatThrownBy(() -> new BestOfGroup(Double.NaN, false))
                 .hasMessage(
                         "Invalid min-reward: NaN (must be finite; anything below the lowest reward skips no group)");
-        assertThatThrownBy(() -> new AboveThreshold(Double.NaN)).hasMessage("Invalid threshold: NaN (must be finite)");
+        assertThatThrownBy(() -> new AboveThreshold(Double.NaN, false))
+                .hasMessage("Invalid threshold: NaN (must be finite)");
     }
 
     @Test

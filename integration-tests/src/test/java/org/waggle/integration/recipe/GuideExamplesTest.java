@@ -68,7 +68,7 @@ class GuideExamplesTest {
     private record ExampleEnvironment() implements ResolutionContext {
         @Override
         public Cluster cluster() {
-            return new Cluster(1, 8, false);
+            return new Cluster(1, 8, 0);
         }
 
         @Override

@@ -1,5 +1,6 @@
 package org.waggle.integration.recipe;
 
+import org.waggle.common.spi.Verifier.UnfinishedReasoning;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.util.List;
@@ -84,7 +85,7 @@ class MethodDefaultsTest {
                         last("raft-plus-plus", MODEL),
                         last("{type: raft-plus-plus, selector: {threshold: 2}}", MODEL)))
                 .extracting(phase -> ((Reinforcement) phase).selector())
-                .containsExactly(new AboveThreshold(0), new AboveThreshold(0, true), new AboveThreshold(2));
+                .containsExactly(new AboveThreshold(0, false), new AboveThreshold(0, true), new AboveThreshold(2, false));
     }
 
     @Test
@@ -131,10 +132,10 @@ class MethodDefaultsTest {
                 "phases.spct.task={task: addition, judge: {type: judge, model: policy, question: Good, compares: true, verdict: {type: grade, to: 5}}}");
         assertThat(recipe.phases())
                 .extracting(phase -> phase.rewards().get("right"))
-                .containsOnly(new VerdictReward(new VerdictForm.Grade(1, 5)));
+                .containsOnly(new VerdictReward(new VerdictForm.Grade(1, 5), UnfinishedReasoning.ZERO));
         assertThat(last("sample, unified-reward-think", "rewards={right: {type: verdict, form: grade}}")
                         .rewards())
-                .containsEntry("right", new VerdictReward(new VerdictForm.Grade(1, 10)));
+                .containsEntry("right", new VerdictReward(new VerdictForm.Grade(1, 10), UnfinishedReasoning.ZERO));
     }
 
     @Test

@@ -70,7 +70,8 @@ class ShortRecipeTest {
         assertThat(recipe.models())
                 .isEqualTo(Map.of(
                         "policy",
-                        new Pretrained("SmolLM2-135M-Instruct", new Chat("", Map.of()), new AdapterRecipe.None())));
+                        new Pretrained(
+                                "SmolLM2-135M-Instruct", new Chat("", Map.of()), new AdapterRecipe.None(), List.of())));
         assertThat(recipe.task()).isInstanceOfSatisfying(Dataset.class, data -> {
             assertThat(data.path()).isEqualTo("sums.jsonl");
             assertThat(data.format()).isEqualTo(DataFormat.JSONL);
@@ -84,7 +85,7 @@ class ShortRecipeTest {
                 .extracting(phase -> phase.optimizer().learningRate())
                 .containsExactly(2e-5, 1e-5);
         assertThat(grpo().composer()).isEqualTo(new WeightedSum(Map.of("math", 1.0)));
-        assertThat(grpo().objective()).isEqualTo(new ClippedRatio(Aggregation.TOKEN_MEAN, 0.2, 0.2, 0));
+        assertThat(grpo().objective()).isEqualTo(new ClippedRatio(Aggregation.TOKEN_MEAN, 0.2, 0.2, 0, false));
         // 17 cores on each of three executors.
         assertThat(recipe.engine().lanes()).isEqualTo(6);
         assertThat(recipe.engine().threadsPerLane()).isEqualTo(8);
@@ -112,10 +113,10 @@ class ShortRecipeTest {
     @Test
     void aMapWithoutATypeChangesKeysAndOneWithATypeIsAnother() {
         assertThat(grpo("phases.grpo.objective.clip-high=0.3").objective())
-                .isEqualTo(new ClippedRatio(Aggregation.TOKEN_MEAN, 0.2, 0.3, 0));
+                .isEqualTo(new ClippedRatio(Aggregation.TOKEN_MEAN, 0.2, 0.3, 0, false));
         assertThat(grpo("phases.grpo.objective={type: clipped-weight, ratio-cap: 3}")
                         .objective())
-                .isEqualTo(new ClippedWeight(Aggregation.TOKEN_MEAN, 3, 0));
+                .isEqualTo(new ClippedWeight(Aggregation.TOKEN_MEAN, 3, 0, false));
         assertThat(grpo("phases.grpo.type=dr-grpo", "phases.grpo.advantage.epsilon=0.5")
                         .advantage())
                 .isEqualTo(new GroupMean(Deviation.NONE, 0.5));

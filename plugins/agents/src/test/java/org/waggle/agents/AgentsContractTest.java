@@ -17,6 +17,7 @@ import org.waggle.common.spi.Composer;
 import org.waggle.common.spi.Plugin;
 import org.waggle.common.spi.Reward;
 import org.waggle.common.spi.Task;
+import org.waggle.common.spi.Verifier.UnfinishedReasoning;
 import org.waggle.executor.Examples;
 import org.waggle.executor.composer.WeightedSum;
 import org.waggle.executor.contract.ComponentContract;
@@ -47,7 +48,7 @@ class AgentsContractTest {
                     new Maze(12, 0.1, false, List.of("success"), 0.5, 0),
                     new ScoreIncrements(2, "score"),
                     new AnnotatedBonus(
-                            new Regex("!", Regex.Extent.PART),
+                            new Regex("!", Regex.Extent.PART, UnfinishedReasoning.ZERO),
                             "Win.",
                             0.5,
                             AnnotatedBonus.Distillation.RETRIEVAL,

@@ -8,6 +8,7 @@ import org.waggle.common.data.Problem;
 import org.waggle.common.spi.Component;
 import org.waggle.common.spi.Reward;
 import org.waggle.common.spi.Task;
+import org.waggle.common.spi.Verifier.UnfinishedReasoning;
 import org.waggle.executor.contract.PluginContract;
 import org.waggle.executor.contract.RewardContract;
 import org.waggle.executor.contract.TaskContract;
@@ -38,7 +39,7 @@ class GymContractTest extends PluginContract {
                             1, new FractionSimplification(1, 9, 2, 9, List.of(FractionSimplification.Style.PLAIN))));
 
     private static final List<Component> ALL = List.of(
-            new ReasoningGym(false),
+            new ReasoningGym(false, UnfinishedReasoning.ZERO),
             new GymTask(
                     new GymMix.Paper(), Wording.REASONING_GYM, SystemPrompt.DEFAULT, GymTask.Reply.TAGGED, 0, 90, 0.1),
             new GymTask(

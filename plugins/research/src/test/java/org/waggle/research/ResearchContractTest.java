@@ -14,6 +14,7 @@ import org.waggle.common.spi.Objective;
 import org.waggle.common.spi.Reward;
 import org.waggle.common.spi.Selector;
 import org.waggle.common.spi.Task;
+import org.waggle.common.spi.Verifier.UnfinishedReasoning;
 import org.waggle.executor.Examples;
 import org.waggle.executor.advantage.LeaveOneOut;
 import org.waggle.executor.composer.WeightedSum;
@@ -70,7 +71,7 @@ import org.waggle.research.task.RandomCalculation;
 /** Runs each extension point's contract on the components of this module. */
 class ResearchContractTest extends PluginContract {
     private static final WeightedSum SUM = new WeightedSum(Map.of(Examples.CHANNEL, 0.5, "other", -2.0));
-    private static final VerdictReward VERDICT = new VerdictReward(new VerdictForm.YesNo());
+    private static final VerdictReward VERDICT = new VerdictReward(new VerdictForm.YesNo(), UnfinishedReasoning.ZERO);
 
     /** A new component is added here, and then runs all contracts of its extension point. */
     private static final List<Component> EXAMPLES = List.of(
@@ -82,8 +83,8 @@ class ResearchContractTest extends PluginContract {
                     -45,
                     45,
                     "{direction}: {prompt}"),
-            new SingleAnswer(),
-            new OfReference(new ExactMatch(), "answer"),
+            new SingleAnswer(UnfinishedReasoning.ZERO),
+            new OfReference(new ExactMatch(false, UnfinishedReasoning.ZERO), "answer"),
             new DirectionalSum(false),
             new CosineLength(0.2, -2, SUM),
             new Par(Examples.CHANNEL, List.of("other"), 1, SUM),
@@ -96,7 +97,7 @@ class ResearchContractTest extends PluginContract {
             new RejectionSampling(0.5, 8),
             new AdvantageVariance(0.25, 0.75),
             new SignWeighted(0.1, 1, 0.5),
-            new InformativeTokens(0.2, 0.8, new LeaveOneOut()),
+            new InformativeTokens(0.2, 0.8, new LeaveOneOut(0)),
             new AdaptiveEntropyBonus(new Raft(Aggregation.TOKEN_MEAN), 10, 0.8, Aggregation.SEQUENCE_MEAN),
             new EntropySft(0.2, 1),
             new Contrastive(new BradleyTerry(), 0.5, 0.5, 0.05),
@@ -115,9 +116,13 @@ class ResearchContractTest extends PluginContract {
             new Judgements(judge("votes: 1"), new Addition(0, 9, 18, "{a}+{b}=", 20, 0), 0.1),
             new Critiques(judge("votes: 1"), 3, true, true),
             new ContrastiveRubrics(judge("compares: true, criteria: true"), 3, ""),
-            new MetaVotes(judge("votes: 4"), new ExactMatch(), 0.5),
+            new MetaVotes(judge("votes: 4"), new ExactMatch(false, UnfinishedReasoning.ZERO), 0.5),
             new ProcessJudge(judge("separator: ';'"), 0.4),
-            new PosteriorReward(Specs.reward("{type: model, model: m}"), new ExactMatch(), 0.5, 0.1));
+            new PosteriorReward(
+                    Specs.reward("{type: model, model: m}"),
+                    new ExactMatch(false, UnfinishedReasoning.ZERO),
+                    0.5,
+                    0.1));
 
     private static Reward judge(String keys) {
         return Specs.reward("{type: judge, model: m, question: 'Right?', %s}".formatted(keys));

@@ -8,6 +8,7 @@ import org.waggle.common.data.Problem;
 import org.waggle.common.spi.Component;
 import org.waggle.common.spi.Reward;
 import org.waggle.common.spi.Task;
+import org.waggle.common.spi.Verifier.UnfinishedReasoning;
 import org.waggle.executor.contract.PluginContract;
 import org.waggle.executor.contract.RewardContract;
 import org.waggle.executor.contract.TaskContract;
@@ -31,12 +32,12 @@ class TestbedsContractTest extends PluginContract {
             new ScreenBoxes(16, 3, 4, 4, "{label}? {screen}", 0, 400, 0.5),
             new Screenshots(Screenshots.Question.BOX, 128, 128, 2, "", 0.5, 20, 0.5),
             new Screenshots(Screenshots.Question.COLOR, 130, 128, 3, "{label}?", 0, 9, 0.2),
-            new Grounding(1, 0, 0),
-            new Grounding(1, 0.25, 0.125),
+            new Grounding(1, 0, 0, UnfinishedReasoning.ZERO, Grounding.Coordinates.MODEL),
+            new Grounding(1, 0.25, 0.125, UnfinishedReasoning.ZERO, Grounding.Coordinates.MODEL),
             new Instructions(5, "abcdefgh", 8, "{constraints}=", 0.5, 90, 0.2),
             new Instructions(1, "abc", 20, "{letters}: {constraints}", 0, 400, 0.5),
-            new InstructionFollowing(true, false),
-            new InstructionFollowing(false, true),
+            new InstructionFollowing(true, false, UnfinishedReasoning.ZERO),
+            new InstructionFollowing(false, true, UnfinishedReasoning.ZERO),
             new LetterValues(0.1, 0.25, 90, 0.2),
             new GoldValues(),
             new LetterPreferences(3, "{letters}=", 0.1, 90, 0.2),
@@ -47,8 +48,8 @@ class TestbedsContractTest extends PluginContract {
             new ToolRequests(1, "{request}=", 0.5, 90, 0.2),
             new ToolRequests(3, "{tools} {request}", 0, 400, 0.5),
             new Corpus(new Instructions(1, "abc", 20, "{letters}: {constraints}", 0, 400, 0.5), 0.3),
-            new ToolCalls(0.5, 0.1, true, false),
-            new ToolCalls(0, 0, false, false));
+            new ToolCalls(0.5, 0.1, true, false, UnfinishedReasoning.ZERO),
+            new ToolCalls(0, 0, false, false, UnfinishedReasoning.ZERO));
 
     TestbedsContractTest() {
         super(new TestbedsPlugin(), ALL);
@@ -96,7 +97,7 @@ class TestbedsContractTest extends PluginContract {
 
         @Override
         protected Stream<Reward> comparing() {
-            return Stream.of(new Grounding(1, 0, 0));
+            return Stream.of(new Grounding(1, 0, 0, UnfinishedReasoning.ZERO, Grounding.Coordinates.MODEL));
         }
 
         @Override

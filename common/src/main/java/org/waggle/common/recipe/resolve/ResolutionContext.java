@@ -21,10 +21,6 @@ public interface ResolutionContext {
      * @param gpus GPUs per executor; 0 to compute on CPUs
      */
     record Cluster(int executors, int cores, int gpus) {
-        /** Describes executors with one GPU each, or with none. */
-        public Cluster(int executors, int cores, boolean hasGpus) {
-            this(executors, cores, hasGpus ? 1 : 0);
-        }
 
         /** Returns whether the executors compute on GPUs. */
         public boolean hasGpus() {

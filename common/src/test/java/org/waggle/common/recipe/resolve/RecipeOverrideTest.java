@@ -2,6 +2,7 @@ package org.waggle.common.recipe.resolve;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
 import org.waggle.common.recipe.AdapterRecipe;
@@ -45,7 +46,8 @@ class RecipeOverrideTest {
                         .models())
                 .isEqualTo(Map.of(
                         "policy",
-                        new ModelRecipe.Pretrained("/models/a=b", new PromptRecipe.Plain(), new AdapterRecipe.None())));
+                        new ModelRecipe.Pretrained(
+                                "/models/a=b", new PromptRecipe.Plain(), new AdapterRecipe.None(), List.of())));
     }
 
     @Test

@@ -12,6 +12,7 @@ import org.waggle.common.data.Precision;
 import org.waggle.common.data.SamplingSettings;
 import org.waggle.common.failure.RunException;
 import org.waggle.common.recipe.CheckpointRecipe;
+import org.waggle.common.recipe.Criterion;
 import org.waggle.common.recipe.DecodingPrecision;
 import org.waggle.common.recipe.DeferredRecipeError;
 import org.waggle.common.recipe.EngineRecipe;
@@ -74,7 +75,9 @@ class RecipeReaderTest {
                 .isEqualTo(Map.of(
                         "held-out",
                         new RecipeTestPlugin.PassAtK(256, List.of(1, 4), new SamplingSettings(1, 0, 1, 0, 8))));
-        assertThat(recipe.checkpoints()).isEqualTo(new CheckpointRecipe(10, 2, "held-out/pass@1", 0));
+        assertThat(recipe.checkpoints())
+                .isEqualTo(new CheckpointRecipe(
+                        Interval.of(10), 2, "held-out/pass@1", Criterion.Better.AUTO, CheckpointRecipe.Result.LAST, 0));
         ScheduleRecipe constant = new ScheduleRecipe(ScheduleRecipe.Shape.CONSTANT, 5, 1);
         assertThat(recipe.phases().get(0))
                 .isEqualTo(new RecipeTestPlugin.Supervised(

@@ -3,6 +3,7 @@ package org.waggle.common.recipe.yaml;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import org.junit.jupiter.api.Test;
@@ -85,7 +86,8 @@ class RecipeWriterTest {
                 "2020-01-01"
             })
     void anyTextReadsBackEqual(String text) {
-        ModelRecipe model = new ModelRecipe.Pretrained(text, new PromptRecipe.Plain(), new AdapterRecipe.None());
+        ModelRecipe model =
+                new ModelRecipe.Pretrained(text, new PromptRecipe.Plain(), new AdapterRecipe.None(), List.of());
 
         assertThat(reread(model)).isEqualTo(model);
     }

@@ -13,10 +13,6 @@ import org.waggle.common.recipe.PhaseRecipe;
  * @param passes how the phase divides its data into batches
  */
 public record Step(int number, PhaseRecipe phase, int inPhase, long firstProblem, Passes passes) {
-    /** Creates a step of a phase that does not track passes over its dataset. */
-    public Step(int number, PhaseRecipe phase, int inPhase, long firstProblem) {
-        this(number, phase, inPhase, firstProblem, Passes.of(phase, Passes.ENDLESS));
-    }
 
     /** Returns this step's batch size in problems, which may be smaller at the end of a pass. */
     public int problems() {

@@ -285,8 +285,8 @@ class RowImagesTest {
     void theColumnsForRewardsHoldOnlyAReference() throws BadRow {
         JsonNode row = decoded(TEXT, "{'q':'What?','i':'#cat','n':1}");
         String schema = "{'fields':[{'name':'i','type':'binary'},{'name':'n','type':'long'}]}".replace('\'', '"');
-        RequiredColumns required =
-                RequiredColumns.NONE.with(new TreeMap<>(Map.of("r", new TrlReward("r.py", "r", "", 1))));
+        RequiredColumns required = RequiredColumns.NONE.with(new TreeMap<>(
+                Map.of("r", new TrlReward("r.py", "r", "", 1, TrlReward.Messages.TEXT, TrlReward.Location.EXECUTORS))));
         String reference = new ImageFile("cat".getBytes(UTF_8)).reference();
 
         Problem problem = ReservedValues.withColumns(

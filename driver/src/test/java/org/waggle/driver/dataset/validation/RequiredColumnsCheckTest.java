@@ -11,6 +11,7 @@ import java.util.TreeMap;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.waggle.common.spi.Verifier.UnfinishedReasoning;
 import org.waggle.driver.dataset.Settings;
 import org.waggle.driver.dataset.format.RowProblem;
 import org.waggle.driver.dataset.schema.BadRow;
@@ -70,7 +71,7 @@ class RequiredColumnsCheckTest {
 
         assertThat(reason(
                         settings,
-                        RequiredColumns.of(settings, Map.of("right", new ExactMatch())),
+                        RequiredColumns.of(settings, Map.of("right", new ExactMatch(false, UnfinishedReasoning.ZERO))),
                         "{'p': 'q', 'a': null}"))
                 .isEqualTo("column 'a' is null (the reward right needs it)");
         check(
@@ -80,7 +81,7 @@ class RequiredColumnsCheckTest {
                 false);
         assertThat(reason(
                         settings,
-                        RequiredColumns.of(settings, Map.of("right", new ExactMatch())),
+                        RequiredColumns.of(settings, Map.of("right", new ExactMatch(false, UnfinishedReasoning.ZERO))),
                         "{'p': 'q', 'a': ' '}"))
                 .isEqualTo("column 'a' is empty (the reward right needs it)");
     }

@@ -11,6 +11,7 @@ import org.waggle.common.data.SamplingSettings;
 import org.waggle.common.recipe.AdapterRecipe;
 import org.waggle.common.recipe.CheckpointRecipe;
 import org.waggle.common.recipe.CorrectionRecipe;
+import org.waggle.common.recipe.Criterion;
 import org.waggle.common.recipe.DecodingPrecision;
 import org.waggle.common.recipe.EarlyStopping;
 import org.waggle.common.recipe.EngineRecipe;
@@ -21,6 +22,7 @@ import org.waggle.common.recipe.GradientCheckpointing;
 import org.waggle.common.recipe.GradientTransport;
 import org.waggle.common.recipe.Interval;
 import org.waggle.common.recipe.LastBatch;
+import org.waggle.common.recipe.MalformedCalls;
 import org.waggle.common.recipe.ModelRecipe;
 import org.waggle.common.recipe.Offload;
 import org.waggle.common.recipe.OptimizerRecipe;
@@ -42,6 +44,7 @@ import org.waggle.common.spi.Objective;
 import org.waggle.common.spi.Reward;
 import org.waggle.common.spi.Selector;
 import org.waggle.common.spi.Task;
+import org.waggle.common.spi.Verifier.UnfinishedReasoning;
 import org.waggle.executor.advantage.LeaveOneOut;
 import org.waggle.executor.advantage.NoAdvantage;
 import org.waggle.executor.allocator.Fixed;
@@ -77,12 +80,12 @@ class ContradictionsTest {
                 new PlainSampler(SAMPLING),
                 new WeightedSum(Map.of(weighted, 1.0)),
                 FailedReward.STOP,
-                new LeaveOneOut(),
+                new LeaveOneOut(0),
                 new All(),
                 1,
                 1,
                 false,
-                new ClippedRatio(Aggregation.TOKEN_MEAN, 0.2, 0.2, klCoefficient),
+                new ClippedRatio(Aggregation.TOKEN_MEAN, 0.2, 0.2, klCoefficient, false),
                 new ReferenceRecipe.None(),
                 new CorrectionRecipe.None(),
                 OPTIMIZER,
@@ -95,7 +98,7 @@ class ContradictionsTest {
     }
 
     private static List<String> problems(PhaseRecipe phase, Task task, String channel) {
-        return problems(phase, task, Map.of("exact", new ExactMatch()), channel);
+        return problems(phase, task, Map.of("exact", new ExactMatch(false, UnfinishedReasoning.ZERO)), channel);
     }
 
     private static EngineRecipe engine() {
@@ -127,15 +130,23 @@ class ContradictionsTest {
                         Map.of(
                                 "policy",
                                 new ModelRecipe.Pretrained(
-                                        "folder", new PromptRecipe.Plain(), new AdapterRecipe.None())),
+                                        "folder", new PromptRecipe.Plain(), new AdapterRecipe.None(), List.of())),
                         task,
                         new Environment.None(),
-                        new EpisodeRecipe(10, 0, 256, 2048),
+                        new EpisodeRecipe(10, 0, 256, 2048, MalformedCalls.OBSERVE),
                         rewards,
                         Map.of("held-out", new PassAtK(10, 1, List.of(1), channel, 1, SAMPLING)),
-                        new ValidationRecipe(ValidationRecipe.Scope.NEVER, 0, 0, 8, ValidationRecipe.Average.EXAMPLES),
+                        new ValidationRecipe(
+                                ValidationRecipe.Scope.NEVER,
+                                0,
+                                0,
+                                8,
+                                ValidationRecipe.Average.EXAMPLES,
+                                ValidationRecipe.Initial.NEVER,
+                                false),
                         engine(),
-                        new CheckpointRecipe(1, 1, "", 0),
+                        new CheckpointRecipe(
+                                Interval.of(1), 1, "", Criterion.Better.AUTO, CheckpointRecipe.Result.LAST, 0),
                         Map.of(),
                         new ExchangeRecipe.None(),
                         new ScheduledRecipe.None(),
@@ -236,7 +247,7 @@ class ContradictionsTest {
 
     @Test
     void aCorrectionWantsOneUpdateAStep() {
-        PhaseRecipe phase = rl(new All(), new ClippedRatio(Aggregation.TOKEN_MEAN, 0.2, 0.2, 0), 2);
+        PhaseRecipe phase = rl(new All(), new ClippedRatio(Aggregation.TOKEN_MEAN, 0.2, 0.2, 0, false), 2);
         assertThat(problems(phase, new Addition(0, 9, 9, "{a}+{b}=", 10, 0), "exact"))
                 .containsExactly("Invalid phases.rl.correction: truncated (must be none with 2 updates per step: their"
                         + " importance ratios already use the sampler's probabilities)");
@@ -244,7 +255,8 @@ class ContradictionsTest {
 
     @Test
     void moreMiniBatchesThanProblemsNeedSplitGroups() {
-        Reinforcement whole = (Reinforcement) rl(new All(), new ClippedRatio(Aggregation.TOKEN_MEAN, 0.2, 0.2, 0), 1);
+        Reinforcement whole =
+                (Reinforcement) rl(new All(), new ClippedRatio(Aggregation.TOKEN_MEAN, 0.2, 0.2, 0, false), 1);
         Reinforcement split = Records.with(whole, "split-groups", true);
         Task task = new Addition(0, 9, 9, "{a}+{b}=", 10, 0);
 

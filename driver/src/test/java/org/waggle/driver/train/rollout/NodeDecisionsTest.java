@@ -22,6 +22,7 @@ import org.waggle.common.recipe.Interval;
 import org.waggle.common.recipe.LastBatch;
 import org.waggle.common.recipe.NodeRecipe;
 import org.waggle.common.recipe.OptimizerRecipe;
+import org.waggle.common.recipe.Passes;
 import org.waggle.common.recipe.RecipeTask;
 import org.waggle.common.recipe.ReferenceRecipe;
 import org.waggle.common.recipe.ScheduleRecipe;
@@ -107,7 +108,14 @@ class NodeDecisionsTest {
                 Map.of());
         List<NodeRecipe> nodes = List.of(node(List.of()), node(frozen));
         List<Draw.Shares> shares = List.of(new Draw.Shares(2, 0), new Draw.Shares(2, 0));
-        return new NodeDecisions(new Step(12, phase, 2, 100), phase, nodes, shares, SEED, ComponentStates.NONE, 10);
+        return new NodeDecisions(
+                new Step(12, phase, 2, 100, Passes.of(phase, Passes.ENDLESS)),
+                phase,
+                nodes,
+                shares,
+                SEED,
+                ComponentStates.NONE,
+                10);
     }
 
     private static NodeRecipe node(List<String> frozenIn) {

@@ -66,16 +66,6 @@ public record TrlReward(
         SCRIPT
     }
 
-    /** Creates a reward that runs on the executors. */
-    public TrlReward(String file, String function, String executable, int timeoutSeconds, Messages messages) {
-        this(file, function, executable, timeoutSeconds, messages, Location.EXECUTORS);
-    }
-
-    /** Creates a reward whose function receives each message's content as unparsed text. */
-    public TrlReward(String file, String function, String executable, int timeoutSeconds) {
-        this(file, function, executable, timeoutSeconds, Messages.TEXT);
-    }
-
     /** Validates the settings without reading the file. */
     public TrlReward {
         Check.that(file.matches(PythonCode.FILE), "file", file, "must be a .py file");

@@ -184,59 +184,6 @@ public record JudgeReward(
         SlotPlanner.validated("slots", slots);
     }
 
-    /** Creates a judge that sees images, and whose slots are chosen automatically. */
-    public JudgeReward(
-            String model,
-            String question,
-            String server,
-            Map<String, String> headers,
-            ObjectNode extraBody,
-            int timeoutSeconds,
-            int retries,
-            int concurrency,
-            VerdictForm verdict,
-            boolean compares,
-            boolean criteria,
-            String separator,
-            int votes,
-            SamplingSettings sampling,
-            boolean showsAnswer,
-            String prompt,
-            String criteriaPrompt,
-            Prompting prompting,
-            Map<String, String> variables,
-            Precision precision,
-            int threads,
-            JudgeReasoning reasoning,
-            Quantization quantization) {
-        this(
-                model,
-                question,
-                server,
-                headers,
-                extraBody,
-                timeoutSeconds,
-                retries,
-                concurrency,
-                verdict,
-                compares,
-                criteria,
-                separator,
-                votes,
-                sampling,
-                showsAnswer,
-                prompt,
-                criteriaPrompt,
-                prompting,
-                variables,
-                precision,
-                threads,
-                reasoning,
-                quantization,
-                SlotPlanner.AUTO,
-                true);
-    }
-
     /** Parses the JSON value of a chat template variable. */
     static JsonNode json(String name, String json) {
         JsonNode value = JSON.missingNode();

@@ -24,11 +24,6 @@ public record MathAnswer(
         UnfinishedReasoning unfinishedReasoning) implements CompletionVerifier {
     private static final Pattern PAIR = Pattern.compile("[0-9]{1,30},[0-9]{1,30}");
 
-    /** Gives no credit for unfinished reasoning. */
-    public MathAnswer() {
-        this(UnfinishedReasoning.ZERO);
-    }
-
     @Override
     public Set<String> neededColumns(Set<String> columns) {
         return Set.of("answer");

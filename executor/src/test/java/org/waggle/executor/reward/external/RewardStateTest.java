@@ -22,7 +22,12 @@ class RewardStateTest {
     /** Returns the variables that are reported in three calls. */
     private Set<String> reported(String source) throws IOException {
         TrlReward reward = new TrlReward(
-                Files.writeString(folder.resolve("mine.py"), source).toString(), "reward", "", 60);
+                Files.writeString(folder.resolve("mine.py"), source).toString(),
+                "reward",
+                "",
+                60,
+                TrlReward.Messages.TEXT,
+                TrlReward.Location.EXECUTORS);
         Problem problem = new Problem("p", "1+1=", "2", Map.of());
         Set<String> names = new TreeSet<>();
         for (String text : new String[] {"a", "bb", "ccc"}) {

@@ -25,6 +25,7 @@ import org.waggle.common.recipe.Components;
 import org.waggle.common.spi.Composer;
 import org.waggle.common.spi.Evaluator;
 import org.waggle.common.spi.Reward;
+import org.waggle.common.spi.Verifier.UnfinishedReasoning;
 import org.waggle.executor.Examples;
 import org.waggle.executor.composer.Gated;
 import org.waggle.executor.composer.WeightedSum;
@@ -46,7 +47,12 @@ class TrlRewardTest {
 
     private TrlReward written(String source) throws IOException {
         return new TrlReward(
-                Files.writeString(folder.resolve("mine.py"), source).toString(), "reward", "", 60);
+                Files.writeString(folder.resolve("mine.py"), source).toString(),
+                "reward",
+                "",
+                60,
+                TrlReward.Messages.TEXT,
+                TrlReward.Location.EXECUTORS);
     }
 
     private static ChannelWorker channels(Map<String, Reward> rewards) {
@@ -64,7 +70,8 @@ class TrlRewardTest {
 
     @Test
     void noneAddsNothingToTheSumAndIsLeftOutOfItsChannel() throws IOException {
-        ScoredGroup scored = scored(Map.of("f", digitsOnly(), "math", new MathAnswer()), SUM, "2", "3", "It is 2");
+        ScoredGroup scored = scored(
+                Map.of("f", digitsOnly(), "math", new MathAnswer(UnfinishedReasoning.ZERO)), SUM, "2", "3", "It is 2");
 
         assertThat(scored.rewards()).containsExactly(5, 6, 1);
         assertThat(scored.summary().sample(2).channels()).containsEntry("f", Double.NaN);
@@ -74,12 +81,13 @@ class TrlRewardTest {
     void mathIsSkippedWithoutAnAnswerAndACompletionWithoutAnyRewardIsDropped() throws IOException {
         Problem open = new Problem("p", "Pick a number.", "", Map.of());
 
-        ScoredGroup scored = scored(Map.of("f", digitsOnly(), "math", new MathAnswer()), open, "3", "no");
+        ScoredGroup scored =
+                scored(Map.of("f", digitsOnly(), "math", new MathAnswer(UnfinishedReasoning.ZERO)), open, "3", "no");
 
         assertThat(scored.rewards()).containsExactly(6, Double.NaN);
         assertThat(scored.group().completions().get(1).extra())
                 .containsEntry(ScoredGroup.FAILURE, "No reward applies: f, math returned None");
-        assertThatThrownBy(() -> scored(Map.of("math", new MathAnswer()), open, "3"))
+        assertThatThrownBy(() -> scored(Map.of("math", new MathAnswer(UnfinishedReasoning.ZERO)), open, "3"))
                 .hasMessageStartingWith("Missing value: answer of problem p");
     }
 
@@ -98,7 +106,7 @@ class TrlRewardTest {
 
     @Test
     void aGateThatDoesNotApplyIsOpen() throws IOException {
-        ChannelWorker channels = channels(Map.of("f", digitsOnly(), "math", new MathAnswer()));
+        ChannelWorker channels = channels(Map.of("f", digitsOnly(), "math", new MathAnswer(UnfinishedReasoning.ZERO)));
         Composer sum = new WeightedSum(Map.of("f", 0.0, "math", 1.0));
 
         Composer gated = new Gated("f", 5, 0, sum);
@@ -240,7 +248,8 @@ class TrlRewardTest {
                 .hasMessageContaining("it was not written by Waggle");
         assertThatThrownBy(() -> PythonCode.checked(Arrays.copyOf(archive, 100), "f.zip"))
                 .hasMessageStartingWith("Cannot read f.zip: it is corrupt");
-        assertThatThrownBy(() -> new TrlReward("f.txt", "f", "", 1))
+        assertThatThrownBy(
+                        () -> new TrlReward("f.txt", "f", "", 1, TrlReward.Messages.TEXT, TrlReward.Location.EXECUTORS))
                 .hasMessage("Invalid file: f.txt (must be a .py file)");
     }
 
@@ -248,7 +257,18 @@ class TrlRewardTest {
     void aPickleOfAnotherPythonVersionIsNotLoaded() throws IOException {
         Path file = Files.writeString(folder.resolve("f.pkl"), "{\"version\": \"2.7\", \"roots\": []}\npickle");
 
-        assertThatThrownBy(() -> scored(Map.of("f", new TrlReward(file.toString(), "f", "", 60)), SUM, "a"))
+        assertThatThrownBy(() -> scored(
+                        Map.of(
+                                "f",
+                                new TrlReward(
+                                        file.toString(),
+                                        "f",
+                                        "",
+                                        60,
+                                        TrlReward.Messages.TEXT,
+                                        TrlReward.Location.EXECUTORS)),
+                        SUM,
+                        "a"))
                 .hasMessageContaining("it was pickled by Python 2.7, but")
                 .hasMessageContaining("set PYSPARK_PYTHON");
     }

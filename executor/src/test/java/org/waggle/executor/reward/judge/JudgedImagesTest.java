@@ -15,6 +15,7 @@ import org.waggle.common.recipe.Quantization;
 import org.waggle.executor.Examples;
 import org.waggle.executor.image.ProblemImages;
 import org.waggle.executor.inference.Prompting;
+import org.waggle.executor.policy.SlotPlanner;
 import org.waggle.executor.tokenizer.UntrustedJson;
 
 class JudgedImagesTest {
@@ -46,7 +47,9 @@ class JudgedImagesTest {
                     Precision.FLOAT32,
                     1,
                     JudgeReasoning.BRIEF,
-                    Quantization.AUTO);
+                    Quantization.AUTO,
+                    SlotPlanner.AUTO,
+                    true);
             Records.with(judge, "shows-images", showsImages).score(Examples.group(PICTURED, "2"), Examples.CONTEXT);
             return server.asked().stream()
                     .map(body -> UntrustedJson.tree(body, "request").at("/messages/0/content"))

@@ -4,12 +4,13 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.waggle.common.spi.Verifier.UnfinishedReasoning;
 import org.waggle.executor.reward.Judged;
 
 /** Which of the numbers of a text is its answer. */
 class AnswerFinderTest {
     private static double score(String reference, String answer) {
-        return Judged.by(new MathAnswer(), Judged.problem(reference), answer);
+        return Judged.by(new MathAnswer(UnfinishedReasoning.ZERO), Judged.problem(reference), answer);
     }
 
     @ParameterizedTest

@@ -4,11 +4,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
+import org.waggle.common.spi.Verifier.UnfinishedReasoning;
 import org.waggle.executor.reward.Judged;
 
 class BoundsAndHedgesTest {
     private static double score(String completion) {
-        return Judged.by(new MathAnswer(), Judged.problem("12"), completion);
+        return Judged.by(new MathAnswer(UnfinishedReasoning.ZERO), Judged.problem("12"), completion);
     }
 
     @ParameterizedTest

@@ -6,12 +6,14 @@ import java.util.List;
 import java.util.stream.Stream;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
+import org.waggle.common.spi.Verifier.UnfinishedReasoning;
 import org.waggle.executor.reward.Judged;
 
 class ChoiceLetterTest {
     private static List<String> accepted(String text) {
         return Stream.of("ABCDEFGHIJ".split(""))
-                .filter(letter -> Judged.by(new MathAnswer(), Judged.problem(letter), text) == 1)
+                .filter(letter ->
+                        Judged.by(new MathAnswer(UnfinishedReasoning.ZERO), Judged.problem(letter), text) == 1)
                 .toList();
     }
 

@@ -6,11 +6,12 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
+import org.waggle.common.spi.Verifier.UnfinishedReasoning;
 import org.waggle.executor.reward.Judged;
 
 class MathAnswerTest {
     private static double score(String reference, String answer) {
-        return Judged.by(new MathAnswer(), Judged.problem(reference), answer);
+        return Judged.by(new MathAnswer(UnfinishedReasoning.ZERO), Judged.problem(reference), answer);
     }
 
     @ParameterizedTest

@@ -8,6 +8,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeSet;
 import org.junit.jupiter.api.Test;
+import org.waggle.common.spi.Verifier.UnfinishedReasoning;
 import org.waggle.executor.Golden;
 import org.waggle.executor.reward.Judged;
 
@@ -53,7 +54,8 @@ class MathVerifyTest {
         for (JsonNode row : Golden.json("math-verify.json")) {
             String reference = row.get("gold").asText();
             String answer = row.get("answer").asText();
-            boolean isRight = Judged.by(new MathAnswer(), Judged.problem(reference), answer) == 1;
+            boolean isRight =
+                    Judged.by(new MathAnswer(UnfinishedReasoning.ZERO), Judged.problem(reference), answer) == 1;
             if (isRight != row.get("correct").asBoolean()) {
                 differing.add(reference + (isRight ? " = " : " ≠ ") + answer);
             }

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.waggle.common.spi.Verifier.UnfinishedReasoning;
 import org.waggle.executor.reward.Judged;
 
 /** Equations without LaTeX delimiters are compared whole, and not by their right-hand sides. */
@@ -32,7 +33,7 @@ class PlainEquationsTest {
             8                 | It is 5 m + 3 m = 8 m long.          | 1
             """)
     void anEquationIsComparedWhole(String groundTruth, String completion, double score) {
-        assertThat(Judged.by(new MathAnswer(), Judged.problem(groundTruth), completion))
+        assertThat(Judged.by(new MathAnswer(UnfinishedReasoning.ZERO), Judged.problem(groundTruth), completion))
                 .isEqualTo(score);
     }
 }

@@ -11,6 +11,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import org.junit.jupiter.api.Test;
+import org.waggle.common.spi.Verifier.UnfinishedReasoning;
 import org.waggle.executor.reward.Judged;
 
 /** Against the labels of GSM8K's authors; see the README beside the sample. */
@@ -26,7 +27,9 @@ class WorkedSolutionsTest {
                 JsonNode row = rows.next();
                 String text = row.get("completion").textValue();
                 double score = Judged.by(
-                        new MathAnswer(), Judged.problem(row.get("answer").textValue()), text);
+                        new MathAnswer(UnfinishedReasoning.ZERO),
+                        Judged.problem(row.get("answer").textValue()),
+                        text);
                 judged++;
                 if ((score == 1) != row.get("right").booleanValue()) {
                     differing.add(text);

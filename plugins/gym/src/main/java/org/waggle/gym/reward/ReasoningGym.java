@@ -38,11 +38,6 @@ public record ReasoningGym(
             "fraction_simplification", new FractionRule(),
             "propositional_logic", new LogicRule());
 
-    /** Gives no credit for unfinished reasoning. */
-    public ReasoningGym(boolean extractAnswer) {
-        this(extractAnswer, UnfinishedReasoning.ZERO);
-    }
-
     @Override
     public Set<String> neededColumns(Set<String> columns) {
         return Set.of("answer", "metadata", "task");

@@ -49,11 +49,6 @@ public record Arc1d(
     }
 
     @Override
-    public GymKind kind() {
-        return GymKind.ARC_1D;
-    }
-
-    @Override
     public Optional<GymQuestion> draw(SequentialRandom random) {
         String name = random.of(rules.isEmpty() ? List.copyOf(ArcRules.ALL.keySet()) : rules);
         int size = random.from(minSize, maxSize);

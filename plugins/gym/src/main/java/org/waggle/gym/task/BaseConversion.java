@@ -32,11 +32,6 @@ public record BaseConversion(
     }
 
     @Override
-    public GymKind kind() {
-        return GymKind.BASE_CONVERSION;
-    }
-
-    @Override
     public Optional<GymQuestion> draw(SequentialRandom random) {
         int from = random.from(minBase, maxBase);
         int other = random.from(minBase, maxBase - 1);

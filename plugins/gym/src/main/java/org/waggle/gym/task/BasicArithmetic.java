@@ -69,11 +69,6 @@ public record BasicArithmetic(
     }
 
     @Override
-    public GymKind kind() {
-        return GymKind.BASIC_ARITHMETIC;
-    }
-
-    @Override
     public Optional<GymQuestion> draw(SequentialRandom random) {
         int terms = random.from(minTerms, maxTerms);
         int digits = random.from(minDigits, maxDigits);

@@ -51,11 +51,6 @@ public record Bf(
     }
 
     @Override
-    public GymKind kind() {
-        return GymKind.BF;
-    }
-
-    @Override
     public Optional<GymQuestion> draw(SequentialRandom random) {
         return Optional.of(question(BfProgram.printing(word(random))));
     }

@@ -37,11 +37,6 @@ public record BinaryMatrix(
     }
 
     @Override
-    public GymKind kind() {
-        return GymKind.BINARY_MATRIX;
-    }
-
-    @Override
     public Optional<GymQuestion> draw(SequentialRandom random) {
         int size = random.from(minSize, maxSize);
         int zero = random.from(0, size * size - 1);

@@ -77,11 +77,6 @@ public record CalendarArithmetic(
     }
 
     @Override
-    public GymKind kind() {
-        return GymKind.CALENDAR_ARITHMETIC;
-    }
-
-    @Override
     public Optional<GymQuestion> draw(SequentialRandom random) {
         CalendarQuestion asked = random.of(questions);
         return Optional.of(question(asked, GymJson.tree(asked.parameters(this, random))));

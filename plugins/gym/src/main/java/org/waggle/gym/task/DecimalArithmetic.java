@@ -62,11 +62,6 @@ public record DecimalArithmetic(
     }
 
     @Override
-    public GymKind kind() {
-        return GymKind.DECIMAL_ARITHMETIC;
-    }
-
-    @Override
     public Optional<GymQuestion> draw(SequentialRandom random) {
         int terms = random.from(minTerms, maxTerms);
         List<String> numbers = new ArrayList<>();

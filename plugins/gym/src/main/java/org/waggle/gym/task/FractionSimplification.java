@@ -61,11 +61,6 @@ public record FractionSimplification(
     }
 
     @Override
-    public GymKind kind() {
-        return GymKind.FRACTION_SIMPLIFICATION;
-    }
-
-    @Override
     public Optional<GymQuestion> draw(SequentialRandom random) {
         long one = random.from(minValue, maxValue);
         long other = random.from(minValue, maxValue);

@@ -16,8 +16,6 @@ public sealed interface GymGenerator extends Component
                 DecimalArithmetic,
                 FractionSimplification,
                 PropositionalLogic {
-    /** Returns the task that it generates. */
-    GymKind kind();
 
     /** Samples a question, or returns empty if the sample is invalid. All randomness comes from {@code random}. */
     Optional<GymQuestion> draw(SequentialRandom random);

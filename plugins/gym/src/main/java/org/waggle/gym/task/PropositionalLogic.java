@@ -67,11 +67,6 @@ public record PropositionalLogic(
     }
 
     @Override
-    public GymKind kind() {
-        return GymKind.PROPOSITIONAL_LOGIC;
-    }
-
-    @Override
     public Optional<GymQuestion> draw(SequentialRandom random) {
         List<String> variables = variables(random.from(minVariables, maxVariables));
         int count = random.from(minPremises, maxPremises);

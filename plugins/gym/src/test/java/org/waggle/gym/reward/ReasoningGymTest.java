@@ -10,13 +10,14 @@ import org.assertj.core.api.SoftAssertions;
 import org.junit.jupiter.api.Test;
 import org.waggle.common.data.Problem;
 import org.waggle.common.failure.RunException;
+import org.waggle.common.spi.Verifier.UnfinishedReasoning;
 import org.waggle.executor.Golden;
 import org.waggle.executor.reward.AnswerTag;
 import org.waggle.executor.reward.Judged;
 
 class ReasoningGymTest {
-    private static final ReasoningGym WHOLE = new ReasoningGym(false);
-    private static final ReasoningGym TAGGED = new ReasoningGym(true);
+    private static final ReasoningGym WHOLE = new ReasoningGym(false, UnfinishedReasoning.ZERO);
+    private static final ReasoningGym TAGGED = new ReasoningGym(true, UnfinishedReasoning.ZERO);
 
     /** Metadata are written with ' for ". */
     private static Problem problem(String question, String answer, String metadata) {

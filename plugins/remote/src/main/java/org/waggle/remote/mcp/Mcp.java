@@ -61,17 +61,6 @@ public record Mcp(
         Check.that(tools.stream().distinct().count() == tools.size(), "tools", tools, "must not repeat a name");
     }
 
-    /** Creates an MCP environment in which a tool error fails the episode only if it indicates an outage. */
-    public Mcp(
-            List<String> command,
-            String url,
-            Map<String, String> headers,
-            List<String> tools,
-            boolean shared,
-            int timeoutSeconds) {
-        this(command, url, headers, tools, shared, timeoutSeconds, ServerFailures.OUTAGES);
-    }
-
     @Override
     public Episode open(Problem problem, Seed group, int sample) {
         SessionLease lease = new SessionLease(this);

@@ -63,38 +63,11 @@ public record OpenEnv(
     /** Exclusive upper bound of the seeds sent to the server, low enough for any random number generator. */
     private static final long SEEDS = 1L << 31;
 
-    /** Validates the URL, the header names and the limits. */
     public OpenEnv {
         Service.checkAddress("url", url);
         headers = new Service(url, headers, timeoutSeconds, 0).headers();
         resetColumns = List.copyOf(resetColumns);
         Check.that(queueSeconds >= 1, "queue-seconds", queueSeconds, "must be >= 1");
-    }
-
-    /**
-     * Creates an environment that offers the server's tools to the policy. A tool error fails the episode only if it
-     * indicates an outage.
-     */
-    public OpenEnv(
-            String url,
-            String actionField,
-            String observationField,
-            ObjectNode reset,
-            List<String> resetColumns,
-            Map<String, String> headers,
-            int timeoutSeconds,
-            int queueSeconds) {
-        this(
-                url,
-                actionField,
-                observationField,
-                reset,
-                resetColumns,
-                headers,
-                timeoutSeconds,
-                queueSeconds,
-                true,
-                ServerFailures.OUTAGES);
     }
 
     @Override

@@ -25,7 +25,7 @@ import org.waggle.remote.ServerFailures;
 /** Against a server of the {@code mcp} package. {@code -Dwaggle.servers=PYTHON} runs it. */
 class McpOnServer {
     private static final List<String> COMMAND = PythonServer.command("mcp_server.py");
-    private static final Mcp SHARED = new Mcp(COMMAND, "", Map.of(), List.of(), true, 60);
+    private static final Mcp SHARED = new Mcp(COMMAND, "", Map.of(), List.of(), true, 60, ServerFailures.OUTAGES);
 
     static Episode open(Mcp mcp) {
         return mcp.open(new Problem("p", "Hello.", "", Map.of()), new Seed(1), 0);
@@ -105,7 +105,7 @@ class McpOnServer {
 
     @Test
     void anUnsharedServerAndItsChildrenEndWithTheEpisode() {
-        Mcp own = new Mcp(COMMAND, "", Map.of(), List.of("spawn", "pid"), false, 60);
+        Mcp own = new Mcp(COMMAND, "", Map.of(), List.of("spawn", "pid"), false, 60, ServerFailures.OUTAGES);
         List<ProcessHandle> processes;
         try (Episode first = open(own);
                 Episode second = open(own)) {
@@ -124,12 +124,20 @@ class McpOnServer {
             String url = server.url() + "/mcp";
             Map<String, String> token = Map.of("Authorization", "Bearer sesame");
 
-            assertThatThrownBy(() ->
-                            open(new Mcp(List.of(), url, Map.of("Authorization", "Bearer wrong"), List.of(), true, 60)))
+            assertThatThrownBy(() -> open(new Mcp(
+                            List.of(),
+                            url,
+                            Map.of("Authorization", "Bearer wrong"),
+                            List.of(),
+                            true,
+                            60,
+                            ServerFailures.OUTAGES)))
                     .hasMessage("Cannot start MCP server %s: status 401 (check headers)", url);
-            assertThatThrownBy(() -> open(new Mcp(List.of(), url, token, List.of("eco"), false, 60)))
+            assertThatThrownBy(() ->
+                            open(new Mcp(List.of(), url, token, List.of("eco"), false, 60, ServerFailures.OUTAGES)))
                     .hasMessageStartingWith("Invalid tools: [eco] (MCP server %s has [echo, fail,", url);
-            try (Episode episode = open(new Mcp(List.of(), url + "?key=hunter2", token, List.of(), false, 60))) {
+            try (Episode episode = open(
+                    new Mcp(List.of(), url + "?key=hunter2", token, List.of(), false, 60, ServerFailures.OUTAGES))) {
                 assertThat(call(episode, "echo", "{\"text\": \"é→\"}").content())
                         .isEqualTo("é→");
                 assertThatThrownBy(() -> call(episode, "echo", "{\"text\": \"x\", \"times\": 16777216}"))

@@ -25,13 +25,14 @@ import org.waggle.common.failure.RunException;
 import org.waggle.common.spi.Episode;
 import org.waggle.executor.ShortLimit;
 import org.waggle.remote.PythonServer;
+import org.waggle.remote.ServerFailures;
 
 /** Servers that misbehave. {@link McpOnServer} has the real one. */
 class McpTest {
     private static final List<String> BARE = PythonServer.command("bare_mcp_server.py");
 
     private static Mcp stdio(List<String> command, int timeoutSeconds) {
-        return new Mcp(command, "", Map.of(), List.of(), true, timeoutSeconds);
+        return new Mcp(command, "", Map.of(), List.of(), true, timeoutSeconds, ServerFailures.OUTAGES);
     }
 
     /** A killed orphan stays a zombie, without a command, where init does not reap it. */
@@ -163,9 +164,11 @@ class McpTest {
     void exactlyOneOfCommandAndUrlIsRequired() {
         assertThatThrownBy(() -> stdio(List.of(), 1))
                 .hasMessage("Invalid command: [] (must name the server's program, unless url is set)");
-        assertThatThrownBy(() -> new Mcp(List.of("a"), "http://host", Map.of(), List.of(), true, 1))
+        assertThatThrownBy(() ->
+                        new Mcp(List.of("a"), "http://host", Map.of(), List.of(), true, 1, ServerFailures.OUTAGES))
                 .hasMessage("Invalid command: [a] (must not be set together with url)");
-        assertThatThrownBy(() -> new Mcp(List.of("a"), "", Map.of("Token", "hunter2"), List.of(), true, 1))
+        assertThatThrownBy(() -> new Mcp(
+                        List.of("a"), "", Map.of("Token", "hunter2"), List.of(), true, 1, ServerFailures.OUTAGES))
                 .hasMessage("Invalid command: [a] (must not be set together with headers)");
     }
 }

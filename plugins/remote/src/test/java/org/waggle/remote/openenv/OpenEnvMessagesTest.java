@@ -18,6 +18,7 @@ import org.waggle.common.data.Problem;
 import org.waggle.common.data.Seed;
 import org.waggle.common.failure.RunException;
 import org.waggle.common.storage.Json;
+import org.waggle.remote.ServerFailures;
 
 /** Nothing here connects. */
 class OpenEnvMessagesTest {
@@ -26,7 +27,8 @@ class OpenEnvMessagesTest {
     private static final String OBSERVATION = "{\"metadata\": {}, \"run\": {\"out\": \"hi\"}, \"none\": null}";
 
     private static OpenEnvMessages reading(String field) {
-        return new OpenEnvMessages(new OpenEnv(URL + "?key=hunter2", "code", field, EMPTY, List.of(), Map.of(), 1, 1));
+        return new OpenEnvMessages(new OpenEnv(
+                URL + "?key=hunter2", "code", field, EMPTY, List.of(), Map.of(), 1, 1, true, ServerFailures.OUTAGES));
     }
 
     private static JsonNode response(String reward) throws JsonProcessingException {
@@ -88,7 +90,8 @@ class OpenEnvMessagesTest {
 
     @Test
     void aResetColumnMustExist() {
-        OpenEnv settings = new OpenEnv(URL, "", "", EMPTY, List.of("level"), Map.of(), 1, 1);
+        OpenEnv settings =
+                new OpenEnv(URL, "", "", EMPTY, List.of("level"), Map.of(), 1, 1, true, ServerFailures.OUTAGES);
 
         assertThat(settings.resetArguments(new Problem("p", "", "", Map.of("level", "easy")), new Seed(1))
                         .path("level")
@@ -110,9 +113,11 @@ class OpenEnvMessagesTest {
 
     @Test
     void invalidSettingsAreRejected() {
-        assertThatThrownBy(() -> new OpenEnv("ws://host", "", "", EMPTY, List.of(), Map.of(), 1, 1))
+        assertThatThrownBy(() -> new OpenEnv(
+                        "ws://host", "", "", EMPTY, List.of(), Map.of(), 1, 1, true, ServerFailures.OUTAGES))
                 .hasMessage("Invalid url: ws://host (must begin with http:// or https:// and a host)");
-        assertThatThrownBy(() -> new OpenEnv(URL, "", "", EMPTY, List.of(), Map.of(), 1, 0))
+        assertThatThrownBy(
+                        () -> new OpenEnv(URL, "", "", EMPTY, List.of(), Map.of(), 1, 0, true, ServerFailures.OUTAGES))
                 .hasMessage("Invalid queue-seconds: 0 (must be >= 1)");
     }
 }

@@ -30,6 +30,7 @@ import org.waggle.executor.ShortLimit;
 import org.waggle.executor.guard.Background;
 import org.waggle.executor.tokenizer.ReservedExtra;
 import org.waggle.remote.PythonServer;
+import org.waggle.remote.ServerFailures;
 
 /** Against the server of the {@code openenv} package. {@code -Dwaggle.servers=PYTHON} runs it. */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
@@ -51,7 +52,16 @@ class OpenEnvOnServer {
 
     private OpenEnv walk(String path, String actionField, int timeoutSeconds, int queueSeconds) {
         return new OpenEnv(
-                server.url() + path, actionField, "text", EMPTY, List.of(), TOKEN, timeoutSeconds, queueSeconds);
+                server.url() + path,
+                actionField,
+                "text",
+                EMPTY,
+                List.of(),
+                TOKEN,
+                timeoutSeconds,
+                queueSeconds,
+                true,
+                ServerFailures.OUTAGES);
     }
 
     private Episode open(String path, String actionField) {
@@ -61,7 +71,17 @@ class OpenEnvOnServer {
     @Test
     void anEpisodeResetsWithTheSeedAndColumnsAndKeepsItsState() {
         ObjectNode reset = EMPTY.deepCopy().put("greeting", "Grüezi, ");
-        OpenEnv walk = new OpenEnv(server.url() + "/locked/", "steps", "text", reset, List.of("start"), TOKEN, 60, 60);
+        OpenEnv walk = new OpenEnv(
+                server.url() + "/locked/",
+                "steps",
+                "text",
+                reset,
+                List.of("start"),
+                TOKEN,
+                60,
+                60,
+                true,
+                ServerFailures.OUTAGES);
 
         try (Episode episode = walk.open(PROBLEM, SEED, 0)) {
             assertThat(Chats.tree(episode.opening()).at("/messages/0/content").asText())
@@ -119,7 +139,17 @@ class OpenEnvOnServer {
     }
 
     private Episode openTools(String observationField) {
-        return new OpenEnv(server.url() + "/tools", "", observationField, EMPTY, List.of(), Map.of(), 60, 60)
+        return new OpenEnv(
+                        server.url() + "/tools",
+                        "",
+                        observationField,
+                        EMPTY,
+                        List.of(),
+                        Map.of(),
+                        60,
+                        60,
+                        true,
+                        ServerFailures.OUTAGES)
                 .open(PROBLEM, SEED, 0);
     }
 
@@ -202,7 +232,17 @@ class OpenEnvOnServer {
 
     @Test
     void aRefusedSessionIsNamed() {
-        OpenEnv anonymous = new OpenEnv(server.url() + "/locked", "steps", "text", EMPTY, List.of(), Map.of(), 60, 60);
+        OpenEnv anonymous = new OpenEnv(
+                server.url() + "/locked",
+                "steps",
+                "text",
+                EMPTY,
+                List.of(),
+                Map.of(),
+                60,
+                60,
+                true,
+                ServerFailures.OUTAGES);
 
         assertThatThrownBy(() -> anonymous.open(PROBLEM, SEED, 0))
                 .hasMessageEndingWith("the server returned status 403 for its WebSocket /ws (check url and headers)");
@@ -243,7 +283,17 @@ class OpenEnvOnServer {
     @Test
     void aDeadServerFailsItsEpisodes() throws IOException {
         PythonServer doomed = PythonServer.start("openenv_server.py");
-        OpenEnv walk = new OpenEnv(doomed.url() + "/many", "steps", "text", EMPTY, List.of(), Map.of(), 60, 60);
+        OpenEnv walk = new OpenEnv(
+                doomed.url() + "/many",
+                "steps",
+                "text",
+                EMPTY,
+                List.of(),
+                Map.of(),
+                60,
+                60,
+                true,
+                ServerFailures.OUTAGES);
 
         try (doomed;
                 Episode episode = walk.open(PROBLEM, SEED, 0)) {

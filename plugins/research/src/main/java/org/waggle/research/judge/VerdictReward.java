@@ -34,10 +34,6 @@ public record VerdictReward(
         @Later("score") @Default("zero") @Doc(UnfinishedReasoning.DOC)
         UnfinishedReasoning unfinishedReasoning)
         implements CompletionVerifier {
-    /** Gives no credit for unfinished reasoning. */
-    public VerdictReward(VerdictForm form) {
-        this(form, UnfinishedReasoning.ZERO);
-    }
 
     @Override
     public Set<String> neededColumns(Set<String> columns) {

@@ -26,11 +26,6 @@ public record SingleAnswer(
     private static final Pattern MARKER =
             Pattern.compile(MARKERS.stream().map(Pattern::quote).collect(Collectors.joining("|")));
 
-    /** Gives no credit for unfinished reasoning. */
-    public SingleAnswer() {
-        this(UnfinishedReasoning.ZERO);
-    }
-
     @Override
     public Set<String> neededColumns(Set<String> columns) {
         return Set.of();

@@ -23,6 +23,7 @@ import org.waggle.common.recipe.Quantization;
 import org.waggle.common.recipe.TaskRecipe;
 import org.waggle.common.spi.Task;
 import org.waggle.executor.inference.Prompting;
+import org.waggle.executor.policy.SlotPlanner;
 import org.waggle.executor.prompt.Prompts;
 import org.waggle.executor.reward.judge.JudgeReasoning;
 import org.waggle.executor.reward.judge.JudgeReward;
@@ -58,7 +59,9 @@ class JudgementsTest {
                 Precision.FLOAT32,
                 1,
                 JudgeReasoning.BRIEF,
-                Quantization.AUTO);
+                Quantization.AUTO,
+                SlotPlanner.AUTO,
+                true);
     }
 
     @Test

@@ -12,11 +12,12 @@ import org.waggle.common.data.Origin;
 import org.waggle.common.data.Problem;
 import org.waggle.common.data.StopReason;
 import org.waggle.common.data.TokenTrace;
+import org.waggle.common.spi.Verifier.UnfinishedReasoning;
 import org.waggle.executor.reward.judge.VerdictForm;
 
 class VerdictRewardTest {
     private static double score(VerdictForm form, String answer, String text) {
-        return new VerdictReward(form)
+        return new VerdictReward(form, UnfinishedReasoning.ZERO)
                 .score(
                         new Problem("1", "?", answer, Map.of()),
                         new Completion(

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.waggle.common.spi.Verifier.UnfinishedReasoning;
 import org.waggle.executor.reward.Judged;
 
 class SingleAnswerTest {
@@ -17,6 +18,7 @@ class SingleAnswerTest {
         <answer>7</answer>                                      | 0
         """)
     void onlyOneFinalBoxedAnswerPasses(String completion, double expected) {
-        assertThat(Judged.by(new SingleAnswer(), completion)).containsExactly(expected);
+        assertThat(Judged.by(new SingleAnswer(UnfinishedReasoning.ZERO), completion))
+                .containsExactly(expected);
     }
 }

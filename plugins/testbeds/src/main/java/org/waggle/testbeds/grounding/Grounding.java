@@ -55,21 +55,10 @@ public record Grounding(
         ANSWER
     }
 
-    /** Checks the weights. */
     public Grounding {
         check("hit", hit);
         check("overlap", overlap);
         check("edges", edges);
-    }
-
-    /** Reads boxes on images in the model's coordinates. */
-    public Grounding(double hit, double overlap, double edges, UnfinishedReasoning unfinishedReasoning) {
-        this(hit, overlap, edges, unfinishedReasoning, Coordinates.MODEL);
-    }
-
-    /** Gives no credit for unfinished reasoning. */
-    public Grounding(double hit, double overlap, double edges) {
-        this(hit, overlap, edges, UnfinishedReasoning.ZERO);
     }
 
     private static void check(String key, double weight) {

@@ -31,10 +31,6 @@ public record InstructionFollowing(
         @Later("score") @Default("zero") @Doc(UnfinishedReasoning.DOC)
         UnfinishedReasoning unfinishedReasoning)
         implements CompletionVerifier {
-    /** Gives no credit for unfinished reasoning. */
-    public InstructionFollowing(boolean partialCredit, boolean allowEmpty) {
-        this(partialCredit, allowEmpty, UnfinishedReasoning.ZERO);
-    }
 
     @Override
     public Set<String> neededColumns(Set<String> columns) {

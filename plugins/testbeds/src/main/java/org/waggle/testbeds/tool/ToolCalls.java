@@ -56,15 +56,9 @@ public record ToolCalls(
     private static final List<String> TAGS = List.of(SyntheticCall.TAG, "response");
     private static final Pattern BETWEEN_CALLS = Pattern.compile("</%1$s>\\s*+<%1$s>".formatted(SyntheticCall.TAG));
 
-    /** Validates the format weights. */
     public ToolCalls {
         check("first-form-share", firstFormShare);
         check("last-form-share", lastFormShare);
-    }
-
-    /** Gives no credit for unfinished reasoning. */
-    public ToolCalls(double firstFormShare, double lastFormShare, boolean partialCredit, boolean think) {
-        this(firstFormShare, lastFormShare, partialCredit, think, UnfinishedReasoning.ZERO);
     }
 
     private static void check(String key, double share) {
@@ -87,7 +81,7 @@ public record ToolCalls(
         Problem problem = group.problem();
         String answer = problem.answerFor("tool-calls");
         List<SyntheticCall> right = right(problem, answer);
-        FormatTags form = new FormatTags(tags(answer, right));
+        FormatTags form = new FormatTags(tags(answer, right), UnfinishedReasoning.ZERO);
         boolean needsOneBlock = answer.contains("<" + SyntheticCall.TAG + ">")
                 && !BETWEEN_CALLS.matcher(answer).find();
         return Scores.of(group.completions().stream()

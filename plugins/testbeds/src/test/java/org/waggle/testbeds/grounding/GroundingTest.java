@@ -13,9 +13,11 @@ import org.waggle.executor.image.ImageGrid;
 import org.waggle.executor.reward.Judged;
 
 class GroundingTest {
-    private static final Grounding HIT = new Grounding(1, 0, 0);
-    private static final Grounding OVERLAP = new Grounding(0, 1, 0);
-    private static final Grounding EDGES = new Grounding(0, 0, 1);
+    private static final Grounding HIT = new Grounding(1, 0, 0, UnfinishedReasoning.ZERO, Grounding.Coordinates.MODEL);
+    private static final Grounding OVERLAP =
+            new Grounding(0, 1, 0, UnfinishedReasoning.ZERO, Grounding.Coordinates.MODEL);
+    private static final Grounding EDGES =
+            new Grounding(0, 0, 1, UnfinishedReasoning.ZERO, Grounding.Coordinates.MODEL);
 
     private static Problem problem(String answer, String width) {
         return new Problem("p1", "", answer, Map.of("width", width, "height", "8"));
@@ -28,7 +30,9 @@ class GroundingTest {
 
     @Test
     void theAnswerItselfHasAllThree() {
-        assertThat(score(new Grounding(1, 0.25, 0.125), "It is at [2, 2, 4, 6]."))
+        assertThat(score(
+                        new Grounding(1, 0.25, 0.125, UnfinishedReasoning.ZERO, Grounding.Coordinates.MODEL),
+                        "It is at [2, 2, 4, 6]."))
                 .isEqualTo(1.375);
     }
 
@@ -112,8 +116,11 @@ class GroundingTest {
         assertThatThrownBy(() -> Judged.by(HIT, problem("2,2,4,6", "wide"), ""))
                 .isInstanceOf(RunException.class)
                 .hasMessage("Invalid width: 'wide' of problem p1 (must be the screen size, an integer >= 1)");
-        assertThatThrownBy(() -> new Grounding(-1, 0, 0)).hasMessage("Invalid hit: -1.0 (must be >= 0)");
-        assertThatThrownBy(() -> new Grounding(0, -1, 0)).hasMessage("Invalid overlap: -1.0 (must be >= 0)");
-        assertThatThrownBy(() -> new Grounding(0, 0, -1)).hasMessage("Invalid edges: -1.0 (must be >= 0)");
+        assertThatThrownBy(() -> new Grounding(-1, 0, 0, UnfinishedReasoning.ZERO, Grounding.Coordinates.MODEL))
+                .hasMessage("Invalid hit: -1.0 (must be >= 0)");
+        assertThatThrownBy(() -> new Grounding(0, -1, 0, UnfinishedReasoning.ZERO, Grounding.Coordinates.MODEL))
+                .hasMessage("Invalid overlap: -1.0 (must be >= 0)");
+        assertThatThrownBy(() -> new Grounding(0, 0, -1, UnfinishedReasoning.ZERO, Grounding.Coordinates.MODEL))
+                .hasMessage("Invalid edges: -1.0 (must be >= 0)");
     }
 }

@@ -8,6 +8,7 @@ import org.junit.jupiter.api.Test;
 import org.waggle.common.data.Problem;
 import org.waggle.common.data.Seed;
 import org.waggle.common.data.Split;
+import org.waggle.common.spi.Verifier.UnfinishedReasoning;
 import org.waggle.executor.reward.Judged;
 
 class ScreenBoxesTest {
@@ -38,7 +39,10 @@ class ScreenBoxesTest {
                     assertThat(rows[row].charAt(column) == label).isEqualTo(isInside);
                 }
             }
-            assertThat(Judged.by(new Grounding(1, 1, 1), problem, problem.answer()))
+            assertThat(Judged.by(
+                            new Grounding(1, 1, 1, UnfinishedReasoning.ZERO, Grounding.Coordinates.MODEL),
+                            problem,
+                            problem.answer()))
                     .isEqualTo(3);
         }
     }

@@ -19,6 +19,7 @@ import org.waggle.common.data.Preference;
 import org.waggle.common.data.Problem;
 import org.waggle.common.data.Seed;
 import org.waggle.common.data.Split;
+import org.waggle.common.spi.Verifier.UnfinishedReasoning;
 import org.waggle.executor.image.ImageFile;
 import org.waggle.executor.image.ImageGrid;
 import org.waggle.executor.image.ProblemImages;
@@ -129,7 +130,11 @@ class ScreenshotsTest {
         String completion = task.demonstration(problem, SEED);
 
         assertThat(Box.last(completion)).isEqualTo(Box.last(problem.answer()).map(box -> box.scaled(4, 5)));
-        assertThat(Judged.by(new Grounding(0, 1, 0), problem, completion)).isGreaterThan(0.999);
+        assertThat(Judged.by(
+                        new Grounding(0, 1, 0, UnfinishedReasoning.ZERO, Grounding.Coordinates.MODEL),
+                        problem,
+                        completion))
+                .isGreaterThan(0.999);
     }
 
     @Test

@@ -8,12 +8,13 @@ import java.util.Map;
 import org.junit.jupiter.api.Test;
 import org.waggle.common.data.Problem;
 import org.waggle.common.failure.RunException;
+import org.waggle.common.spi.Verifier.UnfinishedReasoning;
 import org.waggle.executor.reward.Judged;
 
 class InstructionFollowingTest {
     private static double score(boolean partialCredit, String constraints, String reply) {
         Problem problem = new Problem("p1", "", "", Map.of("constraints", constraints));
-        return Judged.by(new InstructionFollowing(partialCredit, false), problem, reply);
+        return Judged.by(new InstructionFollowing(partialCredit, false, UnfinishedReasoning.ZERO), problem, reply);
     }
 
     @Test
@@ -58,7 +59,8 @@ class InstructionFollowingTest {
         assertThat(score(true, "without b", "")).isZero();
         assertThat(score(true, "without b", "<think>a</think> ")).isZero();
         Problem problem = new Problem("p1", "", "", Map.of("constraints", "without b"));
-        assertThat(Judged.by(new InstructionFollowing(true, true), problem, "")).isEqualTo(1);
+        assertThat(Judged.by(new InstructionFollowing(true, true, UnfinishedReasoning.ZERO), problem, ""))
+                .isEqualTo(1);
     }
 
     @Test

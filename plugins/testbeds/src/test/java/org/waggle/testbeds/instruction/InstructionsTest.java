@@ -9,11 +9,13 @@ import org.junit.jupiter.api.Test;
 import org.waggle.common.data.Problem;
 import org.waggle.common.data.Seed;
 import org.waggle.common.data.Split;
+import org.waggle.common.spi.Verifier.UnfinishedReasoning;
 import org.waggle.executor.reward.Judged;
 
 class InstructionsTest {
     private static final Seed SEED = new Seed(4);
-    private static final InstructionFollowing ALL_MET = new InstructionFollowing(false, false);
+    private static final InstructionFollowing ALL_MET =
+            new InstructionFollowing(false, false, UnfinishedReasoning.ZERO);
 
     private static Instructions task(int constraints, String letters, int maxLength) {
         return new Instructions(constraints, letters, maxLength, "{constraints}", 0, 1, 0.1);

@@ -10,13 +10,14 @@ import org.waggle.common.data.Problem;
 import org.waggle.common.data.Seed;
 import org.waggle.common.failure.RunException;
 import org.waggle.common.spi.StepContext;
+import org.waggle.common.spi.Verifier.UnfinishedReasoning;
 import org.waggle.executor.Examples;
 
 class ToolCallsTest {
     private static final String A = "{'name': 'a', 'parameters': {'x': 1, 'y': 'b'}}";
     private static final String C = "{'name': 'c', 'parameters': {}}";
-    private static final ToolCalls CALLS = new ToolCalls(0, 0, true, false);
-    private static final ToolCalls FORM = new ToolCalls(1, 1, true, false);
+    private static final ToolCalls CALLS = new ToolCalls(0, 0, true, false, UnfinishedReasoning.ZERO);
+    private static final ToolCalls FORM = new ToolCalls(1, 1, true, false, UnfinishedReasoning.ZERO);
 
     private static double score(ToolCalls reward, String answer, String reply) {
         return score(reward, answer, reply, Examples.CONTEXT);
@@ -90,7 +91,7 @@ class ToolCallsTest {
         String both = tagged(A) + "<response>Done.</response>";
         assertThat(score(FORM, both, both)).isEqualTo(1);
         assertThat(score(FORM, both, tagged(A))).isZero();
-        ToolCalls thinking = new ToolCalls(1, 1, true, true);
+        ToolCalls thinking = new ToolCalls(1, 1, true, true, UnfinishedReasoning.ZERO);
         assertThat(score(thinking, A, tagged(A))).isZero();
         assertThat(score(thinking, A, "<think>a?</think>" + tagged(A))).isEqualTo(1);
     }
@@ -114,7 +115,7 @@ class ToolCallsTest {
 
     @Test
     void theScoreMovesFromFormToCalls() {
-        ToolCalls reward = new ToolCalls(0.5, 0.1, true, false);
+        ToolCalls reward = new ToolCalls(0.5, 0.1, true, false, UnfinishedReasoning.ZERO);
         String formed = tagged("{'name': 'b', 'parameters': {}}");
         // Steps 1 and 3 of 4: nothing and half of the phase are over.
         assertThat(score(reward, A, formed, new StepContext(1, 4, new Seed(1)))).isEqualTo(0.5);
@@ -125,16 +126,16 @@ class ToolCallsTest {
 
     @Test
     void withoutPartialCreditAllCallsMustBeRight() {
-        ToolCalls coarse = new ToolCalls(0, 0, false, false);
+        ToolCalls coarse = new ToolCalls(0, 0, false, false, UnfinishedReasoning.ZERO);
         assertThat(score(coarse, A, tagged(A))).isEqualTo(1);
         assertThat(score(coarse, A, tagged(A, C))).isZero();
     }
 
     @Test
     void sharesAndAnswersThatMeanNothingAreRefused() {
-        assertThatThrownBy(() -> new ToolCalls(1.5, 0, true, false))
+        assertThatThrownBy(() -> new ToolCalls(1.5, 0, true, false, UnfinishedReasoning.ZERO))
                 .hasMessage("Invalid first-form-share: 1.5 (must be in [0, 1])");
-        assertThatThrownBy(() -> new ToolCalls(0, -1, true, false))
+        assertThatThrownBy(() -> new ToolCalls(0, -1, true, false, UnfinishedReasoning.ZERO))
                 .hasMessage("Invalid last-form-share: -1.0 (must be in [0, 1])");
         assertThatThrownBy(() -> score(CALLS, "42", tagged(A)))
                 .isInstanceOf(RunException.class)

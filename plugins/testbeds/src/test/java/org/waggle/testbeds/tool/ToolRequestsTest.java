@@ -9,6 +9,7 @@ import org.junit.jupiter.api.Test;
 import org.waggle.common.data.Problem;
 import org.waggle.common.data.Seed;
 import org.waggle.common.data.Split;
+import org.waggle.common.spi.Verifier.UnfinishedReasoning;
 import org.waggle.executor.Examples;
 
 class ToolRequestsTest {
@@ -30,7 +31,7 @@ class ToolRequestsTest {
         Problem before = task.problem(SEED, Split.TRAIN, 400);
         for (int i = 0; i < 400; i++) {
             Problem problem = task.problem(SEED, Split.TRAIN, i);
-            double[] scores = new ToolCalls(0.5, 0, true, false)
+            double[] scores = new ToolCalls(0.5, 0, true, false, UnfinishedReasoning.ZERO)
                     .score(Examples.group(problem, problem.answer(), before.answer()), Examples.CONTEXT)
                     .values();
             assertThat(scores[0]).isEqualTo(1);
