@@ -2,13 +2,16 @@ package org.waggle.driver.dataset.snapshot;
 
 import static org.apache.spark.sql.functions.max;
 
+import java.util.List;
 import java.util.OptionalDouble;
 import java.util.function.Function;
+import org.apache.hadoop.fs.Path;
 import org.apache.spark.api.java.function.FilterFunction;
 import org.apache.spark.api.java.function.MapFunction;
 import org.apache.spark.sql.Dataset;
 import org.apache.spark.sql.Encoders;
 import org.apache.spark.sql.Row;
+import org.waggle.common.storage.Storage;
 import org.waggle.driver.dataset.format.Fingerprint;
 import org.waggle.driver.dataset.reader.ReadFailure;
 import org.waggle.driver.dataset.reader.SmallBatches;
@@ -35,22 +38,43 @@ record HeldOutCutoff(Snapshot snapshot, DataOrigin trained) {
         return heldOut instanceof HeldOut.Share held ? held.share() : 0;
     }
 
-    /** Returns the cutoff that holds out this many prompts, or all if there are no more. */
-    double ofCount(int count) {
-        return withHashes(hashes -> above(hashes, count));
+    /** Writes the rows of a whole dataset, and writes them again if its fraction held out none by chance. */
+    SnapshotManifest writeAll(Path folder) {
+        SnapshotManifest first = write(folder, List.of());
+        OptionalDouble raised = ofEmptySplit(first);
+        if (raised.isEmpty()) {
+            return first;
+        }
+        Storage storage = snapshot.storage();
+        first.parts().forEach(part -> storage.delete(new Path(folder, part.file())));
+        return snapshot.splitAt(raised.getAsDouble()).writeData(folder, trained, List.of());
+    }
+
+    /**
+     * Writes the rows once. A count holds out that many prompts, or all if there are no more.
+     *
+     * @param before the held-out files of an earlier run of the series; with any, a count holds out no new prompt
+     */
+    SnapshotManifest write(Path folder, List<String> before) {
+        Snapshot writer = snapshot.settings().heldOut() instanceof HeldOut.Count held && before.isEmpty()
+                ? snapshot.splitAt(withHashes(hashes -> above(hashes, held.count())))
+                : snapshot;
+        return writer.writeData(folder, trained, before);
     }
 
     /**
      * Returns a higher cutoff if a fraction amounts to at least one prompt, but by chance selected none. It holds out
      * that fraction of the prompts, rounded up, and leaves at least one to train on.
      */
-    OptionalDouble ofEmptySplit(SnapshotManifest written) {
+    private OptionalDouble ofEmptySplit(SnapshotManifest written) {
         double share = snapshot.cutoff();
         if (written.counts().containsKey(RowStatus.HELD_OUT)
                 || written.counts().getOrDefault(RowStatus.TRAIN, 0L) * share < 1) {
             return OptionalDouble.empty();
         }
-        return withHashes(hashes -> {
+        return withHashes(query -> {
+            // Both jobs read this RDD's shuffle files. Each job on the query itself would validate the rows again.
+            Dataset<Double> hashes = snapshot.session().createDataset(query.rdd(), Encoders.DOUBLE());
             long prompts = hashes.count();
             return prompts * share < 1
                     ? OptionalDouble.empty()

@@ -31,7 +31,9 @@ public record SampleSnapshot(Snapshot whole) {
                         + " that sample; train validates every row, and so does check --all-rows")
                 .formatted(whole.settings().path(), sample.total(), RowSample.ROWS));
         Snapshot sampled = whole.of(sample);
-        String lacking = lacking(sampled, sampled.write(whole.storage(), folder, origin, List.of()));
+        SnapshotManifest manifest = sampled.writeData(folder, origin, List.of());
+        manifest.write(whole.storage(), folder);
+        String lacking = lacking(sampled, manifest);
         if (lacking.isEmpty()) {
             return sample;
         }

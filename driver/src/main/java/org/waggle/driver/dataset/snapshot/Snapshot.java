@@ -8,7 +8,6 @@ import java.util.EnumMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.OptionalDouble;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.function.Function;
@@ -50,7 +49,6 @@ import org.waggle.driver.spark.files.CountedParquet;
 import org.waggle.executor.policy.ModelSpec;
 import org.waggle.executor.task.Dataset;
 import org.waggle.executor.task.Decontamination;
-import org.waggle.executor.task.HeldOut;
 import org.waggle.executor.task.Packing;
 import org.waggle.executor.task.Preprocessing;
 import org.waggle.executor.task.RowTask;
@@ -100,21 +98,16 @@ public record Snapshot(
                 HeldOutCutoff.initial(settings.heldOut(), rows));
     }
 
-    private Snapshot splitAt(double other) {
+    Snapshot splitAt(double other) {
         return new Snapshot(spark, settings, model, required, ObservedSchema.on(spark), sample, other);
     }
 
     /** Writes the snapshot of all files into a folder, and its manifest last. */
     public SnapshotManifest write(Path folder) {
-        Storage storage = storage();
         DataOrigin all = origins().all(settings);
-        SnapshotManifest manifest = writeData(storage, folder, all, List.of());
-        OptionalDouble raised = new HeldOutCutoff(this, all).ofEmptySplit(manifest);
-        if (raised.isPresent()) {
-            manifest.parts().forEach(part -> storage.delete(new Path(folder, part.file())));
-            manifest = splitAt(raised.getAsDouble()).writeData(storage, folder, all, List.of());
-        }
-        manifest.write(storage, folder);
+        requireTrainable();
+        SnapshotManifest manifest = new HeldOutCutoff(this, all).writeAll(folder);
+        manifest.write(storage(), folder);
         return checked(manifest, all);
     }
 
@@ -155,7 +148,9 @@ public record Snapshot(
         storage.delete(folder);
         storage.makeFolder(folder);
         increment.write(storage, folder);
-        SnapshotManifest manifest = write(storage, folder, increment.rows(), before);
+        requireTrainable();
+        SnapshotManifest manifest = new HeldOutCutoff(this, increment.rows()).write(folder, before);
+        manifest.write(storage, folder);
         // New data may lack a column that earlier files have, so only the first run is checked.
         return increment.heldOutBefore().isEmpty() ? checked(manifest, increment.rows()) : manifest;
     }
@@ -168,18 +163,9 @@ public record Snapshot(
         }
     }
 
-    SnapshotManifest write(Storage storage, Path folder, DataOrigin trained, List<String> before) {
-        SnapshotManifest manifest = writeData(storage, folder, trained, before);
-        manifest.write(storage, folder);
-        return manifest;
-    }
-
-    private SnapshotManifest writeData(Storage storage, Path folder, DataOrigin trained, List<String> before) {
-        requireTrainable();
-        Snapshot writer = settings.heldOut() instanceof HeldOut.Count held && sample.isAll() && before.isEmpty()
-                ? splitAt(new HeldOutCutoff(this, trained).ofCount(held.count()))
-                : this;
-        return SmallBatches.during(session(), settings, () -> writer.writeFiles(storage, folder, trained, before));
+    /** Writes the rows, split at this writer's cutoff, and returns their manifest without storing it. */
+    SnapshotManifest writeData(Path folder, DataOrigin trained, List<String> before) {
+        return SmallBatches.during(session(), settings, () -> writeFiles(storage(), folder, trained, before));
     }
 
     private SnapshotManifest writeFiles(Storage storage, Path folder, DataOrigin trained, List<String> before) {
