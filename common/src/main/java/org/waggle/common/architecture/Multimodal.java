@@ -33,7 +33,6 @@ public record Multimodal(
     private static final String TEXT_CONFIG = "text_config";
     private static final String TIED = "tie_word_embeddings";
 
-    /** Copies the lists, and validates the prefix. */
     public Multimodal {
         Check.that(PREFIXES.contains(prefix), "prefix", prefix, "must be one of " + PREFIXES);
         classes = List.copyOf(classes);

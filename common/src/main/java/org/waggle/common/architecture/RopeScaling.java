@@ -50,7 +50,6 @@ public sealed interface RopeScaling extends Serializable {
      * @param factor how much longer sequences may be, above 0
      */
     record Linear(double factor) implements RopeScaling {
-        /** Checks the factor. */
         public Linear {
             positive("factor", factor);
         }
@@ -72,7 +71,6 @@ public sealed interface RopeScaling extends Serializable {
      */
     record Llama3(double factor, double lowFrequencyFactor, double highFrequencyFactor, int originalPositions)
             implements RopeScaling {
-        /** Checks every range. */
         public Llama3 {
             positive("factor", factor);
             positive("low_freq_factor", lowFrequencyFactor);

@@ -37,7 +37,6 @@ public record Manifest(
 
     private static final String RECOVERY = "recovery";
 
-    /** Copies the list of files. */
     public Manifest {
         files = List.copyOf(files);
     }

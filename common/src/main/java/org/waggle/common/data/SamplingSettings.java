@@ -42,7 +42,6 @@ public record SamplingSettings(
         return temperature == 0 ? 1 : temperature;
     }
 
-    /** Copies the list and checks every range. */
     public SamplingSettings {
         Check.that(temperature >= 0, "temperature", temperature, "must be >= 0; 0 is greedy");
         Check.that(topK >= 0, "top-k", topK, "must be >= 0; 0 keeps all tokens");

@@ -1,6 +1,5 @@
 package org.waggle.common.episode;
 
-import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.JsonNode;
 import java.net.URLDecoder;
 import java.nio.CharBuffer;
@@ -110,11 +109,7 @@ final class ResultTemplate {
     }
 
     private static Stream<String> values(String arguments) {
-        try {
-            return leaves(Json.parse(arguments));
-        } catch (JsonProcessingException e) {
-            return Stream.of(arguments);
-        }
+        return Json.tryParse(arguments).map(ResultTemplate::leaves).orElseGet(() -> Stream.of(arguments));
     }
 
     private static Stream<String> leaves(JsonNode node) {

@@ -35,7 +35,6 @@ public sealed interface CorrectionRecipe extends Component {
             + " ratio.")
     record Truncated(
             @Doc("Cap on the importance ratio, >= 1.") double threshold) implements CorrectionRecipe {
-        /** Checks the threshold. */
         public Truncated {
             check(threshold);
         }
@@ -51,7 +50,6 @@ public sealed interface CorrectionRecipe extends Component {
     record Masked(
             @Doc("Importance ratio above which a token is masked, >= 1.")
             double threshold) implements CorrectionRecipe {
-        /** Checks the threshold. */
         public Masked {
             check(threshold);
         }

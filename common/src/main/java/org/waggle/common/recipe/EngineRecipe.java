@@ -104,7 +104,6 @@ public record EngineRecipe(
                 + " executors are being lost. Does not affect results, and may change on resume.")
         String stateReplicas)
         implements Serializable {
-    /** Checks every range. */
     public EngineRecipe {
         Check.that(lanes >= 1, "lanes", lanes, "must be >= 1");
         Check.that(threadsPerLane >= 1, "threads-per-lane", threadsPerLane, "must be >= 1");

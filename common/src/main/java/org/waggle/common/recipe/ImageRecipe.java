@@ -44,7 +44,6 @@ public record ImageRecipe(
         FALSE
     }
 
-    /** Checks every range. */
     public ImageRecipe {
         Check.that(longestEdge >= 0, "longest-edge", longestEdge, "must be >= 0");
         Check.that(tileSize >= 0, "tile-size", tileSize, "must be >= 0");

@@ -14,7 +14,6 @@ public sealed interface NewDataRecipe extends Component {
             @Doc("Minimum file age in minutes. Younger files may be incomplete and are left for the next run.")
             int settleMinutes)
             implements NewDataRecipe {
-        /** Checks the range. */
         public Modified {
             Check.that(settleMinutes >= 0, "settle-minutes", settleMinutes, "must be >= 0");
         }
@@ -29,7 +28,6 @@ public sealed interface NewDataRecipe extends Component {
             @Doc("Whether to skip the newest partition, which may be incomplete, until a newer one exists.")
             boolean leaveNewest)
             implements NewDataRecipe {
-        /** Checks the name. */
         public Partition {
             Check.that(name.matches("[A-Za-z0-9_.-]+"), "name", name, "must be letters, digits, '_', '.', '-'");
         }
@@ -45,7 +43,6 @@ public sealed interface NewDataRecipe extends Component {
             @Doc("Whether to skip rows with the newest value, which may be incomplete, until a newer value exists.")
             boolean leaveNewest)
             implements NewDataRecipe {
-        /** Checks the name. */
         public Column {
             Check.that(!name.isBlank(), "name", "''", "must name a column");
         }

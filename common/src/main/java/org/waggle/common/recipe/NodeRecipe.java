@@ -43,7 +43,6 @@ public record NodeRecipe(
         @Doc("Nodes whose groups this node may train on. The default, [], means all others.")
         List<String> drawsFrom)
         implements Serializable {
-    /** Sorts the maps. */
     public NodeRecipe {
         rewards = new TreeMap<>(rewards);
         optimizers = new TreeMap<>(optimizers);

@@ -60,7 +60,6 @@ public record OptimizerRecipe(
         this(learningRate, beta1, beta2, epsilon, weightDecay, clipNorm, schedule, Moments.FRESH);
     }
 
-    /** Checks every range. */
     public OptimizerRecipe {
         Check.that(learningRate > 0, "learning-rate", learningRate, "must be > 0");
         Check.that(beta1 >= 0 && beta1 < 1, "beta1", beta1, "must be in [0, 1)");

@@ -214,25 +214,7 @@ public record Recipe(
     }
 
     private Recipe withTaskAndNodes(Task otherTask, Map<String, NodeRecipe> otherNodes) {
-        return new Recipe(
-                name,
-                seed,
-                models,
-                otherTask,
-                environment,
-                episodes,
-                rewards,
-                evaluators,
-                validation,
-                engine,
-                checkpoints,
-                otherNodes,
-                exchange,
-                scheduled,
-                trackers,
-                rollouts,
-                warnings,
-                phases);
+        return Records.with(Records.with(this, "task", otherTask), "nodes", otherNodes);
     }
 
     /**

@@ -33,7 +33,6 @@ public sealed interface ReferenceRecipe extends Component {
     @Doc("A frozen copy of the policy that is synchronized with it at a fixed interval.")
     record Periodic(
             @Doc("Synchronization interval in steps, >= 1.") int everySteps) implements ReferenceRecipe {
-        /** Checks the number of steps. */
         public Periodic {
             Check.that(everySteps >= 1, "every-steps", everySteps, "must be >= 1");
         }

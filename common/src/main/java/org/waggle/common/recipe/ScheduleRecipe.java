@@ -48,7 +48,6 @@ public record ScheduleRecipe(
         return (int) (warmUp < 1 ? Math.ceil(warmUp * updates) : warmUp);
     }
 
-    /** Checks every range. */
     public ScheduleRecipe {
         Check.that(Interval.isValid(warmUp), "warm-up", warmUp, "must be an integer >= 0, or a fraction below 1");
         Check.that(finalFraction >= 0 && finalFraction <= 1, "final-fraction", finalFraction, "must be in [0, 1]");

@@ -51,7 +51,6 @@ public sealed interface ScheduledRecipe extends Component {
                     "Number of most recent runs to keep, in addition to the promoted run and the next run's starting point.")
             int keepRuns)
             implements ScheduledRecipe {
-        /** Checks every range. */
         public Series {
             Check.that(minProblems >= 1, "min-problems", minProblems, "must be >= 1");
             Check.that(tolerance >= 0 && Double.isFinite(tolerance), "tolerance", tolerance, "must be >= 0");

@@ -15,7 +15,6 @@ public record TaskRecipe(
 
         @Doc("Reward functions by name. Each scores every completion and forms one reward channel.")
         Map<String, Reward> rewards) {
-    /** Sorts the channels. */
     public TaskRecipe {
         Check.that(!rewards.isEmpty(), "rewards", "{}", "must name at least one reward channel");
         rewards = new TreeMap<>(rewards);

@@ -7,6 +7,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.PropertyNamingStrategies;
 import java.io.IOException;
+import java.util.Optional;
 import java.util.stream.Stream;
 import java.util.stream.StreamSupport;
 
@@ -51,6 +52,15 @@ public final class Json {
     /** Parses JSON, rejecting trailing tokens. */
     public static JsonNode parse(String text) throws JsonProcessingException {
         return MAPPER.readTree(text);
+    }
+
+    /** Parses a text that need not be JSON; empty if it is not. A blank text gives a missing node. */
+    public static Optional<JsonNode> tryParse(String text) {
+        try {
+            return Optional.of(parse(text));
+        } catch (JsonProcessingException e) {
+            return Optional.empty();
+        }
     }
 
     /** Streams the elements of an array or the values of an object. Spark 3.5's Jackson has no such method. */

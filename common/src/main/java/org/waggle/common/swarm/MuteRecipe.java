@@ -27,7 +27,6 @@ public record MuteRecipe(
         @Default("50") @Doc("Mute duration in rounds, >= 1.")
         int rounds)
         implements Serializable {
-    /** Checks every range. */
     public MuteRecipe {
         Check.that(after >= 1, "after", after, "must be >= 1");
         Check.that(rounds >= 1, "rounds", rounds, "must be >= 1");

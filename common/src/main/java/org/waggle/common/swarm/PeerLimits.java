@@ -35,7 +35,6 @@ public record PeerLimits(
         @Default("67108864") @Doc("Bytes of rejected files kept for inspection in the run's exchange/quarantine, >= 0.")
         long quarantineBytes)
         implements Serializable {
-    /** Checks every range. */
     public PeerLimits {
         Check.that(
                 fileBytes >= 1024 && fileBytes <= 1 << 28, "file-bytes", fileBytes, "must be from 1024 to 268435456");

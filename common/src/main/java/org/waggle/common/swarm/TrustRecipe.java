@@ -20,7 +20,6 @@ public sealed interface TrustRecipe extends Component {
     record Keys(
             @Doc("Public keys of 64 hexadecimal digits, as printed by waggle swarm-key.")
             List<String> keys) implements TrustRecipe {
-        /** Checks each key. */
         public Keys {
             Check.that(!keys.isEmpty(), "keys", "[]", "must name at least one key");
             keys.forEach(key -> Check.that(key.matches(KEY), "keys", key, "must be 64 hexadecimal digits each"));
@@ -36,7 +35,6 @@ public sealed interface TrustRecipe extends Component {
                     + " start and on resume.")
             String path)
             implements TrustRecipe {
-        /** Checks that there is a path. */
         public Listed {
             Check.that(!path.isBlank(), "path", "''", "must be a file of keys");
         }

@@ -15,10 +15,10 @@ import java.util.List;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
-import java.util.stream.StreamSupport;
 import org.apache.hadoop.fs.FSDataInputStream;
 import org.apache.hadoop.fs.Path;
 import org.waggle.common.failure.RunException;
+import org.waggle.common.storage.Json;
 import org.waggle.common.storage.Storage;
 import org.waggle.common.weights.SafetensorsFile.Entry;
 
@@ -156,9 +156,7 @@ record SafetensorsHeader(long dataBegin, long dataBytes, SortedMap<String, Entry
         if (!array.isArray()) {
             throw new IllegalArgumentException("not an array");
         }
-        return StreamSupport.stream(array.spliterator(), false)
-                .mapToLong(SafetensorsHeader::extent)
-                .toArray();
+        return Json.elements(array).mapToLong(SafetensorsHeader::extent).toArray();
     }
 
     private static long extent(JsonNode number) {

@@ -20,7 +20,7 @@ import org.waggle.driver.report.chart.ChartSeries;
 import org.waggle.executor.evaluator.Drift;
 
 /** The charts of a report, in reading order. */
-final class Plots {
+record Plots(RunMetrics run) {
     private static final double GIBIBYTE = 1L << 30;
     private static final double KIBIBYTE = 1 << 10;
     private static final List<String> STAGES = List.of("rollout", "score", "gradient", "update");
@@ -35,12 +35,6 @@ final class Plots {
 
     /** Stages that run only at some steps. They are not plotted, so the chart shows the cost common to all steps. */
     private static final List<String> OCCASIONAL_STAGES = List.of("evaluate", "checkpoint");
-
-    private final RunMetrics run;
-
-    Plots(RunMetrics run) {
-        this.run = run;
-    }
 
     /**
      * Returns the HTML of the main charts, which show whether the model improved in a phase.

@@ -4,7 +4,6 @@ import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.JsonNode;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
-import java.util.stream.StreamSupport;
 import org.waggle.common.data.Chat;
 import org.waggle.common.storage.Json;
 import org.waggle.executor.image.ImageMessages;
@@ -19,9 +18,7 @@ public final class PromptText {
             JsonNode messages = Json.parse(chat.json()).path("messages");
             return messages.size() < 2
                     ? prompt
-                    : StreamSupport.stream(messages.spliterator(), false)
-                            .map(PromptText::turn)
-                            .collect(Collectors.joining("\n"));
+                    : Json.elements(messages).map(PromptText::turn).collect(Collectors.joining("\n"));
         } catch (JsonProcessingException e) {
             return chat.json();
         }

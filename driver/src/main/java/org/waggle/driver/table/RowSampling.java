@@ -14,7 +14,6 @@ public record RowSampling(long seed, String seedColumn, int samples, boolean isN
     /** Maximum completions per row. More are rejected, because a task holds all of a row's completions at once. */
     private static final int MAX_SAMPLES = 16_384;
 
-    /** Validates the number of samples. */
     public RowSampling {
         Check.that(samples >= 1 && samples <= MAX_SAMPLES, "n", samples, "must be from 1 to " + MAX_SAMPLES);
     }

@@ -41,7 +41,6 @@ public final class StepChannel implements StepListener {
         FINISH
     }
 
-    /** Creates the channel of a script. */
     public StepChannel(ScriptChannel script) {
         this.script = script;
     }

@@ -21,7 +21,6 @@ import org.waggle.common.spi.StepContext;
 public record BatchMean(
         @Default("1e-8") @Doc("Added to the standard deviation for numerical stability, > 0.")
         double epsilon) implements SequenceAdvantage {
-    /** Checks epsilon. */
     public BatchMean {
         Check.that(epsilon > 0 && Double.isFinite(epsilon), "epsilon", epsilon, "must be > 0");
     }

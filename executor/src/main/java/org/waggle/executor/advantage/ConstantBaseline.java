@@ -16,7 +16,6 @@ public record ConstantBaseline(
         @Default("0.5") @Doc("Value subtracted from each reward; 0.5 weights rewards of 0 and 1 equally.")
         double baseline)
         implements SequenceAdvantage {
-    /** Checks that the baseline is finite. */
     public ConstantBaseline {
         Check.that(Double.isFinite(baseline), "baseline", baseline, "must be finite");
     }

@@ -42,7 +42,6 @@ public record GroupMean(
         BATCH
     }
 
-    /** Checks epsilon. */
     public GroupMean {
         Check.that(
                 epsilon > 0 && Double.isFinite(epsilon),

@@ -1,11 +1,9 @@
 package org.waggle.executor.advantage;
 
 import java.util.List;
-import java.util.SortedMap;
 import org.waggle.common.data.Completion;
 import org.waggle.common.data.Default;
 import org.waggle.common.data.Doc;
-import org.waggle.common.data.GroupSummary;
 import org.waggle.common.data.ScoredGroup;
 import org.waggle.common.data.StopReason;
 import org.waggle.common.failure.Check;
@@ -21,29 +19,14 @@ import org.waggle.common.spi.StepContext;
 @Doc("Wraps an estimator and excludes truncated completions from the loss. Their rewards still enter the baseline.")
 public record MaskTruncated(
         @Default("group-mean") @Doc("Advantage estimator, without a critic.")
-        AdvantageEstimator advantage) implements AdvantageEstimator {
+        AdvantageEstimator advantage) implements EstimatorWrapper {
     public MaskTruncated {
         Check.that(!advantage.usesCritic(), "advantage", "one with a critic", "must need none, such as group-mean");
     }
 
     @Override
-    public int smallestGroup() {
-        return advantage.smallestGroup();
-    }
-
-    @Override
-    public boolean usesReference() {
-        return advantage.usesReference();
-    }
-
-    @Override
     public boolean usesEntropy() {
         return advantage.usesEntropy();
-    }
-
-    @Override
-    public SortedMap<String, Double> stateAfter(List<GroupSummary> batch, StepContext context) {
-        return advantage.stateAfter(batch, context);
     }
 
     @Override
@@ -64,7 +47,7 @@ public record MaskTruncated(
     @Override
     public boolean[][] counted(ScoredGroup group) {
         boolean[][] counted =
-                advantage.choosesTokens() ? advantage.counted(group) : AdvantageEstimator.super.counted(group);
+                advantage.choosesTokens() ? advantage.counted(group) : EstimatorWrapper.super.counted(group);
         for (int index = 0; index < counted.length; index++) {
             counted[index] = masked(group.group().completions().get(index))
                     .trace()

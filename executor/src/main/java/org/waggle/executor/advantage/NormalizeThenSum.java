@@ -32,7 +32,6 @@ import org.waggle.common.spi.StepContext;
 public record NormalizeThenSum(
         @Default("1e-4") @Doc("Added to each standard deviation, > 0; TRL uses 1e-4.")
         double epsilon) implements AdvantageEstimator {
-    /** Checks epsilon. */
     public NormalizeThenSum {
         Check.that(epsilon > 0 && Double.isFinite(epsilon), "epsilon", epsilon, "must be > 0");
     }

@@ -1,10 +1,7 @@
 package org.waggle.executor.advantage;
 
-import java.util.List;
-import java.util.SortedMap;
 import org.waggle.common.data.Default;
 import org.waggle.common.data.Doc;
-import org.waggle.common.data.GroupSummary;
 import org.waggle.common.data.ScoredGroup;
 import org.waggle.common.data.TokenTrace;
 import org.waggle.common.failure.Check;
@@ -26,24 +23,9 @@ public record TopEntropyTokens(
         double share,
 
         @Default("group-mean") @Doc("Advantage estimator.") AdvantageEstimator advantage)
-        implements AdvantageEstimator {
+        implements EstimatorWrapper {
     public TopEntropyTokens {
         Check.that(share > 0 && share < 1, "share", share, "must be in (0, 1)");
-    }
-
-    @Override
-    public boolean usesReference() {
-        return advantage.usesReference();
-    }
-
-    @Override
-    public int smallestGroup() {
-        return advantage.smallestGroup();
-    }
-
-    @Override
-    public SortedMap<String, Double> stateAfter(List<GroupSummary> batch, StepContext context) {
-        return advantage.stateAfter(batch, context);
     }
 
     @Override

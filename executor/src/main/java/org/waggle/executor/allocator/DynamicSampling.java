@@ -27,7 +27,6 @@ public record DynamicSampling(
         @Default("8") @Doc("Group size: completions per prompt, >= 2.")
         int groupSize)
         implements Allocator {
-    /** Checks the sizes. */
     public DynamicSampling {
         Check.that(groups >= 1, "groups", groups, "must be >= 1");
         Check.that(groupSize >= 2, "group-size", groupSize, "must be >= 2: a single reward has no variance");

@@ -19,7 +19,6 @@ public record Fixed(
         @Doc("Group size: completions per prompt (num_generations in TRL); >= 2 for group-relative advantages.")
         int groupSize)
         implements Allocator {
-    /** Checks the size. */
     public Fixed {
         Check.that(groupSize >= 1, "group-size", groupSize, "must be >= 1");
     }

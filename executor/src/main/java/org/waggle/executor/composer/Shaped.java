@@ -23,7 +23,6 @@ public record Shaped(
         @Default("weighted-sum") @Doc("Composer applied after shaping.")
         Composer composer)
         implements Composer {
-    /** Sorts the channels. */
     public Shaped {
         Check.that(!channels.isEmpty(), "channels", channels, "must name at least one reward channel");
         channels = Collections.unmodifiableMap(new TreeMap<>(channels));

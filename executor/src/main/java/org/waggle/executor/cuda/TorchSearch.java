@@ -1,6 +1,5 @@
 package org.waggle.executor.cuda;
 
-import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.JsonNode;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -72,12 +71,7 @@ public record TorchSearch(Optional<TorchPackage> found, List<String> rejections)
 
     /** Parses the script's answer, which may follow the output of a wrapper or of {@code sitecustomize}. */
     private static Optional<JsonNode> lastLine(String output) {
-        try {
-            return Optional.of(
-                    Json.parse(output.lines().reduce((first, last) -> last).orElse("")));
-        } catch (JsonProcessingException e) {
-            return Optional.empty();
-        }
+        return Json.tryParse(output.lines().reduce((first, last) -> last).orElse(""));
     }
 
     private static TorchSearch rejected(String reason) {

@@ -28,7 +28,6 @@ public record ComputeSettings(
         Precision precision,
         Offload offload,
         boolean deterministic) {
-    /** Checks every range. */
     public ComputeSettings {
         Check.that(threads >= 1, "threads-per-lane", threads, "must be >= 1");
         Check.that(decodingThreads >= 1, "threads-per-rollout-lane", decodingThreads, "must be >= 1");

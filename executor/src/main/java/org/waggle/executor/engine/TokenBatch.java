@@ -31,7 +31,6 @@ public final class TokenBatch {
      * @param completions token ids, of any length; all of them are scored
      */
     public record Family(int[] prompt, List<int[]> completions) {
-        /** Checks that the prompt is not empty. */
         public Family {
             if (prompt.length == 0) {
                 throw new IllegalArgumentException(

@@ -43,7 +43,6 @@ public record Greedy(
     /** Name of the accuracy metric. */
     public static final String PASS = "pass@1";
 
-    /** Checks every range. */
     public Greedy {
         Check.that(problems >= 1, "problems", problems, "must be >= 1");
         Check.that(Double.isFinite(threshold), "threshold", threshold, "must be finite");

@@ -42,7 +42,6 @@ public record MajorityAtK(
         @Default("{}") @Doc("Sampling parameters. Temperature 0 is greedy decoding and requires samples: 1.")
         SamplingSettings sampling)
         implements AtKEvaluator {
-    /** Checks every range, and the expression. */
     public MajorityAtK {
         AtKEvaluator.check(problems, samples, k, threshold, sampling);
         AnswerPattern.check(answer);

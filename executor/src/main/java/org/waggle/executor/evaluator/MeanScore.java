@@ -33,7 +33,6 @@ public record MeanScore(
         @Default("{}") @Doc("Sampling parameters. Temperature 0 is greedy decoding and requires samples: 1.")
         SamplingSettings sampling)
         implements Evaluator {
-    /** Checks every range. */
     public MeanScore {
         AtKEvaluator.check(problems, samples, List.of(1), 0, sampling);
     }

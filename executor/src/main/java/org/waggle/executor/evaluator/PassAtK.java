@@ -35,7 +35,6 @@ public record PassAtK(
         @Default("{}") @Doc("Sampling parameters. Temperature 0 is greedy decoding and requires samples: 1.")
         SamplingSettings sampling)
         implements AtKEvaluator {
-    /** Checks every range. */
     public PassAtK {
         AtKEvaluator.check(problems, samples, k, threshold, sampling);
         k = List.copyOf(k);

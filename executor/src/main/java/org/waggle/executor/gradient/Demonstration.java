@@ -18,7 +18,7 @@ record Demonstration(Problem problem, String text, Seed seed) {
     static Demonstration of(Guarded<Task> task, Prompts prompts, Seed runSeed, long index) {
         Seed seed = runSeed.at("demonstration").at(index);
         return task.callWithoutTimeout("training problem " + index, it -> {
-            Problem problem = ImageGrid.noted(prompts.processor(), it.problem(runSeed, Split.TRAIN, index));
+            Problem problem = ImageGrid.noted(prompts::processor, it.problem(runSeed, Split.TRAIN, index));
             String text = it.demonstration(problem, seed);
             return new Demonstration(problem, Objects.requireNonNull(text, "demonstration"), seed);
         });

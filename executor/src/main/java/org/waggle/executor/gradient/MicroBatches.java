@@ -29,7 +29,6 @@ import org.waggle.executor.engine.TokenBatch;
 public record MicroBatches(int tokens, Function<TrainingSequence, SequenceCost> cost) {
     private static final GroupId ALONE = new GroupId(1, 0, 0);
 
-    /** Checks the limit. */
     public MicroBatches {
         Check.that(tokens >= 1, "micro-batch-tokens", tokens, "must be >= 1");
     }

@@ -1,7 +1,7 @@
 package org.waggle.executor.image;
 
-import java.util.List;
 import java.util.Optional;
+import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.waggle.common.data.Problem;
 import org.waggle.executor.tokenizer.ReservedExtra;
@@ -19,13 +19,13 @@ public record ImageGrid(int width, int height, int columns, int rows) {
     /**
      * Returns a problem with the model's grid on its last image, for rewards and tasks, which do not know the model. A
      * problem of text stays as it is.
+     *
+     * @param processor is called only for a problem with images, because looking a processor up may take a lock
      */
-    public static Problem noted(ImageProcessor processor, Problem problem) {
-        List<byte[]> images = ProblemImages.of(problem);
-        if (images.isEmpty()) {
-            return problem;
-        }
-        return processor.vision().grid(images.get(images.size() - 1)).notedIn(problem);
+    public static Problem noted(Supplier<ImageProcessor> processor, Problem problem) {
+        return ProblemImages.last(problem)
+                .map(image -> processor.get().vision().grid(image).notedIn(problem))
+                .orElse(problem);
     }
 
     /** Returns a problem with this grid. */

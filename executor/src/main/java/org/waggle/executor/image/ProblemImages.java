@@ -6,6 +6,7 @@ import java.nio.charset.StandardCharsets;
 import java.util.Base64;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.waggle.common.data.Problem;
@@ -40,6 +41,11 @@ public final class ProblemImages {
     /** Returns the bytes of each image's file; empty for a problem of text. */
     public static List<byte[]> of(Problem problem) {
         return encoded(problem).map(Base64.getDecoder()::decode).toList();
+    }
+
+    /** Returns the bytes of the last image's file, without decoding the others; empty for a problem of text. */
+    static Optional<byte[]> last(Problem problem) {
+        return encoded(problem).reduce((earlier, later) -> later).map(Base64.getDecoder()::decode);
     }
 
     /** Returns the number of images. */

@@ -1,8 +1,6 @@
 package org.waggle.executor.model;
 
-import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.node.NullNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.fasterxml.jackson.databind.node.TextNode;
@@ -26,6 +24,7 @@ import org.waggle.executor.policy.TokenizerCache;
 import org.waggle.executor.prompt.ChatTemplate;
 import org.waggle.executor.prompt.TokenizerEdits;
 import org.waggle.executor.tokenizer.Tokenizer;
+import org.waggle.executor.tokenizer.UntrustedJson;
 
 /**
  * Resolves an adapter's tokenizer. The files in the adapter's folder take precedence, because it was trained with them
@@ -41,7 +40,6 @@ record OwnTokenizer(Path folder, Map<String, String> own, Map<String, String> ba
     private static final String TEMPLATE = "chat_template";
     private static final String END = "eos_token";
     private static final String TEMPLATES = ".jinja";
-    private static final ObjectMapper JSON = new ObjectMapper();
 
     /** Returns whether the files contain a complete tokenizer. */
     static boolean isComplete(Map<String, String> files) {
@@ -192,10 +190,6 @@ record OwnTokenizer(Path folder, Map<String, String> own, Map<String, String> ba
     }
 
     private static JsonNode tree(Map<String, String> files, String name) {
-        try {
-            return JSON.readTree(files.getOrDefault(name, "{}"));
-        } catch (JsonProcessingException e) {
-            throw RunException.input("Cannot read %s: not JSON (%s)", name, e.getOriginalMessage());
-        }
+        return UntrustedJson.tree(files.getOrDefault(name, "{}"), name);
     }
 }

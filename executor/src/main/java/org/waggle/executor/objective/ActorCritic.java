@@ -51,7 +51,6 @@ public record ActorCritic(
         @Doc("Peak learning rate of the value head, which follows the optimizer's schedule; 0 for the policy's rate.")
         double valueLearningRate)
         implements Objective {
-    /** Checks every range. */
     public ActorCritic {
         Check.that(
                 valueCoefficient > 0 && Double.isFinite(valueCoefficient),

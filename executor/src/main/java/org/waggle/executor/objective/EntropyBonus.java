@@ -29,7 +29,6 @@ public record EntropyBonus(
         @Default("token-mean") @Doc("Entropy aggregation: token-mean, sequence-mean or fixed-length-mean.")
         Aggregation aggregation)
         implements ObjectiveWrapper {
-    /** Checks the coefficient. */
     public EntropyBonus {
         Check.that(
                 coefficient > 0 && Double.isFinite(coefficient),

@@ -15,7 +15,6 @@ import org.waggle.common.data.Doc;
 public record Hinge(
         @Default("0.1") @Doc("Inverse of the margin at which the loss reaches 0, > 0.")
         double beta) implements PairObjective {
-    /** Checks beta. */
     public Hinge {
         PairObjective.checkBeta(beta);
     }

@@ -16,7 +16,6 @@ import org.waggle.common.data.Doc;
 public record Ipo(
         @Default("0.1") @Doc("Regularization strength, > 0. The target margin is 1 / (2 beta).")
         double beta) implements PairObjective {
-    /** Checks beta. */
     public Ipo {
         PairObjective.checkBeta(beta);
     }

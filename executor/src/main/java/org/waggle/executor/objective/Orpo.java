@@ -26,7 +26,6 @@ public record Orpo(
     /** Cap on the mean log-probability, because probability 1 has infinite odds. */
     private static final double ALMOST_CERTAIN = -1e-7;
 
-    /** Checks every range. */
     public Orpo {
         Check.that(oddsWeight > 0 && Double.isFinite(oddsWeight), "odds-weight", oddsWeight, "must be > 0");
         Check.that(

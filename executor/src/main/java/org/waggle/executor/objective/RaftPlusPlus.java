@@ -18,7 +18,6 @@ public record RaftPlusPlus(
         @Default("0.2") @Doc("Upper clip range, > 0: the importance ratio is clipped at 1 + clip-high.")
         double clipHigh)
         implements TokenObjective {
-    /** Checks the bound. */
     public RaftPlusPlus {
         ClipBounds.checkHigh(clipHigh);
     }

@@ -20,7 +20,6 @@ public record Simpo(
         @Default("0.5") @Doc("Target reward margin (gamma), >= 0; the paper uses 0.5 to 1.6.")
         double margin)
         implements PairObjective {
-    /** Checks every range. */
     public Simpo {
         PairObjective.checkBeta(beta);
         Check.that(margin >= 0 && Double.isFinite(margin), "margin", margin, "must be >= 0");

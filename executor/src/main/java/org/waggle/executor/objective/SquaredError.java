@@ -36,7 +36,6 @@ public record SquaredError(
     /** Attachment key of a sequence's ratings: floats, [attributes], with NaN for a missing rating. */
     public static final String RATINGS = "ratings";
 
-    /** Checks every range. */
     public SquaredError {
         attributes = List.copyOf(attributes);
         Check.that(

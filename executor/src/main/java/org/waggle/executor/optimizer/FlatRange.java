@@ -9,7 +9,6 @@ import java.io.Serializable;
  * @param to end index, exclusive
  */
 public record FlatRange(long from, long to) implements Serializable {
-    /** Validates the start and end indices. */
     public FlatRange {
         if (from < 0 || to < from) {
             throw new IllegalArgumentException("Invalid range: [%d, %d) (must be 0 <= from <= to)".formatted(from, to));

@@ -7,10 +7,10 @@ import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.json.JsonMapper;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
-import java.util.stream.StreamSupport;
 import org.waggle.common.data.Scores;
 import org.waggle.common.failure.FailureKind;
 import org.waggle.common.failure.RunException;
+import org.waggle.common.storage.Json;
 
 /** Builds the requests to a Python worker, and parses its responses. */
 public final class WorkerMessages {
@@ -48,7 +48,7 @@ public final class WorkerMessages {
         if (scores == null || !scores.isArray()) {
             throw unexpected(from, text);
         }
-        return Scores.of(StreamSupport.stream(scores.spliterator(), false)
+        return Scores.of(Json.elements(scores)
                 .mapToDouble(score -> score.isNumber() ? score.doubleValue() : Double.NaN)
                 .toArray());
     }

@@ -27,7 +27,6 @@ public record Length(
         @Doc("Distance from the bounds in tokens at which the penalty reaches -1, >= 1.")
         int slack)
         implements CompletionReward {
-    /** Checks the bounds. */
     public Length {
         Check.that(from >= 0, "from", from, "must be >= 0");
         Check.that(to >= from, "to", to, "must be >= from");

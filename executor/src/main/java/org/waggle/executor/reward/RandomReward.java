@@ -19,7 +19,6 @@ import org.waggle.common.spi.StepContext;
 public record RandomReward(
         @Default("0.5") @Doc("Probability of returning 1, in [0, 1].")
         double probability) implements Reward {
-    /** Checks the probability. */
     public RandomReward {
         Check.that(probability >= 0 && probability <= 1, "probability", probability, "must be in [0, 1]");
     }

@@ -36,7 +36,7 @@ public record DatasetCompletions(Guarded<Task> task, Seed runSeed, SamplingSetti
     /** Builds the group of a training problem's own completions. */
     public Group group(Prompts prompts, GroupId id, long index, long version) {
         Given given = task.callWithoutTimeout("training problem " + index, it -> {
-            Problem problem = ImageGrid.noted(prompts.processor(), it.problem(runSeed, Split.TRAIN, index));
+            Problem problem = ImageGrid.noted(prompts::processor, it.problem(runSeed, Split.TRAIN, index));
             return new Given(problem, texts(it, problem, index));
         });
         List<TrainingSequence> replies = given.texts().stream()

@@ -2,14 +2,14 @@ package org.waggle.executor.rollout;
 
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Supplier;
 import java.util.stream.IntStream;
 import org.waggle.common.data.Group;
 import org.waggle.common.data.GroupId;
-import org.waggle.common.data.Problem;
 import org.waggle.common.spi.Generator;
 import org.waggle.common.spi.Sampler;
 import org.waggle.executor.image.ImageGrid;
-import org.waggle.executor.image.ProblemImages;
+import org.waggle.executor.image.ImageProcessor;
 import org.waggle.executor.policy.GeneratorSpec;
 import org.waggle.executor.policy.ModelSpec;
 import org.waggle.executor.policy.OpenPolicy;
@@ -56,10 +56,11 @@ public record GroupSampling(GroupSampler sampler, SlotPlanner slots, Optional<Ca
 
     private List<Group> sample(ModelSpec model, CollectedRollout rollout, long version, List<GroupId> ids) {
         List<Sampler.Request> requests = rollout.requests();
+        Supplier<ImageProcessor> processor = () -> TokenizerCache.prompts(model).processor();
         List<Group> empty = IntStream.range(0, ids.size())
                 .mapToObj(i -> new Group(
                         ids.get(i),
-                        withGrid(model, requests.get(i).problem()),
+                        ImageGrid.noted(processor, requests.get(i).problem()),
                         requests.get(i).prompt(),
                         version,
                         sampler.settings(),
@@ -70,12 +71,5 @@ public record GroupSampling(GroupSampler sampler, SlotPlanner slots, Optional<Ca
         return sampler.sample(model, rollout, empty).stream()
                 .map(group -> ReasoningTokens.noted(model, group))
                 .toList();
-    }
-
-    private static Problem withGrid(ModelSpec model, Problem problem) {
-        // Looking up a model's processor takes a lock, which problems of text can do without.
-        return ProblemImages.any(problem)
-                ? ImageGrid.noted(TokenizerCache.prompts(model).processor(), problem)
-                : problem;
     }
 }

@@ -22,7 +22,6 @@ public record BestAndWorst(
     private static final Comparator<SampleSummary> BY_REWARD = Comparator.comparingDouble(SampleSummary::reward);
     private static final Comparator<SampleSummary> BY_SAMPLE = Comparator.comparingInt(SampleSummary::sample);
 
-    /** Validates that the minimum reward gap is positive and finite. */
     public BestAndWorst {
         Check.that(
                 minGap > 0 && Double.isFinite(minGap),

@@ -28,7 +28,6 @@ public record BestOfGroup(
     private static final Comparator<SampleSummary> BEST =
             Comparator.comparingDouble(SampleSummary::reward).reversed().thenComparingInt(SampleSummary::sample);
 
-    /** Checks that the minimum is finite. */
     public BestOfGroup {
         Check.that(
                 Double.isFinite(minReward),

@@ -28,7 +28,7 @@ import org.waggle.executor.score.ScoreWorker;
  * Examines the groups offered to a swarm node one by one, until it has selected enough. The node scores them itself;
  * senders share no rewards.
  *
- * @param judge scores groups with the node's own rewards
+ * @param scorer scores groups with the node's own rewards
  * @param draw the rule that selects groups
  * @param external number of groups wanted
  * @param settings the node's sampling settings
@@ -36,7 +36,7 @@ import org.waggle.executor.score.ScoreWorker;
  * @param first id of the first external group; the others get the following ordinals
  */
 public record ExchangeWorker(
-        ScoreWorker judge,
+        ScoreWorker scorer,
         Guarded<Draw> draw,
         int external,
         SamplingSettings settings,
@@ -80,7 +80,7 @@ public record ExchangeWorker(
      */
     private ScoredGroup scoreGroup(Group group) throws RejectedException {
         try {
-            return judge.score(group);
+            return scorer.score(group);
         } catch (RunException e) {
             if (e.kind() != FailureKind.INPUT) {
                 throw e;

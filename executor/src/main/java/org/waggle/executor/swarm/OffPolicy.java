@@ -57,7 +57,6 @@ public sealed interface OffPolicy extends Component {
     record Truncated(
             @Doc("Cap on the sequence-level importance ratio, >= 1.")
             double threshold) implements OffPolicy {
-        /** Checks the threshold. */
         public Truncated {
             Check.that(threshold >= 1, "threshold", threshold, "must be >= 1");
         }
@@ -83,7 +82,6 @@ public sealed interface OffPolicy extends Component {
             @Doc("Importance ratio above which a completion is masked, >= 1.")
             double high)
             implements OffPolicy {
-        /** Checks the range. */
         public Masked {
             Check.that(low >= 0 && low <= 1, "low", low, "must be in [0, 1]");
             Check.that(high >= 1, "high", high, "must be >= 1");

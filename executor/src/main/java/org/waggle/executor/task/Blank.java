@@ -15,7 +15,6 @@ import org.waggle.common.spi.Task;
 public record Blank(
         @Default("32") @Doc("Number of episodes to evaluate on, >= 0.")
         int heldOut) implements Task {
-    /** Validates that the number of held-out problems is not negative. */
     public Blank {
         Check.that(heldOut >= 0, "held-out", heldOut, "must be >= 0");
     }

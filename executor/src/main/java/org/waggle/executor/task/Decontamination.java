@@ -31,7 +31,6 @@ public sealed interface Decontamination extends Component {
                     + " names; empty for none.")
             String benchmarks)
             implements Decontamination {
-        /** Checks the ranges. */
         public NGrams {
             Check.that(share >= 0 && share < 1, "share", share, "must be in [0, 1)");
             Check.that(n >= 1, "n", n, "must be >= 1");

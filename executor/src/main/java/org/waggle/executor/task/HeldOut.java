@@ -41,7 +41,6 @@ public sealed interface HeldOut extends Component {
     record Count(
             @Shorthand("[1-9][0-9]*") @Doc("Number of prompts to hold out, >= 1.")
             int count) implements HeldOut {
-        /** Checks the range. */
         public Count {
             Check.that(count >= 1, "count", count, "must be >= 1");
         }
@@ -53,7 +52,6 @@ public sealed interface HeldOut extends Component {
     record Share(
             @Shorthand @Doc("Fraction to hold out, in [0, 1).")
             double share) implements HeldOut {
-        /** Checks the range. */
         public Share {
             Check.that(
                     share >= 0 && share < 1,
@@ -73,7 +71,6 @@ public sealed interface HeldOut extends Component {
                     + " validation split, else its test split.")
             String path)
             implements HeldOut {
-        /** Checks that the path is not blank. */
         public Files {
             Check.that(!path.isBlank(), "path", "''", "must name files");
         }

@@ -14,10 +14,10 @@ import java.util.List;
 import java.util.Map;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
-import java.util.stream.StreamSupport;
 import org.waggle.common.failure.FailureKind;
 import org.waggle.common.failure.RunException;
 import org.waggle.common.recipe.RolloutsRecipe;
+import org.waggle.common.storage.Json;
 import org.waggle.executor.http.Service;
 
 /** The HTTP API of one vLLM server. Every failure is a {@link RunException} that names the server. */
@@ -37,8 +37,8 @@ record VllmServer(String url, RolloutsRecipe.Vllm settings) implements Serializa
         Service service = service("/v1/models");
         JsonNode models = json(service, call(service::fetch, Math.min(LISTING_SECONDS, settings.timeoutSeconds())))
                 .path("data");
-        Map<Boolean, List<JsonNode>> byParent = StreamSupport.stream(models.spliterator(), false)
-                .collect(Collectors.partitioningBy(model -> model.hasNonNull("parent")));
+        Map<Boolean, List<JsonNode>> byParent =
+                Json.elements(models).collect(Collectors.partitioningBy(model -> model.hasNonNull("parent")));
         JsonNode base = byParent.getOrDefault(false, List.of()).stream()
                 .findFirst()
                 .orElseThrow(() -> failure("it lists no model"));

@@ -1,6 +1,5 @@
 package org.waggle.sql;
 
-import com.fasterxml.jackson.core.JsonProcessingException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
@@ -168,14 +167,11 @@ final class FinalQuery {
         if (!text.startsWith("{")) {
             return Optional.empty();
         }
-        try {
-            return Json.parse(text).properties().stream()
-                    .filter(field -> JSON_KEY.matcher(field.getKey()).matches())
-                    .map(field -> field.getValue().asText().strip())
-                    .filter(ProseQuery::isQuery)
-                    .reduce((first, second) -> second);
-        } catch (JsonProcessingException e) {
-            return Optional.empty();
-        }
+        return Json.tryParse(text).stream()
+                .flatMap(object -> object.properties().stream())
+                .filter(field -> JSON_KEY.matcher(field.getKey()).matches())
+                .map(field -> field.getValue().asText().strip())
+                .filter(ProseQuery::isQuery)
+                .reduce((first, second) -> second);
     }
 }

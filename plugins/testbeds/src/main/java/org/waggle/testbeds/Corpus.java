@@ -27,7 +27,6 @@ public record Corpus(
     private static final String ID = "id of the question";
     private static final String QUESTION = "the question";
 
-    /** Validates the leaked fraction. */
     public Corpus {
         Check.that(leaked >= 0 && leaked <= 1, "leaked", leaked, "must be in [0, 1]");
         Check.that(

@@ -23,7 +23,6 @@ public final class MethodReference {
     private final ComponentRegistry registry;
     private final List<Paper> papers;
 
-    /** Creates the reference for the methods of a registry. */
     public MethodReference(ComponentRegistry registry) {
         this.registry = registry;
         this.papers = Paper.of(registry);

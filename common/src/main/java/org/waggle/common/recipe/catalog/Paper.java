@@ -38,7 +38,6 @@ public record Paper(
         @Later @Default("\"\"") @Doc("Page with the figures, relative to docs/; empty if it is not measured.")
         String results) {
 
-    /** Checks its names. */
     public Paper {
         Check.that(!names.isEmpty(), "names", "[]", "must have at least one name");
         Check.that(names.containsAll(experimental), "experimental", experimental, "must be among names");

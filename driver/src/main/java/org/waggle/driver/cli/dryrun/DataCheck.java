@@ -39,12 +39,13 @@ import org.waggle.executor.task.DerivedTask;
 import org.waggle.executor.task.Query;
 import org.waggle.executor.task.RowTask;
 
-/** Reads a recipe's data as a run would, without keeping it. Spark starts only if there is a dataset to read. */
-public final class DataCheck {
-    private final LazySpark spark;
-    private final Storage storage;
-    private final Log log;
-    private final Extent extent;
+/**
+ * Reads a recipe's data as a run would, without keeping it. Spark starts only if there is a dataset to read.
+ *
+ * @param spark holds the rows that were read, until the caller closes it
+ * @param log receives the summary of each dataset, an example of each phase, and hints
+ */
+public record DataCheck(LazySpark spark, Storage storage, Log log, Extent extent) {
 
     /** How much of a large dataset is read. */
     public enum Extent {
@@ -56,19 +57,6 @@ public final class DataCheck {
 
     /** A task whose dataset is open, and the rows that it has of that dataset. */
     private record Opened(Task task, RowSample sample) {}
-
-    /**
-     * Creates a check.
-     *
-     * @param spark holds the rows that were read, until the caller closes it
-     * @param log receives the summary of each dataset, an example of each phase, and hints
-     */
-    public DataCheck(LazySpark spark, Storage storage, Log log, Extent extent) {
-        this.spark = spark;
-        this.extent = extent;
-        this.storage = storage;
-        this.log = log;
-    }
 
     /**
      * Validates the data of a recipe and its phases, except for queries over samples that do not exist yet.

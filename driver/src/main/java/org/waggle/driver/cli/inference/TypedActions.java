@@ -1,6 +1,5 @@
 package org.waggle.driver.cli.inference;
 
-import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
@@ -109,10 +108,6 @@ record TypedActions(JsonNode tools) {
     }
 
     private static Optional<JsonNode> json(String text) {
-        try {
-            return Optional.of(Json.parse(text)).filter(value -> !value.isMissingNode());
-        } catch (JsonProcessingException e) {
-            return Optional.empty();
-        }
+        return Json.tryParse(text).filter(value -> !value.isMissingNode());
     }
 }

@@ -15,9 +15,9 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
-import java.util.stream.StreamSupport;
 import org.waggle.common.failure.RunException;
 import org.waggle.common.recipe.NamedSets;
+import org.waggle.common.storage.Json;
 
 /**
  * One step's metrics, stored as one line of {@code metrics.jsonl}. It covers one node or all nodes together; in the
@@ -145,9 +145,7 @@ public record MetricsLine(
                     object.required("node").asText(),
                     object.required("updates").asLong(),
                     numbers,
-                    StreamSupport.stream(object.path("hints").spliterator(), false)
-                            .map(JsonNode::asText)
-                            .toList());
+                    Json.elements(object.path("hints")).map(JsonNode::asText).toList());
         } catch (JsonProcessingException e) {
             throw RunException.input("Cannot read metrics line: %s", e.getOriginalMessage());
         } catch (IllegalArgumentException e) {

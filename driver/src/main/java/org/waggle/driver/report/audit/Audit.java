@@ -27,7 +27,6 @@ public final class Audit {
     private final RunFolder folder;
     private final List<AuditFinding> findings = new ArrayList<>();
 
-    /** Creates an audit of a run. */
     public Audit(Storage storage, RunFolder folder) {
         this.storage = storage;
         this.folder = folder;

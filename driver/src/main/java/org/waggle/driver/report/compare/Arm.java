@@ -19,7 +19,6 @@ public record Arm(
 
         @Doc("Recipe overrides, each as path=value; [] for none.")
         List<String> set) {
-    /** Checks the name. */
     public Arm {
         Check.that(
                 name.matches("[A-Za-z0-9][A-Za-z0-9+._-]*"),

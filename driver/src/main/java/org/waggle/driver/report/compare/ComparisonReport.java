@@ -14,7 +14,7 @@ import org.waggle.driver.report.chart.Markup;
 import org.waggle.driver.report.chart.Page;
 
 /** Shows a comparison as a Markdown table, as JSON and as a self-contained HTML page. */
-public final class ComparisonReport {
+public record ComparisonReport(Comparison comparison) {
     private static final ObjectMapper JSON = new ObjectMapper();
     private static final String LEGEND =
             "Mean ± standard error over seeds; differences are paired by seed. Other numbers are"
@@ -23,13 +23,6 @@ public final class ComparisonReport {
     private static final String UNEQUAL =
             " The runs used different numbers of samples, so their budgets are not equal.";
     private static final String LATE = " The before column was measured after training on samples had begun.";
-
-    private final Comparison comparison;
-
-    /** Creates a report for the comparison. */
-    public ComparisonReport(Comparison comparison) {
-        this.comparison = comparison;
-    }
 
     /** The table of arms with a sentence on how to read it. */
     public String markdown() {

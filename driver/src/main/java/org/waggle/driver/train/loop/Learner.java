@@ -46,7 +46,6 @@ public final class Learner {
     private final ShardLayout layout;
     private final Map<String, List<List<FlatRange>>> frozenByPhase = new HashMap<>();
 
-    /** Creates the learner for a run. */
     public Learner(RunContext context, UpdateStage updateStage) {
         this.context = context;
         this.gradientStage = new GradientStage(context);

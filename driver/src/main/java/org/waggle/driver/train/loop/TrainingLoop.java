@@ -9,24 +9,12 @@ import org.waggle.driver.train.plan.Step;
  * The post-training loop: collect experience with the current policies, take gradient steps on it, and repeat. A
  * phase's {@code ExperienceSource} supplies the experience, from demonstrations or by rollout → shuffle by group →
  * score → advantage → select → shuffle to lanes. The loop is the same for any number of nodes.
+ *
+ * @param phases handles phase transitions and collects batches
+ * @param learner performs optimizer updates
+ * @param journal evaluates, reports and saves checkpoints
  */
-public final class TrainingLoop {
-    private final Phases phases;
-    private final Learner learner;
-    private final Journal journal;
-
-    /**
-     * Creates the loop.
-     *
-     * @param phases handles phase transitions and collects batches
-     * @param learner performs optimizer updates
-     * @param journal evaluates, reports and saves checkpoints
-     */
-    public TrainingLoop(Phases phases, Learner learner, Journal journal) {
-        this.phases = phases;
-        this.learner = learner;
-        this.journal = journal;
-    }
+public record TrainingLoop(Phases phases, Learner learner, Journal journal) {
 
     /** Runs steps one after the other, and returns the trained policies. */
     public Policies run(Policies initial, Iterable<Step> steps) {

@@ -9,7 +9,7 @@ import org.waggle.common.data.TrainingItem;
 import org.waggle.common.data.TrainingSequence;
 import org.waggle.common.recipe.PhaseRecipe;
 import org.waggle.common.recipe.TrainingSignal;
-import org.waggle.driver.train.rollout.Excerpt;
+import org.waggle.driver.dataset.schema.Quote;
 import org.waggle.executor.tokenizer.Tokenizer;
 
 /**
@@ -71,7 +71,7 @@ public record ExampleSequence(String kind, int[] tokens, boolean[] mask, List<Fl
         int from = 0;
         for (int to = 1; to <= tokens.length; to++) {
             if (to == tokens.length || mask[to] != mask[from]) {
-                String span = Excerpt.of(decoded(tokenizer, from, to), EDGE);
+                String span = Quote.ends(decoded(tokenizer, from, to), EDGE);
                 text.append(mask[from] ? "[[" + span + "]]" : span);
                 from = to;
             }

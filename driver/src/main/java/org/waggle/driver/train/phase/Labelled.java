@@ -39,14 +39,12 @@ import org.waggle.executor.tokenizer.ReservedExtra;
 /** A phase that trains a reward model, or the policy itself, on completions with labels or ratings. */
 @Doc("Trains on completions with labels or ratings: an outcome or process reward model or, with KTO, the policy.")
 public record Labelled(
-        @Doc("Phase name in metrics and progress output. Defaults to its type.")
-        String name,
+        @Doc(Phase.NAME_DOC) String name,
 
         @Auto(Choice.MODEL) @Doc("Name of the model to train.")
         String model,
 
-        @Default("200") @Doc("Number of training steps, one optimizer update each.")
-        int steps,
+        @Default("200") @Doc(Phase.STEPS_DOC) int steps,
 
         @Later @Default("0") @Doc(Phase.PASSES_DOC) double passes,
         @Later @Default("auto") @Doc(Phase.LAST_BATCH_DOC) LastBatch lastBatch,
@@ -72,8 +70,7 @@ public record Labelled(
         @Later @Default(EarlyStopping.DEFAULT_KEYS) @Doc(Phase.STOPPING_DOC)
         EarlyStopping earlyStopping,
 
-        @Default("recipe") @Doc("Training data of this phase. Evaluators use the recipe's top-level task.")
-        Task task)
+        @Default("recipe") @Doc(Phase.TASK_DOC) Task task)
         implements TextPhase {
     public Labelled {
         TextPhase.check(steps, batchSize, passes);

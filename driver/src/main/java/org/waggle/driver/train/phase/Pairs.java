@@ -25,14 +25,12 @@ import org.waggle.executor.policy.ModelSpec;
 /** A phase that trains on preference pairs of chosen and rejected completions. */
 @Doc("Preference training on pairs of chosen and rejected completions.")
 public record Pairs(
-        @Doc("Phase name in metrics and progress output. Defaults to its type.")
-        String name,
+        @Doc(Phase.NAME_DOC) String name,
 
         @Auto(Choice.MODEL) @Doc("Name of the model to train.")
         String model,
 
-        @Default("200") @Doc("Number of training steps, one optimizer update each.")
-        int steps,
+        @Default("200") @Doc(Phase.STEPS_DOC) int steps,
 
         @Later @Default("0") @Doc(Phase.PASSES_DOC) double passes,
         @Later @Default("auto") @Doc(Phase.LAST_BATCH_DOC) LastBatch lastBatch,
@@ -55,8 +53,7 @@ public record Pairs(
         @Later @Default(EarlyStopping.DEFAULT_KEYS) @Doc(Phase.STOPPING_DOC)
         EarlyStopping earlyStopping,
 
-        @Later @Default("recipe") @Doc("Training data of this phase. Evaluators use the recipe's top-level task.")
-        Task task)
+        @Later @Default("recipe") @Doc(Phase.TASK_DOC) Task task)
         implements TextPhase {
     public Pairs {
         TextPhase.check(steps, batchSize, passes);

@@ -23,6 +23,15 @@ public interface Phase extends PhaseRecipe {
     /** Documents {@code last-batch}. */
     String LAST_BATCH_DOC = "What happens to the rows at the end of a pass that do not fill a batch.";
 
+    /** Documents {@code name}. */
+    String NAME_DOC = "Phase name in metrics and progress output. Defaults to its type.";
+
+    /** Documents {@code steps}. */
+    String STEPS_DOC = "Number of training steps, one optimizer update each.";
+
+    /** Documents {@code task}. */
+    String TASK_DOC = "Training data of this phase. Evaluators use the recipe's top-level task.";
+
     /** Documents {@code evaluate-every}. */
     String EVALUATE_DOC =
             "Evaluation interval in steps, or as a fraction of the phase if below 1; 0 evaluates only at the end.";

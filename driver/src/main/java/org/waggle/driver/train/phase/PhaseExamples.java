@@ -25,10 +25,10 @@ import org.waggle.common.warning.DataWarning;
 import org.waggle.common.warning.Log;
 import org.waggle.common.warning.Warning;
 import org.waggle.driver.dataset.Datasets;
+import org.waggle.driver.dataset.schema.Quote;
 import org.waggle.driver.dataset.snapshot.SnapshotTask;
 import org.waggle.driver.spark.OnExecutor;
 import org.waggle.driver.train.context.RunContext;
-import org.waggle.driver.train.rollout.Excerpt;
 import org.waggle.executor.episode.ExpertTask;
 import org.waggle.executor.episode.Openings;
 import org.waggle.executor.guard.Guarded;
@@ -148,9 +148,9 @@ public record PhaseExamples(
     private String groundTruth(String answer) {
         String read = extractsAnswer ? MathText.ofGroundTruth(answer) : answer;
         return read.equals(answer)
-                ? Excerpt.of(answer, GROUND_TRUTH_EDGE)
+                ? Quote.ends(answer, GROUND_TRUTH_EDGE)
                 : "%s, as math reads it in: %s"
-                        .formatted(Excerpt.of(read, GROUND_TRUTH_EDGE), Excerpt.of(answer, GROUND_TRUTH_EDGE));
+                        .formatted(Quote.ends(read, GROUND_TRUTH_EDGE), Quote.ends(answer, GROUND_TRUTH_EDGE));
     }
 
     private List<Warning> warnings(Prompts prompts, Problem first) {

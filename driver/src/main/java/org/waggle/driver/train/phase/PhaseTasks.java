@@ -36,10 +36,11 @@ import org.waggle.executor.task.Table;
  * Opens phase-specific tasks. Their rows are snapshotted into the run folder by the time the phase starts, so that a
  * resumed phase sees the same data.
  *
- * @param judges binds a recipe's rewards to the reward models and judges that this run has trained
+ * @param bindRewards binds a recipe's rewards to the reward models and judges that this run has trained
  * @param log receives a summary of the kept and dropped rows
  */
-public record PhaseTasks(RunContext context, RunFolder folder, Storage storage, UnaryOperator<Recipe> judges, Log log) {
+public record PhaseTasks(
+        RunContext context, RunFolder folder, Storage storage, UnaryOperator<Recipe> bindRewards, Log log) {
     /**
      * Deletes the snapshots of phases that will start from scratch, unless their row counts were used to plan the
      * steps.
@@ -54,7 +55,7 @@ public record PhaseTasks(RunContext context, RunFolder folder, Storage storage, 
     public RunContext of(PhaseRecipe phase) {
         RunContext judged = phase.rewards().isEmpty()
                 ? context
-                : context.with(judges.apply(context.recipe().withRewards(rewards(phase))));
+                : context.with(bindRewards.apply(context.recipe().withRewards(rewards(phase))));
         if (!phase.hasOwnTask()) {
             return judged.with(Datasets.forPhase(judged.recipe(), phase));
         }

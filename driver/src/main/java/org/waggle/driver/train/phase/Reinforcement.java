@@ -64,8 +64,7 @@ import org.waggle.executor.task.Query;
 /** Reinforcement learning: rollout, reward, advantage, selection, update. */
 @Doc("Reinforcement learning: generates completions, scores them, estimates advantages and updates the" + " policy.")
 public record Reinforcement(
-        @Doc("Phase name in metrics and progress output. Defaults to its type.")
-        String name,
+        @Doc(Phase.NAME_DOC) String name,
 
         @Auto(Choice.MODEL) @Doc("Name of the model to train.")
         String model,
@@ -125,8 +124,7 @@ public record Reinforcement(
         @Later @Default(EarlyStopping.DEFAULT_KEYS) @Doc(Phase.STOPPING_DOC)
         EarlyStopping earlyStopping,
 
-        @Later @Default("recipe") @Doc("Training data of this phase. Evaluators use the recipe's top-level task.")
-        Task task,
+        @Later @Default("recipe") @Doc(Phase.TASK_DOC) Task task,
 
         @Later
         @Default("drawn")

@@ -28,14 +28,12 @@ import org.waggle.executor.policy.ModelSpec;
 /** Supervised training on the task's demonstrations. */
 @Doc("Supervised fine-tuning (SFT) on the task's completions.")
 public record Supervised(
-        @Doc("Phase name in metrics and progress output. Defaults to its type.")
-        String name,
+        @Doc(Phase.NAME_DOC) String name,
 
         @Auto(Choice.MODEL) @Doc("Name of the model to train.")
         String model,
 
-        @Default("200") @Doc("Number of training steps, one optimizer update each.")
-        int steps,
+        @Default("200") @Doc(Phase.STEPS_DOC) int steps,
 
         @Later @Default("0") @Doc(Phase.PASSES_DOC) double passes,
         @Later @Default("auto") @Doc(Phase.LAST_BATCH_DOC) LastBatch lastBatch,
@@ -54,8 +52,7 @@ public record Supervised(
         @Later @Default(EarlyStopping.DEFAULT_KEYS) @Doc(Phase.STOPPING_DOC)
         EarlyStopping earlyStopping,
 
-        @Later @Default("recipe") @Doc("Training data of this phase. Evaluators use the recipe's top-level task.")
-        Task task)
+        @Later @Default("recipe") @Doc(Phase.TASK_DOC) Task task)
         implements TextPhase {
     public Supervised {
         TextPhase.check(steps, batchSize, passes);

@@ -35,16 +35,10 @@ import org.waggle.executor.prompt.Prompts;
 /**
  * Builds batches from the task's demonstrations or preference pairs. Each lane tokenizes its own items. The driver
  * tokenizes them too, to count tokens before the gradient pass, which needs no model weights.
+ *
+ * @param maker builds the items of the node with an index
  */
-final class TextSource implements ExperienceSource {
-    private final RunContext context;
-    private final IntFunction<ItemMaker> maker;
-
-    /** Creates a source that builds each node's items with the {@code maker} for its index. */
-    TextSource(RunContext context, IntFunction<ItemMaker> maker) {
-        this.context = context;
-        this.maker = maker;
-    }
+record TextSource(RunContext context, IntFunction<ItemMaker> maker) implements ExperienceSource {
 
     @Override
     public Experience collect(Step step, Policies policies, ComponentStates states) {

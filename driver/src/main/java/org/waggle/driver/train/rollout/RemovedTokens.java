@@ -12,6 +12,7 @@ import org.waggle.common.episode.Trajectory;
 import org.waggle.common.failure.ShortList;
 import org.waggle.common.warning.TrainingWarning;
 import org.waggle.common.warning.Warning;
+import org.waggle.driver.dataset.schema.Quote;
 import org.waggle.executor.tokenizer.Tokenizer;
 
 /** Finds special tokens that a policy means to write, and that decoding hides from the rewards. */
@@ -59,7 +60,7 @@ final class RemovedTokens {
     /** Returns a warning if any token was removed, given the result of {@link #in} for each completion. */
     static Optional<Warning> warning(List<List<String>> removed) {
         List<String> tokens = removed.stream().flatMap(List::stream).distinct().toList();
-        List<String> named = tokens.stream().map(token -> Excerpt.of(token, 40)).toList();
+        List<String> named = tokens.stream().map(token -> Quote.ends(token, 40)).toList();
         String message = ("special tokens were removed inside %d of %d completions before the rewards saw them: %s; if"
                         + " a reward needs them, set special to false for them in the model's tokenizer files")
                 .formatted(

@@ -5,6 +5,7 @@ import java.util.List;
 import java.util.stream.Collectors;
 import org.waggle.common.data.Completion;
 import org.waggle.common.data.ScoredGroup;
+import org.waggle.driver.dataset.schema.Quote;
 import org.waggle.driver.observe.metrics.NumberText;
 
 /** Two lines that show a completion as the rewards received it: its scores, and its text. */
@@ -27,8 +28,8 @@ record ScoredExample(String scores, String text) implements Serializable {
                                 channels.equals(total) ? total : "%s (%s)".formatted(total, channels),
                                 ending(completion),
                                 completion.endsInReasoning() ? " inside its reasoning" : "",
-                                answer.isEmpty() ? "" : ", ground truth \"" + Excerpt.of(answer, ANSWER_EDGE) + "\""),
-                Excerpt.of(completion.text(), TEXT_EDGE));
+                                answer.isEmpty() ? "" : ", ground truth \"" + Quote.ends(answer, ANSWER_EDGE) + "\""),
+                Quote.ends(completion.text(), TEXT_EDGE));
     }
 
     private static String shown(double score) {

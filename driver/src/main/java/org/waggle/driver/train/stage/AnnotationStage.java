@@ -17,14 +17,12 @@ import org.waggle.driver.spark.state.WeightShard;
 import org.waggle.driver.train.context.RunContext;
 import org.waggle.driver.train.stage.ScoreStage.Scored;
 
-/** Annotates already scored groups with values that need the trainer's weights, such as entropies and critic values. */
-public final class AnnotationStage {
-    private final RunContext context;
-
-    /** Creates the stage for a run with one node. */
-    public AnnotationStage(RunContext context) {
-        this.context = context;
-    }
+/**
+ * Annotates already scored groups with values that need the trainer's weights, such as entropies and critic values.
+ *
+ * @param context of a run with one node
+ */
+public record AnnotationStage(RunContext context) {
 
     /**
      * Returns the annotated groups. Closing the result also closes {@code scored}. Runs no job for {@code NO_NOTES}.

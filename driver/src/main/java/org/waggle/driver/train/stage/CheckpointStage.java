@@ -44,7 +44,6 @@ public final class CheckpointStage {
     private final InitialStage initialStage;
     private final SerializableStorage hadoop;
 
-    /** Creates the stage for a run. */
     public CheckpointStage(RunContext context, UpdateStage updateStage, InitialStage initialStage, Storage storage) {
         this.context = context;
         this.updateStage = updateStage;

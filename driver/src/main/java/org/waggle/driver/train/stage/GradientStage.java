@@ -30,19 +30,12 @@ import scala.Tuple2;
  * shards, which are shuffled to their owners and summed in lane order. This is a reduce-scatter over Spark's shuffle
  * (BigDL, Dai et al., SoCC 2019).
  */
-public final class GradientStage {
+public record GradientStage(RunContext context) {
     /**
      * Name of the metric that counts the prompt and completion tokens trained on. It is a plain sum, without a weight
      * to average by.
      */
     public static final String TOKENS = "num_tokens";
-
-    private final RunContext context;
-
-    /** Creates the stage for a run. */
-    public GradientStage(RunContext context) {
-        this.context = context;
-    }
 
     /**
      * How one node's gradient is computed in an update.

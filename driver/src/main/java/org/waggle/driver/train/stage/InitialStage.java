@@ -15,15 +15,7 @@ import org.waggle.executor.optimizer.OptimizerShard;
 import org.waggle.executor.policy.InitialWeights;
 
 /** Creates the initial training state of a run or phase, each shard on the executor that will store it. */
-public final class InitialStage {
-    private final RunContext context;
-    private final UpdateStage updateStage;
-
-    /** Creates the stage for a run. */
-    public InitialStage(RunContext context, UpdateStage updateStage) {
-        this.context = context;
-        this.updateStage = updateStage;
-    }
+public record InitialStage(RunContext context, UpdateStage updateStage) {
 
     /** Creates policies at version 0 with these weights and fresh optimizer state. */
     public Policies fresh(List<InitialWeights> weights) {

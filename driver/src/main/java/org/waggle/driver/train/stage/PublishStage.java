@@ -37,16 +37,11 @@ import org.waggle.executor.vllm.VersionProbe;
 /**
  * Writes a policy version for the inference servers, and scores the probe sequence that the servers are verified with.
  * Runs as one task.
+ *
+ * @param context of a run that has {@link RunContext#servers}
  */
-public final class PublishStage {
+public record PublishStage(RunContext context) {
     private static final int FIXED_PROBE_TOKENS = 32;
-
-    private final RunContext context;
-
-    /** Creates the stage for a run that has {@link RunContext#servers}. */
-    public PublishStage(RunContext context) {
-        this.context = context;
-    }
 
     /** Loads the current weights into the inference servers. No sampling may be in flight. */
     public Fleet serve(Policies policies) {

@@ -31,7 +31,6 @@ public final class ScoreStage {
     private final RunContext context;
     private final Placement placement;
 
-    /** Creates the stage for a run. */
     public ScoreStage(RunContext context) {
         this.context = context;
         this.placement = context.placement();

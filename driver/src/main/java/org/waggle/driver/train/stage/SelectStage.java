@@ -22,13 +22,7 @@ import scala.Tuple2;
  * Computes advantages and stores every sample. The selected samples become training items, which are shuffled to the
  * lanes that the plan assigns.
  */
-public final class SelectStage {
-    private final RunContext context;
-
-    /** Creates the stage for a run. */
-    public SelectStage(RunContext context) {
-        this.context = context;
-    }
+public record SelectStage(RunContext context) {
 
     /**
      * Returns the plan's training items, in partition {@code (update · nodes + node) · lanes + lane}. They are computed

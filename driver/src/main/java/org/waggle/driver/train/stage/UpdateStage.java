@@ -24,15 +24,8 @@ import org.waggle.executor.optimizer.OptimizerShard;
  * Zips each gradient shard with its state shard and applies AdamW. The old version is released only after the new one
  * is materialized.
  */
-public final class UpdateStage {
+public record UpdateStage(RunContext context) {
     private static final String CHECKPOINT_ALL = "spark.checkpoint.checkpointAllMarkedAncestors";
-
-    private final RunContext context;
-
-    /** Creates the stage for a run. */
-    public UpdateStage(RunContext context) {
-        this.context = context;
-    }
 
     /** Computes the next version of all policies, waits for it, and releases the old one. */
     public Policies run(ShardUpdate update, GradientStage.Gradient gradient, Policies policies) {

@@ -38,7 +38,6 @@ final class ExchangeStage {
     private final RunContext context;
     private final Placement placement;
 
-    /** Creates the stage for a run. */
     public ExchangeStage(RunContext context) {
         this.context = context;
         this.placement = context.placement();

@@ -22,7 +22,6 @@ import scala.Tuple2;
 final class OfferStage {
     private final RunContext context;
 
-    /** Creates the stage for a run. */
     public OfferStage(RunContext context) {
         this.context = context;
     }

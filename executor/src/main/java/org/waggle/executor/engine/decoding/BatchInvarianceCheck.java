@@ -25,7 +25,6 @@ public final class BatchInvarianceCheck {
     private final Policy policy;
     private final Tokenizer tokenizer;
 
-    /** Creates a check for a policy. */
     public BatchInvarianceCheck(Policy policy, Tokenizer tokenizer) {
         this.policy = policy;
         this.tokenizer = tokenizer;

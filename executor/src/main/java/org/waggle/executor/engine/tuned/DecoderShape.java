@@ -63,7 +63,6 @@ public record DecoderShape(
     private static final int PROBE_INTERMEDIATE = 4_096;
     private static final int PROBE_POSITIONS = 64;
 
-    /** Checks every range. */
     public DecoderShape {
         inRange("vocab-size", vocabulary, LARGEST);
         inRange("hidden-size", hidden, LARGEST);

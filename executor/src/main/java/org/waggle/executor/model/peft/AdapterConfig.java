@@ -13,11 +13,11 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
-import java.util.stream.StreamSupport;
 import org.apache.hadoop.fs.Path;
 import org.waggle.common.architecture.Weight.Role;
 import org.waggle.common.failure.RunException;
 import org.waggle.common.recipe.AdapterRecipe.Lora;
+import org.waggle.common.storage.Json;
 import org.waggle.common.storage.Storage;
 import org.waggle.common.storage.UserEnvironment;
 import org.waggle.executor.engine.ModelShape;
@@ -219,13 +219,11 @@ public record AdapterConfig(JsonNode root, String path) {
     }
 
     private static boolean isMapOf(JsonNode map, Predicate<JsonNode> isValid) {
-        return map.isObject() && StreamSupport.stream(map.spliterator(), false).allMatch(isValid);
+        return map.isObject() && Json.elements(map).allMatch(isValid);
     }
 
     private List<String> names(String key) {
-        return StreamSupport.stream(root.path(key).spliterator(), false)
-                .map(JsonNode::asText)
-                .toList();
+        return Json.elements(root.path(key)).map(JsonNode::asText).toList();
     }
 
     private static boolean leavesTheBase(JsonNode beginning) {

@@ -7,8 +7,8 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.regex.PatternSyntaxException;
 import java.util.stream.Stream;
-import java.util.stream.StreamSupport;
 import org.waggle.common.failure.RunException;
+import org.waggle.common.storage.Json;
 import org.waggle.executor.engine.AdapterLayout;
 
 /**
@@ -104,6 +104,6 @@ public record AdapterModules(JsonNode root, String path) {
 
     private Stream<JsonNode> values(String key) {
         JsonNode value = root.path(key);
-        return value.isNumber() ? Stream.of(value) : StreamSupport.stream(value.spliterator(), false);
+        return value.isNumber() ? Stream.of(value) : Json.elements(value);
     }
 }

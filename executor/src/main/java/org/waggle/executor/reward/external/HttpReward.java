@@ -34,7 +34,6 @@ public record HttpReward(
         @Doc("Retries after a transient failure, at least 0; all within engine.component-timeout-seconds.")
         int retries)
         implements Reward {
-    /** Validates the URL, header names, timeout and retries. */
     public HttpReward {
         Service.checkAddress("url", url);
         headers = new Service(url, headers, timeoutSeconds, retries).headers();

@@ -59,7 +59,6 @@ public sealed interface VerdictForm extends Component {
         private static final Pattern NUMBER =
                 Pattern.compile("(?i)([0-9]{1,4}(?:\\.[0-9]{1,4})?)(?: ?(?:/|out of) ?([0-9]{1,4}))?");
 
-        /** Checks the range. */
         public Grade {
             Check.that(from >= 0, "from", from, "must be >= 0");
             Check.that(to > from && to <= 1000, "to", to, "must be above from " + from + " and at most 1000");

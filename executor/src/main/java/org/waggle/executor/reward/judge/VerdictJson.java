@@ -10,7 +10,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
-import java.util.stream.StreamSupport;
+import org.waggle.common.storage.Json;
 
 /** Finds the verdict in a JSON object at the end of an LLM judge's response. */
 final class VerdictJson {
@@ -65,9 +65,7 @@ final class VerdictJson {
             return value.asBoolean() ? "yes" : "no";
         }
         return value.isArray()
-                ? StreamSupport.stream(value.spliterator(), false)
-                        .map(VerdictJson::text)
-                        .collect(Collectors.joining(","))
+                ? Json.elements(value).map(VerdictJson::text).collect(Collectors.joining(","))
                 : value.asText();
     }
 }

@@ -32,7 +32,6 @@ public record GatedByPriority(
         @Default("weighted-sum") @Doc("Composer applied after gating.")
         Composer composer)
         implements Composer {
-    /** Sorts the gates. */
     public GatedByPriority {
         Check.that(!gates.isEmpty(), "gates", gates, "must name at least one reward channel");
         gates = Collections.unmodifiableMap(new TreeMap<>(gates));

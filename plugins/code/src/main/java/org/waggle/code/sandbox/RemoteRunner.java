@@ -1,6 +1,5 @@
 package org.waggle.code.sandbox;
 
-import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.MissingNode;
 import java.util.Map;
@@ -45,12 +44,7 @@ record RemoteRunner(Sandbox sandbox) implements Runner {
 
     private static Result post(Service service, String request) {
         String response = service.body(service.post(request));
-        JsonNode run;
-        try {
-            run = Json.parse(response).path("run_result");
-        } catch (JsonProcessingException e) {
-            run = MissingNode.getInstance();
-        }
+        JsonNode run = Json.tryParse(response).orElse(MissingNode.getInstance()).path("run_result");
         String reason = run.path("stderr").asText("").strip().lines().reduce(response, (earlier, later) -> later);
         return run.path("stdout")
                 .asText("")

@@ -1,8 +1,7 @@
 package org.waggle.flow.task;
 
-import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.JsonNodeFactory;
+import com.fasterxml.jackson.databind.node.MissingNode;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
@@ -109,7 +108,7 @@ final class ImageListing {
                 .toList();
         for (int i = 0; i < lines.size(); i++) {
             if (!lines.get(i).isBlank()) {
-                JsonNode row = parsed(lines.get(i));
+                JsonNode row = Json.tryParse(lines.get(i)).orElse(MissingNode.getInstance());
                 if (!row.path("file_name").isTextual()
                         || !row.path(promptKey).isValueNode()
                         || row.path(promptKey).isNull()) {
@@ -137,13 +136,5 @@ final class ImageListing {
                         field -> field.getValue().isTextual()
                                 ? field.getValue().textValue()
                                 : field.getValue().toString()));
-    }
-
-    private static JsonNode parsed(String line) {
-        try {
-            return Json.parse(line);
-        } catch (JsonProcessingException e) {
-            return JsonNodeFactory.instance.missingNode();
-        }
     }
 }

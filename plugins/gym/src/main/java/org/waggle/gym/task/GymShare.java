@@ -13,7 +13,6 @@ public record GymShare(
 
         @Doc("The task and its settings.") GymGenerator generator)
         implements Serializable {
-    /** Checks the range. */
     public GymShare {
         Check.that(weight >= 0, "weight", weight, "must be >= 0");
     }

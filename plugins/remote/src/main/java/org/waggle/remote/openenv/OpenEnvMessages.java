@@ -1,6 +1,5 @@
 package org.waggle.remote.openenv;
 
-import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
@@ -23,11 +22,7 @@ record OpenEnvMessages(OpenEnv settings) {
         if (!settings.actionField().isEmpty()) {
             return Optional.of(JsonNodeFactory.instance.objectNode().put(settings.actionField(), text));
         }
-        try {
-            return Json.parse(text) instanceof ObjectNode action ? Optional.of(action) : Optional.empty();
-        } catch (JsonProcessingException e) {
-            return Optional.empty();
-        }
+        return Json.tryParse(text).filter(JsonNode::isObject).map(ObjectNode.class::cast);
     }
 
     /** Returns the text of the response to a reset. */

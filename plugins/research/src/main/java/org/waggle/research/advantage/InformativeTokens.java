@@ -1,15 +1,13 @@
 package org.waggle.research.advantage;
 
-import java.util.List;
-import java.util.SortedMap;
 import org.waggle.common.data.Default;
 import org.waggle.common.data.Doc;
-import org.waggle.common.data.GroupSummary;
 import org.waggle.common.data.ScoredGroup;
 import org.waggle.common.failure.Check;
 import org.waggle.common.spi.AdvantageEstimator;
 import org.waggle.common.spi.Batch;
 import org.waggle.common.spi.StepContext;
+import org.waggle.executor.advantage.EstimatorWrapper;
 
 /**
  * Wraps an estimator and trains only on the step's selected tokens with the highest |A| H, where A is the advantage and
@@ -27,25 +25,10 @@ public record InformativeTokens(
         double lastShare,
 
         @Default("group-mean") @Doc("Advantage estimator.") AdvantageEstimator advantage)
-        implements AdvantageEstimator {
+        implements EstimatorWrapper {
     public InformativeTokens {
         Check.that(firstShare > 0 && firstShare <= 1, "first-share", firstShare, "must be in (0, 1]");
         Check.that(lastShare > 0 && lastShare <= 1, "last-share", lastShare, "must be in (0, 1]");
-    }
-
-    @Override
-    public boolean usesReference() {
-        return advantage.usesReference();
-    }
-
-    @Override
-    public int smallestGroup() {
-        return advantage.smallestGroup();
-    }
-
-    @Override
-    public SortedMap<String, Double> stateAfter(List<GroupSummary> batch, StepContext context) {
-        return advantage.stateAfter(batch, context);
     }
 
     @Override

@@ -38,7 +38,6 @@ public record Par(
         @Default("weighted-sum") @Doc("Composer applied to the transformed channel and the others.")
         Composer composer)
         implements Composer {
-    /** Validates the settings and copies the list. */
     public Par {
         Check.that(
                 !references.isEmpty() && !references.contains(channel),

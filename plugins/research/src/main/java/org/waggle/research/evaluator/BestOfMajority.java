@@ -96,7 +96,6 @@ public record BestOfMajority(
         }
     }
 
-    /** Validates the numeric settings and the regular expression that extracts answers. */
     public BestOfMajority {
         AtKEvaluator.check(problems, samples, k, threshold, sampling);
         Check.that(alpha >= 0 && alpha <= 1, "alpha", alpha, "must be in [0, 1]");

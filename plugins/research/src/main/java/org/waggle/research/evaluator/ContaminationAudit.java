@@ -53,7 +53,6 @@ public record ContaminationAudit(
     private static final String ROUGE = "rouge-l";
     private static final String REST = "rest of the question";
 
-    /** Checks every range. */
     public ContaminationAudit {
         new Greedy(problems, channel, threshold, maxTokens, stop);
         Check.that(share > 0 && share < 1, "share", share, "must be in (0, 1)");

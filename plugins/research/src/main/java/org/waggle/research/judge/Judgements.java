@@ -50,7 +50,6 @@ public record Judgements(
     private static final String CRITERIA = "criteria";
     private static final Pattern SENTENCE = Pattern.compile("[.](?=\\s)|。(?!$)|(?=\\n)");
 
-    /** Validates the judge's type and the truncated fraction. */
     public Judgements {
         JudgeReward.of(judge);
         Check.that(beginnings >= 0 && beginnings <= 1, "beginnings", beginnings, "must be in [0, 1]");

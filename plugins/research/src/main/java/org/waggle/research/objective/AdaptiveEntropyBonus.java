@@ -42,7 +42,6 @@ public record AdaptiveEntropyBonus(
         @Default("sequence-mean") @Doc("Entropy aggregation: sequence-mean, token-mean or fixed-length-mean.")
         Aggregation aggregation)
         implements ObjectiveWrapper {
-    /** Checks every range. */
     public AdaptiveEntropyBonus {
         Check.that(scale > 0 && Double.isFinite(scale), "scale", scale, "must be > 0");
         Check.that(cap > 0 && Double.isFinite(cap), "cap", cap, "must be > 0");

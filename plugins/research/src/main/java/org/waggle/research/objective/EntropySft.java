@@ -25,7 +25,6 @@ public record EntropySft(
         @Doc("Weight of the entropy (in nats) subtracted from the negative log-likelihood to rank tokens, >= 0.")
         double entropyWeight)
         implements SequenceObjective {
-    /** Checks every range. */
     public EntropySft {
         Check.that(share > 0 && share <= 1, "share", share, "must be in (0, 1]");
         Check.that(

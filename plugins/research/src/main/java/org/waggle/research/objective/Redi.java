@@ -24,7 +24,6 @@ public record Redi(
         @Default("-20") @Doc("Mean token log-probability below which the rejected completion gets no gradient, < 0.")
         double floor)
         implements PairObjective {
-    /** Checks the numbers. */
     public Redi {
         Check.that(alpha >= 0 && alpha <= 1, "alpha", alpha, "must be in [0, 1]");
         Check.that(floor < 0 && Double.isFinite(floor), "floor", floor, "must be < 0");

@@ -34,7 +34,6 @@ public record Selm(
         @Doc("Weight of the exploration term: 0 is DPO, and negative values favour the typical completion.")
         double alpha)
         implements Objective {
-    /** Checks both numbers. */
     public Selm {
         PairObjective.checkBeta(beta);
         Check.that(Double.isFinite(alpha), "alpha", alpha, "must be finite");

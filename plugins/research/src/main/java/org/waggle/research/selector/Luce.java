@@ -25,7 +25,6 @@ public record Luce(
         @Doc("Softmax temperature, > 0. Low values select the best completion; high values approach uniform sampling.")
         double temperature)
         implements Selector {
-    /** Checks the temperature. */
     public Luce {
         Check.that(temperature > 0 && Double.isFinite(temperature), "temperature", temperature, "must be > 0");
     }

@@ -27,7 +27,6 @@ public record MajorityVote(
 
         @Default("{}") @Doc(SETTINGS) SamplingSettings settings)
         implements ChoosingSampler {
-    /** Validates the ranges and the expression. */
     public MajorityVote {
         Check.that(n >= 1, "n", n, "must be >= 1");
         GuidedSampler.requireVariety(settings, n);

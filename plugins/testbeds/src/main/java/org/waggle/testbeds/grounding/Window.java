@@ -36,9 +36,9 @@ record Window(int width, int height) {
         int rows = (height - TITLE_BAR * unit()) / (CELL_HEIGHT * unit());
         int cell = distinct(index, columns * rows, seed.at("cell"));
         Seed own = seed.at("button").at(index);
-        int dot = units(1, 2, own.at("dot"));
-        int wide = TEXT_WIDTH * dot + units(MIN_PADDING, MAX_PADDING, own.at("width"));
-        int high = Canvas.TEXT_HEIGHT * dot + units(MIN_PADDING, MAX_PADDING, own.at("height"));
+        int dot = randomPixels(1, 2, own.at("dot"));
+        int wide = TEXT_WIDTH * dot + randomPixels(MIN_PADDING, MAX_PADDING, own.at("width"));
+        int high = Canvas.TEXT_HEIGHT * dot + randomPixels(MIN_PADDING, MAX_PADDING, own.at("height"));
         int left = start(cell % columns, width / columns, wide, own.at("left"));
         int top = TITLE_BAR * unit() + start(cell / columns, (height - TITLE_BAR * unit()) / rows, high, own.at("top"));
         return new Button(
@@ -53,7 +53,7 @@ record Window(int width, int height) {
     }
 
     /** Samples a number of pixels between two numbers of units, both included. */
-    private int units(int from, int to, Seed seed) {
+    private int randomPixels(int from, int to, Seed seed) {
         return from * unit() + (int) seed.below((long) (to - from) * unit() + 1);
     }
 

@@ -1,7 +1,6 @@
 package org.waggle.testbeds.tool;
 
 import com.fasterxml.jackson.core.JsonParser;
-import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.node.ObjectNode;
@@ -74,10 +73,6 @@ record SyntheticCall(String name, Map<String, JsonNode> parameters) {
     String json() {
         ObjectNode call = JSON.createObjectNode().put("name", name);
         call.putObject("parameters").setAll(parameters);
-        try {
-            return JSON.writeValueAsString(call);
-        } catch (JsonProcessingException e) {
-            throw new IllegalStateException("Cannot write a call of " + name, e);
-        }
+        return call.toString();
     }
 }

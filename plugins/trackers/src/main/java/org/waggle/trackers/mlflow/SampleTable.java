@@ -5,8 +5,8 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import java.util.List;
-import java.util.stream.StreamSupport;
 import org.waggle.common.spi.TrackedSample;
+import org.waggle.common.storage.Json;
 
 /** Samples of all steps in one table, as {@code mlflow.log_table} writes it and {@code mlflow.load_table} reads it. */
 final class SampleTable {
@@ -34,7 +34,7 @@ final class SampleTable {
     }
 
     boolean has(int step) {
-        return StreamSupport.stream(rows.spliterator(), false)
+        return Json.elements(rows)
                 .map(row -> row.path(0))
                 .mapToInt(JsonNode::asInt)
                 .anyMatch(one -> one == step);
