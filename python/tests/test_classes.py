@@ -13,7 +13,6 @@ import waggle
 from pyspark.ml import Estimator
 from pyspark.ml.tuning import ParamGridBuilder
 from pyspark.sql import Row
-from waggle._messages import for_python
 from waggle._overrides import _with_step_size
 from waggle._rewards import channels
 from waggle._session import spark_key
@@ -233,12 +232,6 @@ def test_spark_keys_keep_their_own_underscores():
     assert spark_key("spark.sql.catalog.my_lake") == "spark.sql.catalog.my_lake"
     assert spark_key("spark_sql_catalog_spark_catalog") == "spark.sql.catalog.spark_catalog"
     assert spark_key("spark_executorEnv_HF_TOKEN") == "spark.executorEnv.HF_TOKEN"
-
-
-def test_messages_name_python_arguments():
-    assert for_python("add --set a.b=20 --set c=x)") == "add settings={'a.b': 20, 'c': 'x'})"
-    assert for_python("(waggle train --resume a --master spark://host:7077)") == '(waggle.resume("a"))'
-    assert for_python("(waggle train --resume 'my runs/a')") == '(waggle.resume("my runs/a"))'
 
 
 def test_a_type_checker_finds_misspellings(tmp_path):

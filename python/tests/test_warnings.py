@@ -9,7 +9,7 @@ from pathlib import Path
 import pytest
 import waggle
 from pyspark.ml import Pipeline, PipelineModel
-from waggle._messages import Interface, for_python
+from waggle._messages import Interface
 from waggle._training import COMMON
 from waggle._warnings import Kind
 from waggle.trl import GRPOConfig, GRPOTrainer, SFTConfig, SFTTrainer, TrainerCallback
@@ -43,15 +43,6 @@ def test_a_warning_is_a_named_user_warning_at_the_scripts_line():
     assert pickle.loads(pickle.dumps(records)) == records
 
 
-def test_a_messages_quotations_are_not_rewritten():
-    assert (
-        for_python(
-            "the model's column 'use --run --set a=1' isn't read (pass --set b=2); columns: x, waggle_row_order (row_order)"
-        )
-        == "the model's column 'use --run --set a=1' isn't read (pass settings={'b': 2}); columns: x"
-    )
-
-
 @pytest.mark.slice
 def test_python_and_the_jvm_agree_on_the_names(spark):
     package = spark._jvm.org.waggle.common.warning
@@ -64,36 +55,88 @@ TRL = Interface(list(vars(GRPOConfig())), "recipe_settings")
 
 
 @pytest.mark.parametrize(
-    ("interface", "message", "worded"),
+    ("interface", "parts", "worded"),
     [
-        (TRL, "raise max-tokens, or group-size.", "raise max_completion_length, or num_generations."),
-        (TRL, "set optimizer.schedule.warm-up: 0, or add a warm-up", "set warmup_steps=0, or add a warm-up"),
-        (
-            TRL,
-            "use --set phases.grpo.steps=20 --set a.b=c --set d=true",
-            "use max_steps=20 recipe_settings={'a.b': 'c', 'd': True}",
-        ),
+        (TRL, [("KEY", "max-tokens"), ", or ", ("KEY", "group-size")], "max_completion_length, or num_generations"),
+        (TRL, [("KEY_AND_NUMBER", "optimizer.schedule.warm-up", "0"), ", or a warm-up"], "warmup_steps=0, or a warm-up"),
+        (TRL, [("SET", "phases.grpo.steps=20", "a.b=c", "d=true")], "max_steps=20 recipe_settings={'a.b': 'c', 'd': True}"),
         (
             COMMON,
-            'use --set phases.grpo.steps=20, or --set a={"b": "c d"})',
-            """use steps=20, or settings={'a': {"b": "c d"}})""",
+            [("SET", "phases.grpo.steps=20"), ", or ", ("SET", 'a={"b": "c d"}')],
+            "steps=20, or settings={'a': {'b': 'c d'}}",
         ),
-        (COMMON, "12 tokens (must be at most max-tokens 9)", "12 tokens (must be at most max_length 9)"),
-        (COMMON, "use --set 'a.b=my top-k' --set 'c=\"{x}\"'", """use settings={'a.b': "my top-k", 'c': "{x}"}"""),
-        (COMMON, "raise task.max-tokens, not task.columns", "raise max_length, not task.columns"),
-        (Interface(waggle.Grpo._keywords()), "lower mini-batches", "lower mini_batches"),
-        (COMMON, "data global_temp.waggle_1f has x, waggle_row_order", "the DataFrame has x"),
-        (TRL, "the row's text 'it's max-tokens --run' in /a/group-size/top-k.jsonl", None),
-        (COMMON, r'(such as "a \" top-k --run…), so raise top-k', r'(such as "a \" top-k --run…), so raise top_k'),
-        (COMMON, "raise evaluators.greedy.max-tokens or validation.batch-size", None),
+        (COMMON, ["at most ", ("ROW_LIMIT",), " 9"], "at most max_length 9"),
+        (COMMON, [("SET", "a.b=my top-k", 'c="{x}"')], "settings={'a.b': 'my top-k', 'c': '{x}'}"),
+        (COMMON, [("KEY", "task.max-tokens"), ", not ", ("KEY", "task.columns")], "max_length, not task.columns"),
+        (Interface(waggle.Grpo._keywords()), [("KEY", "mini-batches")], "mini_batches"),
+        (TRL, ["the row's text 'it's max-tokens --run' in /a/group-size/top-k.jsonl"], None),
+        (TRL, ["server.js --run tools has the columns top-k and batch-size"], None),
+        (COMMON, [r'(such as "a \" top-k --run…), so raise ', ("KEY", "top-k")], r'(such as "a \" top-k --run…), so raise top_k'),
+        (COMMON, [("KEY", "evaluators.greedy.max-tokens")], "evaluators.greedy.max-tokens"),
+        (COMMON, [("KEY", "validation.batch-size")], "validation.batch-size"),
     ],
 )
-def test_a_runs_warnings_use_the_scripts_names(interface, message, worded, spark):
-    jvm = spark._jvm
-    wording = interface.wording() | {"keywords": set(interface.keywords)}
-    wording["rules"] = [list(rule) for rule in wording["rules"]]
+def test_a_runs_warnings_use_the_scripts_names(interface, parts, worded, spark):
+    jvm, gateway = spark._jvm, spark.sparkContext._gateway
 
-    assert jvm.org.waggle.driver.table.PythonWording(*wording.values()).of(message) == (worded or message)
+    def marked(term, *arguments):
+        array = gateway.new_array(jvm.String, len(arguments))
+        array[:] = arguments
+        return jvm.org.waggle.common.message.Term.valueOf(term).of(array)
+
+    message = "".join(part if isinstance(part, str) else marked(*part) for part in parts)
+    keywords = jvm.org.waggle.driver.table.KeywordNames(set(interface.keywords), interface.settings)
+
+    assert jvm.org.waggle.common.message.PythonWording(keywords, interface.settings, False).of(message) == (worded or message)
+
+
+def test_an_executors_failure_names_the_scripts_settings_and_keeps_the_users_text(spark, tmp_path):
+    cell = "server.js --run tools --set a=1 file:/x"
+    trainer = waggle.Sft(model=BASE, steps=1, max_length=2, settings={"task.too-long": "refuse"})
+
+    with pytest.raises(waggle.Error) as raised:
+        trainer.fit([{"text": cell}], tmp_path / "run")
+
+    assert cell in str(raised.value)
+    assert str(raised.value).endswith("at most task.max-tokens 2; or pass settings={'task.too-long': 'drop'})")
+
+
+def test_a_rewards_exception_is_not_reworded(spark, tmp_path):
+    (tmp_path / "failing.py").write_text("def reward(completions, **_):\n    raise OSError('server.js --' + 'run tools')\n")
+    trainer = waggle.Grpo(model=BASE, reward=str(tmp_path / "failing.py"), steps=1, problems=1, max_tokens=1)
+
+    with pytest.raises(waggle.Error, match=r"^.*server\.js --run tools"):
+        trainer.fit([{"prompt": row["text"]} for row in TEXTS], tmp_path / "run")
+
+
+def test_an_actions_failure_is_in_pythons_words(spark):
+    search = {"reward": {"type": "http", "url": "http://localhost/${UNSET}"}, "sampler": {"type": "best-of-n", "n": 2}}
+    lazy = waggle.Model(BASE).transform([{"prompt": "one"}], max_tokens=1, **search)
+
+    with pytest.raises(waggle.Error, match=r"executors with spark\.executorEnv\.UNSET=…"):
+        lazy.collect()
+
+
+def test_a_trl_scripts_error_names_recipe_settings(spark, tmp_path):
+    args = SFTConfig(tmp_path, recipe_settings={"engine.lanes": 0}, **FAST)
+
+    with pytest.raises(waggle.Error, match=r", recipe_settings=\{'engine.lanes': 0\}"):
+        SFTTrainer(BASE, args, train_dataset=TEXTS).train()
+
+
+def test_a_warning_from_a_snapshot_is_stored_in_the_scripts_words(spark, tmp_path):
+    trainer = waggle.Sft(model=BASE, steps=1, batch_size=2, max_length=30, bf16=False)
+
+    model = trainer.fit([*TEXTS, {"text": "one and " * 30}], tmp_path / "run")
+
+    (unusable,) = (str(one) for one in model.warnings if one.name == "many-unusable-rows")
+    assert unusable.endswith("(correct the rows, or raise max_length)")
+
+
+def test_data_without_a_name_is_called_the_dataframe(spark, tmp_path):
+    with pytest.raises(waggle.Error, match=r"^Cannot infer which column of the DataFrame is the prompt: it has x \("):
+        waggle.Sft(model=BASE).fit([{"x": 1, "waggle_row_order": 2}], tmp_path / "run")
+    assert spark._jvm.org.waggle.executor.task.Table.described("global_temp.waggle_1f") == "the DataFrame"
 
 
 @pytest.mark.slice

@@ -9,7 +9,6 @@ import tempfile
 from pathlib import Path
 
 from waggle._jvm import load_waggle, remote_session
-from waggle._messages import for_python
 from waggle._spark_conf import spark_defaults
 from waggle._transport import call
 from waggle.errors import Error
@@ -31,13 +30,13 @@ def objection(config: str, where: str) -> str | None:
         where: What the message calls that file.
     """
     if remote := remote_session():
-        return for_python(call(remote, "recipes.objection", config, where)) or None
+        return call(remote, "recipes.objection", config, where) or None
     if (jvm := running_jvm()) is not None:
         load_waggle(jvm)
-        return for_python(getattr(jvm, _CHECK).objection(config, where)) or None
+        return getattr(jvm, _CHECK).objection(config, where) or None
     # Another jar may add an architecture.
     has_jars = any(map(spark_defaults().get, _JAR_SETTINGS)) or "PYSPARK_SUBMIT_ARGS" in os.environ
-    return None if has_jars else for_python(_in_own_jvm(config, where)) or None
+    return None if has_jars else _in_own_jvm(config, where) or None
 
 
 @functools.lru_cache(maxsize=16)

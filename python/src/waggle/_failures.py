@@ -4,13 +4,16 @@ from __future__ import annotations
 
 import functools
 import importlib
+import json
 import re
 from typing import Any
 
-from waggle._messages import for_python
 from waggle.errors import Error
 
 _OWN = r"org\.waggle\.common\.failure\.(?:Run|InvalidValue)Exception"
+# A failure whose words differ in Python has those as JSON, in a suppressed exception of this class.
+_IN_PYTHON = "org.waggle.common.failure.RunException$InPython"
+_TRACE = re.compile(rf'{_OWN}: ((?s:.*?))(?:\n\tat .*)+(?:\n\t\.\.\. .*)?(?:\n\tSuppressed: {re.escape(_IN_PYTHON)}: (".*")\n)?')
 _UNANSWERED = {
     "DATA_SOURCE_NOT_FOUND": "it lacks the jars of this version of Waggle (start it with `waggle serve`)",
     "UNAUTHENTICATED": "it refuses the token (set SPARK_CONNECT_AUTHENTICATE_TOKEN to the server's)",
@@ -45,7 +48,10 @@ def translate_actions() -> None:
         cause = failure if failure.getClass().getName() == "org.apache.spark.SparkException" else None
         while cause is not None and not re.fullmatch(_OWN, cause.getClass().getName()):
             cause = cause.getCause()
-        return convert(failure) if cause is None else ActionError(for_python(cause.getMessage()), failure)
+        if cause is None:
+            return convert(failure)
+        worded = (json.loads(note.getMessage()) for note in cause.getSuppressed() if note.getClass().getName() == _IN_PYTHON)
+        return ActionError(next(worded, cause.getMessage()), failure)
 
     vars(captured)["convert_exception"] = with_own
 
@@ -58,7 +64,7 @@ def translate_remote_actions() -> None:
 
     def with_own(*arguments: Any, **keys: Any) -> Any:
         failure = convert(*arguments, **keys)
-        own = re.search(rf"(?s){_OWN}: (.*?)\n\tat ", str(failure))
-        return Error(for_python(own[1])) if own else failure
+        own = _TRACE.search(str(failure))
+        return Error(json.loads(own[2]) if own[2] else own[1]) if own else failure
 
     client["convert_exception"] = with_own

@@ -9,7 +9,6 @@ from typing import Any, Literal
 
 from pyspark.sql import DataFrame, SparkSession
 
-from waggle._jvm import is_remote
 from waggle._messages import Interface
 from waggle._transport import Connection, Handle
 from waggle._warnings import RunWarning
@@ -80,9 +79,7 @@ class Job:
         """Passes on the output until the job ends, and then returns its result or raises its error."""
         while not self.has_ended:
             show(self.poll())
-        result = str(self.call("result"))
-        where = ", in the server's folder" if is_remote(self.connection.spark) else ""
-        return result.replace("\nTry next:", f"\nTry next{where}:")
+        return str(self.call("result"))
 
     def warn(self, warning: RunWarning) -> None:
         """Stores a warning that Python has shown."""

@@ -14,7 +14,6 @@ from pyspark.sql import SparkSession
 
 from waggle import versions
 from waggle._failures import translate_actions
-from waggle._messages import for_python
 from waggle.errors import Error
 from waggle.jars import jars
 
@@ -146,5 +145,5 @@ def translated() -> Iterator[None]:
         if cause is not None and has_waggle(jvm := versions.running_jvm()):
             message = getattr(jvm, "org.waggle.service.run.FailureMessages").known(cause)
             if message.isPresent():
-                raise Error(for_python(message.get())) from None
+                raise Error(message.get()) from None
         raise

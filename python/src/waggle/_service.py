@@ -11,7 +11,6 @@ from typing import Any
 from pyspark.sql import DataFrame
 
 from waggle._jobs import Job
-from waggle._messages import for_python
 from waggle._params import PathLike, plain
 from waggle._tables import any_session
 from waggle._transport import call
@@ -69,7 +68,7 @@ class Run:
         screen, deadline = new_screen(job.report), time.monotonic() + (math.inf if timeout is None else timeout)
 
         def show(text: str) -> None:
-            screen.show(for_python(text))
+            screen.show(text)
             if time.monotonic() > deadline and not job.has_ended:
                 raise TimeoutError(f"The run {self.id} has not ended after {timeout} s")
 
@@ -104,4 +103,4 @@ def runs() -> DataFrame:
 def _row(status: dict[str, Any]) -> tuple[Any, ...]:
     reward = None if status["reward"] is None else float(status["reward"])
     submitted = datetime.fromtimestamp(status["submitted"] // 1000, timezone.utc) if status["submitted"] else None
-    return status["id"], status["state"], status["step"], reward, submitted, status["folder"], for_python(status["message"])
+    return status["id"], status["state"], status["step"], reward, submitted, status["folder"], status["message"]

@@ -81,11 +81,8 @@ def _connected(settings: dict[str, str]) -> SparkSession:
 
 def _select_gpus(spark: SparkSession, gpu: int | str | Sequence[int]) -> None:
     text = ",".join(map(str, gpu)) if isinstance(gpu, Sequence) and not isinstance(gpu, str) else str(gpu)
-    try:
-        with translated():
-            java(spark).org.waggle.driver.spark.TaskGpus.select(spark._jsc.sc(), text or "[]")
-    except Error as error:
-        raise Error(str(error).replace("Invalid --gpu", "Invalid gpu")) from None
+    with translated():
+        java(spark).org.waggle.driver.spark.TaskGpus.select(spark._jsc.sc(), text or "[]")
 
 
 def spark_key(keyword: str) -> str:

@@ -17,7 +17,6 @@ from pyspark.sql import DataFrame, SparkSession
 
 from waggle._failures import translate_remote_actions, unanswered
 from waggle._jvm import GATEWAY, is_remote, java, translated
-from waggle._messages import for_python
 from waggle._version import __version__
 from waggle.errors import Error
 
@@ -100,9 +99,9 @@ class Connection:
             self._released.append(call_id)
         reply = json.loads(schema[0].metadata["json"])
         for hint in reply["hints"]:
-            print(for_python(hint), file=sys.stderr)
+            print(hint, file=sys.stderr)
         if "error" in reply:
-            raise Error(for_python(reply["error"]))
+            raise Error(reply["error"])
         return self.spark.table(reply["view"]) if "view" in reply else json.loads(reply["json"])
 
 

@@ -16,7 +16,6 @@ from concurrent.futures import Future, ThreadPoolExecutor, wait
 from contextlib import contextmanager
 from typing import Any, Protocol
 
-from waggle._messages import for_python
 from waggle.errors import Error
 
 LINES = 12
@@ -75,7 +74,7 @@ def watched(
         def result(work: Future[str]) -> str:
             while True:
                 done = is_done(work, 0.2)
-                screen.show(for_python(lines.read()))
+                screen.show(lines.read())
                 if done:
                     return work.result()
 
@@ -95,7 +94,7 @@ def watched(
                 reached = f"{_outcome(training)}\n"
             raise
         finally:
-            screen.end(for_python(lines.read()) + reached)
+            screen.end(lines.read() + reached)
 
 
 def _outcome(stopped: Future[str]) -> str:

@@ -11,13 +11,14 @@ from pyspark.sql import Column, DataFrame, functions
 
 from waggle._environments import with_empty_prompts
 from waggle._held_out import each
-from waggle._messages import ROW_ORDER
 from waggle._tables import data_frame, is_distributed, local_rows
 from waggle.errors import Error
 from waggle.trl import _collators, _columns, _templates
 from waggle.trl._fields import honored, without_effect
 from waggle.trl._plan import SAMPLING, Plan
 
+# The column that is added to sort the rows by. The JVM omits columns with this prefix from its messages.
+ROW_ORDER = "waggle_row_order"
 FIELDS = (
     honored("max_length truncation_mode", "`task.max-tokens` and `task.truncate`; reward modeling drops long pairs"),
     honored("max_prompt_length", "keeps the end of a longer prompt, as older TRL did"),

@@ -148,7 +148,8 @@ def _of_name(name: str, tokenizer: Any, scratch: Path) -> Source:
 
 
 def _of_object(model: Any, tokenizer: Any, scratch: Path) -> Source:
-    require_plain(model)
+    if reason := objection(model):
+        raise Error(f"Invalid model: {reason}")
     name = model.name_or_path
     folder, original = origin(name)
     loaded = Source(
@@ -198,24 +199,25 @@ def _of_adapted(model: Any, tokenizer: Any, scratch: Path) -> Source:
     return replace(base, path=_saved(scratch, write, "the adapter is in memory"), adapter=config, frozen=frozen)
 
 
-def require_plain(model: Any) -> None:
-    """Raises Error for an object with code of its own. Executors run the architecture that config.json names."""
+def objection(model: Any) -> str | None:
+    """Returns why an object cannot be used, such as code of its own. Executors run the architecture that config.json names."""
     if not hasattr(model, "base_model_prefix"):
-        raise Error(f"Invalid model: {type(model).__name__} (must be a Hub id, a folder, a transformers model or a PeftModel)")
+        return f"{type(model).__name__} (must be a Hub id, a folder, a transformers model or a PeftModel)"
     libraries = ("torch.", "transformers.", "transformers_modules.", "peft.", "bitsandbytes.", "liger_kernel.")
     for name, module in model.named_modules():
         if type(module).forward.__module__.startswith("unsloth"):
-            raise Error(
-                "Invalid model: Unsloth has replaced its forward pass (in place of FastLanguageModel, pass the model's name with"
+            return (
+                "Unsloth has replaced its forward pass (in place of FastLanguageModel, pass the model's name with"
                 " quantization_config and peft_config; see docs/guides/trl.md#porting-from-unsloth)"
             )
         if not type(module).forward.__module__.startswith(libraries):
-            raise Error(
-                f"Invalid model: {name or 'it'} is a {type(module).__name__} with a forward pass of its own, which Waggle "
+            return (
+                f"{name or 'it'} is a {type(module).__name__} with a forward pass of its own, which Waggle "
                 "cannot run (pass an unmodified transformers model, or its Hub id or folder)"
             )
     if any(parameter.is_meta for parameter in model.parameters()):
-        raise Error(f"Invalid model: its weights are offloaded or not loaded (pass model={model.name_or_path!r} instead)")
+        return f"its weights are offloaded or not loaded (pass model={model.name_or_path!r} instead)"
+    return None
 
 
 def origin(name: str) -> tuple[Path | None, str]:

@@ -12,7 +12,6 @@ from typing import Any
 from waggle import _config_check
 from waggle._download import download
 from waggle._params import may_be_hub_id
-from waggle.errors import Error
 from waggle.trl import _adapters, _libraries, _loading, _models, _names
 from waggle.trl._plan import Plan
 
@@ -41,10 +40,8 @@ def check(plan: Plan) -> None:
 
 
 def _of_object(model: Any, *, is_policy: bool) -> str | None:
-    try:
-        _models.require_plain(model)
-    except Error as error:
-        return str(error).removeprefix("Invalid model: ")
+    if reason := _models.objection(model):
+        return reason
     # A script's subclass computes what its base class does, since it has no forward pass of its own.
     name = next(base.__name__ for base in type(model).__mro__ if base.__module__.startswith("transformers"))
     config = json.loads(model.config.to_json_string()) | {"architectures": [name]}

@@ -183,10 +183,7 @@ class Trainer(Outputs, metaclass=_TrainerType):
         try:
             with self._policy.following(script.weights):
                 trained = run()
-        except (Exception, KeyboardInterrupt) as failure:
-            if type(failure) is Error:
-                # What an estimator calls settings is a config's recipe_settings.
-                failure.args = (str(failure).replace(" settings={", " recipe_settings={"),)
+        except (Exception, KeyboardInterrupt):
             # In a notebook, the next cell saves what has been trained.
             if flow.step and is_running() and _runs.steps(self._run):
                 self._policy.adopt(Model(self._run.uri))

@@ -20,6 +20,7 @@ import java.util.stream.Collectors;
 import org.apache.hadoop.fs.FileStatus;
 import org.apache.hadoop.fs.Path;
 import org.waggle.common.failure.RunException;
+import org.waggle.common.message.Term;
 import org.waggle.common.storage.ChecksummedFile;
 import org.waggle.common.storage.ChecksummedOutput;
 import org.waggle.common.storage.Storage;
@@ -164,8 +165,8 @@ public final class CheckpointStore {
         if (!newestFirst.isEmpty()) {
             throw RunException.input(
                     "Cannot resume from %s: none of its %d checkpoints is intact (the latest is step %d;"
-                            + " remove that folder to restart the run with --resume)",
-                    root, newestFirst.size(), newestFirst.get(0));
+                            + " remove that folder to restart the run with %s)",
+                    root, newestFirst.size(), newestFirst.get(0), Term.RESUME.of("--resume"));
         }
         return Optional.empty();
     }

@@ -17,6 +17,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import org.waggle.common.failure.FailureKind;
 import org.waggle.common.failure.RunException;
+import org.waggle.common.message.Term;
 import org.waggle.common.storage.Json;
 import org.waggle.common.storage.Storage;
 
@@ -63,12 +64,13 @@ public final class Lease implements AutoCloseable {
         make(storage, folder);
         int newest = newest(storage, folder);
         living(storage, folder, newest).ifPresent(reason -> {
-            throw fenced("Cannot start in %s: %s".formatted(folder.getParent(), reason));
+            throw fenced("Cannot start in %s: %s".formatted(Term.path(folder.getParent()), reason));
         });
         int epoch = newest + 1;
         byte[] holder = Json.page(LeaseHolder.current());
         if (!storage.putOnce(path(folder, EPOCH, epoch), holder)) {
-            throw fenced("Cannot start in %s: another driver has just started in it".formatted(folder.getParent()));
+            throw fenced("Cannot start in %s: another driver has just started in it"
+                    .formatted(Term.path(folder.getParent())));
         }
         Lease lease = new Lease(storage, folder, epoch);
         lease.removeEarlier();
@@ -133,7 +135,7 @@ public final class Lease implements AutoCloseable {
         int newest = newest(storage, folder);
         if (newest > epoch) {
             throw fenced("Cannot continue in %s: another driver has taken it over (epoch %d; this one has %d)"
-                    .formatted(folder.getParent(), newest, epoch));
+                    .formatted(Term.path(folder.getParent()), newest, epoch));
         }
     }
 

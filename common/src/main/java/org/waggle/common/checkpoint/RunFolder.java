@@ -7,6 +7,7 @@ import org.apache.hadoop.fs.FileStatus;
 import org.apache.hadoop.fs.Path;
 import org.waggle.common.failure.FailureKind;
 import org.waggle.common.failure.RunException;
+import org.waggle.common.message.Term;
 import org.waggle.common.storage.LiteralPaths;
 import org.waggle.common.storage.Storage;
 
@@ -34,7 +35,8 @@ public record RunFolder(Path root) {
         requireUnused(storage, root);
         try {
             if (storage.list(root).stream().map(FileStatus::getPath).anyMatch(RunFolder::isForeign)) {
-                throw RunException.input("Cannot start in %s: it is not empty (choose another --run)", root);
+                throw RunException.input(
+                        "Cannot start in %s: it is not empty (choose another %s)", root, Term.RUN_FOLDER.of());
             }
             probe(storage, folder);
         } catch (RunException e) {
@@ -53,7 +55,8 @@ public record RunFolder(Path root) {
     }
 
     static RunException unwritable(Path root, RunException cause) {
-        String message = "Cannot start in %s: the folder cannot be written (%s)".formatted(root, cause.getMessage());
+        String message =
+                "Cannot start in %s: the folder cannot be written (%s)".formatted(Term.path(root), cause.getMessage());
         return new RunException(FailureKind.INPUT, message, cause);
     }
 
@@ -65,9 +68,10 @@ public record RunFolder(Path root) {
     public static void requireUnused(Storage storage, Path root) {
         if (storage.exists(new RunFolder(root).recipe())) {
             throw RunException.input(
-                    "Cannot start in %s: it already contains a run (resume it with --resume %s, or choose another"
-                            + " --run)",
-                    root, root);
+                    "Cannot start in %s: it already contains a run (resume it with %s, or choose another %s)",
+                    root,
+                    Term.RESUME_RUN.of("--resume " + root, root.toString().replaceFirst("^file:", "")),
+                    Term.RUN_FOLDER.of());
         }
     }
 

@@ -12,7 +12,7 @@ public final class Check {
      */
     public static void that(boolean condition, String key, Object value, String rule) {
         if (!condition) {
-            throw new InvalidValueException("Invalid %s: %s (%s)".formatted(key, value, rule));
+            throw new InvalidValueException(key, "%s (%s)".formatted(value, rule));
         }
     }
 }

@@ -1,7 +1,10 @@
 package org.waggle.common.failure;
 
+import com.fasterxml.jackson.databind.node.TextNode;
 import java.util.Arrays;
 import java.util.regex.Matcher;
+import org.waggle.common.message.PythonWording;
+import org.waggle.common.message.Term;
 
 /**
  * Waggle's general exception: a failure kind, and a user-facing message that explains what failed, where, and how to
@@ -9,25 +12,50 @@ import java.util.regex.Matcher;
  */
 public final class RunException extends RuntimeException {
     private final FailureKind kind;
+    private final String marked;
+
+    /** Puts Python's wording into the stack trace, which is all that Spark Connect passes on from a failed task. */
+    private static final class InPython extends RuntimeException {
+        InPython(String message) {
+            super(new TextNode(message).toString(), null, false, false);
+        }
+    }
 
     /** A failure with a message of one sentence. */
     public RunException(FailureKind kind, String message) {
-        super(Secrets.redact(String.valueOf(message)));
+        super(Secrets.redact(Term.plain(String.valueOf(message))));
         this.kind = kind;
+        this.marked = Secrets.redact(String.valueOf(message));
+        String python = PythonWording.DEFAULT.of(marked);
+        if (!python.equals(getMessage())) {
+            addSuppressed(new InPython(python));
+        }
     }
 
-    /** A failure with the exception that led to it. */
+    /** A failure with the exception that led to it. If the message quotes that of its cause, it keeps its terms. */
     public RunException(FailureKind kind, String message, Throwable cause) {
-        super(Secrets.redact(String.valueOf(message)), cause);
-        this.kind = kind;
+        this(kind, quoting(String.valueOf(message), cause));
+        initCause(cause);
+    }
+
+    private static String quoting(String message, Throwable cause) {
+        if (cause instanceof InvalidValueException invalid) {
+            return message.replace(Term.plain(invalid.marked()), invalid.marked());
+        }
+        return cause instanceof RunException known ? message.replace(Term.plain(known.marked), known.marked) : message;
     }
 
     /** Creates an error for invalid user input. Non-numeric arguments are flattened to one line. */
     public static RunException input(String format, Object... arguments) {
         Object[] shown = Arrays.stream(arguments)
-                .map(argument -> argument instanceof Number ? argument : OneLine.of(argument))
+                .map(argument -> argument instanceof Number ? argument : Term.path(OneLine.of(argument)))
                 .toArray();
         return new RunException(FailureKind.INPUT, format.formatted(shown));
+    }
+
+    /** Returns the message with the settings that it names as data, for use in another failure's message. */
+    public String marked() {
+        return marked;
     }
 
     /** Returns the category of the failure. */
@@ -40,7 +68,6 @@ public final class RunException extends RuntimeException {
      * traceback, stay after it.
      */
     public RunException withSuffix(String suffix) {
-        return new RunException(
-                kind, String.valueOf(getMessage()).replaceFirst("(?md)$", Matcher.quoteReplacement(suffix)), this);
+        return new RunException(kind, marked.replaceFirst("(?md)$", Matcher.quoteReplacement(suffix)), this);
     }
 }

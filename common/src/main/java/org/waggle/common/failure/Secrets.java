@@ -6,6 +6,7 @@ import java.util.List;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
+import org.waggle.common.message.Term;
 
 /**
  * Decides what counts as a secret, and redacts it from text. Messages, reports, the rollouts table and trackers all use
@@ -67,6 +68,10 @@ public final class Secrets {
 
     /** Returns the text without the secrets of the URLs and settings that it quotes. */
     public static String redact(String text) {
+        return Term.edited(text, Secrets::redactPlain);
+    }
+
+    private static String redactPlain(String text) {
         String redacted = URL.matcher(USER_INFO.matcher(text).replaceAll(""))
                 .replaceAll(url -> Matcher.quoteReplacement(redactUrl(url.group())));
         for (Pattern setting : SETTINGS) {

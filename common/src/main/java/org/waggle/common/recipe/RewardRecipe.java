@@ -9,6 +9,7 @@ import org.waggle.common.data.Doc;
 import org.waggle.common.data.Group;
 import org.waggle.common.data.Scores;
 import org.waggle.common.failure.Check;
+import org.waggle.common.failure.InvalidValueException;
 import org.waggle.common.spi.Composer;
 import org.waggle.common.spi.Reward;
 import org.waggle.common.spi.StepContext;
@@ -26,7 +27,7 @@ public record RewardRecipe(
         Check.that(!rewards.isEmpty(), "rewards", "{}", "must name at least one reward channel");
         String error = composer.objection(rewards.keySet());
         if (!error.isEmpty()) {
-            throw new IllegalArgumentException("Invalid composer: " + error);
+            throw new InvalidValueException("composer", error);
         }
         rewards = new TreeMap<>(rewards);
     }

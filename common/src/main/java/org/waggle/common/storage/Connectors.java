@@ -10,6 +10,7 @@ import org.apache.hadoop.fs.UnsupportedFileSystemException;
 import org.apache.hadoop.util.VersionInfo;
 import org.waggle.common.failure.FailureKind;
 import org.waggle.common.failure.RunException;
+import org.waggle.common.message.Term;
 
 /** Opens Hadoop's file systems, and says what to install if one is missing. Spark ships none for object stores. */
 final class Connectors {
@@ -36,7 +37,7 @@ final class Connectors {
                     : "";
             throw new RunException(
                     FailureKind.INPUT,
-                    "Cannot open the file system of %s: %s%s".formatted(path, Storage.reason(e), advice),
+                    "Cannot open the file system of %s: %s%s".formatted(Term.path(path), Storage.reason(e), advice),
                     e);
         }
     }

@@ -7,6 +7,7 @@ import java.util.List;
 import org.apache.hadoop.fs.Path;
 import org.waggle.common.failure.FailureKind;
 import org.waggle.common.failure.RunException;
+import org.waggle.common.message.Term;
 
 /**
  * An append-only JSON Lines file. Each line is visible to {@link #lines} once {@link #append} returns; see
@@ -104,7 +105,8 @@ public final class JsonLinesLog implements Closeable {
                 return;
             }
         } catch (JsonProcessingException e) {
-            throw new RunException(FailureKind.INPUT, "Cannot read %s: line %d is not JSON".formatted(path, number), e);
+            throw new RunException(
+                    FailureKind.INPUT, "Cannot read %s: line %d is not JSON".formatted(Term.path(path), number), e);
         }
         throw RunException.input("Cannot read %s: line %d is not a JSON object", path, number);
     }

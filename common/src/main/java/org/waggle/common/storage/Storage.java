@@ -29,6 +29,7 @@ import org.apache.hadoop.fs.permission.FsPermission;
 import org.apache.hadoop.hdfs.client.HdfsClientConfigKeys;
 import org.waggle.common.failure.FailureKind;
 import org.waggle.common.failure.RunException;
+import org.waggle.common.message.Term;
 
 /**
  * Wraps Hadoop file systems with two guarantees: small files are written atomically, and one of several concurrent
@@ -372,9 +373,9 @@ public final class Storage {
         try {
             return work.run();
         } catch (FileNotFoundException e) {
-            throw new RunException(FailureKind.INPUT, "Cannot read %s: there is no such file".formatted(path), e);
+            throw new RunException(FailureKind.INPUT, "Cannot read " + Term.path(path) + ": there is no such file", e);
         } catch (IOException | FSError e) {
-            throw new RunException(FailureKind.RESOURCE, "Cannot read %s: %s".formatted(path, reason(e)), e);
+            throw new RunException(FailureKind.RESOURCE, "Cannot read %s: %s".formatted(Term.path(path), reason(e)), e);
         }
     }
 
@@ -383,7 +384,7 @@ public final class Storage {
         try {
             return work.run();
         } catch (IOException | FSError e) {
-            throw new RunException(FailureKind.RESOURCE, "Cannot write %s: %s".formatted(path, reason(e)), e);
+            throw new RunException(FailureKind.RESOURCE, "Cannot write " + Term.path(path) + ": " + reason(e), e);
         }
     }
 
@@ -392,9 +393,7 @@ public final class Storage {
         if (e instanceof FSError && e.getCause() != null) {
             return reason(e.getCause());
         }
-        String message = e.getMessage();
-        return message == null
-                ? e.getClass().getSimpleName()
-                : message.lines().findFirst().orElse(message);
+        String message = e.getMessage() == null ? e.getClass().getSimpleName() : e.getMessage();
+        return message.lines().findFirst().orElse(message);
     }
 }

@@ -1,6 +1,7 @@
 package org.waggle.common.warning;
 
 import java.util.function.Consumer;
+import org.waggle.common.message.Term;
 
 /**
  * Receives lines of information, and warnings. A run's log also stores its warnings, so pass a log on as it is: a
@@ -22,7 +23,7 @@ public interface Log extends Consumer<String> {
      */
     default void note(String text) {
         if (!text.isEmpty()) {
-            accept(NOTE + text);
+            accept(NOTE + Term.plain(text));
         }
     }
 

@@ -12,7 +12,7 @@ import java.io.Serializable;
 public record RunWarning(String name, String message, int step) implements Serializable {
     /** Places a warning at a step. */
     public static RunWarning at(int step, Warning warning) {
-        return new RunWarning(warning.name(), warning.message(), step);
+        return new RunWarning(warning.name(), warning.text(), step);
     }
 
     /** Returns the message, preceded by its step if it has one. */

@@ -1,20 +1,26 @@
 package org.waggle.common.warning;
 
 import java.io.Serializable;
+import org.waggle.common.message.Term;
 
 /**
  * Something that is probably not what the user meant, but does not stop a run. Create one with {@link WarningKind#of}.
  *
  * @param name the stable name of its kind; a stored warning may have a name that this version does not know
- * @param message what was found, where, and what to do
+ * @param message what was found, where, and what to do, with any {@link Term}s still marked
  */
 public record Warning(String name, String message) implements Serializable {
     /** The prefix of most printed warnings. */
     public static final String HINT = "hint: ";
 
+    /** Returns the message in the command line's words. */
+    public String text() {
+        return Term.plain(message);
+    }
+
     /** Returns the printed form: the message after {@code hint:} or {@code warning:}. */
     public String line() {
         boolean isFault = WarningKinds.named(name).filter(WarningKind::isFault).isPresent();
-        return (isFault ? "warning: " : HINT) + message;
+        return (isFault ? "warning: " : HINT) + text();
     }
 }

@@ -80,8 +80,8 @@ public record ChangedData(JavaSparkContext spark, RunFolder run, Log log) {
                 throw e;
             }
             return List.of(ResumeWarning.RESUMED_WITHOUT_COMPARISON.of(
-                    "data %s may have changed, and cannot be read now. Resuming continues with the rows that %s stored. %s"
-                            .formatted(rows.path(), Storage.shown(run.root()), e.getMessage())));
+                    "%s may have changed, and cannot be read now. Resuming continues with the rows that %s stored. %s"
+                            .formatted(Table.described(rows.path()), Storage.shown(run.root()), e.marked())));
         }
     }
 
@@ -140,13 +140,13 @@ public record ChangedData(JavaSparkContext spark, RunFolder run, Log log) {
         SnapshotTask snapshot = (SnapshotTask) DerivedTask.source(opened);
         RowTask task = snapshot.settings();
         Map<String, Digest> contents = new LinkedHashMap<>();
-        contents.put("data " + task.path(), digest(snapshot, Split.TRAIN));
+        contents.put(Table.described(task.path()), digest(snapshot, Split.TRAIN));
         if (task.heldOut() instanceof HeldOut.Named) {
             snapshot.heldOutSets()
                     .forEach((name, set) ->
                             contents.put("the held-out set " + name, digest((SnapshotTask) set, Split.HELD_OUT)));
         } else {
-            contents.merge("data " + heldOutPath(task), digest(snapshot, Split.HELD_OUT), Digest::plus);
+            contents.merge(Table.described(heldOutPath(task)), digest(snapshot, Split.HELD_OUT), Digest::plus);
         }
         return contents;
     }
@@ -157,7 +157,7 @@ public record ChangedData(JavaSparkContext spark, RunFolder run, Log log) {
         List<Integer> files = IntStream.range(0, snapshot.files(split)).boxed().toList();
         return ScanProgress.shown(
                         spark,
-                        "comparing data " + snapshot.settings().path(),
+                        "comparing " + Table.described(snapshot.settings().path()),
                         log,
                         () -> OnExecutor.forEach(spark, files, file -> Digest.of(snapshot.problems(split, file), rows)))
                 .stream()

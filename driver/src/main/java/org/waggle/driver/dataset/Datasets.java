@@ -35,10 +35,14 @@ import org.waggle.executor.policy.ModelSpec;
 import org.waggle.executor.task.DerivedTask;
 import org.waggle.executor.task.HeldOut;
 import org.waggle.executor.task.RowTask;
+import org.waggle.executor.task.Table;
 import org.waggle.executor.task.Unpaired;
 
 /** Opens the datasets of recipes by snapshotting their rows. Recipes without a dataset are left unchanged. */
 public final class Datasets {
+    /** If there are such rows but no examples, a length limit may be the cause. */
+    private static final Set<RowStatus> LIMITED = Set.of(RowStatus.TOO_LONG, RowStatus.UNTRAINED, RowStatus.TRAIN);
+
     private Datasets() {}
 
     /**
@@ -87,16 +91,20 @@ public final class Datasets {
                 .orElseGet(() -> written(new Snapshot(spark, settings, model, ofRows), folder, log));
         if (!manifest.hasTrainingExamples()) {
             throw RunException.input(
-                    "Cannot train on data %s: no usable rows remain (%s)%s%s",
-                    settings.path(),
+                    "Cannot train on %s: no usable rows remain (%s)%s%s",
+                    Table.described(settings.path()),
                     DataCounts.of(manifest),
                     settings.heldOut() instanceof HeldOut.Count
                                     && manifest.counts().containsKey(RowStatus.HELD_OUT)
                             ? "; lower task.held-out"
                             : "",
                     Stream.concat(
-                                    manifest.summary().stream()
-                                            .filter(line -> line.startsWith(SnapshotManifest.LENGTH_LIMITS)),
+                                    Stream.ofNullable(model)
+                                            .filter(any -> !Collections.disjoint(
+                                                    manifest.counts().keySet(), LIMITED))
+                                            .map(spec -> SnapshotManifest.LENGTH_LIMITS
+                                                    + DataRules.of(settings, ofRows, spec)
+                                                            .lengthLimits()),
                                     new DropWarnings(manifest.counts())
                                             .all().stream().map(Warning::message))
                             .map("; "::concat)
@@ -162,7 +170,10 @@ public final class Datasets {
 
     private static <T> T preparing(Snapshot snapshot, Log log, Supplier<T> work) {
         return ScanProgress.shown(
-                snapshot.spark(), "preparing data " + snapshot.settings().path(), log, work);
+                snapshot.spark(),
+                "preparing " + Table.described(snapshot.settings().path()),
+                log,
+                work);
     }
 
     /**

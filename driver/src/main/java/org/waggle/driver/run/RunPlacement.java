@@ -47,7 +47,7 @@ record RunPlacement(Recipe recipe, Optional<PlacedRun> placed, Runnable awaitExe
             memory = RunMemory.of(recipe, storage);
         } catch (RunException e) {
             // A run can resume without the files of its finished phases. If it needs them, it fails when it reads them.
-            console.warn(SetupWarning.MEMORY_NOT_PLANNED.of("memory was not planned: " + e.getMessage()));
+            console.warn(SetupWarning.MEMORY_NOT_PLANNED.of("memory was not planned: " + e.marked()));
             return new RunPlacement(recipe);
         }
         PlacedRun placed = PlacedRun.on(spark, memory);

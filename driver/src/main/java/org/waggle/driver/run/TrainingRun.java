@@ -16,6 +16,7 @@ import org.waggle.common.checkpoint.Manifest;
 import org.waggle.common.checkpoint.RunFolder;
 import org.waggle.common.failure.FailureKind;
 import org.waggle.common.failure.RunException;
+import org.waggle.common.message.Term;
 import org.waggle.common.recipe.Recipe;
 import org.waggle.common.spi.RunEnd;
 import org.waggle.common.storage.JsonLinesLog;
@@ -163,14 +164,17 @@ public final class TrainingRun {
             NoServerException.in(e).ifPresent(failure -> {
                 throw new RunException(
                         failure.kind(),
-                        "%s\n%s. To use other servers, add --set 'rollouts.urls=[URL]'"
-                                .formatted(failure.getMessage(), resume.stopped(newest(store))),
+                        "%s\n%s. To use other servers, add %s"
+                                .formatted(
+                                        failure.getMessage(),
+                                        resume.stopped(newest(store)),
+                                        Term.SET.of("rollouts.urls=[URL]")),
                         e);
             });
             throw e;
         } finally {
             listener.script().weights().ifWritten(() -> storage.delete(folder.currentWeights()));
-            trackers.end(end, resume.command(), console);
+            trackers.end(end, resume.marked(), console);
         }
     }
 
@@ -254,7 +258,9 @@ public final class TrainingRun {
             trackers.model(result, checkpoints.models(result));
             Path model = checkpoints.models(result).get(0);
             return new Finished(
-                    new FinalReport(recipe, folder, console.warnings()).summary(session, model, lines, effort), lines);
+                    console.worded(
+                            new FinalReport(recipe, folder, console.warnings()).summary(session, model, lines, effort)),
+                    lines);
         }
     }
 
@@ -331,7 +337,7 @@ public final class TrainingRun {
         checkpoints.offer(finished, start.policies());
         try (JsonLinesLog log = JsonLinesLog.resume(storage, folder.metrics(), finished);
                 ResidentMemory memory = ResidentMemory.watched();
-                ProgressDisplay display = display(new Progress(finished, schedule.size()))) {
+                ProgressDisplay display = console.display(new Progress(finished, schedule.size()))) {
             List<MetricsLine> before = Reports.lines(storage, folder);
             trackers.begin(schedule, finished, before);
             RunJournal journal = new RunJournal(
@@ -362,10 +368,6 @@ public final class TrainingRun {
             }
             return journal.lines();
         }
-    }
-
-    private ProgressDisplay display(Progress progress) {
-        return ProgressDisplay.on(console.surface(), console.out(), progress, InstantSource.system());
     }
 
     /**

@@ -77,7 +77,7 @@ public final class OnExecutor {
         try {
             return new Result<>(List.copyOf(check.get()), null);
         } catch (RunException e) {
-            return new Result<>(List.of(), new RunException(e.kind(), String.valueOf(e.getMessage())));
+            return new Result<>(List.of(), new RunException(e.kind(), e.marked()));
         }
     }
 }

@@ -12,6 +12,7 @@ import org.apache.spark.TaskContext;
 import org.apache.spark.resource.ResourceInformation;
 import org.jspecify.annotations.Nullable;
 import org.waggle.common.failure.RunException;
+import org.waggle.common.message.Term;
 import org.waggle.executor.engine.runtime.Libtorch;
 import org.waggle.executor.engine.runtime.UnusedGpu;
 import org.waggle.executor.natives.CudaDriver;
@@ -85,8 +86,8 @@ public final class TaskGpus {
             spark.conf().set(GPU_SETTING, gpu);
         } else if (!gpu.equals(Libtorch.NO_GPU) || !gpu.equals(spark.conf().get(GPU_SETTING, ""))) {
             throw RunException.input(
-                    "Invalid --gpu: %s (on a cluster, Spark assigns GPUs to executors: %s; only %s is valid, and only for a new session)",
-                    gpu, AMOUNT, Libtorch.NO_GPU);
+                    "Invalid %s: %s (on a cluster, Spark assigns GPUs to executors: %s; only %s is valid, and only for a new session)",
+                    Term.GPU.of(), gpu, AMOUNT, Libtorch.NO_GPU);
         }
     }
 

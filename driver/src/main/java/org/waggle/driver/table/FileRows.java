@@ -52,8 +52,8 @@ public final class FileRows {
         this.format = new FileSchemaInference(storage, path).format();
         this.files = origins.files(path, format);
         files.warnings().forEach(InferenceHints::print);
-        FileSummary.lines(storage, task(Map.of(RowTask.PROMPT, RowTask.PROMPT)), files, List.of()).stream()
-                .filter(line -> line.startsWith("skipped files"))
+        FileSummary.of(storage, task(Map.of(RowTask.PROMPT, RowTask.PROMPT)), files, List.of(), false)
+                .skipped()
                 .forEach(line -> InferenceHints.print(
                         ModelWarning.SKIPPED_INFERENCE_FILES.of(line + "; pass the path of a file to read it")));
     }

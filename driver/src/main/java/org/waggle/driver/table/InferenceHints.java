@@ -9,13 +9,13 @@ import org.waggle.executor.policy.ModelSpec;
 
 /** Writes the hints of batch inference, which has no console, to the driver's log. */
 public final class InferenceHints {
-    private static final ThreadLocal<Consumer<String>> RECEIVER = ThreadLocal.withInitial(
-            () -> line -> LoggerFactory.getLogger(TableModel.class).warn("{}", line));
+    private static final ThreadLocal<Consumer<Warning>> RECEIVER = ThreadLocal.withInitial(
+            () -> hint -> LoggerFactory.getLogger(TableModel.class).warn("{}", hint.line()));
 
     private InferenceHints() {}
 
     /** Does work on the calling thread, for a caller that cannot see the driver's log. */
-    public static void sentTo(Consumer<String> receiver, Runnable work) {
+    public static void sentTo(Consumer<Warning> receiver, Runnable work) {
         RECEIVER.set(receiver);
         try {
             work.run();
@@ -26,7 +26,7 @@ public final class InferenceHints {
 
     /** Prints one hint. */
     public static void print(Warning hint) {
-        RECEIVER.get().accept(hint.line());
+        RECEIVER.get().accept(hint);
     }
 
     /** Prints a hint if the model has generation settings that sampling with the given ones ignores. */

@@ -4,6 +4,7 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Function;
 import org.waggle.common.recipe.Interval;
 import org.waggle.common.recipe.resolve.Setting;
 
@@ -11,19 +12,16 @@ import org.waggle.common.recipe.resolve.Setting;
  * Finds the keyword that sets a recipe key, by the table of common settings.
  *
  * @param keywords those that the caller has, with underscores
+ * @param settings the keyword that takes any other recipe key
  */
-record KeywordNames(Set<String> keywords) {
+public record KeywordNames(Set<String> keywords, String settings) implements Function<String, Optional<String>> {
     // Other settings translate their values, so advice about a key's value would be wrong for the keyword.
     private static final Set<Class<?>> NUMBERS = Set.of(int.class, long.class, double.class, Interval.class);
-    // Without a path before it, this is an English word.
-    private static final String WARM_UP = "warm-up";
 
     /** Returns the keyword for a key's path, or for its last part, such as {@code group-size}. */
-    Optional<String> of(String key) {
+    @Override
+    public Optional<String> apply(String key) {
         List<String> path = List.of(key.split("\\.", -1));
-        if (path.size() == 1 && (!key.contains("-") || key.equals(WARM_UP))) {
-            return Optional.empty();
-        }
         Optional<String> common = Setting.ALL.stream()
                 .filter(setting -> NUMBERS.contains(setting.type()))
                 .filter(setting -> setting.keys().stream().anyMatch(own -> isNamedBy(own, path)))

@@ -112,7 +112,7 @@ public record TableTraining(String recipe, List<String> overrides, String run) {
         requireDistinctNames(table);
         String view = TableViews.newName();
         views.add(view, table);
-        List<String> all = new ArrayList<>(List.of("task.type=table", "task.name=" + view));
+        List<String> all = new ArrayList<>(List.of("--implied task.type=table", "--implied task.name=" + view));
         all.addAll(overrides);
         return new TableTraining(recipe, all, run);
     }

@@ -25,8 +25,15 @@ import org.waggle.executor.model.storage.ModelHost;
  *
  * @param name its name in messages, such as {@code composer WeightedSum of phase grpo}
  * @param timeoutSeconds time limit per call
+ * @param limit what messages call that limit
  */
-public record Guarded<C extends Component>(String name, C component, int timeoutSeconds) implements Serializable {
+public record Guarded<C extends Component>(String name, C component, int timeoutSeconds, String limit)
+        implements Serializable {
+    /** Guards a component with the recipe's time limit. */
+    public Guarded(String name, C component, int timeoutSeconds) {
+        this(name, component, timeoutSeconds, "engine.component-timeout-seconds");
+    }
+
     /** A call to a component. Validate the result inside it, so that errors from a malformed result are guarded too. */
     @FunctionalInterface
     public interface Invocation<C, R> {
@@ -51,7 +58,7 @@ public record Guarded<C extends Component>(String name, C component, int timeout
 
     /** Guards an updated component with the same name and timeout. */
     public Guarded<C> with(C other) {
-        return new Guarded<>(name, other, timeoutSeconds);
+        return new Guarded<>(name, other, timeoutSeconds, limit);
     }
 
     /** A call to a component for one of several inputs. Validate the result inside it. */
@@ -96,8 +103,7 @@ public record Guarded<C extends Component>(String name, C component, int timeout
             String slow = about.apply(things.get(turn.index()));
             answers.cancel(true);
             throw RunException.input(
-                    "Cannot continue: %s timed out after %d s (engine.component-timeout-seconds; %s)",
-                    name, timeoutSeconds, slow);
+                    "Cannot continue: %s timed out after %d s (%s; %s)", name, timeoutSeconds, limit, slow);
         } catch (ExecutionException e) {
             throw blamed(about.apply(things.get(turn.index())), e.getCause() == null ? e : e.getCause());
         } catch (InterruptedException e) {

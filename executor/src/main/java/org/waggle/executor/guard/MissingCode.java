@@ -1,6 +1,7 @@
 package org.waggle.executor.guard;
 
 import java.util.Optional;
+import org.waggle.common.message.Term;
 
 /** Advice for code that refers to a class, method or field that the class path lacks. */
 public final class MissingCode {
@@ -19,6 +20,6 @@ public final class MissingCode {
         return Optional.of(
                 isWaggles
                         ? "every JVM needs the same Waggle jar; if your own jar was built for another version, rebuild it"
-                        : "a library is missing or has another version: add the right jar with --jars");
+                        : "a library is missing or has another version: add the right jar with " + Term.JARS.of());
     }
 }

@@ -6,6 +6,8 @@ import java.util.Arrays;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import org.waggle.common.failure.Check;
+import org.waggle.common.failure.InvalidValueException;
+import org.waggle.common.message.Term;
 
 /** Instantiates the classes that recipes name with {@code class-name}, each once per JVM. */
 public final class UserClasses {
@@ -30,10 +32,9 @@ public final class UserClasses {
         try {
             return Class.forName(name, true, Thread.currentThread().getContextClassLoader());
         } catch (ClassNotFoundException e) {
-            throw new IllegalArgumentException(
-                    "Invalid class-name: %s (class not found: add its jar with --jars)".formatted(name), e);
+            throw invalid(name, "class not found: add its jar with " + Term.JARS.of(), e);
         } catch (LinkageError e) {
-            throw new IllegalArgumentException("Invalid class-name: %s (it can't be loaded: %s)".formatted(name, e), e);
+            throw invalid(name, "it can't be loaded: " + e, e);
         }
     }
 
@@ -46,11 +47,14 @@ public final class UserClasses {
         try {
             return type.getConstructor().newInstance();
         } catch (InvocationTargetException e) {
-            throw new IllegalArgumentException(
-                    "Invalid class-name: %s (its constructor threw %s)".formatted(type.getName(), e.getCause()), e);
+            throw invalid(type.getName(), "its constructor threw " + e.getCause(), e);
         } catch (ReflectiveOperationException e) {
             throw new IllegalStateException("Cannot construct " + type.getName(), e);
         }
+    }
+
+    private static RuntimeException invalid(String name, String reason, Throwable cause) {
+        return (RuntimeException) new InvalidValueException(KEY, "%s (%s)".formatted(name, reason)).initCause(cause);
     }
 
     private static boolean hasConstructor(Class<?> type) {

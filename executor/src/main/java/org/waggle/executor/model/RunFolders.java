@@ -10,6 +10,7 @@ import org.waggle.common.checkpoint.Manifest;
 import org.waggle.common.checkpoint.RunFolder;
 import org.waggle.common.checkpoint.SeriesFolder;
 import org.waggle.common.failure.RunException;
+import org.waggle.common.message.Term;
 import org.waggle.common.storage.ChecksummedFile;
 import org.waggle.common.storage.Storage;
 import org.waggle.executor.model.peft.AdapterConfig;
@@ -65,9 +66,7 @@ public record RunFolders(Storage storage) {
     }
 
     private String lack(RunFolder folder) {
-        return storage.exists(folder.root())
-                ? "it is not a run folder: recipe.yaml is missing (to evaluate a model, pass --task or --recipe)"
-                : "there is no such folder";
+        return storage.exists(folder.root()) ? "it " + Term.NOT_A_RUN.of() : "there is no such folder";
     }
 
     /** Returns the folders of all runs of a series; for any other source, the result of {@link #open}. */

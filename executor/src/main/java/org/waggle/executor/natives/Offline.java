@@ -3,6 +3,7 @@ package org.waggle.executor.natives;
 import java.util.Map;
 import org.waggle.common.failure.FailureKind;
 import org.waggle.common.failure.RunException;
+import org.waggle.common.message.Term;
 
 /**
  * Keeps DJL off the network. By default, DJL queries the cloud metadata endpoint and sends telemetry when it loads
@@ -33,8 +34,8 @@ public final class Offline {
         if (text != null && !Boolean.parseBoolean(text)) {
             throw new RunException(
                     FailureKind.RESOURCE,
-                    "Invalid %1$s: '%2$s' (must be true or not set, as nothing is downloaded at run time; for executors --conf spark.executorEnv.%1$s=true)"
-                            .formatted(VARIABLE, text));
+                    "Invalid %1$s: '%2$s' (must be true or not set, as nothing is downloaded at run time; for executors %3$s=true)"
+                            .formatted(VARIABLE, text, Term.CONF.of("spark.executorEnv." + VARIABLE)));
         }
     }
 }

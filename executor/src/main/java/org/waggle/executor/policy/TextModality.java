@@ -10,6 +10,7 @@ import org.waggle.common.data.Attachment;
 import org.waggle.common.data.Problem;
 import org.waggle.common.data.SamplingSettings;
 import org.waggle.common.failure.RunException;
+import org.waggle.common.message.Term;
 import org.waggle.common.recipe.ModelRecipe.Pretrained;
 import org.waggle.common.recipe.PromptRecipe;
 import org.waggle.common.weights.WeightFiles;
@@ -140,8 +141,8 @@ record TextModality(TextShape shape) implements Modality {
     public void validate(Problem problem, int[] prompt, SamplingSettings settings) {
         if (prompt.length == 0 || prompt.length + settings.maxTokens() > shape.maxPositions()) {
             throw RunException.input(
-                    "Invalid prompt: %d tokens of problem %s (must be 1 to the context length %d minus max-tokens %d)",
-                    prompt.length, problem.id(), shape.maxPositions(), settings.maxTokens());
+                    "Invalid prompt: %d tokens%s (must be 1 to the context length %d minus max-tokens %d)",
+                    prompt.length, Term.OF_PROBLEM.of(problem.id()), shape.maxPositions(), settings.maxTokens());
         }
     }
 

@@ -11,6 +11,7 @@ import java.util.stream.IntStream;
 import org.waggle.common.data.Problem;
 import org.waggle.common.episode.Chats;
 import org.waggle.common.failure.RunException;
+import org.waggle.common.message.Term;
 import org.waggle.executor.engine.ImageIds;
 import org.waggle.executor.image.ImageMessages;
 import org.waggle.executor.image.ImageProcessor;
@@ -50,7 +51,7 @@ final class PromptImages {
             try {
                 results.add(read.apply(file));
             } catch (RunException e) {
-                throw e.withSuffix(" (image %d of problem %s)".formatted(results.size() + 1, problem));
+                throw e.withSuffix(" (image %d%s)".formatted(results.size() + 1, Term.OF_PROBLEM.of(problem)));
             }
         }
         return results;
@@ -108,10 +109,15 @@ final class PromptImages {
         int count = (prompt.length() - prompt.replace(placeholder, "").length()) / placeholder.length();
         if (count != files.size()) {
             throw RunException.input(
-                    "Invalid prompt of problem %s: it has %d image%s and %d placeholder%s (must have one for each"
+                    "Invalid prompt%s: it has %d image%s and %d placeholder%s (must have one for each"
                             + " image: a content part {\"type\": \"image\"} that the chat template renders, or the"
                             + " text %s)",
-                    problem, files.size(), files.size() == 1 ? "" : "s", count, count == 1 ? "" : "s", placeholder);
+                    Term.OF_PROBLEM.of(problem),
+                    files.size(),
+                    files.size() == 1 ? "" : "s",
+                    count,
+                    count == 1 ? "" : "s",
+                    placeholder);
         }
     }
 
@@ -187,8 +193,8 @@ final class PromptImages {
 
     private RunException mismatch(long found) {
         return RunException.input(
-                "Invalid prompt of problem %s: its images take %d tokens, but token %d occurs %d times (remove that"
+                "Invalid prompt%s: its images take %d tokens, but token %d occurs %d times (remove that"
                         + " token from the text, and check that config.json names the tokenizer's image token)",
-                problem, positions(), processor.vision().imageToken(), found);
+                Term.OF_PROBLEM.of(problem), positions(), processor.vision().imageToken(), found);
     }
 }

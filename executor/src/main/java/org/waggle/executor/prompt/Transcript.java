@@ -10,6 +10,7 @@ import org.waggle.common.data.Chat;
 import org.waggle.common.data.Problem;
 import org.waggle.common.episode.Chats;
 import org.waggle.common.failure.RunException;
+import org.waggle.common.message.Term;
 import org.waggle.executor.image.ImageMessages;
 import org.waggle.executor.image.ProblemImages;
 
@@ -112,7 +113,7 @@ public final class Transcript {
             return JSON.readTree(json);
         } catch (JsonProcessingException e) {
             throw RunException.input(
-                    "Cannot read the conversation of problem %s: %s", problem.id(), e.getOriginalMessage());
+                    "Cannot read the conversation%s: %s", Term.OF_PROBLEM.of(problem.id()), e.getOriginalMessage());
         }
     }
 }

@@ -5,6 +5,7 @@ import org.waggle.common.data.Completion;
 import org.waggle.common.data.Doc;
 import org.waggle.common.data.Problem;
 import org.waggle.common.failure.RunException;
+import org.waggle.common.message.Term;
 import org.waggle.common.spi.CompletionReward;
 
 /** Exposes a numeric dataset column as a reward channel, such as a problem's weight or a reference score. */
@@ -36,7 +37,7 @@ public record Column(@Doc("Column name.") String name) implements CompletionRewa
             // Reported below, like a non-finite value.
         }
         throw RunException.input(
-                "Invalid %s: '%s' of problem %s (must be a finite number: the reward column reads it)",
-                name, text, problem.id());
+                "Invalid %s: '%s'%s (must be a finite number: the reward column reads it)",
+                name, text, Term.OF_PROBLEM.of(problem.id()));
     }
 }

@@ -11,6 +11,7 @@ import org.waggle.common.data.Doc;
 import org.waggle.common.data.Problem;
 import org.waggle.common.failure.Check;
 import org.waggle.common.failure.RunException;
+import org.waggle.common.message.Term;
 import org.waggle.common.recipe.Later;
 import org.waggle.common.spi.CompletionVerifier;
 import org.waggle.common.spi.Verifier.UnfinishedReasoning;
@@ -81,8 +82,8 @@ public record Numeric(
     private static BigDecimal number(String answer, Problem problem) {
         return parse(answer)
                 .orElseThrow(() -> RunException.input(
-                        "Invalid answer: '%s' of problem %s (must be a decimal number: the reward numeric compares numbers)",
-                        answer, problem.id()));
+                        "Invalid answer: '%s'%s (must be a decimal number: the reward numeric compares numbers)",
+                        answer, Term.OF_PROBLEM.of(problem.id())));
     }
 
     @Override

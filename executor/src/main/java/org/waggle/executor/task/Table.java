@@ -109,6 +109,14 @@ public record Table(
         return name.isBlank() ? "of the query" : name;
     }
 
+    /** Returns what messages call the data at a {@link #path}. A DataFrame's view has a name that no user has seen. */
+    public static String described(String path) {
+        if (!path.matches("waggle_(table|eval)_[0-9a-f]{32}|global_temp\\.waggle_\\w+")) {
+            return "data " + path;
+        }
+        return path.contains("waggle_eval_") ? "eval_dataset" : "the DataFrame";
+    }
+
     @Override
     public String path() {
         return shown(name);

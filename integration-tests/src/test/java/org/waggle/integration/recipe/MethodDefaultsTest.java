@@ -166,7 +166,7 @@ class MethodDefaultsTest {
         MetricsLine line = new MetricsLine(
                 1, method, "policy", 0, Map.of("frac_reward_zero_std", equal, "selected_ratio", selected), List.of());
         List<String> hints = new Hints(read(method).phases(), List.of(), "")
-                .next(line).stream().map(Warning::message).toList();
+                .next(line).stream().map(Warning::text).toList();
         assertThat(String.join("\n", hints).replaceAll(":.*", "")).isEqualTo(expected);
     }
 
@@ -223,6 +223,6 @@ class MethodDefaultsTest {
         Recipe recipe = new RecipeReader(ShippedRecipe.REGISTRY, new ShippedRecipe("arithmetic-grpo.yaml"))
                 .read("my.yaml", text, List.of(overrides));
         return new JudgePlan(recipe, new Storage(new Configuration()))
-                .hints().stream().map(Warning::message).toList();
+                .hints().stream().map(Warning::text).toList();
     }
 }

@@ -90,7 +90,7 @@ class RewardHintsTest {
         assertThat(steps(hints("math", setting), 1, numbers))
                 .hasSize(warnings)
                 .allMatch(warning -> warning.name().equals("rewarded-truncation")
-                        && warning.message().startsWith("the reward a gave its full score to 4 truncated completions"));
+                        && warning.text().startsWith("the reward a gave its full score to 4 truncated completions"));
     }
 
     private static Hints hints(String reward, String... overrides) {

@@ -10,6 +10,7 @@ import org.waggle.code.sandbox.Result;
 import org.waggle.code.sandbox.Runner;
 import org.waggle.common.data.Problem;
 import org.waggle.common.failure.RunException;
+import org.waggle.common.message.Term;
 import org.waggle.common.storage.Json;
 
 /** Standard inputs, each with the output that the program must print. Each runs in a new process. */
@@ -21,8 +22,8 @@ record InputTests(List<String> inputs, List<String> outputs) implements Tests {
     static InputTests of(Problem problem, JsonNode tests) {
         if (callsFunction(tests) || Json.elements(tests).anyMatch(InputTests::callsFunction)) {
             throw RunException.input(
-                    "Invalid tests of problem %s: their inputs are a function's arguments (write such calls as assertions)",
-                    problem.id());
+                    "Invalid tests%s: their inputs are a function's arguments (write such calls as assertions)",
+                    Term.OF_PROBLEM.of(problem.id()));
         }
         List<JsonNode> inputs = values(tests, "input");
         List<JsonNode> outputs = values(tests, "output");
@@ -31,8 +32,8 @@ record InputTests(List<String> inputs, List<String> outputs) implements Tests {
                 || Stream.concat(inputs.stream(), outputs.stream())
                         .anyMatch(value -> value.isMissingNode() || value.isNull() || value.isObject())) {
             throw RunException.input(
-                    "Invalid tests of problem %s (must be Python code, a list of assertions, a list of {input, output}, or {inputs, outputs} with equally many of each, at least one)",
-                    problem.id());
+                    "Invalid tests%s (must be Python code, a list of assertions, a list of {input, output}, or {inputs, outputs} with equally many of each, at least one)",
+                    Term.OF_PROBLEM.of(problem.id()));
         }
         return new InputTests(
                 inputs.stream().map(CodeRow::text).toList(),

@@ -5,6 +5,7 @@ import org.waggle.code.sandbox.Request.AfterFailure;
 import org.waggle.code.sandbox.Result;
 import org.waggle.code.sandbox.Runner;
 import org.waggle.common.failure.RunException;
+import org.waggle.common.message.Term;
 import org.waggle.common.storage.Json;
 
 /** The tests of one problem. */
@@ -23,8 +24,8 @@ sealed interface Tests permits AssertionTests, InputTests {
         JsonNode tests = row.first("tests", "test", "test_list", "test_cases", "input_output", "answer");
         if (tests.isMissingNode()) {
             throw RunException.input(
-                    "Missing value: tests of problem %s (the reward code reads tests, test, test_list, test_cases or input_output; give another column the role tests in task.columns)",
-                    row.problem().id());
+                    "Missing value: tests%s (the reward code reads tests, test, test_list, test_cases or input_output; give another column the role tests in task.columns)",
+                    Term.OF_PROBLEM.of(row.problem().id()));
         }
         return tests.isTextual() || (tests.isArray() && Json.elements(tests).allMatch(JsonNode::isTextual))
                 ? AssertionTests.of(row, CodeRow.text(tests))

@@ -12,6 +12,7 @@ import org.waggle.common.data.Remark;
 import org.waggle.common.data.Scores;
 import org.waggle.common.episode.Trajectory;
 import org.waggle.common.failure.RunException;
+import org.waggle.common.message.Term;
 import org.waggle.common.spi.StepContext;
 import org.waggle.common.spi.TableReader.ReferenceQueries;
 import org.waggle.common.spi.Verifier;
@@ -94,8 +95,8 @@ record ExecutionMatch(
 
     private static RunException invalid(Problem problem, Database database, QueryException cause) {
         return RunException.input(
-                "Cannot run the reference query of problem %s: %s",
-                problem.id(), ReferenceFailure.reason(database, reference(problem), cause));
+                "Cannot run the reference query%s: %s",
+                Term.OF_PROBLEM.of(problem.id()), ReferenceFailure.reason(database, reference(problem), cause));
     }
 
     @Override

@@ -7,6 +7,7 @@ import java.util.stream.Collectors;
 import org.apache.hadoop.fs.Path;
 import org.waggle.common.data.Problem;
 import org.waggle.common.failure.RunException;
+import org.waggle.common.message.Term;
 import org.waggle.common.spi.TableReader.Snapshot;
 import org.waggle.common.storage.SqliteFiles;
 import org.waggle.common.storage.Storage;
@@ -28,9 +29,9 @@ record SqliteFolders(List<Snapshot> folders, SqlLimits limits) implements Databa
         String id = problem.extra().getOrDefault(COLUMN, "").strip();
         if (id.isEmpty()) {
             throw RunException.input(
-                    "Missing value: db_id of problem %s (it chooses among the databases; if task.columns is set, it"
+                    "Missing value: db_id%s (it chooses among the databases; if task.columns is set, it"
                             + " needs db_id: COLUMN)",
-                    problem.id());
+                    Term.OF_PROBLEM.of(problem.id()));
         }
         Key key = new Key(folders.stream().map(Snapshot::id).toList(), id);
         return new Sqlite(List.of(FOUND.computeIfAbsent(key, any -> find(id, problem))), limits);
@@ -50,8 +51,8 @@ record SqliteFolders(List<Snapshot> folders, SqlLimits limits) implements Databa
                 .toList();
         if (found.isEmpty()) {
             throw RunException.input(
-                    "Invalid db_id of problem %s: %.100s (there is no %<.100s/%<.100s.sqlite in %s)",
-                    problem.id(), id, names());
+                    "Invalid db_id%s: %.100s (there is no %<.100s/%<.100s.sqlite in %s)",
+                    Term.OF_PROBLEM.of(problem.id()), id, names());
         }
         if (found.stream()
                         .map(file -> storage.length(new Path(file.uri())))
@@ -59,8 +60,8 @@ record SqliteFolders(List<Snapshot> folders, SqlLimits limits) implements Databa
                         .count()
                 > 1) {
             throw RunException.input(
-                    "Invalid db_id of problem %s: %s (%s have different databases of that name; rename one)",
-                    problem.id(), id, names());
+                    "Invalid db_id%s: %s (%s have different databases of that name; rename one)",
+                    Term.OF_PROBLEM.of(problem.id()), id, names());
         }
         return found.get(0);
     }

@@ -11,6 +11,7 @@ import java.util.Set;
 import java.util.SortedSet;
 import java.util.TreeSet;
 import java.util.stream.Collectors;
+import org.waggle.common.message.Term;
 import org.waggle.common.recipe.PhaseRecipe;
 import org.waggle.common.recipe.Recipe;
 import org.waggle.common.recipe.resolve.PhaseKeys;
@@ -75,7 +76,7 @@ public final class MethodKeywords {
     }
 
     private PhaseKeys keys(String method) {
-        return new PhaseKeys(schema, new YamlNode.Scalar(method, false, "method " + method), method);
+        return new PhaseKeys(schema, new YamlNode.Scalar(method, false, Term.METHOD.of(method)), method);
     }
 
     /** Returns the recipe keys whose values are maps with names that the user chooses, such as {@code columns}. */

@@ -7,6 +7,7 @@ import java.util.Map;
 import java.util.Optional;
 import org.waggle.common.data.Split;
 import org.waggle.common.failure.RunException;
+import org.waggle.common.message.Term;
 import org.waggle.common.recipe.resolve.DefaultKeys.Undecided;
 import org.waggle.common.recipe.resolve.ResolutionContext.Cluster;
 import org.waggle.common.recipe.yaml.RecipeSchema;
@@ -102,8 +103,7 @@ record AutoValues(YamlNode recipe, RecipeSchema schema, RecordReader records, Re
 
     private YamlNode weights(Undecided key) {
         if (channels(key).isEmpty()) {
-            throw RunException.input(
-                    "Missing value: rewards (%s needs at least one, such as rewards: math)", key.path());
+            throw RunException.input("Missing value: %s", Term.MISSING_REWARD.of(key.path()));
         }
         Map<String, YamlNode> weights = new LinkedHashMap<>();
         channels(key).forEach(name -> weights.put(name, plain(1, key)));
@@ -260,7 +260,7 @@ record AutoValues(YamlNode recipe, RecipeSchema schema, RecordReader records, Re
     /** Returns whether the value at a path was resolved from {@code auto}. */
     boolean wasDecided(String path) {
         return node(path)
-                .filter(value -> value.place().equals("auto of " + path))
+                .filter(value -> value.place().equals(Term.AUTO_OF.of(path)))
                 .isPresent();
     }
 
@@ -294,6 +294,6 @@ record AutoValues(YamlNode recipe, RecipeSchema schema, RecordReader records, Re
     }
 
     private static String location(Undecided key) {
-        return "auto of " + key.path();
+        return Term.AUTO_OF.of(key.path());
     }
 }

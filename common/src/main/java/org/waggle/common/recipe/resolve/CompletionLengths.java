@@ -3,6 +3,7 @@ package org.waggle.common.recipe.resolve;
 import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.stream.IntStream;
+import org.waggle.common.message.Term;
 import org.waggle.common.recipe.yaml.ScalarReader;
 import org.waggle.common.recipe.yaml.YamlNode;
 import org.waggle.common.recipe.yaml.YamlPath;
@@ -41,18 +42,18 @@ record CompletionLengths(AutoValues recipe, Optional<YamlNode> requested) {
         String length = String.valueOf(limits.maxTokens());
         if (requested.isEmpty() && isDefault(settings, KEY)) {
             String key = path + "." + KEY;
-            settings.values().put(KEY, new YamlNode.Scalar(length, false, "auto of " + key));
+            settings.values().put(KEY, new YamlNode.Scalar(length, false, Term.AUTO_OF.of(key)));
             recipe.context().decided(key, length, INHERITED);
         }
         if (!limits.stop().isEmpty() && isDefault(settings, CompletionLimits.STOP)) {
             String key = path + "." + CompletionLimits.STOP;
-            settings.values().put(CompletionLimits.STOP, limits.stopNode("auto of " + key));
+            settings.values().put(CompletionLimits.STOP, limits.stopNode(Term.AUTO_OF.of(key)));
             recipe.context().decided(key, Json.tree(limits.stop()).toString(), INHERITED);
         }
     }
 
     private static boolean isDefault(YamlNode.Mapping settings, String key) {
-        return YamlPath.child(settings, key).orElseThrow().place().equals("default of " + key);
+        return YamlPath.child(settings, key).orElseThrow().place().equals(Term.DEFAULT_OF.of(key));
     }
 
     private void adjust(String path) {
@@ -65,7 +66,7 @@ record CompletionLengths(AutoValues recipe, Optional<YamlNode> requested) {
     }
 
     private YamlNode capped(YamlNode.Scalar length, String path) {
-        if (!length.place().equals("default of " + KEY)) {
+        if (!length.place().equals(Term.DEFAULT_OF.of(KEY))) {
             return length;
         }
         int cap = Math.max(1, defaultTokens().orElse(Integer.MAX_VALUE));
@@ -73,7 +74,7 @@ record CompletionLengths(AutoValues recipe, Optional<YamlNode> requested) {
             return length;
         }
         recipe.context().decided(path, String.valueOf(cap), "half the model's context length, or its usual steps");
-        return new YamlNode.Scalar(String.valueOf(cap), false, "auto of " + path);
+        return new YamlNode.Scalar(String.valueOf(cap), false, Term.AUTO_OF.of(path));
     }
 
     /**

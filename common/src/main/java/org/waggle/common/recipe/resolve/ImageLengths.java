@@ -3,6 +3,7 @@ package org.waggle.common.recipe.resolve;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
+import org.waggle.common.message.Term;
 import org.waggle.common.recipe.yaml.RecordReader;
 import org.waggle.common.recipe.yaml.YamlNode;
 import org.waggle.common.recipe.yaml.YamlPath;
@@ -37,7 +38,7 @@ final class ImageLengths {
     }
 
     private static Optional<YamlNode> defaultLimit(YamlNode.Mapping task) {
-        return YamlPath.child(task, KEY).filter(limit -> limit.place().equals("default of " + KEY));
+        return YamlPath.child(task, KEY).filter(limit -> limit.place().equals(Term.DEFAULT_OF.of(KEY)));
     }
 
     private static boolean hasImages(YamlNode.Mapping task, ResolutionContext data) {

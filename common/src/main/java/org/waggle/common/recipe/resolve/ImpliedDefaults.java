@@ -1,6 +1,7 @@
 package org.waggle.common.recipe.resolve;
 
 import java.util.Optional;
+import org.waggle.common.message.Term;
 import org.waggle.common.recipe.PhaseRecipe;
 import org.waggle.common.recipe.RawRecipe;
 import org.waggle.common.recipe.yaml.RecordReader;
@@ -42,12 +43,12 @@ record ImpliedDefaults(YamlNode root, SettingOverrides settings) {
 
     private static void replaceDefault(YamlNode phase, String path, int value) {
         at(phase, path)
-                .filter(old -> old.place().matches("(default of|method) .*"))
+                .filter(old -> Term.DEFAULT_OF.isIn(old.place()) || Term.METHOD.isIn(old.place()))
                 .ifPresent(old -> replace(phase, path, String.valueOf(value)));
     }
 
     private static void replace(YamlNode node, String path, String value) {
-        String location = "default of " + RecordReader.lastKey(path);
+        String location = Term.DEFAULT_OF.of(RecordReader.lastKey(path));
         new SetOption(location, YamlPath.parse(path).orElseThrow(), new YamlNode.Scalar(value, false, location))
                 .applyTo(node, true);
     }

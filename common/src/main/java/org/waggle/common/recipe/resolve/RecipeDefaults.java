@@ -11,6 +11,7 @@ import org.waggle.common.data.Choice;
 import org.waggle.common.data.Records;
 import org.waggle.common.failure.FailureKind;
 import org.waggle.common.failure.RunException;
+import org.waggle.common.message.Term;
 import org.waggle.common.recipe.EngineRecipe;
 import org.waggle.common.recipe.Recipe;
 import org.waggle.common.recipe.resolve.DefaultKeys.Undecided;
@@ -69,7 +70,7 @@ record RecipeDefaults(RecipeSchema schema, RecordReader records, ResolutionConte
     private void follow(YamlNode.Mapping recipe, String key, boolean differs) {
         if (recipe.values().get("engine") instanceof YamlNode.Mapping engine
                 && engine.values().get(key) instanceof YamlNode.Scalar value
-                && value.place().startsWith("default of ")) {
+                && Term.DEFAULT_OF.isIn(value.place())) {
             context.followsCluster("engine." + key);
             if (differs) {
                 engine.values().put(key, new YamlNode.Scalar("auto", false, value.place()));

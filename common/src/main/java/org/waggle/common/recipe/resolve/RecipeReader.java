@@ -13,6 +13,7 @@ import org.waggle.common.data.SamplingSettings;
 import org.waggle.common.failure.FailureKind;
 import org.waggle.common.failure.OneLine;
 import org.waggle.common.failure.RunException;
+import org.waggle.common.message.Term;
 import org.waggle.common.recipe.DeferredRecipeError;
 import org.waggle.common.recipe.EngineRecipe;
 import org.waggle.common.recipe.EnvironmentRecipe;
@@ -87,15 +88,12 @@ public final class RecipeReader {
             String yamlText,
             List<String> overrides,
             Function<Recipe, Optional<DeferredRecipeError>> use) {
-        return UnicodeSpaces.named(yamlText, () -> tried(source, yamlText, overrides, use));
+        YamlNode root = overridden(source, yamlText, overrides);
+        return UnicodeSpaces.named(yamlText, () -> tried(source, root, overrides, use));
     }
 
     private Recipe tried(
-            String source,
-            String yamlText,
-            List<String> overrides,
-            Function<Recipe, Optional<DeferredRecipeError>> use) {
-        YamlNode root = overridden(source, yamlText, overrides);
+            String source, YamlNode root, List<String> overrides, Function<Recipe, Optional<DeferredRecipeError>> use) {
         if (defaults == null) {
             NodeInheritance.fill(root);
         } else {
@@ -124,7 +122,7 @@ public final class RecipeReader {
         YamlNode root = overridden(source, yamlText, overrides);
         // Default evaluators get this length later, so the tree may not show it.
         String length = completionLength(overrides)
-                .map(value -> "# " + value.place() + "\n")
+                .map(value -> "# " + Term.plain(value.place()) + "\n")
                 .orElse("");
         return new RawRecipe(
                 (String) ScalarReader.read(String.class, required(root, NAME), NAME),
@@ -175,7 +173,8 @@ public final class RecipeReader {
     }
 
     private YamlNode overridden(String source, String yamlText, List<String> overrides) {
-        return UnicodeSpaces.named(yamlText, () -> overridden(source, parsed(source, yamlText), overrides));
+        YamlNode root = parsed(source, yamlText);
+        return UnicodeSpaces.named(yamlText, () -> overridden(source, root, overrides));
     }
 
     private YamlNode overridden(String source, YamlNode root, List<String> overrides) {
@@ -264,7 +263,7 @@ public final class RecipeReader {
         if (YamlPath.child(root, "settings").orElse(null) instanceof YamlNode.Mapping own) {
             YamlNode given = parsed(source, Json.tree(Records.values(settings)).toString());
             own.values()
-                    .replaceAll((key, value) -> value.place().equals("default of " + key)
+                    .replaceAll((key, value) -> value.place().equals(Term.DEFAULT_OF.of(key))
                             ? YamlPath.child(given, key).orElseThrow()
                             : value);
         }

@@ -5,6 +5,7 @@ import java.util.Optional;
 import java.util.Set;
 import org.waggle.common.failure.FailureKind;
 import org.waggle.common.failure.RunException;
+import org.waggle.common.message.Term;
 import org.waggle.common.recipe.Names;
 import org.waggle.common.recipe.yaml.YamlNode;
 import org.waggle.common.recipe.yaml.YamlParser;
@@ -19,6 +20,9 @@ import org.waggle.common.recipe.yaml.YamlPath;
  * @param value the new value
  */
 record SetOption(String said, YamlPath path, YamlNode value) {
+    /** Precedes a Python keyword in place of an option's name. */
+    private static final String KEYWORD = "--keyword:";
+
     /** Maps whose keys are names that the user chose. */
     private static final Set<String> NAMED = Set.of("models", "rewards", "evaluators", "nodes");
 
@@ -39,11 +43,19 @@ record SetOption(String said, YamlPath path, YamlNode value) {
                     "Invalid --set: %s (must be PATH=VALUE, such as seed=7 or phases.grpo.steps=20)".formatted(text));
         }
         String yaml = setting.substring(equals + 1);
-        String content = space < 0 ? "--set " + text : text.substring(0, space + 1) + yaml;
+        String content = origin(text.substring(0, Math.max(space, 0)), setting, yaml);
         YamlNode value = yaml.isBlank()
                 ? new YamlNode.Scalar("", false, content)
                 : new YamlParser(content, line -> content).parse(yaml);
         return new SetOption(content, path.get(), value);
+    }
+
+    private static String origin(String option, String setting, String yaml) {
+        return switch (option) {
+            case "" -> Term.GIVEN.of(setting);
+            case "--implied", KEYWORD + "method" -> Term.IMPLIED.of(setting);
+            default -> (option.startsWith(KEYWORD) ? option.substring(KEYWORD.length()) + "=" : option + " ") + yaml;
+        };
     }
 
     /**

@@ -4,6 +4,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import org.waggle.common.failure.RunException;
+import org.waggle.common.message.Term;
 import org.waggle.common.recipe.yaml.RecipeSchema;
 import org.waggle.common.recipe.yaml.YamlNode;
 import org.waggle.common.recipe.yaml.YamlPath;
@@ -116,6 +117,6 @@ final class SettingOverrides {
     }
 
     static boolean isFromSet(YamlNode value) {
-        return value.place().startsWith("--set ");
+        return Term.GIVEN.isIn(value.place());
     }
 }

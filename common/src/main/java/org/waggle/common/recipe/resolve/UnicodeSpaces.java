@@ -30,9 +30,7 @@ final class UnicodeSpaces {
         try {
             return reading.get();
         } catch (RunException e) {
-            String message = String.valueOf(e.getMessage());
-            List<String> lines =
-                    message.contains(REMEDY) ? List.of() : text.lines().toList();
+            List<String> lines = text.lines().toList();
             for (int i = 0; i < lines.size(); i++) {
                 Matcher found = IN_SYNTAX.matcher(lines.get(i));
                 if (!lines.get(i).stripLeading().startsWith("#") && found.find()) {
@@ -40,7 +38,7 @@ final class UnicodeSpaces {
                     String name = Character.getName(space).toLowerCase(Locale.ROOT);
                     throw new RunException(
                             e.kind(),
-                            "%s; line %d has a %s (U+%04X), %s".formatted(message, i + 1, name, space, REMEDY),
+                            "%s; line %d has a %s (U+%04X), %s".formatted(e.marked(), i + 1, name, space, REMEDY),
                             e);
                 }
             }

@@ -18,6 +18,7 @@ import org.waggle.common.data.Choice;
 import org.waggle.common.data.Default;
 import org.waggle.common.data.Doc;
 import org.waggle.common.data.Shorthand;
+import org.waggle.common.message.Term;
 import org.waggle.common.recipe.AdapterRecipe;
 import org.waggle.common.recipe.CorrectionRecipe;
 import org.waggle.common.recipe.ExchangeRecipe;
@@ -260,7 +261,7 @@ public final class RecipeSchema {
         /** Returns the key's default; empty if it has no fixed default. */
         public Optional<YamlNode> defaultValue() {
             Default otherwise = component.getAnnotation(Default.class);
-            String location = "default of " + name();
+            String location = Term.DEFAULT_OF.of(name());
             return otherwise == null
                     ? Optional.empty()
                     : Optional.of(new YamlParser(location, line -> location).parse(otherwise.value()));

@@ -14,12 +14,12 @@ import java.util.Map;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.function.UnaryOperator;
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
 import org.waggle.common.failure.FailureKind;
+import org.waggle.common.failure.InvalidValueException;
 import org.waggle.common.failure.OneLine;
 import org.waggle.common.failure.RunException;
 import org.waggle.common.failure.Secrets;
+import org.waggle.common.message.Term;
 import org.waggle.common.recipe.AutoMap;
 import org.waggle.common.recipe.Names;
 
@@ -28,7 +28,6 @@ import org.waggle.common.recipe.Names;
  * validation error is reported with the key's line.
  */
 public final class RecordReader {
-    private static final Pattern REFUSED = Pattern.compile("Invalid ([^ ]+): .*", Pattern.DOTALL);
     private static final String TYPE = "type";
 
     private final RecipeSchema schema;
@@ -72,7 +71,7 @@ public final class RecordReader {
     }
 
     private SortedMap<String, Object> map(Type of, YamlNode node, String path) {
-        SortedMap<String, Object> map = node.place().startsWith("auto of ") ? new AutoMap<>() : new TreeMap<>();
+        SortedMap<String, Object> map = Term.AUTO_OF.isIn(node.place()) ? new AutoMap<>() : new TreeMap<>();
         mapping(node, path, "must be a map of names").values().forEach((name, value) -> {
             String below = below(path, name);
             requireName(name, value, below);
@@ -167,22 +166,11 @@ public final class RecordReader {
             String what = "Cannot construct %s: %s".formatted(record.getName(), OneLine.of(cause));
             return new RunException(FailureKind.INPUT, at(what, mapping, path), cause);
         }
-        return new RunException(FailureKind.INPUT, refused(message, mapping, path), cause);
-    }
-
-    /**
-     * Appends a source location to a validation message: that of the key named in the message, or else that of the
-     * enclosing map.
-     */
-    private static String refused(String message, YamlNode.Mapping mapping, String path) {
-        Matcher matcher = REFUSED.matcher(message);
-        if (!matcher.matches()) {
-            return at(message, mapping, path);
-        }
-        YamlNode value = YamlPath.parse(matcher.group(1))
-                .map(key -> key.deepest(mapping))
-                .orElse(mapping);
-        return at(message, value, value == mapping ? path : below(path, matcher.group(1)));
+        String key = cause instanceof InvalidValueException invalid ? invalid.key() : "";
+        YamlNode value =
+                YamlPath.parse(key).map(steps -> steps.deepest(mapping)).orElse(mapping);
+        return new RunException(
+                FailureKind.INPUT, at(message, value, value == mapping ? path : below(path, key)), cause);
     }
 
     private static YamlNode.Mapping mapping(YamlNode node, String path, String rule) {

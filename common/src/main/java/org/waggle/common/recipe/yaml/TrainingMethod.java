@@ -5,6 +5,7 @@ import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import org.waggle.common.failure.RunException;
+import org.waggle.common.message.Term;
 import org.waggle.common.recipe.MethodStatus;
 import org.waggle.common.recipe.Purpose;
 import org.waggle.common.spi.ComponentRegistry;
@@ -52,13 +53,13 @@ public record TrainingMethod(
     }
 
     private static YamlNode parsed(String name, String yaml) {
-        return new YamlParser("method " + name, line -> "method %s line %d".formatted(name, line)).parse(yaml);
+        return new YamlParser(Term.METHOD.of(name), line -> Term.METHOD.of(name) + " line " + line).parse(yaml);
     }
 
     /** Returns the phase settings that this method presets, as a YAML map without the user's overrides. */
     public YamlNode.Mapping phase() {
         return parsed(name, keys) instanceof YamlNode.Mapping phase
                 ? phase
-                : new YamlNode.Mapping(Map.of(), "method " + name);
+                : new YamlNode.Mapping(Map.of(), Term.METHOD.of(name));
     }
 }

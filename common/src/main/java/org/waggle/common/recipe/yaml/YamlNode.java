@@ -7,7 +7,7 @@ import java.util.Map;
 
 /** A YAML node with its source location. The tree is mutable, so that overrides can be applied. */
 public sealed interface YamlNode {
-    /** Returns the file and line of this node's key or list item, or the override that set it. */
+    /** Returns the file and line of this node's key or list item, or the term for its other origin, as marked text. */
     String place();
 
     /** Returns a short description of this node for error messages. */

@@ -3,6 +3,7 @@ package org.waggle.driver.cli.doctor;
 import java.util.List;
 import java.util.OptionalInt;
 import java.util.stream.Stream;
+import org.waggle.common.message.Term;
 import org.waggle.driver.run.memory.DiskCheck;
 import org.waggle.driver.run.memory.Hardware;
 import org.waggle.driver.run.memory.MemoryCheck;
@@ -39,6 +40,6 @@ final class ExecutorMemoryCheck implements ClusterCheck {
     private static Finding finding(String subject, Answer<Machine> answer, MemoryCheck.Result result) {
         return result.advice().isEmpty()
                 ? Finding.ok(subject, answer.displayName(), result.found())
-                : Finding.warning(subject, answer.displayName(), result.found(), result.advice());
+                : Finding.warning(subject, answer.displayName(), result.found(), Term.plain(result.advice()));
     }
 }

@@ -80,20 +80,10 @@ public record TrialEpisodes(OptionalInt count, Storage storage, Log log) {
                                         + " (--episodes N plays whole ones, 0 none)")
                                 .formatted(SHORT_EPISODES, SHORT_TURNS, SHORT_CALL_SECONDS));
         try {
-            TrialReport.show(played(recipe, first.get()), this::namingItsLimit, log);
+            TrialReport.show(played(recipe, first.get()), log);
         } catch (RunException e) {
             log.warn(SetupWarning.TRIAL_EPISODES_FAILED.of("the episodes could not be played: " + e.getMessage()));
         }
-    }
-
-    /**
-     * Rewrites a timeout message to name the short trial's own limit instead of
-     * {@code engine.component-timeout-seconds}, which a short trial does not use.
-     */
-    private String namingItsLimit(String line) {
-        return count.isPresent()
-                ? line
-                : line.replace("engine.component-timeout-seconds", "the limit of check without --episodes");
     }
 
     private static Optional<String> obstacle(Recipe recipe, ModelSpec model) {
@@ -117,7 +107,11 @@ public record TrialEpisodes(OptionalInt count, Storage storage, Log log) {
         EpisodeRunner runner = count.isPresent()
                 ? new EpisodeRunner(environment, recipe.episodes())
                 : new EpisodeRunner(
-                        new Guarded<>(environment.name(), new TimeLimited(environment.component()), SHORT_CALL_SECONDS),
+                        new Guarded<>(
+                                environment.name(),
+                                new TimeLimited(environment.component()),
+                                SHORT_CALL_SECONDS,
+                                "the limit of check without --episodes"),
                         shortened(recipe.episodes(), phase.model()));
         try (OpenPolicy policy =
                 Models.ofNodes(part, storage).get(0).open(ComputeSettings.of(recipe.engine(), OptionalInt.empty()))) {

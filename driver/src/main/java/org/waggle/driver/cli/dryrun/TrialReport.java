@@ -2,7 +2,6 @@ package org.waggle.driver.cli.dryrun;
 
 import java.util.List;
 import java.util.Map;
-import java.util.function.UnaryOperator;
 import java.util.stream.Collectors;
 import org.waggle.common.data.Group;
 import org.waggle.common.data.LoggedMetrics;
@@ -10,7 +9,6 @@ import org.waggle.common.data.Observation;
 import org.waggle.common.episode.Trajectory;
 import org.waggle.common.warning.Log;
 import org.waggle.common.warning.SetupWarning;
-import org.waggle.common.warning.Warning;
 import org.waggle.driver.report.health.Hints;
 import org.waggle.driver.train.rollout.StepMetrics;
 
@@ -18,8 +16,8 @@ import org.waggle.driver.train.rollout.StepMetrics;
 final class TrialReport {
     private TrialReport() {}
 
-    /** Reports on the episodes. {@code namingLimit} rewrites the messages that may mention a time limit. */
-    static void show(List<Group> groups, UnaryOperator<String> namingLimit, Log log) {
+    /** Reports on the episodes. */
+    static void show(List<Group> groups, Log log) {
         List<Trajectory> episodes = groups.stream()
                 .flatMap(group -> group.completions().stream())
                 .flatMap(completion -> Trajectory.of(completion).stream())
@@ -28,15 +26,14 @@ final class TrialReport {
                 StepMetrics.ofLogged(groups.stream().map(LoggedMetrics::of).toList());
         metrics.put("completions/count", (double) episodes.size());
         observations(episodes).forEach(log);
-        Hints.ofEpisodes(metrics)
-                .forEach(hint -> log.warn(new Warning(hint.name(), namingLimit.apply(hint.message()))));
+        Hints.ofEpisodes(metrics).forEach(log::warn);
         List<String> failures = episodes.stream()
                 .map(Trajectory::failure)
                 .filter(failure -> !failure.isEmpty())
                 .toList();
         if (!failures.isEmpty()) {
             log.warn(SetupWarning.TRIAL_EPISODES_FAILED.of("%d of %d episodes failed. The first: %s"
-                    .formatted(failures.size(), episodes.size(), namingLimit.apply(failures.get(0)))));
+                    .formatted(failures.size(), episodes.size(), failures.get(0))));
         }
     }
 

@@ -8,10 +8,12 @@ import java.util.function.Consumer;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.waggle.common.failure.RunException;
+import org.waggle.common.message.Term;
 import org.waggle.driver.dataset.schema.ColumnPath;
 import org.waggle.driver.dataset.schema.Quote;
 import org.waggle.driver.dataset.schema.Schema;
 import org.waggle.executor.task.RowTask;
+import org.waggle.executor.task.Table;
 
 /** Recognises the format of a dataset from its schema. */
 public final class DatasetFormats {
@@ -52,15 +54,20 @@ public final class DatasetFormats {
         if (!roles.hasPrompt() && !roles.has(RowTask.CHOSEN)) {
             if (schema.find(RowTask.INPUT_IDS).isPresent()) {
                 throw RunException.input(
-                        "Cannot use data %s: it has %s, and token ids are not detected (set task.preprocessing=trl and"
+                        "Cannot use %s: it has %s, and token ids are not detected (%s and"
                                 + " 'task.columns=%s', or pass the text from before tokenization)",
-                        path, ColumnPath.listed(schema.names()), tokenColumns(schema));
+                        Table.described(path),
+                        ColumnPath.listed(schema.names()),
+                        Term.SET_ADVICE.of("task.preprocessing=trl"),
+                        tokenColumns(schema));
             }
             throw RunException.input(
-                    "Cannot infer which column of data %s is the prompt: it has %s (set task.columns, such"
+                    "Cannot infer which column of %s is the prompt: it has %s (set task.columns, such"
                             + " as {prompt: question, answer: answer}; a template builds the prompt from several columns,"
-                            + " as in --set 'task.columns.prompt=\"Your text with %s\"'; a CSV file needs a header line)",
-                    path, ColumnPath.listed(schema.names()), placeholders(schema));
+                            + " as in %s; a CSV file needs a header line)",
+                    Table.described(path),
+                    ColumnPath.listed(schema.names()),
+                    Term.SET.of("task.columns.prompt=\"Your text with %s\"".formatted(placeholders(schema))));
         }
         PromptImageColumn.readable(schema).ifPresent(column -> roles.assign(RowTask.IMAGES, column));
         return roles.columns();

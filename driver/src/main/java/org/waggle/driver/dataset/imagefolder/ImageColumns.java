@@ -9,8 +9,10 @@ import java.util.TreeMap;
 import java.util.function.BooleanSupplier;
 import java.util.regex.Pattern;
 import org.waggle.common.failure.RunException;
+import org.waggle.driver.dataset.schema.ColumnPath;
 import org.waggle.driver.dataset.schema.Schema;
 import org.waggle.executor.task.RowTask;
+import org.waggle.executor.task.Table;
 
 /** Finds the image and the prompt among the columns of a dataset. */
 public record ImageColumns(Schema schema) {
@@ -65,9 +67,9 @@ public record ImageColumns(Schema schema) {
             return NO_PROMPT;
         }
         throw RunException.input(
-                "Cannot infer which column of data %s is the prompt: it has %s (set task.columns, such as {prompt: %s,"
+                "Cannot infer which column of %s is the prompt: it has %s (set task.columns, such as {prompt: %s,"
                         + " completion: %s}, with prompt: '' for no prompts; type image-folder has prompt-key instead)",
-                path, String.join(", ", schema.names()), texts.get(0), image);
+                Table.described(path), ColumnPath.listed(schema.names()), texts.get(0), image);
     }
 
     /** Returns whether a column is the modification time that Spark's binaryFile source adds. */

@@ -7,6 +7,7 @@ import org.apache.spark.sql.Dataset;
 import org.apache.spark.sql.Row;
 import org.apache.spark.sql.SparkSession;
 import org.apache.spark.sql.functions;
+import org.waggle.common.message.Term;
 import org.waggle.common.warning.Warning;
 
 /** Delta Lake's connector. */
@@ -37,8 +38,13 @@ record DeltaConnector() implements Connector {
             case "4.2" -> "4.2_2.13:4.4.1";
             default -> "4.3_2.13:4.5.0";
         };
-        return "add --packages io.delta:delta-spark_%s --conf %s=%s --conf %s=%scatalog.DeltaCatalog"
-                .formatted(artifact, EXTENSIONS, EXTENSION, CATALOG, OPEN_SOURCE);
+        return "add %s %s=%s %s=%scatalog.DeltaCatalog"
+                .formatted(
+                        Term.PACKAGES.of("io.delta:delta-spark_" + artifact),
+                        Term.CONF.of(EXTENSIONS),
+                        EXTENSION,
+                        Term.CONF.of(CATALOG),
+                        OPEN_SOURCE);
     }
 
     @Override

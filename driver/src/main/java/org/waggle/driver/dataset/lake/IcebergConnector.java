@@ -10,6 +10,7 @@ import org.apache.spark.sql.Dataset;
 import org.apache.spark.sql.Row;
 import org.apache.spark.sql.SparkSession;
 import org.apache.spark.sql.functions;
+import org.waggle.common.message.Term;
 import org.waggle.common.storage.Storage;
 import org.waggle.common.warning.TableWarning;
 import org.waggle.common.warning.Warning;
@@ -27,7 +28,7 @@ record IcebergConnector() implements Connector {
 
     @Override
     public String advice(String release) {
-        String add = "add --packages org.apache.iceberg:iceberg-spark-runtime-%s:" + VERSION;
+        String add = "add " + Term.PACKAGES.of("org.apache.iceberg:iceberg-spark-runtime-%s:" + VERSION);
         return switch (release) {
             case "3.5" -> add.formatted("3.5_2.12");
             case "4.0", "4.1" -> add.formatted(release + "_2.13");

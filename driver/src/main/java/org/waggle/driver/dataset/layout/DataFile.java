@@ -8,8 +8,9 @@ import org.apache.hadoop.fs.FileStatus;
  * @param name its path relative to the dataset's folder
  * @param use what it is read for, unless the recipe sets another held-out split
  * @param note its split, such as "test split", or why it is skipped; empty for a file that belongs to no split
+ * @param group the name of its split or other configuration; empty if it is not known
  */
-public record DataFile(FileStatus status, String name, Use use, String note) {
+public record DataFile(FileStatus status, String name, Use use, String note, String group) {
     /** The role of a file in a dataset. */
     public enum Use {
         TRAIN,
@@ -28,6 +29,10 @@ public record DataFile(FileStatus status, String name, Use use, String note) {
 
     /** Returns this file with another use, and the reason for it. */
     public DataFile as(Use other, String why) {
-        return new DataFile(status, name, other, why);
+        return as(other, why, group);
+    }
+
+    public DataFile as(Use other, String why, String within) {
+        return new DataFile(status, name, other, why, within);
     }
 }

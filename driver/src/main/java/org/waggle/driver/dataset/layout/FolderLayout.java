@@ -22,8 +22,6 @@ import org.waggle.executor.task.DataFormat;
  * @param declared the configurations of the folder's dataset card
  */
 public record FolderLayout(DataFormat format, List<Config> declared) {
-    /** Precedes the name in the note of a file of {@link Use#OTHER_CONFIGURATION}. */
-    public static final String CONFIGURATION = "configuration ";
 
     private static final Pattern METADATA = Pattern.compile(
             "(dataset[-_])?(infos?|dict|state|config|meta|metadata|manifest|stats|schema|croissant)\\.json|(readme|licen[cs]e)(\\.(md|txt))?|cache-\\w+\\.arrow",
@@ -57,7 +55,8 @@ public record FolderLayout(DataFormat format, List<Config> declared) {
                             ? skipped(file, config)
                             : file.as(
                                     uses.getOrDefault(split, Use.OTHER_SPLIT),
-                                    split.name().isEmpty() ? "" : split.name() + " split");
+                                    split.name().isEmpty() ? "" : split.name() + " split",
+                                    split.name());
                 })
                 .toList();
     }
@@ -76,7 +75,10 @@ public record FolderLayout(DataFormat format, List<Config> declared) {
                 .filter(config -> config.split(file.name()).isPresent())
                 .findFirst();
         if (own.isPresent() && !chosen.isDefault() && !DEFAULT_CONFIGS.contains(chosen.name())) {
-            return file.as(Use.OTHER_CONFIGURATION, CONFIGURATION + own.get().name());
+            return file.as(
+                    Use.OTHER_CONFIGURATION,
+                    "configuration " + own.get().name(),
+                    own.get().name());
         }
         // Without a card, each subfolder is a configuration.
         boolean isListed = own.isPresent() || (declared.isEmpty() && file.name().contains("/"));

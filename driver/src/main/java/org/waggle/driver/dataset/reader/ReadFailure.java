@@ -10,6 +10,7 @@ import org.waggle.common.failure.FailureKind;
 import org.waggle.common.failure.RunException;
 import org.waggle.common.storage.Storage;
 import org.waggle.driver.spark.files.ClusterFailures;
+import org.waggle.executor.task.Table;
 
 /** Translates errors about unreadable files into user-facing input errors. */
 public final class ReadFailure {
@@ -40,7 +41,9 @@ public final class ReadFailure {
             }
             if (OF_FILES.matcher(condition(cause)).matches()) {
                 return new RunException(
-                        FailureKind.INPUT, "Cannot read data %s: %s".formatted(path, errorMessage(cause)), failure);
+                        FailureKind.INPUT,
+                        "Cannot read %s: %s".formatted(Table.described(path), errorMessage(cause)),
+                        failure);
             }
         }
         return failure instanceof RuntimeException runtime ? runtime : new IllegalStateException(failure);

@@ -6,6 +6,7 @@ import org.apache.spark.api.java.JavaSparkContext;
 import org.apache.spark.sql.SparkSession;
 import org.waggle.common.warning.Log;
 import org.waggle.driver.spark.SparkSessions;
+import org.waggle.executor.task.Table;
 
 /**
  * A command's cluster, for reading data before a recipe is resolved.
@@ -25,6 +26,7 @@ public record Scans(Supplier<JavaSparkContext> cluster, Log log) {
                 .map(running -> JavaSparkContext.fromSparkContext(running.sparkContext()))
                 .orElseGet(cluster);
         SparkSession session = SparkSession.builder().getOrCreate();
-        return ScanProgress.shown(spark, "detecting the columns of data " + path, log, () -> scan.apply(session));
+        return ScanProgress.shown(
+                spark, "detecting the columns of " + Table.described(path), log, () -> scan.apply(session));
     }
 }

@@ -10,6 +10,7 @@ import org.apache.spark.sql.Row;
 import org.apache.spark.util.LongAccumulator;
 import org.waggle.common.failure.FailureKind;
 import org.waggle.common.failure.RunException;
+import org.waggle.common.message.Term;
 import org.waggle.common.storage.SerializableStorage;
 import org.waggle.driver.dataset.validation.RowStatus;
 import org.waggle.driver.dataset.validation.ValidatedRows;
@@ -42,7 +43,8 @@ record BucketWriter(
             }
             return files.finish().iterator();
         } catch (IOException e) {
-            throw new RunException(FailureKind.RESOURCE, "Cannot write %s: %s".formatted(folder, e.getMessage()), e);
+            throw new RunException(
+                    FailureKind.RESOURCE, "Cannot write %s: %s".formatted(Term.path(folder), e.getMessage()), e);
         }
     }
 

@@ -4,6 +4,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Collectors;
+import org.waggle.common.message.Term;
 import org.waggle.common.warning.DataWarning;
 import org.waggle.common.warning.Warning;
 import org.waggle.driver.dataset.schema.Quote;
@@ -27,7 +28,7 @@ public record DropWarnings(Map<RowStatus, Long> counts) {
                             .formatted(
                                     unusable(),
                                     Quote.rows(count(RowStatus.TRAIN)),
-                                    isLimited() ? ", or raise task.max-tokens" : "")));
+                                    isLimited() ? ", or raise " + Term.KEY.of("task.max-tokens") : "")));
         }
         if (count(RowStatus.EMPTY_COMPLETION) * ROWS_PER_DROP > count(RowStatus.TRAIN)) {
             warnings.add(DataWarning.MANY_EMPTY_COMPLETIONS.of(

@@ -140,7 +140,7 @@ public record DataFiles(Storage storage, DataFormat format) {
             files.addAll(
                     status.isDirectory()
                             ? inside(path, status)
-                            : List.of(new DataFile(status, status.getPath().getName(), Use.TRAIN, "")));
+                            : List.of(new DataFile(status, status.getPath().getName(), Use.TRAIN, "", "")));
         }
         // The alternatives of a pattern may overlap, as in {en/*,*/train.jsonl}.
         Set<Map.Entry<Path, Use>> seen = new HashSet<>();
@@ -183,7 +183,7 @@ public record DataFiles(Storage storage, DataFormat format) {
                         && ImageNames.mayHavePrompts(file.getPath().getName()));
         return Stream.concat(beside, matches.stream().flatMap(match -> below(path, match).stream()))
                 .distinct()
-                .map(file -> new DataFile(file, name(root, file), Use.TRAIN, ""))
+                .map(file -> new DataFile(file, name(root, file), Use.TRAIN, "", ""))
                 .filter(file -> !HIDDEN_IMAGE.matcher(file.name()).find())
                 .sorted(Comparator.comparing(DataFile::name))
                 .toList();
@@ -290,7 +290,7 @@ public record DataFiles(Storage storage, DataFormat format) {
     private List<DataFile> inside(String path, FileStatus folder) {
         List<FileStatus> all = below(path, folder);
         List<DataFile> files = all.stream()
-                .map(file -> new DataFile(file, name(folder.getPath(), file), Use.TRAIN, ""))
+                .map(file -> new DataFile(file, name(folder.getPath(), file), Use.TRAIN, "", ""))
                 .filter(file -> !HIDDEN.matcher(file.name()).find())
                 .toList();
         List<DatasetCard.Config> configs = files.stream()

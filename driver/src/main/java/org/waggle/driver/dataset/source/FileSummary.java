@@ -18,24 +18,22 @@ import org.waggle.driver.dataset.layout.SplitName;
 import org.waggle.executor.task.DataFormat;
 import org.waggle.executor.task.Dataset;
 
-/** Lists which files of a dataset are trained on, held out and skipped. */
-public final class FileSummary {
+/** Lists a dataset's used and skipped files, with one line for each group with the same use and split. */
+public record FileSummary(List<String> used, List<String> skipped) {
     private static final int NAMES_SHOWN = 4;
     private static final Pattern DATABASE = Pattern.compile("(?is)(?!(.*/)?thumbs\\.db).*\\.(sqlite3?|db)");
 
-    private FileSummary() {}
-
-    /** Returns one line for each group of files with the same use and split. */
-    public static List<String> lines(Storage storage, Dataset settings, DataOrigin train, List<DataOrigin> heldOut) {
-        return lines(storage, settings, train, heldOut, false);
+    /** Returns all lines. */
+    public List<String> lines() {
+        return Stream.concat(used.stream(), skipped.stream()).toList();
     }
 
     /**
-     * Returns one line for each group of files with the same use and split, for data that may refer to images.
+     * Groups the files of a dataset.
      *
      * @param hasImagePaths whether rows may name image files
      */
-    public static List<String> lines(
+    public static FileSummary of(
             Storage storage, Dataset settings, DataOrigin train, List<DataOrigin> heldOut, boolean hasImagePaths) {
         DataFiles finder = new DataFiles(storage, settings.format());
         Map<String, DataFile> files = new LinkedHashMap<>();
@@ -64,10 +62,11 @@ public final class FileSummary {
         lines.addAll(grouped(
                 "database files",
                 removeNamed(files, file -> DATABASE.matcher(file.name()).matches())));
-        lines.addAll(grouped(
-                "skipped files",
-                files.values().stream().map(FileSummary::withReason).toList()));
-        return lines;
+        return new FileSummary(
+                lines,
+                grouped(
+                        "skipped files",
+                        files.values().stream().map(FileSummary::withReason).toList()));
     }
 
     private static Stream<ConnectedTable> table(DataOrigin origin) {

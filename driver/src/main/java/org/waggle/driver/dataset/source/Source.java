@@ -44,6 +44,7 @@ import org.waggle.driver.spark.files.SharedPaths;
 import org.waggle.executor.task.DataFormat;
 import org.waggle.executor.task.Dataset;
 import org.waggle.executor.task.RowTask;
+import org.waggle.executor.task.Table;
 
 /**
  * A dataset's raw rows as Spark reads them, with their decoder.
@@ -212,7 +213,7 @@ public record Source(org.apache.spark.sql.Dataset<Row> rows, RowDecoder decoder,
                 }
             } catch (BadRow e) {
                 if (required(settings).contains(name) || ColumnTemplate.is(name)) {
-                    throw RunException.input("Cannot read data %s: %s", settings.path(), e.reason());
+                    throw RunException.input("Cannot read %s: %s", Table.described(settings.path()), e.reason());
                 }
             }
         }

@@ -37,6 +37,7 @@ import org.waggle.driver.dataset.reader.RowDecoder;
 import org.waggle.driver.dataset.schema.BadRow;
 import org.waggle.driver.dataset.schema.Schema;
 import org.waggle.driver.spark.Transfers;
+import org.waggle.executor.task.Table;
 
 /** Infers column roles from a table's schema, for recipes that name only the table. */
 public final class TableSchemaInference {
@@ -178,7 +179,7 @@ public final class TableSchemaInference {
             throw e instanceof SparkThrowable
                     ? new RunException(
                             FailureKind.INPUT,
-                            "Cannot read data %s: %s".formatted(path, ReadFailure.errorMessage(e)),
+                            "Cannot read %s: %s".formatted(Table.described(path), ReadFailure.errorMessage(e)),
                             e)
                     : ReadFailure.of(path, e);
         }

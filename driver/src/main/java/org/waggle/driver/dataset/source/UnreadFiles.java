@@ -31,7 +31,7 @@ public record UnreadFiles(Storage storage, Dataset settings) {
                     + "|(.*/)?(requirements[^/]*\\.txt|(makefile|dockerfile|notice|copying|citation|(md5|sha\\d*)sums?)(\\.txt)?)");
 
     /** Splits for another stage of training, as UltraChat and UltraFeedback have them. */
-    private static final Pattern STAGE = Pattern.compile("train_(sft|prefs|gen) split");
+    private static final Pattern STAGE = Pattern.compile("train_(sft|prefs|gen)");
 
     private static final Pattern HELD_OUT = Pattern.compile("(?is).*h[eo]ld[-_ ]?out.*");
 
@@ -61,7 +61,7 @@ public record UnreadFiles(Storage storage, Dataset settings) {
     private Optional<Warning> configurations(List<DataFile> files, DataFile trained) {
         List<String> names = files.stream()
                 .filter(file -> file.use() == Use.OTHER_CONFIGURATION)
-                .map(file -> Quote.of(file.note().substring(FolderLayout.CONFIGURATION.length())))
+                .map(file -> Quote.of(file.group()))
                 .distinct()
                 .toList();
         String pattern = trained.name().replaceFirst("[^/]+/(?=[^/]+$)", "*/").replaceFirst("train[^/]*$", "train*");
@@ -105,9 +105,9 @@ public record UnreadFiles(Storage storage, Dataset settings) {
             case UNLISTED -> true;
             case OTHER_SPLIT ->
                 file.note().isEmpty()
-                        || (file.note().endsWith(" split")
-                                && !STAGE.matcher(file.note()).matches()
-                                && !isHeldOut(file.note()));
+                        || (!file.group().isEmpty()
+                                && !STAGE.matcher(file.group()).matches()
+                                && !isHeldOut(file.group()));
             // An Iceberg table keeps JSON and Avro files in its metadata folder.
             case NO_DATA ->
                 !settings.format().fits(file.name())

@@ -19,6 +19,7 @@ import org.apache.spark.sql.types.DataTypes;
 import org.apache.spark.sql.types.StructField;
 import org.waggle.common.failure.FailureKind;
 import org.waggle.common.failure.RunException;
+import org.waggle.common.message.Term;
 import org.waggle.common.storage.Storage;
 import org.waggle.common.warning.Warning;
 import org.waggle.driver.dataset.reader.ReadFailure;
@@ -99,7 +100,7 @@ record TableCopy(Storage storage, String text, Path parent) {
             // Scala does not declare its checked exceptions.
             boolean lacksMetastore = String.valueOf(e.getMessage()).contains("TABLE_OR_VIEW_NOT_FOUND")
                     && !spark.sparkContext().getConf().get(CATALOG, "").equals("hive");
-            String advice = lacksMetastore ? " (a Hive metastore needs --conf %s=hive)".formatted(CATALOG) : "";
+            String advice = lacksMetastore ? " (a Hive metastore needs %s=hive)".formatted(Term.CONF.of(CATALOG)) : "";
             throw ClusterFailures.explain(e)
                     .orElseGet(() -> new RunException(
                             FailureKind.INPUT, "Cannot read table %s: %s%s".formatted(text, reason(e), advice), e));

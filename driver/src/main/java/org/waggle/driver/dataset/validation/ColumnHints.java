@@ -5,8 +5,8 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import org.waggle.common.message.Term;
 import org.waggle.driver.dataset.schema.ColumnPath;
 import org.waggle.driver.dataset.schema.ColumnTemplate;
 import org.waggle.driver.dataset.schema.Schema;
@@ -55,13 +55,9 @@ record ColumnHints(RowTask settings, RequiredColumns required, Schema schema) {
     }
 
     static String options(Map<String, String> roles) {
-        return roles.entrySet().stream()
-                .map(role -> (ColumnTemplate.is(role.getValue())
-                                ? "--set 'task.columns.%s=%s'"
-                                : "--set task.columns.%s=%s")
-                        .formatted(
-                                role.getKey(),
-                                ColumnTemplate.is(role.getValue()) ? new TextNode(role.getValue()) : role.getValue()))
-                .collect(Collectors.joining(" "));
+        return Term.SET.of(roles.entrySet().stream()
+                .map(role -> "task.columns." + role.getKey() + "="
+                        + (ColumnTemplate.is(role.getValue()) ? new TextNode(role.getValue()) : role.getValue()))
+                .toArray(String[]::new));
     }
 }

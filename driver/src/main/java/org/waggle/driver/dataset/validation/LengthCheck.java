@@ -9,6 +9,7 @@ import org.waggle.common.data.Problem;
 import org.waggle.common.data.Seed;
 import org.waggle.common.data.Split;
 import org.waggle.common.data.TrainingSequence;
+import org.waggle.common.message.Term;
 import org.waggle.driver.dataset.schema.BadRow;
 import org.waggle.executor.gradient.CompletionEncoder;
 import org.waggle.executor.image.ProblemImages;
@@ -44,7 +45,7 @@ record LengthCheck(RowTask settings, RequiredColumns required, ModelSpec model, 
                         > ProblemLength.maxCharacters(settings.maxTokens() == 0 ? limit() : settings.maxTokens())) {
             String most = settings.maxTokens() == 0
                     ? "the model's context length " + limit()
-                    : "max-tokens " + settings.maxTokens();
+                    : Term.ROW_LIMIT.of() + " " + settings.maxTokens();
             return new Result(problem, "%,d characters (must be at most %s".formatted(characters, most), true);
         }
         ProblemLength length = length(problem);
@@ -193,7 +194,7 @@ record LengthCheck(RowTask settings, RequiredColumns required, ModelSpec model, 
      */
     static String rowExcess(RowTask settings, int tokens) {
         return tokens > settings.maxTokensWithin(Integer.MAX_VALUE)
-                ? "%d tokens (must be at most max-tokens %d".formatted(tokens, settings.maxTokens())
+                ? "%d tokens (must be at most %s %d".formatted(tokens, Term.ROW_LIMIT.of(), settings.maxTokens())
                 : "";
     }
 

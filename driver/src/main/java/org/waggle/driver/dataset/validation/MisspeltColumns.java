@@ -10,6 +10,7 @@ import org.waggle.driver.dataset.schema.BadRow;
 import org.waggle.driver.dataset.schema.ColumnPath;
 import org.waggle.driver.dataset.source.Source;
 import org.waggle.executor.task.RowTask;
+import org.waggle.executor.task.Table;
 
 /** Rejects configured columns that no row has, since they are more likely misspelt than optional. */
 public record MisspeltColumns(Source source, RowTask settings) {
@@ -26,8 +27,8 @@ public record MisspeltColumns(Source source, RowTask settings) {
             String column = settings.columns().getOrDefault(name, name);
             if (!rows.isEmpty() && rows.stream().allMatch(row -> lacks(row, column))) {
                 throw RunException.input(
-                        "Cannot read data %s: no row has columns.%s: %s",
-                        settings.path(), name, reason(rows.get(0), column));
+                        "Cannot read %s: no row has columns.%s: %s",
+                        Table.described(settings.path()), name, reason(rows.get(0), column));
             }
         }
     }

@@ -28,7 +28,7 @@ public enum RowContent {
 
         @Override
         public List<String> files(Storage storage, Dataset settings, DataOrigin train, List<DataOrigin> heldOut) {
-            return FileSummary.lines(storage, settings, train, heldOut);
+            return FileSummary.of(storage, settings, train, heldOut, false).lines();
         }
 
         @Override
@@ -77,7 +77,7 @@ public enum RowContent {
 
         @Override
         public List<String> files(Storage storage, Dataset settings, DataOrigin train, List<DataOrigin> heldOut) {
-            return FileSummary.lines(storage, settings, train, heldOut, true);
+            return FileSummary.of(storage, settings, train, heldOut, true).lines();
         }
 
         @Override

@@ -1,5 +1,6 @@
 package org.waggle.driver.dataset.validation;
 
+import org.waggle.common.message.Term;
 import org.waggle.common.warning.DataWarning;
 
 /** A warning about a valid row that will probably not train the model as the user expects. */
@@ -15,7 +16,7 @@ enum RowHint {
     OTHER_TEMPLATE(
             DataWarning.OTHER_CHAT_TEMPLATE,
             "a prompt that starts with %s looks already rendered, but not by this model's chat template, which is"
-                    + " applied again (pass messages, or use --set models.MODEL.prompts=plain)"),
+                    + " applied again (pass messages, or use " + Term.SET.of("models.MODEL.prompts=plain") + ")"),
     SETTINGS_UNUSED(
             DataWarning.RENDERED_PROMPT_LACKS_PART,
             "already rendered prompts are used as they are, without %s (render them with it, or pass messages)"),

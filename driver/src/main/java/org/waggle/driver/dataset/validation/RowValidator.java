@@ -19,6 +19,7 @@ import org.waggle.common.data.Problem;
 import org.waggle.common.data.Split;
 import org.waggle.common.failure.FailureKind;
 import org.waggle.common.failure.RunException;
+import org.waggle.common.message.Term;
 import org.waggle.common.recipe.PromptRecipe;
 import org.waggle.common.storage.SerializableStorage;
 import org.waggle.driver.dataset.format.Fingerprint;
@@ -110,8 +111,10 @@ public record RowValidator(
             return ValidatedRows.counted(RowStatus.NO_PREFERENCE);
         } catch (BadRow e) {
             if (settings.invalid() == BadRowAction.REFUSE) {
-                String remedy = e instanceof MissingRole ? "" : " (fix it, or set task.invalid=drop)";
-                throw RunException.input("Invalid row: %s: %s%s", location.of(row), e.reason(), remedy);
+                String remedy = e instanceof MissingRole
+                        ? ""
+                        : " (fix it, or %s)".formatted(Term.SET_ADVICE.of("task.invalid=drop"));
+                throw RunException.input("Invalid row: %s: %s%s", location.of(row), e.marked(), remedy);
             }
             return bad.dropped(row, e.reason());
         }
@@ -150,11 +153,12 @@ public record RowValidator(
                 throw e;
             }
             // The row's location replaces the id, and equal reasons are counted together.
-            throw new BadRow("%s", String.valueOf(e.getMessage()).replace(" of problem " + problem.id(), ""));
+            throw new BadRow("%s", e.marked().replace(Term.OF_PROBLEM.of(problem.id()), ""));
         }
         if (settings.tooLong() == BadRowAction.REFUSE) {
             throw RunException.input(
-                    "Invalid row: %s: %s; or set task.too-long=drop)", location.get(), fitted.excess());
+                    "Invalid row: %s: %s; or %s)",
+                    location.get(), fitted.excess(), Term.SET_ADVICE.of("task.too-long=drop"));
         }
         return ValidatedRows.counted(RowStatus.TOO_LONG);
     }

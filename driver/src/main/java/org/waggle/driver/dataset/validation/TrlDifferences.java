@@ -8,6 +8,7 @@ import java.util.Set;
 import java.util.TreeSet;
 import java.util.stream.Stream;
 import org.waggle.common.data.Problem;
+import org.waggle.common.message.Term;
 import org.waggle.common.recipe.PromptRecipe;
 import org.waggle.common.warning.Log;
 import org.waggle.driver.dataset.format.RenderedChat;
@@ -83,6 +84,6 @@ record TrlDifferences(RowTask settings, RequiredColumns required, Schema schema,
                 .filter(any -> isTemplated)
                 .map(
                         ("text in column 'prompt' becomes a user message in the chat template; TRL uses it as it is (for that,"
-                                        + " use --set models.%s.prompts=plain)")::formatted);
+                                        + " use " + Term.SET.of("models.%s.prompts=plain") + ")")::formatted);
     }
 }

@@ -4,6 +4,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Collectors;
+import org.waggle.common.message.Term;
 import org.waggle.common.warning.RunWarning;
 import org.waggle.driver.observe.metrics.MetricsLine;
 import org.waggle.driver.observe.metrics.NumberText;
@@ -39,18 +40,24 @@ public record ClosingSummary(
 
     /** Returns the results, output paths and suggested next commands, as newline-terminated lines. */
     public String text() {
+        return Term.plain(marked());
+    }
+
+    /** Returns the {@link #text} with its {@link Term}s. */
+    public String marked() {
         return """
                 %s
                 %s%s  checkpoint  %s
                   report      %s/report.html
 
-                Try next:
+                Try next%s:
                 %s""".formatted(
                         done(),
                         warningLines() + scores() + ValidationText.summary(lines) + EvaluationText.summary(lines),
                         new NodeTable(lines).text(),
                         checkpoint,
                         run,
+                        Term.ON_SERVER.of(),
                         commands());
     }
 

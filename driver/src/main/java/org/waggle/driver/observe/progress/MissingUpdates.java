@@ -2,6 +2,7 @@ package org.waggle.driver.observe.progress;
 
 import java.util.List;
 import java.util.Optional;
+import org.waggle.common.message.Term;
 import org.waggle.common.recipe.PhaseRecipe;
 import org.waggle.common.warning.SetupWarning;
 import org.waggle.common.warning.Warning;
@@ -40,7 +41,8 @@ public final class MissingUpdates {
                     "every gradient was 0; check that its rewards differ, and that not every completion is masked as truncated");
         }
         return steps.stream().allMatch(line -> line.number("lr").orElse(1) == 0)
-                ? Optional.of("its learning rate was 0; train for more steps, or set optimizer.schedule.warm-up: 0")
+                ? Optional.of("its learning rate was 0; train for more steps, or set "
+                        + Term.KEY_AND_NUMBER.of("optimizer.schedule.warm-up", "0"))
                 : Optional.empty();
     }
 }

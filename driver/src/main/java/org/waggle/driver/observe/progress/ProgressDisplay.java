@@ -6,7 +6,9 @@ import java.time.Instant;
 import java.time.InstantSource;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
+import org.waggle.common.message.Term;
 import org.waggle.common.warning.Log;
 import org.waggle.driver.observe.metrics.Accuracy;
 import org.waggle.driver.observe.metrics.MetricsLine;
@@ -43,6 +45,7 @@ public abstract sealed class ProgressDisplay implements AutoCloseable permits Ba
     private @Nullable Accuracy accuracy;
     private Optional<MetricsLine> validated = Optional.empty();
     private boolean isLongTold;
+    private UnaryOperator<String> wording = Term::plain;
 
     ProgressDisplay(Progress progress, InstantSource clock) {
         this.totalSteps = progress.totalSteps();
@@ -65,6 +68,12 @@ public abstract sealed class ProgressDisplay implements AutoCloseable permits Ba
             case TERMINAL -> new BarDisplay(out, progress, clock);
             case LOG -> new LineDisplay(out, progress, clock);
         };
+    }
+
+    /** Sets how the terms in its notes are printed, and returns this display. */
+    final ProgressDisplay withWording(UnaryOperator<String> words) {
+        wording = words;
+        return this;
     }
 
     /** Shows the evaluation before the first update. */
@@ -97,7 +106,7 @@ public abstract sealed class ProgressDisplay implements AutoCloseable permits Ba
         left.filter(time -> !isLongTold && clock.instant().isAfter(warm) && time.compareTo(LONG) > 0)
                 .ifPresent(time -> {
                     isLongTold = true;
-                    printLine(isLong(line, time));
+                    printLine(wording.apply(isLong(line, time)));
                 });
     }
 
@@ -105,11 +114,11 @@ public abstract sealed class ProgressDisplay implements AutoCloseable permits Ba
     private static String isLong(MetricsLine line, Duration left) {
         String phase = "phases." + line.phase();
         String shorter = line.number("completions/count").orElse(0) > 0
-                ? "--set %1$s.steps=20 --set %1$s.problems=8 --set %1$s.sampler.settings.max-tokens=128"
-                : "--set %1$s.steps=20 --set %1$s.batch-size=8";
+                ? Term.SET.of(phase + ".steps=20", phase + ".problems=8", phase + ".sampler.settings.max-tokens=128")
+                : Term.SET.of(phase + ".steps=20", phase + ".batch-size=8");
         return Log.NOTE
                 + "estimated time remaining is %s; for a short run add %s"
-                        .formatted(NumberText.duration(left), shorter.formatted(phase));
+                        .formatted(NumberText.duration(left), shorter);
     }
 
     /** Prints a line of text, such as a hint, without garbling the bar. */

@@ -1,6 +1,7 @@
 package org.waggle.driver.observe.progress;
 
 import java.io.PrintStream;
+import java.time.InstantSource;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
@@ -8,6 +9,7 @@ import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 import org.waggle.common.checkpoint.RunFolder;
 import org.waggle.common.failure.Secrets;
+import org.waggle.common.message.Term;
 import org.waggle.common.recipe.WarningsRecipe;
 import org.waggle.common.storage.Storage;
 import org.waggle.common.warning.Log;
@@ -23,7 +25,7 @@ public final class RunConsole implements Log {
     private final PrintStream out;
     private final Surface surface;
     private final Set<RunWarning> reported = new LinkedHashSet<>();
-    private volatile UnaryOperator<String> wording = UnaryOperator.identity();
+    private volatile UnaryOperator<String> wording = Term::plain;
     private @Nullable RunWarnings stored;
 
     /**
@@ -37,10 +39,15 @@ public final class RunConsole implements Log {
         this.surface = surface;
     }
 
-    /** Sets how warnings are put into the terms of the interface that was called, and returns this console. */
+    /** Sets how the interface that was called prints marked text, and returns this console. */
     public synchronized RunConsole withWording(UnaryOperator<String> translation) {
         wording = translation;
         return this;
+    }
+
+    /** Returns marked text in the words of the interface that was called. */
+    public String worded(String marked) {
+        return wording.apply(marked);
     }
 
     /** Returns the stream that receives progress and messages. */
@@ -48,14 +55,15 @@ public final class RunConsole implements Log {
         return out;
     }
 
-    /** Returns whether the output supports a progress bar. */
-    public Surface surface() {
-        return surface;
+    /** Opens a progress display on this console, which the caller must close. */
+    public ProgressDisplay display(ProgressDisplay.Progress progress) {
+        return ProgressDisplay.on(surface, out, progress, InstantSource.system())
+                .withWording(wording);
     }
 
     /** Prints a line. */
     public void info(String message) {
-        out.println(message);
+        out.println(worded(message));
     }
 
     @Override
@@ -86,7 +94,7 @@ public final class RunConsole implements Log {
 
     @Override
     public void note(String text) {
-        Log.super.note(wording.apply(text));
+        Log.super.note(worded(text));
     }
 
     /**
@@ -96,7 +104,7 @@ public final class RunConsole implements Log {
      * @return the warning as it should be printed
      */
     public synchronized Warning record(Warning warning, int step) {
-        Warning worded = new Warning(warning.name(), Secrets.redact(wording.apply(warning.message())));
+        Warning worded = new Warning(warning.name(), worded(Secrets.redact(warning.message())));
         RunWarning record = RunWarning.at(step, worded);
         reported.add(record);
         if (stored != null) {

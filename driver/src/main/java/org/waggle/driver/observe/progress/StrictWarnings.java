@@ -5,12 +5,12 @@ import java.util.List;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.waggle.common.failure.RunException;
+import org.waggle.common.message.Term;
 import org.waggle.common.recipe.WarningsRecipe;
 import org.waggle.common.warning.RunWarning;
 
 /** Turns the warnings that a strict recipe does not allow into one error. */
 public final class StrictWarnings {
-    private static final String START = "Stopped by warnings.strict";
 
     private StrictWarnings() {}
 
@@ -29,14 +29,13 @@ public final class StrictWarnings {
                     .distinct()
                     .collect(Collectors.joining(","));
             throw RunException.input(
-                    "%s (fix the causes below, or accept them in warnings.allow, as with --allow-warnings %s)\n%s",
-                    START, names, String.join("\n", WarningList.lines(forbidden, "  ")));
+                    "Stopped by warnings.strict (fix the causes below, or accept them in warnings.allow, as with %s)\n%s",
+                    Term.ALLOW_WARNINGS.of(names), String.join("\n", WarningList.lines(forbidden, "  ")));
         }
     }
 
-    /** Returns whether a failure was thrown by {@link #require}. */
+    /** Returns whether a failure was thrown by {@link #require}, so that allowing warnings is its remedy. */
     public static boolean caused(Exception failure) {
-        return failure instanceof RunException
-                && String.valueOf(failure.getMessage()).startsWith(START);
+        return failure instanceof RunException known && Term.ALLOW_WARNINGS.isIn(known.marked());
     }
 }

@@ -3,6 +3,7 @@ package org.waggle.driver.report.health;
 import java.util.Optional;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import org.waggle.common.message.Term;
 import org.waggle.common.warning.TrainingWarning;
 import org.waggle.common.warning.WarningKind;
 
@@ -26,8 +27,8 @@ record DroppedMeasurements() implements Hint {
         Matcher evaluator = NAME.matcher(metric);
         return evaluator.matches()
                 ? Optional.of(
-                        "a reward failed on %.0f completions of evaluator %s, which excludes them; set failed-rewards: stop to see the error"
-                                .formatted(dropped, evaluator.group(1)))
+                        "a reward failed on %.0f completions of evaluator %s, which excludes them; set %s: stop to see the error"
+                                .formatted(dropped, evaluator.group(1), Term.KEY.of("failed-rewards")))
                 : Optional.empty();
     }
 }

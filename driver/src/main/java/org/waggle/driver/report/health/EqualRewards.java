@@ -1,6 +1,7 @@
 package org.waggle.driver.report.health;
 
 import java.util.Optional;
+import org.waggle.common.message.Term;
 import org.waggle.common.recipe.PhaseRecipe;
 import org.waggle.common.warning.TrainingWarning;
 import org.waggle.common.warning.WarningKind;
@@ -19,7 +20,7 @@ record EqualRewards() implements Hint {
     public Optional<String> seenIn(RecentMetrics recent) {
         return recent.nowIs(SHARE, share -> share >= 1)
                 ? Optional.of("every group has equal rewards: nothing to learn from; make the task easier or harder,"
-                        + " or raise group-size")
+                        + " or raise " + Term.KEY.of("group-size"))
                 : Optional.empty();
     }
 

@@ -2,6 +2,7 @@ package org.waggle.driver.report.health;
 
 import java.util.List;
 import java.util.Optional;
+import org.waggle.common.message.Term;
 import org.waggle.common.warning.TrainingWarning;
 import org.waggle.common.warning.WarningKind;
 
@@ -32,7 +33,7 @@ record GradientExplosion(double factor, int least) implements Hint {
         double median = median(norms.subList(0, norms.size() - 1));
         return median > 0 && recent.nowIs(NAME, norm -> norm > factor * median)
                 ? Optional.of(("the gradient norm grew more than %.0f times: training may diverge; lower the"
-                                + " learning rate or clip-norm")
+                                + " learning rate or " + Term.KEY.of("clip-norm"))
                         .formatted(factor))
                 : Optional.empty();
     }

@@ -3,6 +3,7 @@ package org.waggle.driver.report.health;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import org.waggle.common.message.Term;
 import org.waggle.common.recipe.PhaseRecipe;
 import org.waggle.common.recipe.Recipe;
 import org.waggle.driver.train.phase.Reinforcement;
@@ -32,8 +33,8 @@ public final class RewardHacking {
         }
         return found.isEmpty()
                 ? ""
-                : String.join(" and ", found)
-                        + " without a KL penalty, so the policy may exploit its errors; set kl-coefficient: 0.05 if"
-                        + " the objective has that key, and evaluate with another reward";
+                : String.join(" and ", found) + " without a KL penalty, so the policy may exploit its errors; set "
+                        + Term.KEY_AND_NUMBER.of("kl-coefficient", "0.05")
+                        + " if the objective has that key, and evaluate with another reward";
     }
 }

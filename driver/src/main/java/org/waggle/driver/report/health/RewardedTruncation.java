@@ -1,6 +1,7 @@
 package org.waggle.driver.report.health;
 
 import java.util.Optional;
+import org.waggle.common.message.Term;
 import org.waggle.common.recipe.Components;
 import org.waggle.common.recipe.PhaseRecipe;
 import org.waggle.common.warning.TrainingWarning;
@@ -40,7 +41,8 @@ record RewardedTruncation(String phase, String channel) implements Hint {
                         && share >= MIN_SHARE_OF_BATCH
                         && recent.nowIs("reward/" + channel, credit -> share >= MIN_SHARE_OF_CREDIT * credit)
                 ? Optional.of(("the reward %s gave its full score to %d truncated completions, so the model is rewarded"
-                                + " for not stopping; raise max-tokens, set a stop string, or gate it on the reward finished")
+                                + " for not stopping; raise " + Term.KEY.of("max-tokens")
+                                + ", set a stop string, or gate it on the reward finished")
                         .formatted(channel, count))
                 : Optional.empty();
     }

@@ -2,6 +2,7 @@ package org.waggle.driver.report.health;
 
 import java.util.Optional;
 import org.waggle.common.episode.EpisodeMetrics;
+import org.waggle.common.message.Term;
 import org.waggle.common.warning.TrainingWarning;
 import org.waggle.common.warning.WarningKind;
 
@@ -17,7 +18,8 @@ record TruncatedObservations() implements Hint {
         double share = recent.now(EpisodeMetrics.TRUNCATED_OBSERVATIONS).orElse(0);
         return share > 0
                 ? Optional.of(("%d%% of the observations are truncated, so the policy and the rewards miss their ends;"
-                                + " raise episodes.max-observation-tokens and max-tokens, or return shorter results")
+                                + " raise episodes.max-observation-tokens and " + Term.KEY.of("max-tokens")
+                                + ", or return shorter results")
                         .formatted(Math.max(1, Math.round(100 * share))))
                 : Optional.empty();
     }

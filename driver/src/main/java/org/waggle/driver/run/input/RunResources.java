@@ -3,6 +3,7 @@ package org.waggle.driver.run.input;
 import java.util.List;
 import org.apache.spark.api.java.JavaSparkContext;
 import org.waggle.common.checkpoint.RunFolder;
+import org.waggle.common.message.Term;
 import org.waggle.common.recipe.ModelRecipe;
 import org.waggle.common.recipe.PhaseRecipe;
 import org.waggle.common.recipe.Recipe;
@@ -70,7 +71,7 @@ public record RunResources(JavaSparkContext spark, RunFolder folder) {
      */
     public void requireFolders(Recipe recipe) {
         SharedPaths shared = new SharedPaths(spark);
-        shared.requireSameFolder(folder.root(), "the run folder (--run)");
+        shared.requireSameFolder(folder.root(), "the run folder (%s)".formatted(Term.RUN_OPTION.of()));
         if (recipe.rollouts() instanceof RolloutsRecipe.Vllm vllm) {
             shared.requireSameFolder(
                     Publications.folderOf(vllm, new Storage(HadoopSettings.of(spark)), folder), "rollouts.folder");

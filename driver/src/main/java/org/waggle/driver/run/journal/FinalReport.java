@@ -30,6 +30,6 @@ public record FinalReport(Recipe recipe, RunFolder folder, List<RunWarning> warn
                         effort,
                         new GenerateArguments(recipe, folder, session.storage())
                                 .of(session.models().get(0).spec(), example))
-                .text();
+                .marked();
     }
 }

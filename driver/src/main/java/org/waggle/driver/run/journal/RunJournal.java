@@ -378,8 +378,7 @@ public final class RunJournal implements Journal {
         List<Warning> begun = new ArrayList<>(hints.next(line));
         begun.addAll(findings.warnings());
         begun.addAll(trackers.drainWarnings());
-        MetricsLine complete =
-                line.withHints(begun.stream().map(Warning::message).toList());
+        MetricsLine complete = line.withHints(begun.stream().map(Warning::text).toList());
         lines.add(complete);
         log.append(complete.toJson());
         trackers.show(complete);

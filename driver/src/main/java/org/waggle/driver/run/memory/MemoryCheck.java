@@ -9,6 +9,7 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.waggle.common.failure.FailureKind;
 import org.waggle.common.failure.RunException;
+import org.waggle.common.message.Term;
 import org.waggle.common.warning.SetupWarning;
 import org.waggle.common.warning.Warning;
 import org.waggle.driver.run.memory.estimate.MemoryNeed;
@@ -54,7 +55,7 @@ public record MemoryCheck(PlacedRun run) {
                 .formatted(
                         heapBytes(need) / MEBIBYTE, heap / MEBIBYTE, offHeapBytes(need) / MEBIBYTE, offHeap / MEBIBYTE);
         String moreHeap = SparkSessions.isOneProcess(run.conf())
-                ? "raise the heap with WAGGLE_JAVA_OPTS=-Xmx… or spark.driver.memory"
+                ? "raise the heap with %s or spark.driver.memory".formatted(Term.HEAP.of())
                 : "raise spark.executor.memory, or add executors";
         String moreOffHeap =
                 room.isInContainer() ? "raise spark.executor.memoryOverhead" : "use a machine with more memory";

@@ -12,6 +12,7 @@ import org.waggle.common.data.Seed;
 import org.waggle.common.data.Split;
 import org.waggle.common.episode.Chats;
 import org.waggle.common.failure.RunException;
+import org.waggle.common.message.Term;
 import org.waggle.common.recipe.Components;
 import org.waggle.common.recipe.DeferredRecipeError;
 import org.waggle.common.recipe.FailedReward;
@@ -72,7 +73,7 @@ public record EnvironmentCheck(Recipe recipe, Guarded<Environment> environment, 
                     .forEach(EpisodeRunner::requireChatTemplate);
             return Optional.empty();
         } catch (RunException e) {
-            return Optional.of(new DeferredRecipeError("environment", String.valueOf(e.getMessage())));
+            return Optional.of(new DeferredRecipeError("environment", e.marked()));
         }
     }
 
@@ -145,8 +146,8 @@ public record EnvironmentCheck(Recipe recipe, Guarded<Environment> environment, 
         int tokens = new EpisodeFormat(TokenizerCache.prompts(model), longestOpening).prompt().length;
         if (tokens > room()) {
             hints.add(SetupWarning.OPENING_TOO_LONG.of(
-                    "the opening of problem %s has %,d tokens, so its episodes will fail (must be at most %,d: episodes.max-prompt-tokens, or the context length minus max-tokens)"
-                            .formatted(longest.id(), tokens, room())));
+                    "the opening of problem %s has %,d tokens, so its episodes will fail (must be at most %,d: episodes.max-prompt-tokens, or the context length minus %s)"
+                            .formatted(longest.id(), tokens, room(), Term.KEY.of("max-tokens"))));
         }
         return hints;
     }

@@ -162,7 +162,7 @@ public record RunPart(Recipe recipe, int from, int to, Map<String, String> folde
             of(recipe, step -> new Path("checkpoint"));
             return new JudgePlan(recipe, storage).findError().or(() -> OffloadSupport.findError(recipe, storage));
         } catch (RunException e) {
-            return Optional.of(new DeferredRecipeError("rewards", String.valueOf(e.getMessage())));
+            return Optional.of(new DeferredRecipeError("rewards", e.marked()));
         }
     }
 }

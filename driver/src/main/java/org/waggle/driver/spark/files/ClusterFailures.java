@@ -7,6 +7,7 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.waggle.common.failure.FailureKind;
 import org.waggle.common.failure.RunException;
+import org.waggle.common.message.Term;
 import org.waggle.executor.engine.runtime.OutOfMemory;
 
 /**
@@ -31,7 +32,8 @@ public final class ClusterFailures {
     private static Optional<RunException> misconfigured(Throwable failure) {
         return find(MISSING, failure)
                 .filter(file -> new File(file).exists())
-                .map(file -> "Cannot read %s: it exists only on the driver (%s)".formatted(file, SharedPaths.REMEDY))
+                .map(file -> "Cannot read %s: it exists only on the driver (%s)"
+                        .formatted(Term.path(file), SharedPaths.REMEDY))
                 .or(() -> find(UNREGISTERED, failure)
                         .map(type ->
                                 "Cannot serialize %s: the session requires Kryo registration (restart it with spark.kryo.registrationRequired=false, or add org.waggle.driver.spark.KryoTypes to spark.kryo.registrator)"

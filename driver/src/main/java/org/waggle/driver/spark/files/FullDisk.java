@@ -5,6 +5,7 @@ import java.util.Optional;
 import java.util.stream.Stream;
 import org.waggle.common.failure.FailureKind;
 import org.waggle.common.failure.RunException;
+import org.waggle.common.message.Term;
 
 /**
  * Detects a full disk, Spark's or another, from exception messages. Spark sometimes keeps only the text of a task's
@@ -44,8 +45,11 @@ final class FullDisk {
                 .findFirst()
                 .map(line -> new RunException(
                         FailureKind.RESOURCE,
-                        "Cannot continue: a disk is full, %s (free some space, or select another disk with --conf spark.local.dir=… or SPARK_LOCAL_DIRS; then resume with train --resume)"
-                                .formatted(line.strip()),
+                        "Cannot continue: a disk is full, %s (free some space, or select another disk with %s=… or SPARK_LOCAL_DIRS; then resume with %s)"
+                                .formatted(
+                                        line.strip(),
+                                        Term.CONF.of("spark.local.dir"),
+                                        Term.RESUME.of("train --resume")),
                         failure));
     }
 }

@@ -11,6 +11,7 @@ import org.apache.spark.resource.ResourceProfileBuilder;
 import org.apache.spark.resource.TaskResourceRequests;
 import org.waggle.common.arrow.ArrowBatch;
 import org.waggle.common.failure.RunException;
+import org.waggle.common.message.Term;
 import org.waggle.common.recipe.PlacementRecipe;
 import org.waggle.common.recipe.Recipe;
 import org.waggle.driver.spark.SparkSessions;
@@ -79,14 +80,14 @@ public record Placement(PlacementRecipe chosen, String reason, Optional<Resource
         refuseOneProcess(conf, "profiles");
         if (!conf.getBoolean(DYNAMIC, false)) {
             throw RunException.input(
-                    "Invalid %s: profiles (needs --conf %s=true, so that Spark may start executors of two"
+                    "Invalid %s: profiles (needs %s=true, so that Spark may start executors of two"
                             + " kinds; or use task-profiles)",
-                    WHERE, DYNAMIC);
+                    WHERE, Term.CONF.of(DYNAMIC));
         }
         if (!conf.contains(CORES)) {
             throw RunException.input(
-                    "Invalid %s: profiles (needs --conf %s=…: without it one kind takes all cores of a worker)",
-                    WHERE, CORES);
+                    "Invalid %s: profiles (needs %s=…: without it one kind takes all cores of a worker)",
+                    WHERE, Term.CONF.of(CORES));
         }
         ExecutorResourceRequests executor =
                 new ExecutorResourceRequests().cores(conf.getInt(CORES, 1)).memory(conf.get(MEMORY, "1g"));

@@ -110,7 +110,7 @@ public record FirstProblems(Recipe recipe, NodeRecipe node, ModelSpec model) {
             }
             return Optional.empty();
         } catch (RunException e) {
-            return Optional.of(new DeferredRecipeError(key, String.valueOf(e.getMessage())));
+            return Optional.of(new DeferredRecipeError(key, e.marked()));
         }
     }
 

@@ -28,7 +28,7 @@ final class LostState {
         return new RunException(
                 FailureKind.LOST,
                 "Lost state: Spark aborted the job after losing executors, %s (resume from the last checkpoint with: %s)"
-                        .formatted(sign, resume.command()),
+                        .formatted(sign, resume.marked()),
                 failure);
     }
 

@@ -44,7 +44,7 @@ enum MemoryShortage {
     RunException explain(Exception failure, ResumeHint resume) {
         return new RunException(
                 FailureKind.RESOURCE,
-                "Cannot continue: %s (%s, and resume with: %s)".formatted(cause, remedy, resume.command()),
+                "Cannot continue: %s (%s, and resume with: %s)".formatted(cause, remedy, resume.marked()),
                 failure);
     }
 }

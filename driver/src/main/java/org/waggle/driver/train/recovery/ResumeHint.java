@@ -2,6 +2,7 @@ package org.waggle.driver.train.recovery;
 
 import org.apache.spark.api.java.JavaSparkContext;
 import org.waggle.common.checkpoint.RunFolder;
+import org.waggle.common.message.Term;
 import org.waggle.common.storage.Storage;
 import org.waggle.driver.observe.progress.Shell;
 
@@ -24,11 +25,16 @@ public record ResumeHint(String run, String master) {
                 : Shell.waggle("train", "--resume", run, "--master", master);
     }
 
+    /** Returns the {@link #command} as a term of a message. */
+    public String marked() {
+        return Term.RESUME_RUN.of(command(), run);
+    }
+
     /** Returns the message of a stopped run, given the step of its latest checkpoint, or 0 if it has none. */
     public String stopped(int checkpoint) {
         return "Stopped %s (resume with: %s)"
                 .formatted(
                         checkpoint == 0 ? "before the first checkpoint" : "with a checkpoint after step " + checkpoint,
-                        command());
+                        marked());
     }
 }

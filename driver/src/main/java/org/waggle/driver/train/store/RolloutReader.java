@@ -23,6 +23,7 @@ import org.waggle.common.data.Completion;
 import org.waggle.common.episode.Trajectory;
 import org.waggle.common.failure.FailureKind;
 import org.waggle.common.failure.RunException;
+import org.waggle.common.message.Term;
 
 /** Reads samples from the rollouts table without Spark, for display and verification. */
 public final class RolloutReader {
@@ -131,7 +132,8 @@ public final class RolloutReader {
                 each.accept(row);
             }
         } catch (IOException | RuntimeException e) {
-            throw new RunException(FailureKind.INPUT, "Cannot read %s: %s".formatted(part, e.getMessage()), e);
+            throw new RunException(
+                    FailureKind.INPUT, "Cannot read %s: %s".formatted(Term.path(part), e.getMessage()), e);
         }
     }
 

@@ -56,7 +56,7 @@ class EpisodeHintsTest {
                         .means());
         numbers.put("completions/count", 4.0);
         return hints.next(new MetricsLine(++step, "grpo", "", step, numbers, List.of())).stream()
-                .map(Warning::message)
+                .map(Warning::text)
                 .toList();
     }
 

@@ -7,6 +7,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
+import org.waggle.common.message.Term;
 import org.waggle.common.spi.ActivityReporter.Activity;
 import org.waggle.common.warning.Warning;
 import org.waggle.driver.observe.metrics.MetricsLine;
@@ -92,12 +93,13 @@ class HintsTest {
     @Test
     void anotherNodeAndAnotherPhaseAreToldForThemselves() {
         Map<String, Double> equal = Map.of("frac_reward_zero_std", 1.0);
+        Warning expected = new Warning("equal-rewards", EQUAL.replace("group-size", Term.KEY.of("group-size")));
         next(1, equal);
 
         assertThat(hints.next(new MetricsLine(1, "grpo", "second", 1, equal, List.of())))
-                .containsExactly(new Warning("equal-rewards", EQUAL));
+                .containsExactly(expected);
         assertThat(hints.next(new MetricsLine(2, "raft", "policy", 1, equal, List.of())))
-                .containsExactly(new Warning("equal-rewards", EQUAL));
+                .containsExactly(expected);
     }
 
     @Test
@@ -198,7 +200,7 @@ class HintsTest {
         for (int step = 1; step <= 3; step++) {
             Map<String, Double> losses = Map.of("loss", 4.0 - step, "eval/loss", 1.0 + step);
             all.addAll(keeping.next(new MetricsLine(step, "sft", "policy", step, losses, List.of())).stream()
-                    .map(Warning::message)
+                    .map(Warning::text)
                     .toList());
         }
 
@@ -214,7 +216,7 @@ class HintsTest {
 
     private List<String> next(int step, Map<String, Double> numbers) {
         return hints.next(new MetricsLine(step, "grpo", "policy", step, numbers, List.of())).stream()
-                .map(Warning::message)
+                .map(Warning::text)
                 .toList();
     }
 }

@@ -4,6 +4,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import org.waggle.common.failure.RunException;
+import org.waggle.common.message.PythonWording;
 
 /**
  * Tells the Python package whether the engine supports a {@code config.json}. It needs no weights and no Spark session.
@@ -21,7 +22,7 @@ public final class ConfigCheck {
             ModelConfig.read(json, where);
             return "";
         } catch (RunException e) {
-            return String.valueOf(e.getMessage());
+            return PythonWording.DEFAULT.of(e.marked());
         }
     }
 

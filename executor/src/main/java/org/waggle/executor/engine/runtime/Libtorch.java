@@ -11,6 +11,7 @@ import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.waggle.common.failure.FailureKind;
 import org.waggle.common.failure.RunException;
+import org.waggle.common.message.Term;
 import org.waggle.executor.cuda.TorchPackage;
 import org.waggle.executor.natives.CudaDriver;
 
@@ -74,14 +75,14 @@ public record Libtorch(String version, String flavor, String place, int gpus, bo
                 Stream.of(requested.split(",", -1)).map(String::strip).toList();
         if (!items.stream().allMatch(item -> item.matches("\\d{1,4}"))) {
             throw RunException.input(
-                    "Invalid --gpu: %s (must be %s, %s, a GPU index, or a list such as 0,2)",
-                    requested, ALL_GPUS, NO_GPU);
+                    "Invalid %s: %s (must be %s, %s, a GPU index, or a list such as 0,2)",
+                    Term.GPU.of(), requested, ALL_GPUS, NO_GPU);
         }
         List<Integer> indices = items.stream().map(Integer::valueOf).toList();
         if (Set.copyOf(indices).size() < indices.size()) {
             throw RunException.input(
-                    "Invalid --gpu: %s (must name each GPU once; to share one between lanes, raise engine.lanes)",
-                    requested);
+                    "Invalid %s: %s (must name each GPU once; to share one between lanes, raise engine.lanes)",
+                    Term.GPU.of(), requested);
         }
         return indices;
     }
@@ -94,7 +95,8 @@ public record Libtorch(String version, String flavor, String place, int gpus, bo
                 ? "must be less than %d, the number of visible GPUs%s".formatted(visible, numbering)
                 : "no GPU is visible to libtorch; "
                         + (CudaDriver.gpus().isEmpty() ? "run waggle doctor for a fix" : UnusedGpu.remedy());
-        return new RunException(FailureKind.RESOURCE, "Invalid --gpu: %s (%s)".formatted(requested, reason));
+        return new RunException(
+                FailureKind.RESOURCE, "Invalid %s: %s (%s)".formatted(Term.GPU.of(), requested, reason));
     }
 
     /** Returns the version that DJL's binding requires, such as {@code 2.7.1}, without loading anything. */

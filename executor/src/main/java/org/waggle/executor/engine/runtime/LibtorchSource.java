@@ -14,6 +14,7 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.waggle.common.failure.FailureKind;
 import org.waggle.common.failure.RunException;
+import org.waggle.common.message.Term;
 
 /**
  * The location that this JVM would load libtorch from. It is validated before DJL starts, because DJL attempts a
@@ -200,8 +201,8 @@ record LibtorchSource(String version, String flavor, String place) {
     private static RunException overruled(String variable, String value, String right, String wanted) {
         return new RunException(
                 FailureKind.RESOURCE,
-                "Cannot load libtorch %2$s: %1$s is '%3$s', and DJL would look for that build (unset it, or set it to %4$s; for executors --conf spark.executorEnv.%1$s=%4$s)"
-                        .formatted(variable, wanted, value, right));
+                "Cannot load libtorch %2$s: %1$s is '%3$s', and DJL would look for that build (unset it, or set it to %4$s; for executors %5$s=%4$s)"
+                        .formatted(variable, wanted, value, right, Term.CONF.of("spark.executorEnv." + variable)));
     }
 
     private static RunException failure(String found, String wanted, String platform) {
@@ -212,7 +213,7 @@ record LibtorchSource(String version, String flavor, String place) {
 
     /** Returns installation advice for error messages. */
     static String remedy(String version, String platform) {
-        return "add pytorch-native-cpu-%1$s-%2$s.jar to the driver and executors with --jars or in Spark's jars folder; or set %3$s to a libtorch folder, such as torch/lib of the PyTorch package, which also supports GPUs; for executors use --conf spark.executorEnv.%3$s=…"
-                .formatted(version, platform, FOLDER);
+        return "add pytorch-native-cpu-%1$s-%2$s.jar to the driver and executors with %4$s or in Spark's jars folder; or set %3$s to a libtorch folder, such as torch/lib of the PyTorch package, which also supports GPUs; for executors use %5$s=…"
+                .formatted(version, platform, FOLDER, Term.JARS.of(), Term.CONF.of("spark.executorEnv." + FOLDER));
     }
 }

@@ -9,6 +9,7 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.waggle.common.failure.FailureKind;
 import org.waggle.common.failure.RunException;
+import org.waggle.common.message.Term;
 import org.waggle.executor.natives.CudaErrors;
 
 /**
@@ -17,7 +18,7 @@ import org.waggle.executor.natives.CudaErrors;
  */
 public final class OutOfMemory {
     private static final String RECIPE_ADVICE =
-            "lower engine.slots or engine.micro-batch-tokens, as in --set engine.slots=8";
+            "lower engine.slots or engine.micro-batch-tokens, as in " + Term.SET.of("engine.slots=8");
     private static final String SIZE = "([\\d.]+ \\w+)";
     private static final Pattern SIZES = Pattern.compile(
             "Tried to allocate %s\\..*total capacity of %s of which %s is free".formatted(SIZE, SIZE, SIZE));

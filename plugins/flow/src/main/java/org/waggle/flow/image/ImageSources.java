@@ -7,6 +7,7 @@ import java.util.stream.IntStream;
 import org.apache.hadoop.conf.Configuration;
 import org.waggle.common.data.Problem;
 import org.waggle.common.failure.RunException;
+import org.waggle.common.message.Term;
 import org.waggle.common.storage.Json;
 import org.waggle.common.storage.Storage;
 import org.waggle.executor.model.storage.ModelHost;
@@ -39,15 +40,18 @@ public final class ImageSources {
         if (text.startsWith("data:") || (text.indexOf('.') < 0 && text.indexOf(':') < 0)) {
             return ImageFiles.decode(bytes(text.substring(text.indexOf(',') + 1)));
         }
+        byte[] file;
         try {
             Storage storage =
                     text.startsWith("file:") ? LOCAL : ModelHost.find().storage();
-            return ImageFiles.decode(storage.read(storage.qualified(text), ImageFiles.MAX_BYTES + 1));
+            file = storage.read(storage.qualified(text), ImageFiles.MAX_BYTES + 1);
         } catch (RunException e) {
-            String reason = String.valueOf(e.getMessage());
-            throw reason.startsWith("Cannot read")
-                    ? RunException.input("%.1000s", reason)
-                    : RunException.input("%.1000s, in %." + SHOWN + "s", reason, text);
+            throw RunException.input("%.1000s", e.marked());
+        }
+        try {
+            return ImageFiles.decode(file);
+        } catch (RunException e) {
+            throw RunException.input("%.1000s, in %." + SHOWN + "s", e.marked(), text);
         }
     }
 
@@ -60,8 +64,8 @@ public final class ImageSources {
         String value = problem.extra().get(RowTask.COMPLETION);
         if (value == null) {
             throw RunException.input(
-                    "Missing value: image of problem %s (%s needs one; map its column to completion in task.columns)",
-                    problem.id(), user);
+                    "Missing value: image%s (%s needs one; map its column to completion in task.columns)",
+                    Term.OF_PROBLEM.of(problem.id()), user);
         }
         return read(value);
     }

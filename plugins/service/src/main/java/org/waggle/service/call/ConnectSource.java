@@ -1,6 +1,7 @@
 package org.waggle.service.call;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import java.util.Collections;
 import java.util.List;
@@ -10,6 +11,7 @@ import java.util.concurrent.Callable;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.FutureTask;
+import java.util.function.Consumer;
 import org.apache.spark.sql.Dataset;
 import org.apache.spark.sql.Row;
 import org.apache.spark.sql.SQLContext;
@@ -19,7 +21,9 @@ import org.apache.spark.sql.sources.RelationProvider;
 import org.apache.spark.sql.types.DataTypes;
 import org.apache.spark.sql.types.MetadataBuilder;
 import org.apache.spark.sql.types.StructType;
+import org.waggle.common.message.PythonWording;
 import org.waggle.common.storage.Json;
+import org.waggle.common.warning.Warning;
 import org.waggle.driver.table.InferenceHints;
 import org.waggle.driver.table.TableViews;
 import org.waggle.service.run.FailureMessages;
@@ -54,7 +58,10 @@ public final class ConnectSource implements RelationProvider {
     /** Returns JSON with any {@code hints}, and one of {@code json}, {@code view} and {@code error}. */
     private static String reply(Caller caller, String text, String attached) {
         ObjectNode reply = Gateway.JSON.createObjectNode();
-        InferenceHints.sentTo(reply.putArray("hints")::add, () -> {
+        ArrayNode hints = reply.putArray("hints");
+        Consumer<Warning> receiver =
+                hint -> hints.add(new Warning(hint.name(), PythonWording.DEFAULT.of(hint.message())).line());
+        InferenceHints.sentTo(receiver, () -> {
             try {
                 JsonNode request = Gateway.JSON.readTree(text);
                 List<?> tables = Json.elements(Gateway.JSON.readTree(attached))

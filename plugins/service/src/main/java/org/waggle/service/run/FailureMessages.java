@@ -8,6 +8,7 @@ import org.waggle.common.failure.InvalidValueException;
 import org.waggle.common.failure.NoExec;
 import org.waggle.common.failure.OneLine;
 import org.waggle.common.failure.RunException;
+import org.waggle.common.message.PythonWording;
 import org.waggle.driver.spark.files.ClusterFailures;
 
 /** Puts failures into words for Python, however Spark has wrapped them. */
@@ -16,12 +17,16 @@ public final class FailureMessages {
 
     /** Returns the message for a failure whose cause the user can fix. */
     public static Optional<String> known(Throwable failure) {
+        return known(failure, PythonWording.DEFAULT);
+    }
+
+    static Optional<String> known(Throwable failure, PythonWording wording) {
         return NoExec.explain(failure)
-                .map(Throwable::getMessage)
+                .map(RunException::marked)
                 .or(() -> causes(failure)
                         .filter(cause -> cause instanceof RunException || cause instanceof InvalidValueException)
                         .findFirst()
-                        .map(Throwable::getMessage))
+                        .map(cause -> cause instanceof RunException own ? own.marked() : cause.getMessage()))
                 .or(
                         () -> causes(failure)
                                 .filter(OutOfMemoryError.class::isInstance)
@@ -29,7 +34,8 @@ public final class FailureMessages {
                                 .map(
                                         any ->
                                                 "The JVM ran out of memory (restart with more spark.driver.memory or spark.executor.memory)"))
-                .or(() -> ClusterFailures.explain(failure).map(Throwable::getMessage));
+                .or(() -> ClusterFailures.explain(failure).map(RunException::marked))
+                .map(wording::of);
     }
 
     /** Returns a message for any failure, and logs the stack trace of an unexpected one. */

@@ -57,7 +57,7 @@ record InterruptedRuns(Storage storage) {
                 ? next
                 : next.in(
                         RunState.FAILED,
-                        "The server ended %d times after step %d of this run. See its log, and then continue with --resume '%s'"
+                        "The server ended %d times after step %d of this run. See its log, and then continue with waggle.resume(\"%s\")"
                                 .formatted(MAX_RESTARTS_AT_ONE_STEP, step, Storage.shown(folder)));
     }
 }

@@ -118,13 +118,16 @@ record JobRunner(
                     ? cause
                     : RunException.input("The server is stopping. %s", submission.afterRestart(job.folder()));
         }
+        Optional<String> worded =
+                FailureMessages.known(cause, order.words(false).withoutKeywords());
         if (submission == null) {
             service.remove(job);
-            return cause;
+            return worded.<Throwable>map(text -> new RunException(FailureKind.INPUT, text))
+                    .orElse(cause);
         }
         RunState state = job.stoppedAs().orElse(RunState.FAILED);
-        String message =
-                (state == RunState.STOPPED ? "The run's client has gone away. " : "") + FailureMessages.of(cause);
+        String message = (state == RunState.STOPPED ? "The run's client has gone away. " : "")
+                + worded.orElseGet(() -> FailureMessages.of(cause));
         if (cause instanceof RunException known && known.kind() == FailureKind.FENCED) {
             service.remove(job); // The folder is another driver's.
         } else {

@@ -2,11 +2,13 @@ package org.waggle.service.run;
 
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import org.apache.spark.sql.Dataset;
 import org.apache.spark.sql.Row;
 import org.jspecify.annotations.Nullable;
+import org.waggle.common.message.PythonWording;
 import org.waggle.common.warning.Warning;
-import org.waggle.driver.table.PythonWording;
+import org.waggle.driver.table.KeywordNames;
 
 /**
  * The work that Python asks for.
@@ -15,7 +17,7 @@ import org.waggle.driver.table.PythonWording;
  * @param isNumbered whether a number is appended to a folder that is taken
  * @param table the training data, unless the overrides name them
  * @param views further tables, by the names that the overrides use
- * @param wording the script's terms for warnings
+ * @param wording the script's names for settings
  * @param warnings those that the script has raised and shown
  * @param channels the reward channels whose functions run in the script
  */
@@ -27,7 +29,7 @@ public record Order(
         List<String> overrides,
         @Nullable Dataset<Row> table,
         Map<String, Dataset<Row>> views,
-        @Nullable PythonWording wording,
+        @Nullable KeywordNames wording,
         List<Warning> warnings,
         List<String> channels) {
     /** What is to be done. */
@@ -51,6 +53,11 @@ public record Order(
     static Order toRecover(String folder, List<String> overrides) {
         return new Order(
                 Kind.RECOVER, Attendance.NONE, folder, false, overrides, null, Map.of(), null, List.of(), List.of());
+    }
+
+    PythonWording words(boolean isRemote) {
+        KeywordNames names = wording == null ? new KeywordNames(Set.of(), "settings") : wording;
+        return new PythonWording(names, names.settings(), isRemote);
     }
 
     boolean needsClient() {

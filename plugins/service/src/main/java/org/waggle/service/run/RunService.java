@@ -78,7 +78,8 @@ public final class RunService {
                                 Order.toRecover(folder.toString(), submission.overrides()),
                                 folder,
                                 submission,
-                                Optional.empty());
+                                Optional.empty(),
+                                true);
                     });
             hasRecovered = true;
         }
@@ -106,9 +107,9 @@ public final class RunService {
             Optional<FinishedRun> finished = FinishedRun.in(storage, folder);
             directory().add(folder);
             submission.write(storage, folder);
-            job = launch(copy(spark), order, folder, submission, finished);
+            job = launch(copy(spark), order, folder, submission, finished, isRemote);
         } else {
-            job = launch(spark, order, folder, null, Optional.empty());
+            job = launch(spark, order, folder, null, Optional.empty(), isRemote);
         }
         if (isRemote && order.needsClient()) {
             job.requireContactEvery(timeout);
@@ -162,10 +163,11 @@ public final class RunService {
             Order order,
             Path folder,
             @Nullable Submission submission,
-            Optional<FinishedRun> finished) {
+            Optional<FinishedRun> finished,
+            boolean isRemote) {
         String tag = "waggle-" + UUID.randomUUID();
         Job job = new Job(folder, StopSignal.of(JavaSparkContext.fromSparkContext(context), tag), order.channels());
-        Optional.ofNullable(order.wording()).ifPresent(wording -> job.console().withWording(wording::of));
+        job.console().withWording(order.words(isRemote)::of);
         order.warnings().forEach(warning -> job.console().record(warning, 0));
         if (order.attendance() != Order.Attendance.STEERS) {
             job.release();
@@ -250,7 +252,7 @@ public final class RunService {
                 ? stored
                 : stored.in(
                         RunState.STOPPED,
-                        "Another driver started the run. If that has ended, continue with --resume '%s'"
+                        "Another driver started the run. If that has ended, continue with waggle.resume(\"%s\")"
                                 .formatted(Storage.shown(folder)));
     }
 

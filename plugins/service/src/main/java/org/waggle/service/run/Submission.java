@@ -79,7 +79,7 @@ record Submission(
         if (needs.isEmpty()) {
             return "It resumes its runs when it starts again; attach to this one from a new session";
         }
-        return "The run needs %s, so a client must continue it: with --resume '%s', or by running its waggle.trl script again, with resume_from_checkpoint=True if a step has ended"
+        return "The run needs %s, so a client must continue it: with waggle.resume(\"%s\"), or by running its waggle.trl script again, with resume_from_checkpoint=True if a step has ended"
                 .formatted(String.join(" and ", needs), Storage.shown(folder));
     }
 }

@@ -11,6 +11,7 @@ import org.waggle.common.failure.FailureKind;
 import org.waggle.common.failure.NoExec;
 import org.waggle.common.failure.OneLine;
 import org.waggle.common.failure.RunException;
+import org.waggle.common.message.Term;
 import org.waggle.common.spi.NativeDependency;
 
 /** The native libraries of the embedded databases, which their drivers unpack into {@code java.io.tmpdir}. */
@@ -24,7 +25,8 @@ public enum EngineLibrary implements NativeDependency {
             } catch (ClassNotFoundException e) {
                 throw new RunException(
                         FailureKind.RESOURCE,
-                        "Cannot load DuckDB: its driver is missing (add duckdb_jdbc.jar to --jars; see docs/guides/agents/text-to-sql.md)",
+                        "Cannot load DuckDB: its driver is missing (add duckdb_jdbc.jar to %s; see docs/guides/agents/text-to-sql.md)"
+                                .formatted(Term.JARS.of()),
                         e);
             } catch (LinkageError e) {
                 throw unloadable("DuckDB", e);

@@ -11,6 +11,7 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.waggle.common.failure.RunException;
 import org.waggle.common.failure.Secrets;
+import org.waggle.common.message.Term;
 import org.waggle.common.storage.UserEnvironment;
 
 /** A JDBC URL with its {@code ${NAME}} references resolved. Messages show only its scheme. */
@@ -49,7 +50,7 @@ final class JdbcUrl {
             }
         }
         throw RunException.input(
-                "Cannot connect to %s: there is no such JDBC driver (add its jar with --jars)", scheme);
+                "Cannot connect to %s: there is no such JDBC driver (add its jar with %s)", scheme, Term.JARS.of());
     }
 
     /** Returns a driver's message without the URL and its secrets. */

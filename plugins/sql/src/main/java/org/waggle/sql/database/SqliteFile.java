@@ -10,6 +10,7 @@ import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import org.waggle.common.failure.FailureKind;
 import org.waggle.common.failure.RunException;
+import org.waggle.common.message.Term;
 import org.waggle.common.spi.TableReader.Snapshot;
 
 /**
@@ -41,7 +42,8 @@ public record SqliteFile(Snapshot snapshot, String name, String uri) implements 
             }
             return local;
         } catch (IOException e) {
-            throw new RunException(FailureKind.RESOURCE, "Cannot download %s: %s".formatted(uri, e.getMessage()), e);
+            throw new RunException(
+                    FailureKind.RESOURCE, "Cannot download %s: %s".formatted(Term.path(uri), e.getMessage()), e);
         }
     }
 }

@@ -97,7 +97,7 @@ public record ImagePlan(Recipe recipe, Storage storage) {
         try {
             check.run();
         } catch (RunException e) {
-            errors.add(new DeferredRecipeError(key, String.valueOf(e.getMessage())));
+            errors.add(new DeferredRecipeError(key, e.marked()));
         }
     }
 

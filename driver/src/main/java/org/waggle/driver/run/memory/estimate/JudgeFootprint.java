@@ -9,6 +9,7 @@ import java.util.Optional;
 import java.util.function.Function;
 import org.waggle.common.data.Precision;
 import org.waggle.common.data.Records;
+import org.waggle.common.message.Term;
 import org.waggle.common.recipe.Offload;
 import org.waggle.driver.run.memory.estimate.MemoryPart.Owner;
 import org.waggle.driver.run.memory.estimate.MemoryPart.When;
@@ -187,14 +188,15 @@ public record JudgeFootprint(
             return Optional.empty();
         }
         return Optional.of(
-                "%s %s has a context length of %d tokens, but a prompt and its completion may have %d tokens%s; the reward fails on longer inputs (%slower max-tokens of the task or the sampler, or use a model with a longer context)"
+                "%s %s has a context length of %d tokens, but a prompt and its completion may have %d tokens%s; the reward fails on longer inputs (%slower %s of the task or the sampler, or use a model with a longer context)"
                         .formatted(
                                 generates() ? "LLM judge" : "reward model",
                                 judge.source(),
                                 positions,
                                 scoredTokens,
                                 generates() ? " and the verdict " + generatedTokens : "",
-                                spec().isEncoder() ? "set truncate: true, " : ""));
+                                spec().isEncoder() ? "set truncate: true, " : "",
+                                Term.KEY.of("max-tokens")));
     }
 
     /** Whether the judge decodes its verdict, and so needs a KV cache. */

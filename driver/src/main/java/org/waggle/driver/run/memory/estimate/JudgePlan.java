@@ -50,14 +50,14 @@ public record JudgePlan(Recipe recipe, Storage storage) {
                 key = loaded.key();
                 loaded.reward().validate(spec);
             } catch (RunException e) {
-                return Optional.of(new DeferredRecipeError(key, String.valueOf(e.getMessage())));
+                return Optional.of(new DeferredRecipeError(key, e.marked()));
             }
         }
         for (Declared model : new ComponentModels(recipe).others()) {
             try {
                 ComponentModels.inspect(model, storage);
             } catch (RunException e) {
-                return Optional.of(new DeferredRecipeError(model.key(), String.valueOf(e.getMessage())));
+                return Optional.of(new DeferredRecipeError(model.key(), e.marked()));
             }
         }
         return Optional.empty();

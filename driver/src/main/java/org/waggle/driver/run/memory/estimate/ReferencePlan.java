@@ -28,8 +28,8 @@ public record ReferencePlan(Recipe recipe, Storage storage) {
                     ReferenceModel.of(phase.reference(), part.engine())
                             .ifPresent(model -> validate(part, phase, model));
                 } catch (RunException e) {
-                    return Optional.of(new DeferredRecipeError(
-                            "phases.%s.reference.model".formatted(phase.name()), String.valueOf(e.getMessage())));
+                    return Optional.of(
+                            new DeferredRecipeError("phases.%s.reference.model".formatted(phase.name()), e.marked()));
                 }
             }
         }

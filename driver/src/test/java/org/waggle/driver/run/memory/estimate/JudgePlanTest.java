@@ -64,7 +64,7 @@ class JudgePlanTest {
                 "{type: judge, model: %sbase, question: 'Right?', sampling: {max-tokens: 4095}}".formatted(MODELS));
         assertThat(plan.lines(Device.CPU).get(1)).contains("KV cache");
         assertThat(plan.hints())
-                .map(Warning::message)
+                .map(Warning::text)
                 .singleElement()
                 .asString()
                 .contains("context length of 4096 tokens", "the verdict 4095");
