@@ -11,6 +11,7 @@ import org.apache.spark.api.java.function.MapFunction;
 import org.apache.spark.sql.Dataset;
 import org.apache.spark.sql.Encoders;
 import org.apache.spark.sql.Row;
+import org.apache.spark.storage.StorageLevel;
 import org.waggle.common.storage.Storage;
 import org.waggle.driver.dataset.format.Fingerprint;
 import org.waggle.driver.dataset.reader.ReadFailure;
@@ -72,13 +73,17 @@ record HeldOutCutoff(Snapshot snapshot, DataOrigin trained) {
                 || written.counts().getOrDefault(RowStatus.TRAIN, 0L) * share < 1) {
             return OptionalDouble.empty();
         }
-        return withHashes(query -> {
-            // Both jobs read this RDD's shuffle files. Each job on the query itself would validate the rows again.
-            Dataset<Double> hashes = snapshot.session().createDataset(query.rdd(), Encoders.DOUBLE());
-            long prompts = hashes.count();
-            return prompts * share < 1
-                    ? OptionalDouble.empty()
-                    : OptionalDouble.of(above(hashes, (int) Math.min(Math.ceil(prompts * share), prompts - 1.0)));
+        return withHashes(hashes -> {
+            // Persisted because two jobs read the hashes, and each would validate the rows again.
+            hashes.persist(StorageLevel.DISK_ONLY());
+            try {
+                long prompts = hashes.count();
+                return prompts * share < 1
+                        ? OptionalDouble.empty()
+                        : OptionalDouble.of(above(hashes, (int) Math.min(Math.ceil(prompts * share), prompts - 1.0)));
+            } finally {
+                hashes.unpersist();
+            }
         });
     }
 
