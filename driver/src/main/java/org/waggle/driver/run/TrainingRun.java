@@ -245,7 +245,7 @@ public final class TrainingRun {
             new StartupSummary(spark, recipe, folder, storage, console)
                     .print(session, finished, (finishedEarly || finished == part.from()) && finished > begunAfter);
             enforceAtStart();
-            new VersionHistory(storage, folder).begin(finished, recipe.totalSteps());
+            new VersionHistory(storage, folder, console).begin(finished, recipe.totalSteps());
             StateProtection protection = new StateProtection(session.context(), losses);
             List<MetricsLine> lines = train(
                     session, checkpoints, protection, startingPoint(part, manifest, session, checkpoints), trackers);

@@ -101,7 +101,8 @@ public final class JobRun {
                 .orElse(0);
         checkpoints.store().deleteAfter(finished);
         table().deleteAfter(finished);
-        new VersionHistory(storage, folder).begin(finished, recipe.job().steps());
+        new VersionHistory(storage, folder, console)
+                .begin(finished, recipe.job().steps());
         if (finished > 0) {
             console.info("resuming after step " + finished);
         }

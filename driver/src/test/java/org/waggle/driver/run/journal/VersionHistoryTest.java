@@ -1,15 +1,19 @@
 package org.waggle.driver.run.journal;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import java.io.File;
 import java.io.IOException;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
+import java.util.ArrayList;
+import java.util.List;
 import org.apache.hadoop.conf.Configuration;
 import org.apache.hadoop.fs.Path;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 import org.waggle.common.checkpoint.RunFolder;
 import org.waggle.common.storage.Storage;
 import org.waggle.driver.run.journal.VersionHistory.Entry;
@@ -22,8 +26,11 @@ class VersionHistoryTest {
     @TempDir
     File folder;
 
+    private final List<String> printed = new ArrayList<>();
+
     private VersionHistory history() {
-        return new VersionHistory(new Storage(new Configuration()), new RunFolder(new Path(folder.toURI())));
+        return new VersionHistory(
+                new Storage(new Configuration()), new RunFolder(new Path(folder.toURI())), printed::add);
     }
 
     @Test
@@ -32,7 +39,8 @@ class VersionHistoryTest {
         history().begin(10, OLD);
         history().begin(20, NEW);
 
-        assertThat(history().entries()).containsExactly(new Entry(1, "0.2.0", "a"), new Entry(21, "0.3.0", "b"));
+        assertThat(history().entries().orElseThrow())
+                .containsExactly(new Entry(1, "0.2.0", "a"), new Entry(21, "0.3.0", "b"));
     }
 
     @Test
@@ -41,25 +49,59 @@ class VersionHistoryTest {
         history().begin(20, NEW);
         history().begin(20, OLD);
 
-        assertThat(history().entries()).containsExactly(new Entry(1, "0.2.0", "a"));
+        assertThat(history().entries().orElseThrow()).containsExactly(new Entry(1, "0.2.0", "a"));
     }
 
     @Test
     void aBuildClaimsNoStepThatWasFinishedBeforeIt() {
         history().begin(7, 7);
-        assertThat(history().entries()).isEmpty();
+        assertThat(history().entries().orElseThrow()).isEmpty();
 
         history().begin(7, 9);
-        assertThat(history().entries()).extracting(Entry::step).containsExactly(8);
+        assertThat(history().entries().orElseThrow()).extracting(Entry::step).containsExactly(8);
+    }
+
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "",
+                "[{",
+                "[] []",
+                "null",
+                "7",
+                "{}",
+                "[null]",
+                "[[]]",
+                "[{\"step\": 1}]",
+                "\0\0\0\0",
+                "\0\0\0[\377\377\377\377",
+                "\211PNG\377"
+            })
+    void aCorruptFileIsKeptAndReportedOnce(String content) throws IOException {
+        byte[] bytes = content.getBytes(StandardCharsets.ISO_8859_1);
+        Files.write(new File(folder, "versions.json").toPath(), bytes);
+
+        history().begin(3, NEW);
+        history().begin(5, NEW);
+
+        assertThat(history().entries().orElseThrow()).containsExactly(new Entry(4, "0.3.0", "b"));
+        assertThat(new File(folder, "versions.json.corrupt")).hasBinaryContent(bytes);
+        assertThat(printed)
+                .singleElement()
+                .asString()
+                .startsWith("note: ")
+                .contains("versions.json is corrupt")
+                .endsWith("kept as versions.json.corrupt");
     }
 
     @Test
-    void aCorruptFileIsKeptAndTheMessageSaysWhatToDo() throws IOException {
-        File file = new File(folder, "versions.json");
-        Files.writeString(file.toPath(), "[{");
+    void aSecondCorruptFileDoesNotReplaceTheFirst() throws IOException {
+        for (String content : List.of("first", "second")) {
+            Files.writeString(new File(folder, "versions.json").toPath(), content);
+            history().begin(3, NEW);
+        }
 
-        assertThatThrownBy(() -> history().begin(3, NEW))
-                .hasMessageContainingAll("versions.json", "repair or remove it");
-        assertThat(file).hasContent("[{");
+        assertThat(new File(folder, "versions.json.corrupt")).hasContent("first");
+        assertThat(new File(folder, "versions.json.corrupt-2")).hasContent("second");
     }
 }
