@@ -23,7 +23,8 @@
     <module name="MethodLength"><property name="max" value="40"/><property name="countEmpty" value="false"/></module>
     <!-- Methods only: a record that mirrors a section of the recipe may have as many components as the section has keys. -->
     <module name="ParameterNumber"><property name="max" value="6"/><property name="tokens" value="METHOD_DEF"/><property name="ignoreOverriddenMethods" value="true"/></module>
-    <module name="MissingJavadocType"><property name="scope" value="public"/></module>
+    <!-- A component's @Doc describes it, so it needs Javadoc only for what that leaves out. -->
+    <module name="MissingJavadocType"><property name="scope" value="public"/><property name="skipAnnotations" value="Doc"/></module>
     <module name="MissingJavadocMethod">
       <property name="scope" value="public"/>
       <property name="tokens" value="METHOD_DEF"/>

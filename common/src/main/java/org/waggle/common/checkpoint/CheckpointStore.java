@@ -23,6 +23,7 @@ import org.waggle.common.failure.RunException;
 import org.waggle.common.message.Term;
 import org.waggle.common.storage.ChecksummedFile;
 import org.waggle.common.storage.ChecksummedOutput;
+import org.waggle.common.storage.Sha256;
 import org.waggle.common.storage.Storage;
 
 /**
@@ -300,7 +301,7 @@ public final class CheckpointStore {
     }
 
     private String sha256(Path path) throws IOException {
-        MessageDigest digest = ChecksummedOutput.sha256();
+        MessageDigest digest = Sha256.digest();
         try (InputStream in = new DigestInputStream(storage.fileSystem(path).open(path, BUFFER_BYTES), digest)) {
             byte[] buffer = new byte[BUFFER_BYTES];
             int count = in.read(buffer);

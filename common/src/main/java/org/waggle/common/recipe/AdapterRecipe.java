@@ -21,7 +21,6 @@ public sealed interface AdapterRecipe extends Component {
         Check.that(rate >= 0 && (float) rate < 1, "dropout", rate, "must be in [0, 1)");
     }
 
-    /** Full fine-tuning. */
     @Doc("Full fine-tuning: all weights are trained.")
     record None() implements AdapterRecipe {}
 

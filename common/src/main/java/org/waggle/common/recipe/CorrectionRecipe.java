@@ -21,7 +21,6 @@ public sealed interface CorrectionRecipe extends Component {
     /** Returns the multiplier for the advantage of a token with this importance ratio. */
     double weight(double ratio);
 
-    /** No correction. */
     @Doc("No importance sampling correction.")
     record None() implements CorrectionRecipe {
         @Override
@@ -30,7 +29,6 @@ public sealed interface CorrectionRecipe extends Component {
         }
     }
 
-    /** Truncated importance sampling. */
     @Doc("Truncated importance sampling: multiplies advantages by the capped trainer-to-sampler probability"
             + " ratio.")
     record Truncated(
@@ -45,7 +43,6 @@ public sealed interface CorrectionRecipe extends Component {
         }
     }
 
-    /** Masked importance sampling. */
     @Doc("Masked importance sampling: like truncated, but masks tokens whose ratio exceeds the threshold.")
     record Masked(
             @Doc("Importance ratio above which a token is masked, >= 1.")

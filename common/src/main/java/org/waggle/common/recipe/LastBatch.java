@@ -32,7 +32,6 @@ public sealed interface LastBatch extends Component {
         }
     }
 
-    /** Fills the batch with the first rows of the next pass. */
     @Doc("Fills the batch with the first rows of the next pass.")
     record Filled() implements LastBatch {}
 

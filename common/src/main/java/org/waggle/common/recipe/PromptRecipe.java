@@ -11,7 +11,6 @@ import org.waggle.common.failure.Check;
 
 /** The format in which a model receives text prompts. Conversations are always passed as chats. */
 public sealed interface PromptRecipe extends Serializable {
-    /** Passes the prompt as plain text. */
     @Doc("Passes prompts as plain text, after the BOS token if the tokenizer has one.")
     record Plain() implements PromptRecipe {}
 

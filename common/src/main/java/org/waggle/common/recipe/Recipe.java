@@ -26,28 +26,6 @@ import org.waggle.common.spi.Reward;
 import org.waggle.common.spi.Task;
 import org.waggle.common.spi.Tracker;
 
-/**
- * The configuration of a post-training run.
- *
- * @param name names the run and its folder
- * @param seed root of all random seeds
- * @param models the models of the run by name
- * @param task dataset or problem generator
- * @param environment tools or a game that the policy interacts with
- * @param episodes turn and token limits of an episode
- * @param rewards the reward channels by name
- * @param evaluators evaluations on the held-out set, by name
- * @param validation the loss on the held-out set
- * @param engine parallelism, precision and memory settings
- * @param checkpoints checkpoint frequency and retention
- * @param nodes the policies of a swarm by name; empty for a single policy
- * @param exchange how nodes share their rollouts
- * @param scheduled settings for recurring training
- * @param trackers experiment trackers
- * @param rollouts where RL phases sample
- * @param warnings which warnings stop the run
- * @param phases training phases, in order
- */
 @Doc("The configuration of a post-training run.")
 public record Recipe(
         @Doc("Run name. The output folder is runs/NAME unless --run is set. Defaults to the file name, numbered"

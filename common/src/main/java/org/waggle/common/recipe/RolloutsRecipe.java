@@ -37,7 +37,6 @@ public sealed interface RolloutsRecipe extends Component {
         return this;
     }
 
-    /** Samples on the executors with Waggle's own engine. */
     @Doc("Samples on the executors, with Waggle's own engine.")
     record Local() implements RolloutsRecipe {}
 

@@ -15,7 +15,6 @@ public sealed interface ScheduledRecipe extends Component {
         return List.of();
     }
 
-    /** A single run. */
     @Doc("A single run, started with waggle train.")
     record None() implements ScheduledRecipe {}
 

@@ -7,7 +7,6 @@ import org.waggle.common.data.Doc;
 import org.waggle.common.failure.Check;
 import org.waggle.common.warning.WarningKinds;
 
-/** Which warnings stop a run. */
 @Doc("Which warnings stop a run. Every warning is printed, and stored with the run.")
 public record WarningsRecipe(
         @Later @Default("false") @Doc("Make warnings errors, except for those in allow.")

@@ -4,7 +4,6 @@ import java.io.Closeable;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.security.MessageDigest;
-import java.security.NoSuchAlgorithmException;
 import java.util.HexFormat;
 import org.apache.hadoop.fs.FSDataOutputStream;
 import org.apache.hadoop.fs.Path;
@@ -22,7 +21,7 @@ public final class ChecksummedOutput implements Closeable {
     private final String name;
     private final Path place;
     private final FSDataOutputStream out;
-    private final MessageDigest digest = sha256();
+    private final MessageDigest digest = Sha256.digest();
     private long bytes;
     private boolean finished;
 
@@ -92,15 +91,6 @@ public final class ChecksummedOutput implements Closeable {
                 storage.giveUp(out, place, path);
                 return path;
             });
-        }
-    }
-
-    /** Returns a new SHA-256 digest. */
-    public static MessageDigest sha256() {
-        try {
-            return MessageDigest.getInstance("SHA-256");
-        } catch (NoSuchAlgorithmException e) {
-            throw new IllegalStateException("Every Java has SHA-256", e);
         }
     }
 }

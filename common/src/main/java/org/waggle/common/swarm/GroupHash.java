@@ -11,6 +11,7 @@ import java.util.Map;
 import org.waggle.common.data.Problem;
 import org.waggle.common.data.SharedGroup;
 import org.waggle.common.data.SharedGroup.SharedCompletion;
+import org.waggle.common.storage.Sha256;
 
 /** Hashes that identify a shared group. Each string of its content is length-prefixed. */
 final class GroupHash {
@@ -42,7 +43,7 @@ final class GroupHash {
 
     /** Returns a 64-bit hash of a peer and a content hash. */
     static long peerContentBits(String peer, long content) {
-        return bits(Sha256.digest().digest((peer + "#" + content).getBytes(StandardCharsets.UTF_8)));
+        return bits(Sha256.of(peer + "#" + content));
     }
 
     private static byte[] content(SharedGroup group) {

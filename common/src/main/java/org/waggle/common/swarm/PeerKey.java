@@ -7,6 +7,7 @@ import java.security.Signature;
 import java.security.spec.X509EncodedKeySpec;
 import java.util.HexFormat;
 import org.waggle.common.failure.Check;
+import org.waggle.common.storage.Sha256;
 
 /**
  * Public key of a peer: Ed25519 (RFC 8032).

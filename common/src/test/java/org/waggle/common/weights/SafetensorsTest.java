@@ -20,7 +20,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.waggle.common.failure.RunException;
 import org.waggle.common.storage.ChecksummedFile;
-import org.waggle.common.storage.ChecksummedOutput;
+import org.waggle.common.storage.Sha256;
 import org.waggle.common.storage.Storage;
 
 class SafetensorsTest {
@@ -82,8 +82,7 @@ class SafetensorsTest {
         byte[] bytes = Files.readAllBytes(local.resolve("w.safetensors"));
         assertThat(file.bytes()).isEqualTo(bytes.length);
         assertThat(file.sha256())
-                .isEqualTo(java.util.HexFormat.of()
-                        .formatHex(ChecksummedOutput.sha256().digest(bytes)));
+                .isEqualTo(java.util.HexFormat.of().formatHex(Sha256.digest().digest(bytes)));
         assertThat(local.toFile().list()).containsExactly("w.safetensors");
     }
 

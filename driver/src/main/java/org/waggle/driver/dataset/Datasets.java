@@ -1,6 +1,7 @@
 package org.waggle.driver.dataset;
 
 import java.util.Collections;
+import java.util.Optional;
 import java.util.Set;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
@@ -83,12 +84,16 @@ public final class Datasets {
             RequiredColumns required,
             Path folder,
             Log log) {
-        if (!(DerivedTask.source(task) instanceof RowTask settings)) {
-            return task;
-        }
-        RequiredColumns ofRows = ofRows(task, settings, model, required);
+        return snapshot(spark, task, model, required)
+                .map(snapshot -> DerivedTask.withSource(task, opened(snapshot, folder, log)))
+                .orElse(task);
+    }
+
+    private static SnapshotTask opened(Snapshot snapshot, Path folder, Log log) {
+        JavaSparkContext spark = snapshot.spark();
+        RowTask settings = snapshot.settings();
         SnapshotManifest manifest = SnapshotManifest.read(new Storage(HadoopSettings.of(spark)), folder)
-                .orElseGet(() -> written(new Snapshot(spark, settings, model, ofRows), folder, log));
+                .orElseGet(() -> written(snapshot, folder, log));
         if (!manifest.hasTrainingExamples()) {
             throw RunException.input(
                     "Cannot train on %s: no usable rows remain (%s)%s%s",
@@ -99,11 +104,11 @@ public final class Datasets {
                             ? "; lower task.held-out"
                             : "",
                     Stream.concat(
-                                    Stream.ofNullable(model)
+                                    Stream.ofNullable(snapshot.model())
                                             .filter(any -> !Collections.disjoint(
                                                     manifest.counts().keySet(), LIMITED))
                                             .map(spec -> SnapshotManifest.LENGTH_LIMITS
-                                                    + DataRules.of(settings, ofRows, spec)
+                                                    + DataRules.of(settings, snapshot.required(), spec)
                                                             .lengthLimits()),
                                     new DropWarnings(manifest.counts())
                                             .all().stream().map(Warning::message))
@@ -113,15 +118,13 @@ public final class Datasets {
         log.accept("data: " + DataCounts.of(manifest));
         manifest.summary().forEach(line -> log.accept("  " + line));
         manifest.warnings().forEach(log::warn);
-        return DerivedTask.withSource(
-                task,
-                new SnapshotTask(
-                        settings,
-                        new SerializableStorage(HadoopSettings.of(spark)),
-                        folder.toString(),
-                        manifest.parts(),
-                        manifest.absent().keySet(),
-                        manifest.sourceColumns()));
+        return new SnapshotTask(
+                settings,
+                new SerializableStorage(HadoopSettings.of(spark)),
+                folder.toString(),
+                manifest.parts(),
+                manifest.absent().keySet(),
+                manifest.sourceColumns());
     }
 
     /**
@@ -152,15 +155,20 @@ public final class Datasets {
     }
 
     /**
-     * Returns what a task requires of its dataset's rows, and rejects preprocessing that the model does not support.
+     * Returns the writer of a task's dataset; empty if it has none. The parameters are those of {@link #opened}.
+     *
+     * @throws RunException if the model does not support the task's preprocessing
      */
-    private static RequiredColumns ofRows(
-            Task task, RowTask settings, @Nullable ModelSpec model, RequiredColumns required) {
+    public static Optional<Snapshot> snapshot(
+            JavaSparkContext spark, Task task, @Nullable ModelSpec model, RequiredColumns required) {
+        if (!(DerivedTask.source(task) instanceof RowTask settings)) {
+            return Optional.empty();
+        }
         RequiredColumns ofRows = task instanceof DerivedTask derived ? required.of(derived) : required;
         if (model != null) {
             DataRules.of(settings, ofRows, model).requirePreprocessing(task);
         }
-        return ofRows;
+        return Optional.of(new Snapshot(spark, settings, model, ofRows));
     }
 
     private static SnapshotManifest written(Snapshot snapshot, Path folder, Log log) {
@@ -178,22 +186,12 @@ public final class Datasets {
 
     /**
      * Snapshots a random sample of a task's dataset if that is large. {@link #opened} then reuses that snapshot, and
-     * otherwise reads all rows. The parameters are those of that method.
+     * otherwise reads all rows.
      *
      * @param folder a new folder
      * @throws RunException if the data is unusable
      */
-    public static RowSample sampled(
-            JavaSparkContext spark,
-            Task task,
-            @Nullable ModelSpec model,
-            RequiredColumns required,
-            Path folder,
-            Log log) {
-        if (!(DerivedTask.source(task) instanceof RowTask settings)) {
-            return RowSample.ALL;
-        }
-        Snapshot whole = new Snapshot(spark, settings, model, ofRows(task, settings, model, required));
+    public static RowSample sampled(Snapshot whole, Path folder, Log log) {
         return preparing(whole, log, () -> new SampleSnapshot(whole).write(folder, log));
     }
 

@@ -196,11 +196,6 @@ public record TableTraining(String recipe, List<String> overrides, String run) {
         return read;
     }
 
-    /** Resumes a run with its stored recipe and data, and returns the closing summary. */
-    public static String resume(SparkSession spark, String run, PrintStream out, StopSignal stop) {
-        return resume(spark, run, List.of(), out, stop);
-    }
-
     /**
      * Resumes a run with another length or other inference servers, given as overrides such as
      * {@code rollouts.urls=[URL]}.

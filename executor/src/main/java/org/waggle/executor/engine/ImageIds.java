@@ -1,10 +1,9 @@
 package org.waggle.executor.engine;
 
 import java.nio.ByteBuffer;
-import java.security.MessageDigest;
-import java.security.NoSuchAlgorithmException;
 import java.util.stream.IntStream;
 import org.waggle.common.data.Seed;
+import org.waggle.common.storage.Sha256;
 
 /** Token ids for the positions of an image. */
 public final class ImageIds {
@@ -27,11 +26,6 @@ public final class ImageIds {
     }
 
     private static long digest(byte[] image) {
-        try {
-            return ByteBuffer.wrap(MessageDigest.getInstance("SHA-256").digest(image))
-                    .getLong();
-        } catch (NoSuchAlgorithmException e) {
-            throw new IllegalStateException("Every JVM has SHA-256", e);
-        }
+        return ByteBuffer.wrap(Sha256.digest().digest(image)).getLong();
     }
 }

@@ -195,11 +195,8 @@ public record Guarded<C extends Component>(String name, C component, int timeout
 
     /** Daemon threads for component calls, so that a hung call does not block a task's thread. */
     private static final class Bystander {
-        private static final ExecutorService THREADS = Executors.newCachedThreadPool(work -> {
-            Thread thread = new Thread(work, "waggle-component");
-            thread.setDaemon(true);
-            return thread;
-        });
+        private static final ExecutorService THREADS =
+                Executors.newCachedThreadPool(Background.daemons("waggle-component"));
 
         private static final ModelHost HOST = ModelHost.find();
 

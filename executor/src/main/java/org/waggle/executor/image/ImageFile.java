@@ -1,13 +1,12 @@
 package org.waggle.executor.image;
 
-import java.security.MessageDigest;
-import java.security.NoSuchAlgorithmException;
 import java.util.Base64;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import org.waggle.common.data.Problem;
+import org.waggle.common.storage.Sha256;
 
 /**
  * The file of a prompt's image, which is named by its content.
@@ -28,12 +27,8 @@ public record ImageFile(byte[] bytes) {
 
     /** Returns 128 bits of the file's SHA-256 hash in hexadecimal, with the extension of its format. */
     public String name() {
-        try {
-            byte[] hash = MessageDigest.getInstance("SHA-256").digest(bytes);
-            return HexFormat.of().formatHex(hash, 0, NAME_BYTES) + "." + format().orElse("image");
-        } catch (NoSuchAlgorithmException e) {
-            throw new IllegalStateException("Every JVM has SHA-256", e);
-        }
+        byte[] hash = Sha256.digest().digest(bytes);
+        return HexFormat.of().formatHex(hash, 0, NAME_BYTES) + "." + format().orElse("image");
     }
 
     /** Returns the text that stands for the image in a dataset's row, so that a problem holds the file only once. */

@@ -13,7 +13,6 @@ import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.security.MessageDigest;
-import java.security.NoSuchAlgorithmException;
 import java.time.LocalDateTime;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -34,6 +33,7 @@ import org.waggle.common.failure.RunException;
 import org.waggle.common.storage.FileBundle;
 import org.waggle.common.storage.Json;
 import org.waggle.common.storage.ReceivedFiles;
+import org.waggle.common.storage.Sha256;
 import org.waggle.common.storage.UserEnvironment;
 
 /**
@@ -173,13 +173,9 @@ public record PythonCode(byte[] archive) implements Serializable {
 
     /** Returns the SHA-256 of the sources and the pickle, in hexadecimal, wherever they were read from. */
     public String digest() {
-        try {
-            MessageDigest digest = MessageDigest.getInstance("SHA-256");
-            entries().forEach((name, content) -> digest.update(name.equals(MANIFEST) ? new byte[0] : content));
-            return HexFormat.of().formatHex(digest.digest());
-        } catch (NoSuchAlgorithmException e) {
-            throw new IllegalStateException("Every JVM has SHA-256", e);
-        }
+        MessageDigest digest = Sha256.digest();
+        entries().forEach((name, content) -> digest.update(name.equals(MANIFEST) ? new byte[0] : content));
+        return HexFormat.of().formatHex(digest.digest());
     }
 
     /**

@@ -59,14 +59,8 @@ public record Numeric(
     /** A minus sign before a currency symbol. */
     private static final Pattern BEFORE_CURRENCY = Pattern.compile("(?<![\\p{L}\\p{N})%])-([$€£¥₹])(?=[0-9.])");
 
-    /** Checks the tolerance. */
     public Numeric {
         Check.that(tolerance >= 0 && Double.isFinite(tolerance), "tolerance", tolerance, "must be >= 0 and finite");
-    }
-
-    /** Gives no credit for unfinished reasoning. */
-    public Numeric(double tolerance, boolean partialCredit, Reading reading) {
-        this(tolerance, partialCredit, reading, UnfinishedReasoning.ZERO);
     }
 
     @Override

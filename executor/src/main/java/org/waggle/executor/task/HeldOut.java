@@ -61,7 +61,6 @@ public sealed interface HeldOut extends Component {
         }
     }
 
-    /** A held-out set in separate files. */
     @Doc("Reads the held-out set from separate files with the same format and columns. Overlapping training"
             + " examples are dropped.")
     record Files(

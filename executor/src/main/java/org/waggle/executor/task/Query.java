@@ -12,7 +12,6 @@ import org.waggle.common.failure.Check;
 import org.waggle.common.recipe.Later;
 import org.waggle.executor.tokenizer.Truncation;
 
-/** Training data queried from the rollouts of earlier phases. */
 @Doc("Training data queried from the rollouts table of earlier phases. The query runs once, at the start of"
         + " the phase.")
 public record Query(

@@ -61,20 +61,6 @@ public record Table(
             int maxTokens,
             BadRowAction tooLong,
             BadRowAction invalid) {
-        this(name, sql, columns, extract, heldOut, maxTokens, tooLong, invalid, new Decontamination.None());
-    }
-
-    /** Creates a table task with standard preprocessing and no truncation. */
-    public Table(
-            String name,
-            String sql,
-            Map<String, String> columns,
-            Map<String, String> extract,
-            HeldOut heldOut,
-            int maxTokens,
-            BadRowAction tooLong,
-            BadRowAction invalid,
-            Decontamination decontaminate) {
         this(
                 name,
                 sql,
@@ -84,7 +70,7 @@ public record Table(
                 maxTokens,
                 tooLong,
                 invalid,
-                decontaminate,
+                new Decontamination.None(),
                 Truncation.NONE,
                 new Preprocessing.Standard());
     }

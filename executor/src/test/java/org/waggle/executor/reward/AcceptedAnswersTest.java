@@ -16,7 +16,7 @@ import org.waggle.executor.Examples;
 import org.waggle.executor.reward.math.MathAnswer;
 
 class AcceptedAnswersTest {
-    private static final Numeric NUMERIC = new Numeric(0, false, Numeric.Reading.LAST);
+    private static final Numeric NUMERIC = new Numeric(0, false, Numeric.Reading.LAST, UnfinishedReasoning.ZERO);
 
     private static double[] scores(Reward reward, String answer, String... completions) {
         return reward.score(Examples.group(new Problem("7", "q", answer, Map.of()), completions), Examples.CONTEXT)

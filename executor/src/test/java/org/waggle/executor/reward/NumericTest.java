@@ -10,11 +10,12 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.waggle.common.data.Problem;
+import org.waggle.common.spi.Verifier.UnfinishedReasoning;
 import org.waggle.executor.Examples;
 
 class NumericTest {
-    private static final Numeric PARTIAL = new Numeric(0.001, true, Numeric.Reading.WHOLE);
-    private static final Numeric STRICT = new Numeric(0.001, false, Numeric.Reading.WHOLE);
+    private static final Numeric PARTIAL = new Numeric(0.001, true, Numeric.Reading.WHOLE, UnfinishedReasoning.ZERO);
+    private static final Numeric STRICT = new Numeric(0.001, false, Numeric.Reading.WHOLE, UnfinishedReasoning.ZERO);
 
     private static double score(Numeric reward, String answer, String text) {
         Problem problem = new Problem("p", "p=", answer, Map.of());
@@ -66,7 +67,7 @@ class NumericTest {
 
     @Test
     void theLastNumberOfAnAnswerInWordsMayCount() {
-        Numeric last = new Numeric(0, false, Numeric.Reading.LAST);
+        Numeric last = new Numeric(0, false, Numeric.Reading.LAST, UnfinishedReasoning.ZERO);
         assertThat(score(last, "5", "2 + 3 = 5.")).isEqualTo(1);
         assertThat(score(last, "-5", "The answer is -5")).isEqualTo(1);
         assertThat(score(last, "5", "5, as 2 + 3")).isZero();
@@ -75,7 +76,7 @@ class NumericTest {
 
     @Test
     void thousandsMayBeApart() {
-        Numeric last = new Numeric(0, false, Numeric.Reading.LAST);
+        Numeric last = new Numeric(0, false, Numeric.Reading.LAST, UnfinishedReasoning.ZERO);
         assertThat(score(last, "1042", "in all $1,042.")).isEqualTo(1);
         assertThat(score(last, "42", "1,042")).isZero();
         assertThat(score(last, "-5", "it is \u22125")).isEqualTo(1);
@@ -97,7 +98,7 @@ class NumericTest {
             -5 ~ 8 degrees, −5
             """)
     void aMinusBehindALetterADigitOrABracketIsNoSign(String answer, String text) {
-        Numeric last = new Numeric(0, false, Numeric.Reading.LAST);
+        Numeric last = new Numeric(0, false, Numeric.Reading.LAST, UnfinishedReasoning.ZERO);
         assertThat(score(last, answer, text)).isEqualTo(1);
         assertThat(score(last, answer.startsWith("-") ? answer.substring(1) : "-" + answer, text))
                 .isZero();
@@ -105,7 +106,7 @@ class NumericTest {
 
     @Test
     void theDivisorOfAFractionIsNoAnswer() {
-        Numeric last = new Numeric(0, false, Numeric.Reading.LAST);
+        Numeric last = new Numeric(0, false, Numeric.Reading.LAST, UnfinishedReasoning.ZERO);
         assertThat(score(last, "4", "3/4")).isZero();
         assertThat(score(last, "4", "It is 3 / 4.")).isZero();
         assertThat(score(last, "24", "48/2 = 24")).isEqualTo(1);
@@ -113,7 +114,7 @@ class NumericTest {
 
     @Test
     void numbersAreNotRounded() {
-        Numeric exact = new Numeric(0, false, Numeric.Reading.WHOLE);
+        Numeric exact = new Numeric(0, false, Numeric.Reading.WHOLE, UnfinishedReasoning.ZERO);
         assertThat(score(exact, "10000000000000000", "9999999999999999")).isZero();
     }
 
@@ -133,7 +134,7 @@ class NumericTest {
 
     @Test
     void aNegativeToleranceIsRefused() {
-        assertThatThrownBy(() -> new Numeric(-1, false, Numeric.Reading.WHOLE))
+        assertThatThrownBy(() -> new Numeric(-1, false, Numeric.Reading.WHOLE, UnfinishedReasoning.ZERO))
                 .hasMessage("Invalid tolerance: -1.0 (must be >= 0 and finite)");
     }
 }

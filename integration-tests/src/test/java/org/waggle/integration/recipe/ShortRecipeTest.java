@@ -16,6 +16,7 @@ import org.waggle.common.recipe.RawRecipe;
 import org.waggle.common.recipe.Recipe;
 import org.waggle.common.recipe.ReferenceRecipe;
 import org.waggle.common.recipe.resolve.RecipeReader;
+import org.waggle.common.spi.Verifier.UnfinishedReasoning;
 import org.waggle.driver.recipe.ShippedRecipe;
 import org.waggle.driver.train.phase.Reinforcement;
 import org.waggle.executor.advantage.GroupMean;
@@ -133,7 +134,7 @@ class ShortRecipeTest {
         assertThat(((Dataset) read(TEN_LINES, "task.max-tokens=7").task()).path())
                 .isEqualTo("sums.jsonl");
         assertThat(read(TEN_LINES, "rewards=numeric").rewards())
-                .isEqualTo(Map.of("numeric", new Numeric(0, false, Numeric.Reading.LAST)));
+                .isEqualTo(Map.of("numeric", new Numeric(0, false, Numeric.Reading.LAST, UnfinishedReasoning.ZERO)));
     }
 
     @Test

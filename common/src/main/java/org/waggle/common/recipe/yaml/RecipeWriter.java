@@ -4,9 +4,6 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import java.lang.reflect.ParameterizedType;
 import java.lang.reflect.Type;
 import java.math.BigDecimal;
-import java.nio.charset.StandardCharsets;
-import java.security.MessageDigest;
-import java.security.NoSuchAlgorithmException;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HexFormat;
@@ -19,6 +16,7 @@ import org.waggle.common.recipe.InertKeys;
 import org.waggle.common.recipe.Names;
 import org.waggle.common.recipe.Recipe;
 import org.waggle.common.spi.ComponentRegistry;
+import org.waggle.common.storage.Sha256;
 
 /**
  * Writes a recipe as canonical YAML that round-trips through {@code RecipeReader}: keys in declaration order,
@@ -42,12 +40,7 @@ public final class RecipeWriter {
      * formatting of the source file does not affect it.
      */
     public String hash(Recipe recipe) {
-        try {
-            byte[] text = InertKeys.without(write(recipe)).getBytes(StandardCharsets.UTF_8);
-            return HexFormat.of().formatHex(MessageDigest.getInstance("SHA-256").digest(text));
-        } catch (NoSuchAlgorithmException e) {
-            throw new IllegalStateException("Cannot hash a recipe: this Java has no SHA-256", e);
-        }
+        return HexFormat.of().formatHex(Sha256.of(InertKeys.without(write(recipe))));
     }
 
     /** Converts a value of a declared type to the maps, lists and scalars that {@link YamlText} writes. */

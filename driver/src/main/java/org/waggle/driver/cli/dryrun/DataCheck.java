@@ -96,7 +96,9 @@ public record DataCheck(LazySpark spark, Storage storage, Log log, Extent extent
 
     private RowSample sampled(Task task, @Nullable ModelSpec model, RequiredColumns required, Path folder, Log shown) {
         return extent == Extent.SAMPLE
-                ? Datasets.sampled(spark.context(), task, model, required, folder, shown)
+                ? Datasets.snapshot(spark.context(), task, model, required)
+                        .map(whole -> Datasets.sampled(whole, folder, shown))
+                        .orElse(RowSample.ALL)
                 : RowSample.ALL;
     }
 

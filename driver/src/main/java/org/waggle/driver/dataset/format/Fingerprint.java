@@ -1,13 +1,11 @@
 package org.waggle.driver.dataset.format;
 
 import java.nio.ByteBuffer;
-import java.nio.charset.StandardCharsets;
-import java.security.MessageDigest;
-import java.security.NoSuchAlgorithmException;
 import java.text.Normalizer;
 import java.util.Arrays;
 import java.util.HexFormat;
 import java.util.regex.Pattern;
+import org.waggle.common.storage.Sha256;
 
 /**
  * The first 128 bits of a SHA-256 hash, used to compare texts.
@@ -27,12 +25,8 @@ public record Fingerprint(byte[] bits) {
 
     /** Hashes a text without normalizing it. */
     public static Fingerprint of(String text) {
-        try {
-            byte[] hash = MessageDigest.getInstance("SHA-256").digest(text.getBytes(StandardCharsets.UTF_8));
-            return new Fingerprint(Arrays.copyOf(hash, BYTES));
-        } catch (NoSuchAlgorithmException e) {
-            throw new IllegalStateException("Cannot hash: this Java has no SHA-256", e);
-        }
+        byte[] hash = Sha256.of(text);
+        return new Fingerprint(Arrays.copyOf(hash, BYTES));
     }
 
     /** Returns a copy whose first 64 bits encode {@code position}, so that fingerprints sort by position. */

@@ -7,16 +7,14 @@ import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
 import org.waggle.driver.train.context.StopSignal;
+import org.waggle.executor.guard.Background;
 
 /** Stops training when its time is up, but not before one step has finished. */
 final class TimeLimit implements AutoCloseable {
     private static final long POLL_MILLIS = 1000;
 
-    private final ScheduledExecutorService clock = Executors.newSingleThreadScheduledExecutor(work -> {
-        Thread thread = new Thread(work, "waggle-time-limit");
-        thread.setDaemon(true);
-        return thread;
-    });
+    private final ScheduledExecutorService clock =
+            Executors.newSingleThreadScheduledExecutor(Background.daemons("waggle-time-limit"));
     private final Future<?> looks;
     private volatile boolean over;
 

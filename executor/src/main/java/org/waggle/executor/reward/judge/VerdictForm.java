@@ -20,7 +20,6 @@ public sealed interface VerdictForm extends Component {
     /** Returns the verdict closest to a score in [0, 1]. */
     String verdict(double score);
 
-    /** A binary verdict. */
     @Doc("A binary verdict: yes scores 1, no scores 0.")
     record YesNo() implements VerdictForm {
         @Override

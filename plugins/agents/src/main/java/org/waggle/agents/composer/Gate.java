@@ -5,7 +5,6 @@ import org.waggle.common.data.Default;
 import org.waggle.common.data.Doc;
 import org.waggle.common.failure.Check;
 
-/** A threshold that a channel must reach for lower-priority channels to count. */
 @Doc("A threshold that a reward channel must reach for lower-priority channels to count.")
 public record Gate(
         @Default("1") @Doc("Priority of the channel, >= 1. Channels without a gate have 0.")

@@ -15,7 +15,6 @@ public sealed interface GymMix extends Component {
     /** Returns the entries of the mix by name. */
     Map<String, GymShare> shares();
 
-    /** All nine tasks, with the SAPO paper's settings. */
     @Doc("A uniform mix of all nine tasks with the SAPO paper's settings.")
     record Paper() implements GymMix {
         @Override
@@ -24,7 +23,6 @@ public sealed interface GymMix extends Component {
         }
     }
 
-    /** Selected tasks, with the SAPO paper's settings. */
     @Doc("A uniform mix of selected tasks with the SAPO paper's settings.")
     record PaperOf(@Doc("Tasks to include.") List<GymKind> tasks) implements GymMix {
         /** Checks that the list is non-empty and has no duplicates. */
@@ -42,7 +40,6 @@ public sealed interface GymMix extends Component {
         }
     }
 
-    /** Tasks with custom settings and weights. */
     @Doc("A weighted mix of tasks with custom settings. A task may appear more than once.")
     record Weighted(
             @Doc("Entries of the mix by name. Each problem has its entry's name in the kind column.")

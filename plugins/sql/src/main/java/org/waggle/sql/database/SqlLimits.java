@@ -7,7 +7,6 @@ import org.waggle.common.failure.Check;
 import org.waggle.common.recipe.FormerDefault;
 import org.waggle.common.recipe.Later;
 
-/** Limits on tables and queries. */
 @Doc("Limits on SQL tables and queries. A query that exceeds one returns an error.")
 public record SqlLimits(
         @Default("1000000") @Doc("Maximum rows of a Spark table, >= 1. A larger table is refused at the start.")
