@@ -24,7 +24,6 @@
   <properties>
     <!-- Waggle's version. The jars and both Python packages take it from here. -->
     <revision>0.2.0</revision>
-    <maven.compiler.failOnWarning>true</maven.compiler.failOnWarning>
     <maven.compiler.release>17</maven.compiler.release>
     <project.build.sourceEncoding>UTF-8</project.build.sourceEncoding>
     <!-- Fixed for reproducible builds. -->
@@ -99,6 +98,8 @@
     <jacoco.skip>true</jacoco.skip>
     <!-- Most tests keep one core busy. Each JVM has one Spark context and one System.out, so threads would not do. -->
     <forkCount>2</forkCount>
+    <!-- mvn verify runs the tests without these tags. The profiles unit, integration, faults and scale run the others. -->
+    <unit.tags>!slow</unit.tags>
     <integration.tags>!(faults | slow | scale)</integration.tags>
     <!-- Set by JaCoCo when it runs; empty when it is skipped. -->
     <argLine/>
@@ -122,8 +123,9 @@
       -Djdk.reflect.useDirectMethodHandle=false
       -Dio.netty.tryReflectionSetAccessible=true
       -Dio.netty.allocator.type=pooled</spark.java.options>
-    <!-- Tests end before the optimizing compiler has paid for itself, and verifying Spark's bytecode slows every start. -->
-    <test.java.options>-XX:+UnlockDiagnosticVMOptions -XX:-BytecodeVerificationRemote -XX:TieredStopAtLevel=1 -XX:ReservedCodeCacheSize=256m -XX:+UseSerialGC -Duser.timezone=UTC -Duser.language=en -Duser.country=US -Xmx2g ${spark.java.options}</test.java.options>
+    <!-- Tests end before the optimizing compiler has paid for itself, and verifying Spark's bytecode slows every start.
+         The heap and the space for classes start large, because each growth takes a full collection. -->
+    <test.java.options>-XX:+UnlockDiagnosticVMOptions -XX:-BytecodeVerificationRemote -XX:TieredStopAtLevel=1 -XX:ReservedCodeCacheSize=256m -XX:+UseSerialGC -Xms768m -XX:MetaspaceSize=384m -XX:+UseTransparentHugePages -Duser.timezone=UTC -Duser.language=en -Duser.country=US -Xmx2g ${spark.java.options}</test.java.options>
   </properties>
 
   <dependencyManagement>
@@ -254,6 +256,7 @@
         <plugin>
           <groupId>org.apache.maven.plugins</groupId><artifactId>maven-surefire-plugin</artifactId><version>3.6.1</version>
           <configuration>
+            <groups>${unit.tags}</groups>
             <runOrder>random</runOrder>
             <trimStackTrace>false</trimStackTrace>
             <argLine>@{argLine} ${test.java.options}</argLine>
@@ -339,9 +342,6 @@
             <forbidWildcardImports/>
           </java>
         </configuration>
-        <executions>
-          <execution><phase>validate</phase><goals><goal>check</goal></goals></execution>
-        </executions>
       </plugin>
 
       <plugin>
@@ -354,31 +354,13 @@
           <includeTestSourceDirectory>true</includeTestSourceDirectory>
           <consoleOutput>true</consoleOutput>
         </configuration>
-        <executions>
-          <execution><phase>validate</phase><goals><goal>check</goal></goals></execution>
-        </executions>
       </plugin>
 
       <plugin>
         <groupId>org.apache.maven.plugins</groupId><artifactId>maven-compiler-plugin</artifactId><version>3.16.0</version>
         <configuration>
           <parameters>true</parameters>
-          <showWarnings>true</showWarnings>
-          <compilerArgs>
-            <!-- classfile: Arrow's annotations come from a library that nobody ships. -->
-            <arg>-Xlint:all,-processing,-serial,-classfile</arg>
-            <arg>-XDcompilePolicy=simple</arg>
-            <arg>--should-stop=ifError=FLOW</arg>
-            <!-- ArrayRecordComponent: arrays in our records are owned and never compared (CONTRIBUTING, rules).
-                 AnnotateFormatMethod: its annotation is a dependency for a handful of methods.
-                 StringSplitter: its remedy is Guava.
-                 Fields that picocli and JUnit fill are not null once a method of ours runs. -->
-            <arg>-Xplugin:ErrorProne -Xep:ArrayRecordComponent:OFF -Xep:StringSplitter:OFF -Xep:AnnotateFormatMethod:OFF -Xep:NullAway:ERROR -XepOpt:NullAway:OnlyNullMarked=true -XepOpt:NullAway:ExcludedFieldAnnotations=picocli.CommandLine.Option,picocli.CommandLine.Parameters,picocli.CommandLine.Mixin,picocli.CommandLine.ParentCommand,picocli.CommandLine.Spec,org.junit.jupiter.api.io.TempDir</arg>
-          </compilerArgs>
-          <annotationProcessorPaths>
-            <path><groupId>com.google.errorprone</groupId><artifactId>error_prone_core</artifactId><version>${errorprone.version}</version></path>
-            <path><groupId>com.uber.nullaway</groupId><artifactId>nullaway</artifactId><version>${nullaway.version}</version></path>
-          </annotationProcessorPaths>
+          <proc>none</proc>
         </configuration>
       </plugin>
 
@@ -399,7 +381,8 @@
         <executions>
           <execution>
             <id>declared-is-used</id>
-            <phase>verify</phase>
+            <!-- The profile lint gives it a phase. -->
+            <phase>none</phase>
             <goals><goal>analyze-only</goal></goals>
             <configuration>
               <failOnWarning>true</failOnWarning>
@@ -502,30 +485,69 @@
       <!-- Keeps the classes of the two builds apart. -->
       <build><directory>${project.basedir}/target/spark-3.5</directory></build>
     </profile>
-    <!-- Only the tests tagged faults (clusters, kills, HDFS, full disks) or slow, which mvn verify leaves out. -->
+    <!-- The static checks: mvn -Plint test-compile -->
     <profile>
-      <id>faults</id>
+      <id>lint</id>
       <properties>
-        <integration.tags>faults &amp; !scale</integration.tags>
-        <!-- These tests start several JVMs each, and wait for them with time limits. -->
-        <forkCount>1</forkCount>
-        <maven.compiler.failOnWarning>false</maven.compiler.failOnWarning>
-        <spotless.check.skip>true</spotless.check.skip>
-        <checkstyle.skip>true</checkstyle.skip>
+        <maven.compiler.failOnWarning>true</maven.compiler.failOnWarning>
+        <waggle.kernels.skip>true</waggle.kernels.skip>
+      </properties>
+      <build>
+        <!-- Error Prone sees only what is compiled, so it must not find the classes of an unchecked build. -->
+        <directory>${project.basedir}/target/lint</directory>
+        <plugins>
+          <plugin><groupId>com.diffplug.spotless</groupId><artifactId>spotless-maven-plugin</artifactId>
+            <executions><execution><phase>validate</phase><goals><goal>check</goal></goals></execution></executions></plugin>
+          <plugin><groupId>org.apache.maven.plugins</groupId><artifactId>maven-checkstyle-plugin</artifactId>
+            <executions><execution><phase>validate</phase><goals><goal>check</goal></goals></execution></executions></plugin>
+          <plugin><groupId>org.apache.maven.plugins</groupId><artifactId>maven-compiler-plugin</artifactId>
+            <configuration>
+              <showWarnings>true</showWarnings>
+              <compilerArgs>
+                <!-- classfile: Arrow's annotations come from a library that nobody ships. -->
+                <arg>-Xlint:all,-processing,-serial,-classfile</arg>
+                <arg>-XDcompilePolicy=simple</arg>
+                <arg>--should-stop=ifError=FLOW</arg>
+                <!-- ArrayRecordComponent: arrays in our records are owned and never compared (CONTRIBUTING, rules).
+                     AnnotateFormatMethod: its annotation is a dependency for a handful of methods.
+                     StringSplitter: its remedy is Guava.
+                     Fields that picocli and JUnit fill are not null once a method of ours runs. -->
+                <arg>-Xplugin:ErrorProne -Xep:ArrayRecordComponent:OFF -Xep:StringSplitter:OFF -Xep:AnnotateFormatMethod:OFF -Xep:NullAway:ERROR -XepOpt:NullAway:OnlyNullMarked=true -XepOpt:NullAway:ExcludedFieldAnnotations=picocli.CommandLine.Option,picocli.CommandLine.Parameters,picocli.CommandLine.Mixin,picocli.CommandLine.ParentCommand,picocli.CommandLine.Spec,org.junit.jupiter.api.io.TempDir</arg>
+              </compilerArgs>
+              <annotationProcessorPaths>
+                <path><groupId>com.google.errorprone</groupId><artifactId>error_prone_core</artifactId><version>${errorprone.version}</version></path>
+                <path><groupId>com.uber.nullaway</groupId><artifactId>nullaway</artifactId><version>${nullaway.version}</version></path>
+              </annotationProcessorPaths>
+            </configuration></plugin>
+          <plugin><groupId>org.apache.maven.plugins</groupId><artifactId>maven-dependency-plugin</artifactId>
+            <executions><execution><id>declared-is-used</id><phase>test-compile</phase></execution></executions></plugin>
+        </plugins>
+      </build>
+    </profile>
+    <!-- Only the integration tests tagged slow. -->
+    <profile>
+      <id>integration</id>
+      <properties>
+        <integration.tags>slow &amp; !(faults | scale)</integration.tags>
       </properties>
       <build>
         <plugins>
           <plugin><groupId>org.apache.maven.plugins</groupId><artifactId>maven-surefire-plugin</artifactId>
             <configuration><skipTests>true</skipTests></configuration></plugin>
-          <!-- As in quick: mvn verify has run the static checks. -->
-          <plugin>
-            <groupId>org.apache.maven.plugins</groupId><artifactId>maven-compiler-plugin</artifactId>
-            <configuration>
-              <compilerArgs combine.self="override"><arg>-nowarn</arg></compilerArgs>
-              <annotationProcessorPaths combine.self="override"/>
-              <proc>none</proc>
-            </configuration>
-          </plugin>
+        </plugins>
+      </build>
+    </profile>
+    <!-- Only the tests tagged faults: clusters, kills, HDFS and full disks. Each starts several JVMs, with time limits. -->
+    <profile>
+      <id>faults</id>
+      <properties>
+        <integration.tags>faults &amp; !scale</integration.tags>
+        <forkCount>1</forkCount>
+      </properties>
+      <build>
+        <plugins>
+          <plugin><groupId>org.apache.maven.plugins</groupId><artifactId>maven-surefire-plugin</artifactId>
+            <configuration><skipTests>true</skipTests></configuration></plugin>
         </plugins>
       </build>
     </profile>
@@ -551,8 +573,6 @@
         <exec.skip>true</exec.skip>
         <flatten.skip>true</flatten.skip>
         <enforcer.skip>true</enforcer.skip>
-        <spotless.check.skip>true</spotless.check.skip>
-        <checkstyle.skip>true</checkstyle.skip>
       </properties>
       <build>
         <plugins>
@@ -567,28 +587,76 @@
         </plugins>
       </build>
     </profile>
-    <!-- Builds only the jars, without tests or static checks. -->
+    <!-- Only the unit tests tagged slow. It stands after built, to override it. -->
+    <profile>
+      <id>unit</id>
+      <properties>
+        <unit.tags>slow</unit.tags>
+        <skipITs>true</skipITs>
+      </properties>
+      <build>
+        <plugins>
+          <plugin><groupId>org.apache.maven.plugins</groupId><artifactId>maven-surefire-plugin</artifactId>
+            <configuration><skipTests>false</skipTests></configuration></plugin>
+        </plugins>
+      </build>
+    </profile>
+    <!-- -Dtest=NAME runs that unit test, whatever its tags. -->
+    <profile>
+      <id>named-unit-test</id>
+      <activation><property><name>test</name></property></activation>
+      <properties>
+        <unit.tags>any() | none()</unit.tags>
+      </properties>
+    </profile>
+    <!-- -Dit.test=NAME runs that integration test, whatever its tags, and no unit test. -->
+    <profile>
+      <id>named-integration-test</id>
+      <activation><property><name>it.test</name></property></activation>
+      <properties>
+        <integration.tags>any() | none()</integration.tags>
+      </properties>
+      <build>
+        <plugins>
+          <plugin><groupId>org.apache.maven.plugins</groupId><artifactId>maven-surefire-plugin</artifactId>
+            <configuration><skipTests>true</skipTests></configuration></plugin>
+        </plugins>
+      </build>
+    </profile>
+    <!-- Gives a job of .ci/run folders of its own, because other jobs run at the same time. -->
+    <profile>
+      <id>ci</id>
+      <activation><property><name>ci.job</name></property></activation>
+      <properties>
+        <ci.folder>${maven.multiModuleProjectDirectory}/target/ci/${ci.job}</ci.folder>
+      </properties>
+      <build>
+        <pluginManagement>
+          <plugins>
+            <plugin><groupId>org.apache.maven.plugins</groupId><artifactId>maven-surefire-plugin</artifactId>
+              <configuration>
+                <reportsDirectory>${ci.folder}/reports</reportsDirectory>
+                <tempDir>${ci.job}-surefire</tempDir>
+              </configuration></plugin>
+            <plugin><groupId>org.apache.maven.plugins</groupId><artifactId>maven-failsafe-plugin</artifactId>
+              <configuration>
+                <reportsDirectory>${ci.folder}/reports</reportsDirectory>
+                <tempDir>${ci.job}-surefire</tempDir>
+                <summaryFile>${ci.folder}/reports/summary-${project.artifactId}.xml</summaryFile>
+                <!-- A local cluster names its executors' folders in here after the second in which it starts. -->
+                <environmentVariables><SPARK_HOME>${project.build.directory}/${ci.job}-spark-home</SPARK_HOME></environmentVariables>
+              </configuration></plugin>
+          </plugins>
+        </pluginManagement>
+      </build>
+    </profile>
+    <!-- Builds only the jars, without compiling the tests. -->
     <profile>
       <id>quick</id>
       <properties>
         <maven.test.skip>true</maven.test.skip>
-        <spotless.check.skip>true</spotless.check.skip>
-        <checkstyle.skip>true</checkstyle.skip>
         <enforcer.skip>true</enforcer.skip>
-        <maven.compiler.failOnWarning>false</maven.compiler.failOnWarning>
       </properties>
-      <build>
-        <plugins>
-          <plugin>
-            <groupId>org.apache.maven.plugins</groupId><artifactId>maven-compiler-plugin</artifactId>
-            <configuration>
-              <compilerArgs combine.self="override"><arg>-nowarn</arg></compilerArgs>
-              <annotationProcessorPaths combine.self="override"/>
-              <proc>none</proc>
-            </configuration>
-          </plugin>
-        </plugins>
-      </build>
     </profile>
   </profiles>
 </project>

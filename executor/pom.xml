@@ -109,6 +109,7 @@
     <!-- Takes minutes: mvn verify -Pnightly -->
     <profile>
       <id>nightly</id>
+      <properties><unit.tags>any() | none()</unit.tags></properties>
       <build>
         <plugins>
           <plugin><groupId>org.apache.maven.plugins</groupId><artifactId>maven-surefire-plugin</artifactId>

@@ -54,42 +54,6 @@
   </build>
 
   <profiles>
-    <!-- Adds the tests tagged slow to the parent's profile. Unlike the fault tests, they can run in two JVMs. -->
-    <profile>
-      <id>faults</id>
-      <build>
-        <plugins>
-          <plugin><groupId>org.apache.maven.plugins</groupId><artifactId>maven-failsafe-plugin</artifactId>
-            <executions>
-              <execution>
-                <id>slow</id>
-                <goals><goal>integration-test</goal><goal>verify</goal></goals>
-                <configuration>
-                  <groups>slow &amp; !(faults | scale)</groups>
-                  <forkCount>2</forkCount>
-                  <reportNameSuffix>slow</reportNameSuffix>
-                </configuration>
-              </execution>
-            </executions></plugin>
-        </plugins>
-      </build>
-    </profile>
-    <!-- Gives the parent's profile folders of its own, because the fault tests may run at the same time. -->
-    <profile>
-      <id>scale</id>
-      <build>
-        <plugins>
-          <plugin><groupId>org.apache.maven.plugins</groupId><artifactId>maven-failsafe-plugin</artifactId>
-            <configuration>
-              <reportsDirectory>${project.build.directory}/scale-reports</reportsDirectory>
-              <summaryFile>${project.build.directory}/scale-reports/failsafe-summary.xml</summaryFile>
-              <tempDir>scale-surefire</tempDir>
-              <!-- A local cluster names its executors' folders in here after the second in which it starts. -->
-              <environmentVariables><SPARK_HOME>${project.build.directory}/scale-spark-home</SPARK_HOME></environmentVariables>
-            </configuration></plugin>
-        </plugins>
-      </build>
-    </profile>
     <!-- Checks on a published checkpoint with reference values beside it: mvn verify -Dwaggle.model=DIR -->
     <profile>
       <id>real-model</id>

@@ -11,6 +11,7 @@ import org.apache.logging.log4j.LogManager;
 import org.apache.logging.log4j.core.Logger;
 import org.apache.logging.log4j.core.appender.WriterAppender;
 import org.apache.logging.log4j.core.config.Configurator;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledIf;
 import org.junit.jupiter.api.io.TempDir;
@@ -19,6 +20,7 @@ import org.waggle.executor.engine.runtime.CpuArithmetic;
 
 /** Whole runs that train on their rollouts' activations. A miss would change no result, so the test reads the log. */
 @EnabledIf("hasKernels")
+@Tag("slow")
 class ActivationReuseIT {
     private static final int LAST = 7;
 

@@ -27,9 +27,11 @@ import java.util.TreeMap;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.NullMarked;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.waggle.common.spi.Plugin;
 
+@Tag("slow")
 class ArchitectureTest {
     private static final Path ROOT = Path.of("..");
 

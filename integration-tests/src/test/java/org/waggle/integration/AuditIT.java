@@ -13,10 +13,12 @@ import java.util.List;
 import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** An audit finds each damage in copies of a finished run, by its name, and nothing in the run itself. */
+@Tag("slow")
 class AuditIT {
     private static final String LEDGER = "ledger/step-000006.jsonl";
 

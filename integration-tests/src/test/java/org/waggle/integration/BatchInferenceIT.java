@@ -8,6 +8,7 @@ import java.util.List;
 import org.apache.spark.sql.Dataset;
 import org.apache.spark.sql.Encoders;
 import org.apache.spark.sql.Row;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.waggle.driver.table.TableModel;
@@ -16,6 +17,7 @@ import org.waggle.ml.PolicyModel;
 
 /** Which columns a model reads, and what it refuses when. The model has float32 weights and 4,096 positions. */
 @ExtendWith(SharedSpark.class)
+@Tag("slow")
 class BatchInferenceIT {
     private static final String MODEL = Path.of("../driver/src/test/resources/reward-models/base")
             .toAbsolutePath()

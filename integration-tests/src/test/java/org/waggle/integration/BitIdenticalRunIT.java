@@ -17,6 +17,7 @@ import org.waggle.driver.observe.metrics.MetricsLine;
 import org.waggle.integration.component.Faults;
 
 /** The same recipe gives the same run to the last bit, wherever its tasks run and however often they fail. */
+@Tag("slow")
 class BitIdenticalRunIT {
     private static final int LAST = 7;
 

@@ -8,10 +8,12 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** What {@code train --resume auto} says when the files of a run have changed. */
+@Tag("slow")
 class ChangedInputsIT {
     private static final String RECIPE = """
             models: {policy: {type: random-llama, alphabet: "0123456789+=", max-positions: 16}}

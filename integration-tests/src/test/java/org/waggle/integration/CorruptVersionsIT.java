@@ -5,10 +5,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** No result depends on {@code versions.json}, so damage to it stops nothing. */
+@Tag("slow")
 class CorruptVersionsIT {
     @Test
     void aRunWithACorruptListOfBuildsResumesToTheSameWeights(@TempDir Path folder) throws IOException {

@@ -12,6 +12,7 @@ import java.util.List;
 import java.util.stream.LongStream;
 import java.util.stream.Stream;
 import org.apache.spark.api.java.JavaSparkContext;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
@@ -36,6 +37,7 @@ import org.waggle.executor.tokenizer.ReservedExtra;
 
 /** From a short recipe and its files or table to the snapshot and its summary. */
 @ExtendWith(SharedSpark.class)
+@Tag("slow")
 class DatasetFormatsIT {
     private static final String GRPO = "{type: grpo, sampler: {settings: {max-tokens: 4}}}";
 

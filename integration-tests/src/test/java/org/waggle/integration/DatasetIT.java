@@ -23,6 +23,7 @@ import org.waggle.common.storage.Storage;
 import org.waggle.driver.spark.SparkSessions;
 
 /** Problems from files, from the command line. */
+@Tag("slow")
 class DatasetIT {
     private static final int PROBLEMS = 200;
 

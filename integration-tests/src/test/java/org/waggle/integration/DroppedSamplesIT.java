@@ -6,10 +6,12 @@ import static org.assertj.core.api.Assertions.within;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** A reward fails on one sample of four, and the run goes on without it. */
+@Tag("slow")
 class DroppedSamplesIT {
     private static final int PROBLEMS = 8;
     private static final int STEPS = 4;

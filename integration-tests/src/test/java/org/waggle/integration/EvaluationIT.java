@@ -12,6 +12,7 @@ import java.util.Locale;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
@@ -19,6 +20,7 @@ import org.waggle.driver.observe.metrics.MetricsLine;
 
 /** The evaluation before training, and named held-out sets. */
 @ExtendWith(SharedSpark.class)
+@Tag("slow")
 class EvaluationIT {
     private static final String RECIPE = """
     models:

@@ -9,10 +9,12 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The examples that check and train show of a chat model's data. */
+@Tag("slow")
 class ExamplesIT {
     private static final Path MODEL =
             Path.of("../executor/src/test/resources/golden/models/qwen3").toAbsolutePath();

@@ -23,6 +23,7 @@ import org.waggle.ml.PolicyModel;
 
 /** Hub ids as policy, adapter base and LLM judge, from a cache that only the driver's environment names. */
 @ExtendWith(SharedSpark.class)
+@Tag("slow")
 class HubModelsIT {
     private static final Path GOLDEN =
             Path.of("../executor/src/test/resources/golden/models").toAbsolutePath();

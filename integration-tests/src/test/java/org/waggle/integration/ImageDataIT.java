@@ -11,12 +11,14 @@ import java.nio.file.Path;
 import java.util.Base64;
 import java.util.List;
 import javax.imageio.ImageIO;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Image datasets through the commands. The differential suite compares their rows and pixels with datasets'. */
 @ExtendWith(SharedSpark.class)
+@Tag("slow")
 class ImageDataIT {
     private static final String DIGITS = "../recipes/models/digits";
 

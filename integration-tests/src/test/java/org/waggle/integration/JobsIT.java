@@ -13,6 +13,7 @@ import java.util.Objects;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
 import org.apache.spark.sql.Row;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
@@ -21,6 +22,7 @@ import org.waggle.integration.Waggle.Outcome;
 
 /** Runs the jobs of the exploration plugin through the command line, on the user's Python code. */
 @ExtendWith(SharedSpark.class)
+@Tag("slow")
 class JobsIT {
     private static final String CODE = """
         import random

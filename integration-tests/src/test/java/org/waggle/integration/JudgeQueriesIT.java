@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import java.util.List;
 import java.util.Objects;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.waggle.common.spi.ComponentRegistry;
@@ -13,6 +14,7 @@ import org.yaml.snakeyaml.Yaml;
 
 /** The training data that the methods for self-judging policies select from a given rollouts table. */
 @ExtendWith(SharedSpark.class)
+@Tag("slow")
 class JudgeQueriesIT {
 
     /** Runs a method's query on rows of step, phase, prompt, completion and reward; a prompt is one group. */

@@ -6,12 +6,14 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
 
 /** A judge in words learns verdicts, votes on steps, another learns from its votes, and the policy judges itself. */
 @ExtendWith(SharedSpark.class)
+@Tag("slow")
 class JudgementsIT {
     private static final String RECIPE = """
             models:

@@ -5,12 +5,14 @@ import static org.assertj.core.api.Assertions.within;
 
 import java.io.IOException;
 import java.nio.file.Path;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
 
 /** On a CPU, the lanes of a task take turns. The GPU suite runs them at once. */
 @ExtendWith(SharedSpark.class)
+@Tag("slow")
 class LanesPerTaskIT {
     private static final int LAST = 4;
 

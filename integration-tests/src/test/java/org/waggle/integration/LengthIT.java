@@ -8,6 +8,7 @@ import java.nio.file.Path;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.apache.hadoop.conf.Configuration;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
@@ -19,6 +20,7 @@ import org.waggle.executor.model.RunFolders;
 
 /** Passes, early stopping and the best checkpoint. The learning rate serves as a metric whose course is known. */
 @ExtendWith(SharedSpark.class)
+@Tag("slow")
 class LengthIT {
     private static final String RECIPE = """
             models: {policy: {type: random-llama, alphabet: "0123456789+=", hidden-size: 32, intermediate-size: 32, heads: 2, key-value-heads: 1, layers: 1}}

@@ -10,6 +10,7 @@ import java.util.List;
 import java.util.stream.Stream;
 import org.apache.hadoop.conf.Configuration;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
@@ -28,6 +29,7 @@ import org.waggle.executor.policy.InitialWeights;
 
 /** A low-rank adapter: trained, saved, resumed and exported. */
 @ExtendWith(SharedSpark.class)
+@Tag("slow")
 class LoraIT {
     private static final int LAST = 5;
     private static final String[] PROMPTS = {"3+4=", "11+2=", "5+5="};

@@ -19,6 +19,7 @@ import java.util.stream.Stream;
 import org.apache.spark.api.java.JavaSparkContext;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.slf4j.MDC;
@@ -28,6 +29,7 @@ import org.waggle.driver.observe.metrics.MetricsLine;
 import org.waggle.driver.spark.SparkSessions;
 
 /** What Prometheus and log collectors get from a Spark session that the plugin watches. */
+@Tag("slow")
 class ObservedRunIT {
     private static final String PREFIX = "metrics_waggle_driver_plugin_org_waggle_driver_observe_ObservedRun_";
     private static final Path DASHBOARD = Path.of("../deploy/grafana/waggle.json");

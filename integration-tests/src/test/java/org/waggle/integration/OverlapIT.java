@@ -29,6 +29,7 @@ import org.waggle.integration.MockVllm.Fault;
 
 /** {@code rollouts.staleness: 1}: the next step is sampled during the update. */
 @ExtendWith(SharedSpark.class)
+@Tag("slow")
 class OverlapIT {
     private static final String ONE_CLIENT = "--set=engine.rollout-lanes=1";
     private static final String FOUR_STEPS = "--steps=4";

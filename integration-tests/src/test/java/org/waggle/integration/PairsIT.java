@@ -8,6 +8,7 @@ import java.nio.file.Path;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
@@ -17,6 +18,7 @@ import org.waggle.driver.observe.metrics.MetricsLine;
 
 /** Training on pairs: the task's own, and the best and the worst of rollouts, each with a reference policy. */
 @ExtendWith(SharedSpark.class)
+@Tag("slow")
 class PairsIT {
     private static final int LAST = 7;
 

@@ -25,12 +25,15 @@ import org.apache.spark.sql.SparkSession;
 import org.apache.spark.sql.types.StructType;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.waggle.ml.PolicyModel;
 import org.waggle.ml.PolicyTrainer;
 
 /** Training and answering as stages of a pipeline of Spark ML's. */
+@Tag("slow")
+@Tag("slice")
 class PipelineIT {
     private static final String RECIPE = """
             models: {policy: {type: random-llama, alphabet: "0123456789+=", max-positions: 16}}

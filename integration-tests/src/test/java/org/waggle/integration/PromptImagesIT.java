@@ -14,6 +14,7 @@ import java.util.Map;
 import javax.imageio.ImageIO;
 import org.apache.spark.api.java.JavaSparkContext;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
@@ -30,6 +31,7 @@ import org.waggle.executor.task.Table;
 
 /** The images of Spark's sources reach a snapshot. The differential suite trains on them. */
 @ExtendWith(SharedSpark.class)
+@Tag("slow")
 class PromptImagesIT {
     private final List<String> files = new ArrayList<>();
     private final List<String> log = new ArrayList<>();

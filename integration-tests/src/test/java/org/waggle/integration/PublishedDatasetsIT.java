@@ -8,6 +8,7 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -15,6 +16,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 
 /** Common datasets get no warning. The rows are made up, with the columns and files of the published ones. */
 @ExtendWith(SharedSpark.class)
+@Tag("slow")
 class PublishedDatasetsIT {
     private static final String RL = DataPreview.GRPO;
     private static final String QUESTION = "What is the sum of # and 2?";

@@ -7,12 +7,14 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
 
 /** A multi-attribute reward model, which then rewards a directional policy with LoRA and initializes its critic. */
 @ExtendWith(SharedSpark.class)
+@Tag("slow")
 class RatedCriticIT {
     private static final Path MODEL =
             Path.of("../executor/src/test/resources/golden/models/llama-tied").toAbsolutePath();

@@ -8,6 +8,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -17,6 +18,8 @@ import org.junit.jupiter.params.provider.CsvSource;
  * LoRA runs of commit cba419e4, which merged the adapter into its base: one for each engine path, after step 2 of 4.
  */
 @ExtendWith(SharedSpark.class)
+@Tag("slow")
+@Tag("slice")
 class ReleasedLoraIT {
     private static final Path RELEASED =
             Path.of("src/test/resources/released-lora").toAbsolutePath();

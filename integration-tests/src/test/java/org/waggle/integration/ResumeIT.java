@@ -13,6 +13,7 @@ import org.waggle.common.checkpoint.LedgerEntry;
 import org.waggle.integration.component.Faults;
 
 /** A run that is killed again and again ends with the bits of one that is not. */
+@Tag("slow")
 class ResumeIT {
     private static final int LAST = 7;
 

@@ -6,6 +6,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -13,6 +14,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Python rewards that cannot work are found before a run is created, also in a later phase. */
+@Tag("slow")
 class RewardCheckIT {
     private static final String GRPO = "{type: grpo, steps: 1, sampler: {settings: {max-tokens: 2}}}";
     private static final String SFT_THEN_GRPO = "{type: sft, steps: 1}, " + GRPO;

@@ -17,6 +17,7 @@ import org.apache.spark.sql.Row;
 import org.apache.spark.sql.SparkSession;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.waggle.common.data.Split;
@@ -33,6 +34,7 @@ import org.waggle.executor.task.Table;
 import org.yaml.snakeyaml.Yaml;
 
 /** What queries see of two samples of a problem, and the methods that stand on it. */
+@Tag("slow")
 class RolloutPairsIT {
     /** Of a head that likes one reply so much better than another that it is right in three of four cases. */
     private static final double LN3 = Math.log(3);

@@ -9,6 +9,7 @@ import java.nio.file.Path;
 import java.util.List;
 import org.apache.spark.sql.types.Metadata;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
@@ -17,6 +18,7 @@ import org.waggle.executor.tokenizer.Tokenizer;
 
 /** What check and train show of rows that are easily misread. JSON is written with single quotes. */
 @ExtendWith(SharedSpark.class)
+@Tag("slow")
 class RowHintsIT {
     private static final String CHATML = DataPreview.CHATML;
     private static final String RENDERED = "<|im_start|>user:Hi<|im_end|><|im_start|>assistant:";

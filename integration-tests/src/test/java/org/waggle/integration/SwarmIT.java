@@ -15,6 +15,7 @@ import org.waggle.common.checkpoint.LedgerEntry;
 import org.waggle.driver.observe.metrics.MetricsLine;
 
 /** Several policies in one run: of two sizes and two tokenizers, one frozen, that share their rollouts as text. */
+@Tag("slow")
 class SwarmIT {
     private static final int LAST = 7;
     private static final List<String> NODES = List.of("ada", "ben", "cyd");

@@ -17,12 +17,14 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
 
 /** A run that is shown elsewhere while it goes on. */
 @ExtendWith(SharedSpark.class)
+@Tag("slow")
 class TrackersIT {
     /** Enough of an answer to whatever is asked. */
     private static final byte[] ANSWER =

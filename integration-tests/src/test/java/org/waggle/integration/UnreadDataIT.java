@@ -10,6 +10,7 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
@@ -18,6 +19,7 @@ import org.waggle.common.warning.Warning;
 
 /** Unknown columns, message keys, roles and files are applied or reported. JSON is written with single quotes. */
 @ExtendWith(SharedSpark.class)
+@Tag("slow")
 class UnreadDataIT {
     private static final String PLAIN = "{'question':'What is # plus 2?','answer':'#'}";
     private static final String MATH = "rewards.r=math";
@@ -352,9 +354,7 @@ class UnreadDataIT {
 
     @Test
     void manyInvalidRowsAreReportedEvenIfDroppingThemIsAllowed() throws IOException {
-        String task = rows("a.jsonl", "{'question':<'Hi #'|null>,'answer':'#'}");
-
-        data.shown(task, GRPO, "task.invalid=drop");
+        data.shown(rows("a.jsonl", "{'question':<'Hi #'|null>,'answer':'#'}"), GRPO, "task.invalid=drop");
 
         assertThat(warning(DataWarning.MANY_UNUSABLE_ROWS)).contains("2 dropped as invalid, beside 2 rows to train on");
     }

@@ -11,6 +11,7 @@ import java.nio.file.StandardOpenOption;
 import java.util.List;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
@@ -18,6 +19,7 @@ import org.waggle.driver.observe.metrics.MetricsLine;
 
 /** The validation loss in runs and in {@code waggle evaluate}. */
 @ExtendWith(SharedSpark.class)
+@Tag("slow")
 class ValidationIT {
     private static final String RECIPE = """
     models:

@@ -9,6 +9,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
@@ -16,6 +17,7 @@ import org.waggle.common.warning.WarningKinds;
 
 /** Warnings reach the run's files and its summary, and stop a strict run. */
 @ExtendWith(SharedSpark.class)
+@Tag("slow")
 class WarningsIT {
     private static final String RECIPE = """
             name: sums

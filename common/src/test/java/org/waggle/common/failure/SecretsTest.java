@@ -3,6 +3,7 @@ package org.waggle.common.failure;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -42,6 +43,7 @@ class SecretsTest {
     @ParameterizedTest
     @ValueSource(strings = {"http://", "a://b:", "headers: {", "headers= ", "password: '", "authorization: ", "."})
     @Timeout(value = 300, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
+    @Tag("slow")
     void longRepetitiveTextIsRedactedQuickly(String piece) {
         // Linear work takes under a second on so long a text, and quadratic work longer than the timeout.
         assertThat(Secrets.redact("http://x" + piece.repeat(320_000) + "\nhttp://x?honey"))

@@ -7,6 +7,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.IntStream;
 import org.apache.hadoop.fs.Path;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Logs in a store that cannot append. */
@@ -18,6 +19,7 @@ class FilePartsTest {
     private final ObjectStore store = (ObjectStore) storage.fileSystem(file);
 
     @Test
+    @Tag("slow")
     void aLongLogCostsAFewDozenTimesItsLengthInAFewFiles() {
         JsonLinesLog log = JsonLinesLog.create(storage, file);
         long length = 0;

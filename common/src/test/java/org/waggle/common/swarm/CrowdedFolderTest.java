@@ -7,6 +7,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -123,6 +124,7 @@ class CrowdedFolderTest {
     }
 
     @Test
+    @Tag("slow")
     void aCrowdHidesNoFolder() throws IOException {
         TestSwarm meeting = TestSwarm.guarded(local);
         try (PeerFolder ada = meeting.join("ada");

@@ -12,6 +12,7 @@ import java.util.OptionalDouble;
 import java.util.function.UnaryOperator;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -25,6 +26,7 @@ import org.waggle.common.data.SharedGroup;
 import org.waggle.common.data.SharedGroup.SharedCompletion;
 
 /** What a peer may do to others, each by a file as it lies in the folder: refused with its reason, or harmless. */
+@Tag("slow")
 class HostilePeerTest {
     private static final String EVE = "eve";
 

@@ -10,6 +10,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.waggle.common.data.Rejection;
@@ -113,6 +114,7 @@ class PeerFolderTest {
     }
 
     @Test
+    @Tag("slow")
     void aSmallSwarmIsSeenWholeAndEachGroupIsAsLikely() {
         int[] first = new int[24];
         for (int job = 0; job < 8; job++) {

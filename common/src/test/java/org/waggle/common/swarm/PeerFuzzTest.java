@@ -12,6 +12,7 @@ import java.util.Set;
 import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.waggle.common.arrow.SharedGroupCodec;
@@ -24,6 +25,7 @@ import org.waggle.common.data.SharedGroup;
  * Files that somebody has damaged, each by seeded changes: refused with a reason, or what they were, and never costly.
  * {@code -Dwaggle.mutations=N} tries N of them instead of 2,000.
  */
+@Tag("slow")
 class PeerFuzzTest {
     private static final int MUTATIONS = Integer.getInteger("waggle.mutations", 2000);
     private static final long MOST_BYTES = 8 << 20;

@@ -7,6 +7,7 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.waggle.common.data.Seed;
@@ -16,6 +17,7 @@ import org.waggle.common.data.SharedGroup;
  * What one round costs a job in a folder where many others have published: by what it draws, not by how many they are.
  * {@code -Dwaggle.peers=100,1000,10000} prints a table of swarms of those sizes.
  */
+@Tag("slow")
 class PeerScaleTest {
     private static final String SIZES = System.getProperty("waggle.peers", "60,600");
     private static final int ROUNDS = 40;

@@ -12,6 +12,7 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.regex.MatchResult;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.waggle.common.data.Problem;
 import org.waggle.common.data.ScoredGroup;
@@ -28,6 +29,7 @@ import org.waggle.executor.score.ChannelWorker;
 import org.waggle.executor.score.ScoreWorker;
 
 /** A judge that answers in words, behind a server; what its words are worth doesn't depend on where they come from. */
+@Tag("slow")
 class JudgeRewardTest {
     private static final Problem SUM = new Problem("sum", "3+4=", "7", Map.of());
     private static final int SECONDS = 300;

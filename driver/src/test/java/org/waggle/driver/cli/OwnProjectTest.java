@@ -11,6 +11,7 @@ import java.util.jar.JarOutputStream;
 import java.util.regex.MatchResult;
 import java.util.regex.Pattern;
 import javax.tools.ToolProvider;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.waggle.driver.spark.Release;
@@ -27,6 +28,7 @@ class OwnProjectTest {
     }
 
     @Test
+    @Tag("slow")
     void theRewardOfTheManualIsNamedByItsJar(@TempDir Path folder) throws IOException {
         Path source = Files.writeString(folder.resolve("Brief.java"), inManual("(?<=```java\n).*?(?=```)"));
         ToolProvider.getSystemJavaCompiler()

@@ -12,6 +12,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -35,6 +36,7 @@ import org.waggle.executor.model.RewardModels;
 import org.waggle.executor.tokenizer.Tokenizer;
 
 /** Scores of imported models are those of transformers 5.23; scores of end-of-turn models are those of 57434d2c. */
+@Tag("slow")
 class RewardModelTest {
     private static final Path MODELS =
             Path.of("src/test/resources/reward-models").toAbsolutePath();

@@ -12,6 +12,7 @@ import java.util.concurrent.Semaphore;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -37,6 +38,7 @@ import org.waggle.executor.score.ChannelWorker;
 import org.waggle.executor.score.ScoreWorker;
 
 /** What an LLM judge sends to a server, and how it copes with the ways in which servers differ. */
+@Tag("slow")
 class ServedJudgeTest {
     private static final Problem SUM = new Problem("sum", "3+4=", "", Map.of());
     private static final ChatServer.Response YES = ChatServer.said("yes", "stop");

@@ -5,9 +5,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.io.IOException;
 import java.util.Map;
 import java.util.Objects;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** What a run says of its memory. */
+@Tag("slow")
 class ResidentMemoryTest {
     private static final double MEBIBYTE = 1 << 20;
     private static final int HELD = 300;

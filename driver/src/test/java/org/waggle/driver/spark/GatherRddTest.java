@@ -13,10 +13,12 @@ import org.apache.spark.api.java.JavaRDD;
 import org.apache.spark.api.java.JavaSparkContext;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.waggle.common.data.Precision;
 import org.waggle.driver.spark.state.WeightShard;
 
+@Tag("slow")
 class GatherRddTest {
     private static final CountDownLatch READERS = new CountDownLatch(GatheredShards.AT_ONCE);
     private static JavaSparkContext spark;

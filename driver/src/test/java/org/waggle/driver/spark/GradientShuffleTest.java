@@ -12,6 +12,7 @@ import org.apache.spark.api.java.JavaRDD;
 import org.apache.spark.api.java.JavaSparkContext;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.waggle.common.data.WeightedSums;
 import org.waggle.common.recipe.GradientTransport;
@@ -19,6 +20,7 @@ import org.waggle.driver.spark.state.GradientShard;
 import org.waggle.driver.spark.state.ReducedShard;
 import scala.Tuple2;
 
+@Tag("slow")
 class GradientShuffleTest {
     private static final int SHARDS = 3;
     private static final long LARGE_PART = 1L << 30;

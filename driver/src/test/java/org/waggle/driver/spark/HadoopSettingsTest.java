@@ -10,9 +10,11 @@ import java.util.concurrent.FutureTask;
 import org.apache.spark.SparkEnv;
 import org.apache.spark.api.java.JavaSparkContext;
 import org.apache.spark.sql.SparkSession;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.waggle.executor.model.storage.ModelHost;
 
+@Tag("slow")
 class HadoopSettingsTest {
     private static final String KEY = "fs.s3a.access.key";
 

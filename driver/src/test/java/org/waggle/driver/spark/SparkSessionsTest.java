@@ -10,10 +10,12 @@ import java.util.Map;
 import org.apache.spark.SparkConf;
 import org.apache.spark.api.java.JavaSparkContext;
 import org.apache.spark.sql.SparkSession;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
+@Tag("slow")
 class SparkSessionsTest {
     /** With more folders Spark has executors list them, unless it is told not to. */
     private static final int LISTED_BY_THE_DRIVER = 32;

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.withinPercentage;
 
 import java.io.IOException;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.waggle.common.data.Precision;
 import org.waggle.executor.engine.GradientPassProcess.Case;
@@ -46,6 +47,7 @@ class ActivationMemoryTest {
 
     /** What more sequences add to a process between the two passes, when all that is kept is there. */
     @Test
+    @Tag("slow")
     void whatIsCountedIsWhatAProcessGrowsBy() throws IOException {
         Case[] cases = Stream.of(false, true)
                 .map(GradientPassProcess::shape)
@@ -60,6 +62,7 @@ class ActivationMemoryTest {
 
     /** The estimate also covers the backward pass, which the measurement precedes. */
     @Test
+    @Tag("slow")
     void theGeneralPathKeepsALittleLessThanItsEstimateAndFarLessWithCheckpointing() throws IOException {
         TextShape gpt2 = Networks.gpt2("'n_embd': 128, 'n_layer': 8, 'n_positions': 128, ");
         TextShape qwen35 = Networks.qwen35("""

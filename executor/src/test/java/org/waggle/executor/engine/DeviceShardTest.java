@@ -7,6 +7,7 @@ import static org.assertj.core.api.Assertions.within;
 import java.nio.FloatBuffer;
 import java.util.List;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.waggle.common.data.Seed;
 import org.waggle.common.recipe.OptimizerRecipe;
@@ -50,6 +51,7 @@ class DeviceShardTest {
     }
 
     @Test
+    @Tag("slow")
     void updatesGiveTheBitsOfThoseInArrays() {
         OptimizerShard expected = OptimizerShard.fresh(START, values("weights", LENGTH, 0.1));
         DeviceShard held = place.hold(3, expected);
@@ -79,6 +81,7 @@ class DeviceShardTest {
     }
 
     @Test
+    @Tag("slow")
     void gradientsAreAddedAndMeasured() {
         DeviceValues sum =
                 place.hold(0, OptimizerShard.fresh(0, values("one", LENGTH, 1))).weights();

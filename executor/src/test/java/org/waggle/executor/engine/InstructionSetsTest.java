@@ -10,6 +10,7 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledIf;
 import org.waggle.common.data.SamplingSettings;
@@ -25,6 +26,7 @@ import org.waggle.executor.tokenizer.Tokenizer;
 
 /** With the CPU kernels, the families that the manual names compute the same on any instruction set. */
 @EnabledIf("hasKernels")
+@Tag("slow")
 class InstructionSetsTest {
     /** Limits libtorch too, so that any of its operators whose rounding depends on the CPU would show. */
     private static final Map<String, String> OLDEST_CPU = Map.of(

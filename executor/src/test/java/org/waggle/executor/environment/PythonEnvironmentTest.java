@@ -15,6 +15,7 @@ import java.util.concurrent.ExecutorService;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -41,6 +42,7 @@ import org.waggle.executor.reward.external.TrainerState;
 import org.waggle.executor.reward.external.TrlReward;
 import org.waggle.executor.tokenizer.ReservedExtra;
 
+@Tag("slow")
 class PythonEnvironmentTest {
     private static final String RUN = "environment-test";
     private static final Seed GROUP = new Seed(7);

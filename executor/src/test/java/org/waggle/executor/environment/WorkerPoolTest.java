@@ -18,6 +18,7 @@ import java.util.concurrent.ExecutorService;
 import java.util.function.IntFunction;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.waggle.common.data.Action;
@@ -36,6 +37,7 @@ import org.waggle.executor.python.WorkerProgram;
 import org.waggle.executor.reward.external.TrainerState;
 import org.waggle.executor.reward.external.TrlReward;
 
+@Tag("slow")
 class WorkerPoolTest {
     private static final String RUN = "worker-pool-test";
     private static final Problem PROBLEM = new Problem("p", "Go", "", Map.of());

@@ -13,6 +13,7 @@ import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.apache.hadoop.conf.Configuration;
 import org.apache.hadoop.fs.Path;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.waggle.common.data.Action;
 import org.waggle.common.data.Chat;
@@ -271,6 +272,7 @@ class EpisodesTest {
     }
 
     @Test
+    @Tag("slow")
     void crashedAndHangingEpisodesAreNamedAndDroppable() throws Exception {
         ShortLimit.test(seconds -> {
             IntFunction<Episode> episodes = sample -> switch (sample) {

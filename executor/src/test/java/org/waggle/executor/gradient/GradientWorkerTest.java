@@ -9,6 +9,7 @@ import java.util.List;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
@@ -74,6 +75,7 @@ class GradientWorkerTest {
 
     @ParameterizedTest
     @MethodSource("weightedByAdvantages")
+    @Tag("slow")
     void skippingGroupsWithoutAdvantagesKeepsTheGradientAndEveryMetric(Objective objective) {
         Outcome skipping = train(objective, ITEMS);
         // The same loss, as a user's objective that promises nothing about its gradient.

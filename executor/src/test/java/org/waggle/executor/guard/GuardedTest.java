@@ -7,6 +7,7 @@ import java.util.Collections;
 import java.util.List;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.waggle.common.failure.FailureKind;
 import org.waggle.common.failure.RunException;
@@ -70,6 +71,7 @@ class GuardedTest {
     }
 
     @Test
+    @Tag("slow")
     void aComponentThatHangsIsGivenUp() {
         CountDownLatch never = new CountDownLatch(1);
         assertBlamed(
@@ -86,6 +88,7 @@ class GuardedTest {
     }
 
     @Test
+    @Tag("slow")
     void theLimitIsThatOfASingleAnswer() throws Exception {
         ShortLimit.test(seconds -> {
             CountDownLatch never = new CountDownLatch(1);
@@ -100,6 +103,7 @@ class GuardedTest {
     }
 
     @Test
+    @Tag("slow")
     void ofManyQuestionsTheOneThatHangsIsNamed() throws Exception {
         ShortLimit.test(seconds -> {
             CountDownLatch never = new CountDownLatch(1);

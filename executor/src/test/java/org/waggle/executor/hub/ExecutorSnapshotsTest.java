@@ -14,6 +14,7 @@ import java.util.Map;
 import java.util.Optional;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -131,6 +132,7 @@ class ExecutorSnapshotsTest {
                 "echo 429 Too Many Requests. Retry after 86400 seconds; exit 1",
                 "echo Rate limited. Waiting 86400.0s; exec /bin/sleep 86400"
             })
+    @Tag("slow")
     void theDriverStandsInForADownloadThatFailsOrMustWait(String script) throws IOException {
         python("#!/bin/sh\n" + script);
         offerUnshared();
@@ -162,6 +164,7 @@ class ExecutorSnapshotsTest {
     }
 
     @Test
+    @Tag("slow")
     void executorsOfOneMachineFetchEachFileOnce() throws IOException, InterruptedException {
         offerUnshared();
         ProcessBuilder executor = new ProcessBuilder(

@@ -14,6 +14,7 @@ import java.time.ZoneOffset;
 import java.util.concurrent.FutureTask;
 import java.util.stream.Stream;
 import java.util.stream.StreamSupport;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -105,6 +106,7 @@ class TemplateTest {
             {% set t = 'x' * 9000000 %}{% for i in range(999) %}{{ 'y' in t }}{% endfor %} → it reads more than 2,000,000,000 characters
             {{ 99 ** 99 }} → integer overflow (more than 64 bits)
             """)
+    @Tag("slow")
     void aTemplateThatDoesTooMuchIsStopped(String template, String reason) {
         assertThatThrownBy(() -> rendered(template))
                 .isInstanceOf(RunException.class)

@@ -13,6 +13,7 @@ import java.util.List;
 import java.util.Map;
 import org.apache.hadoop.conf.Configuration;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -33,6 +34,7 @@ import org.waggle.executor.prompt.ChatTemplate;
 import org.waggle.executor.tokenizer.Tokenizer;
 
 /** Adapters as PEFT saves them; the one that is changed here has rank 4, alpha 8, three targets and three layers. */
+@Tag("slow")
 class AdapterFolderTest {
     private static final ObjectMapper JSON = new ObjectMapper();
     private static final String OWN_TEMPLATE = "{% for m in messages %}<{{ m.role }}>{{ m.content }}{% endfor %}";

@@ -15,6 +15,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
 import org.apache.hadoop.conf.Configuration;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -47,12 +48,14 @@ class HostileModelTest {
     private final Storage storage = new Storage(new Configuration());
 
     @Test
+    @Tag("slow")
     void whateverIsDamagedOfAModelIsReadOrRefusedWithOneMessage() throws IOException {
         Path model = GoldenModels.copy("models/qwen2", folder);
         assertThat(refused(model, MUTATIONS)).isBetween(MUTATIONS / 4, MUTATIONS);
     }
 
     @Test
+    @Tag("slow")
     void whateverIsDamagedOfAnAdapterIsReadOrRefusedWithOneMessage() throws IOException {
         GoldenModels.copy("models/qwen3", folder);
         Path adapter = GoldenModels.copy("lora-qwen3", folder);

@@ -14,6 +14,7 @@ import java.util.stream.Collectors;
 import org.apache.hadoop.conf.Configuration;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -28,6 +29,7 @@ import org.waggle.executor.inference.ModelLoader;
 import org.waggle.executor.model.peft.AdapterConfig;
 
 /** A shell script stands in for {@code hf}, and a folder for the hub. */
+@Tag("slow")
 class ModelSourceTest {
     private static final String OLD = "a".repeat(40);
     private static final String NEW = "b".repeat(40);

@@ -10,6 +10,7 @@ import java.nio.file.Path;
 import java.util.List;
 import org.apache.hadoop.conf.Configuration;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -22,6 +23,7 @@ import org.waggle.executor.inference.ModelLoader;
 import org.waggle.executor.model.export.ExportDtype;
 import org.waggle.executor.model.export.ModelExport;
 
+@Tag("slow")
 class UnreadPartsTest {
     private static final ObjectMapper JSON = new ObjectMapper();
 

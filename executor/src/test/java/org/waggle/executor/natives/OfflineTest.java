@@ -8,6 +8,7 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.waggle.common.failure.FailureKind;
@@ -21,6 +22,7 @@ class OfflineTest {
 
     /** Executors load libtorch first, commands that only tokenize never do. */
     @Test
+    @Tag("slow")
     void loadingOpensNoAddressWhateverTheEnvironmentSays() throws IOException {
         List<String> unpacking = List.of("OPT_OUT_TRACKING=false", "RUST_FLAVOR=cu122", "DJL_CACHE_DIR=" + cache);
         assertThat(UrlRecorder.by(unpacking, "tokenizer")).endsWith(NOTHING);

@@ -9,6 +9,7 @@ import java.util.Objects;
 import java.util.TreeMap;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.atomic.AtomicInteger;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.waggle.common.data.Completion;
 import org.waggle.common.data.Group;
@@ -104,6 +105,7 @@ class FailedRewardTest {
     }
 
     @Test
+    @Tag("slow")
     void aSampleThatTakesForeverIsDropped() {
         ScoredGroup scored = scored(FailedReward.DROP, HANGING, 1);
         assertThat(scored.rewards()).containsExactly(11, Double.NaN, 33);

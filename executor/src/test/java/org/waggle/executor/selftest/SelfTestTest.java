@@ -6,6 +6,7 @@ import ai.djl.engine.EngineException;
 import java.util.Arrays;
 import java.util.OptionalInt;
 import java.util.function.Consumer;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -14,6 +15,7 @@ import org.waggle.common.data.Precision;
 import org.waggle.executor.engine.ParameterLayout.Parameter;
 
 /** The CPU stands in for the GPU. Errors are planted under bfloat16, which has the wider tolerances. */
+@Tag("slow")
 class SelfTestTest {
     private static final OptionalInt CPU = OptionalInt.empty();
 

@@ -11,6 +11,7 @@ import java.util.Map;
 import java.util.OptionalDouble;
 import java.util.TreeMap;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -157,6 +158,7 @@ class ExchangeWorkerTest {
 
     /** SAPO's rule on all offers, and ours on a seeded order of them: each of six groups that teach is as likely. */
     @Test
+    @Tag("slow")
     void whatIsTakenIsAUniformDrawOfAllThatTeach() {
         List<SharedGroup> offers = new ArrayList<>();
         for (int i = 0; i < 12; i++) {

@@ -7,6 +7,7 @@ import java.util.HashSet;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.waggle.common.data.LabelledReply;
 import org.waggle.common.data.Preference;
@@ -50,6 +51,7 @@ class AdditionTest {
     }
 
     @Test
+    @Tag("slow")
     void heldOutProblemsDifferFromEachOtherAndFromTraining() {
         Set<String> heldOut = new HashSet<>();
         for (long i = 0; i < 256; i++) {

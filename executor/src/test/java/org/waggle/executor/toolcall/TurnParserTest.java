@@ -8,6 +8,7 @@ import java.util.Map;
 import java.util.function.UnaryOperator;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -234,6 +235,7 @@ class TurnParserTest {
     }
 
     @Test
+    @Tag("slow")
     void anyTextParsesAndOnlyCallsLeaveIt() {
         for (int i = 0; i < 3000; i++) {
             String text = randomText(new Seed(i));
@@ -248,6 +250,7 @@ class TurnParserTest {
     }
 
     @Test
+    @Tag("slow")
     void repeatedMarkersTakeLinearTime() {
         for (String piece : PIECES) {
             LinearTime.assertUpTo(200_000, length -> {

@@ -22,12 +22,14 @@ import java.util.jar.JarFile;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.waggle.common.spi.Component;
 
 /** Checks with japicmp that code written for the last release still compiles and links. */
+@Tag("slow")
 class ReleasedApiTest {
     private static final Path RELEASED = Path.of("../config/released-api.txt");
 

@@ -12,6 +12,7 @@ import java.util.Map;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 import org.waggle.common.recipe.resolve.JobRecipes;
@@ -20,6 +21,7 @@ import org.waggle.common.recipe.resolve.ResolutionContext;
 import org.waggle.driver.recipe.ShippedRecipe;
 
 /** Validates every YAML example in the training guides, without models, data or Spark. */
+@Tag("slow")
 class GuideExamplesTest {
     private static final Path GUIDES = Path.of("..", "docs", "guides");
     private static final Pattern YAML_BLOCK = Pattern.compile("```yaml\n(.*?)```", Pattern.DOTALL);

@@ -1,11 +1,11 @@
 package org.waggle.integration.recipe;
 
-import org.waggle.common.spi.Verifier.UnfinishedReasoning;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.util.List;
 import java.util.Map;
 import org.apache.hadoop.conf.Configuration;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -14,6 +14,7 @@ import org.waggle.common.recipe.Recipe;
 import org.waggle.common.recipe.ReferenceRecipe;
 import org.waggle.common.recipe.resolve.RecipeReader;
 import org.waggle.common.recipe.yaml.RecipeWriter;
+import org.waggle.common.spi.Verifier.UnfinishedReasoning;
 import org.waggle.common.storage.Storage;
 import org.waggle.common.warning.Warning;
 import org.waggle.driver.observe.metrics.MetricsLine;
@@ -32,6 +33,7 @@ import org.waggle.executor.task.Dataset;
 import org.waggle.research.judge.VerdictReward;
 
 /** Defaults and hints that depend on a phase's model, its rewards and the phases before it. */
+@Tag("slow")
 class MethodDefaultsTest {
     private static final String LORA = "models.policy.adapter=lora";
     private static final String MODEL = "rewards={quality: {type: model, model: ./rm}}";

@@ -7,6 +7,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -24,6 +25,7 @@ class RecipesTest {
     /** A run keeps the complete recipe, which is read without defaults, by later versions too. */
     @ParameterizedTest
     @MethodSource("recipes")
+    @Tag("slow")
     void aCompleteRecipeSaysAllThatTheShortOneMeans(Path file) throws IOException {
         ShippedRecipe shipped = new ShippedRecipe(file);
         String complete = shipped.complete();

@@ -9,6 +9,7 @@ import java.util.List;
 import java.util.stream.Stream;
 import org.apache.hadoop.conf.Configuration;
 import org.apache.spark.SparkConf;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.waggle.common.recipe.Components;
 import org.waggle.common.recipe.ModelRecipe;
@@ -37,6 +38,7 @@ class RunPlanTest {
     }
 
     @Test
+    @Tag("slow")
     void completionsAreCounted() throws IOException {
         assertThat(plan())
                 .contains(
@@ -65,6 +67,7 @@ class RunPlanTest {
     }
 
     @Test
+    @Tag("slow")
     void everyModelOfAShippedRecipeIsInItsPlan() throws IOException {
         int planned = 0;
         try (Stream<Path> files = Files.list(Path.of("../recipes"))) {

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import java.util.List;
 import java.util.Map;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -88,6 +89,7 @@ class SettingTest {
             sft, lora, '{targets: all-linear}', models.policy.adapter=lora
             sft, lora, '{targets: query-value}', 'models.policy.adapter={type: lora, targets: [q_proj, v_proj]}'
             """)
+    @Tag("slow")
     void aSettingEqualsItsRecipeKey(String method, String name, String value, String override) {
         assertThat(keys(method, flag(name, value)))
                 .isEqualTo(keys(method, override))

@@ -8,6 +8,7 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 import org.waggle.common.recipe.resolve.JobRecipes;
@@ -16,6 +17,7 @@ import org.waggle.driver.recipe.ShippedRecipe;
 import org.waggle.driver.report.compare.Arm;
 import org.waggle.driver.report.compare.ArmsFile;
 
+@Tag("slow")
 class ShippedArmsTest {
     private static final Path FOLDER = ShippedRecipe.FOLDER.resolve("arms");
 

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import java.util.List;
 import java.util.Map;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -34,6 +35,7 @@ import org.waggle.executor.task.Dataset;
 import org.waggle.executor.task.HeldOut;
 
 /** What a recipe means that leaves out what has a default. */
+@Tag("slow")
 class ShortRecipeTest {
     private static final String TEN_LINES = """
             models: {policy: SmolLM2-135M-Instruct}

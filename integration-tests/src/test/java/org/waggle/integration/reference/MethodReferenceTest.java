@@ -8,6 +8,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
@@ -55,6 +56,7 @@ class MethodReferenceTest {
 
     @ParameterizedTest
     @MethodSource("methods")
+    @Tag("slow")
     void everyMethodMakesAPhaseThatCanBeRun(String method) throws IOException {
         Recipe recipe = new ShippedRecipe("arithmetic-grpo.yaml")
                 .read(List.of(

@@ -6,10 +6,12 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Map;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.waggle.driver.recipe.ShippedRecipe;
 
 /** Fails when the generated Python classes are stale; with {@code -Dwaggle.docs.write=true} it writes them first. */
+@Tag("slow")
 class PythonClassesTest {
     private static final Path PACKAGE = Path.of("..", "python", "src", "waggle");
 

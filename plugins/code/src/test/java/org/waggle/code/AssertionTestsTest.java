@@ -12,6 +12,7 @@ import static org.waggle.code.Programs.scores;
 import java.util.List;
 import java.util.Map;
 import java.util.function.Function;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledOnOs;
 import org.junit.jupiter.api.condition.OS;
@@ -95,6 +96,7 @@ class AssertionTestsTest {
             def f(name): return open(name).read()       | pathlib.Path('a').write_text('x')~assert f('a') == 'x'
             def f(): return 1 | class T(unittest.TestCase):~ def test(s): s.assertEqual(f(), 1)~unittest.main()
             """)
+    @Tag("slow")
     void testsCanUseAProgramAsIfItWereInTheirProcess(String program, String tests) {
         Problem problem = problem("tests", lines(tests));
 
@@ -146,6 +148,7 @@ class AssertionTestsTest {
     }
 
     @Test
+    @Tag("slow")
     void partialCreditIsTheShareOfTestsThatPassBeforeAnyLimit() {
         CodeReward reward = Programs.reward(Credit.SHARE, Programs.IMPATIENT);
 
@@ -170,6 +173,7 @@ class AssertionTestsTest {
             async def test(): assert add(1, 2)   | ValueError: test is a coroutine
             @fixture(autouse=True)~def a(): pass~assert add(1, 2) | ValueError: they need an autouse fixture
             """)
+    @Tag("slow")
     void invalidTestsAreAFailureOfTheRewardAndAreFoundBeforeTraining(String tests, String reason) {
         Problem problem = problem("tests", lines(tests));
 

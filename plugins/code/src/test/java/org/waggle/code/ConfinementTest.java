@@ -8,6 +8,7 @@ import java.net.InetAddress;
 import java.net.ServerSocket;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledOnOs;
 import org.junit.jupiter.api.condition.OS;
@@ -52,6 +53,7 @@ class ConfinementTest {
                 "os.symlink(f, f + '2')",
                 "os.open(f, os.O_TRUNC)"
             })
+    @Tag("slow")
     void otherFilesCanBeNeitherReadNorChanged(String statement) throws IOException, InterruptedException {
         assertOnlyTheSandboxDenies(
                 "f = '%s'\n%s".formatted(Files.writeString(folder.resolve("private"), "text"), statement));
@@ -74,6 +76,7 @@ class ConfinementTest {
                 "open(f'/proc/{pid}/status')",
                 "resource.prlimit(pid, resource.RLIMIT_STACK)"
             })
+    @Tag("slow")
     void otherProcessesCanBeNeitherStartedNorReached(String statement) throws IOException, InterruptedException {
         Process other = new ProcessBuilder("cat").start();
         try {
@@ -123,6 +126,7 @@ class ConfinementTest {
             threading.stack_size(1 << 16)~for n in range(70): threading.Timer(600, print).start() | thread limit
             bytearray(300 << 20)                                | MemoryError
             """)
+    @Tag("slow")
     void aProgramThatExceedsALimitFailsWithItsName(String program, String limit) {
         Sandbox sandbox = limit.startsWith("time") ? Programs.IMPATIENT : SANDBOX;
 

@@ -4,6 +4,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Nested;
+import org.junit.jupiter.api.Tag;
 import org.waggle.common.data.Problem;
 import org.waggle.common.spi.Component;
 import org.waggle.common.spi.Reward;
@@ -31,6 +32,7 @@ import org.waggle.gym.task.SystemPrompt;
 import org.waggle.gym.task.Wording;
 
 /** Runs each extension point's contract on the components of this module. */
+@Tag("slow")
 class GymContractTest extends PluginContract {
     private static final Map<String, GymShare> PARTS = Map.of(
             "bases", new GymShare(2, new BaseConversion(2, 3, 0, 20)),

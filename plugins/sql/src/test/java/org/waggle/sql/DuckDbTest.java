@@ -13,6 +13,7 @@ import java.sql.SQLException;
 import java.util.List;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.io.TempDir;
@@ -25,6 +26,7 @@ import org.waggle.sql.database.QueryException;
 import org.waggle.sql.database.SqlLimits;
 
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
+@Tag("slow")
 class DuckDbTest {
     private static final String REFUSED = ".*(only a single SELECT|is not allowed|Permission Error|data-modifying).*";
     private static final SqlLimits LIMITS = new SqlLimits(10, 100, 30, 32, 4);

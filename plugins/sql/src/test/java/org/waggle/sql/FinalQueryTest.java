@@ -3,6 +3,7 @@ package org.waggle.sql;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -135,6 +136,7 @@ class FinalQueryTest {
                 " `a",
                 "`"
             })
+    @Tag("slow")
     void degenerateRepetitionsTakeLinearTime(String piece) {
         LinearTime.assertUpTo(50_000, repetitions -> {
             String text = "SELECT 1 " + piece.repeat(repetitions);

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import java.nio.file.Path;
 import java.sql.SQLException;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.waggle.common.failure.RunException;
@@ -42,6 +43,7 @@ class JdbcDatabaseTest {
     }
 
     @Test
+    @Tag("slow")
     void theSchemaQuotesReservedWords(@TempDir Path folder) throws SQLException {
         String url = "jdbc:duckdb:" + folder.resolve("words.duckdb");
         Shop.execute(url, "CREATE TABLE orders(\"Order\" INTEGER, \"at\" DATE, name VARCHAR)");

@@ -18,6 +18,7 @@ import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import java.util.concurrent.atomic.AtomicInteger;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.sqlite.JDBC;
 import org.waggle.sql.database.Database;
@@ -65,6 +66,7 @@ class JdbcServerTest {
     }
 
     @Test
+    @Tag("slow")
     void manyEpisodesShareFewConnectionsAndOutlastRefusals() throws InterruptedException, ExecutionException {
         Callable<QueryResult> episode = () -> as("reader")
                 .query(

@@ -10,6 +10,7 @@ import java.util.Map;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Nested;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.io.TempDir;
@@ -36,6 +37,7 @@ import org.waggle.executor.contract.RewardContract;
 import org.waggle.sql.database.SqlLimits;
 
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
+@Tag("slow")
 class SqlResultTest {
     private static final SqlEnvironment ENVIRONMENT = new SqlEnvironment(
             List.of("lake.shop.orders"), List.of(), "", Engine.DUCKDB, "Write SQL.", 2, SqlLimits.DEFAULT);

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.waggle.common.recipe.TestRecipes;
 
@@ -146,6 +147,7 @@ class RecipeSyntaxTest {
     }
 
     @Test
+    @Tag("slow")
     void aRecipeCutAnywhereGivesARecipeOrOneMessage() {
         String text = sound.text();
         for (int length = 0; length < text.length() - 1; length += 3) {
@@ -166,6 +168,7 @@ class RecipeSyntaxTest {
     }
 
     @Test
+    @Tag("slow")
     void aStrayCharacterAnywhereGivesARecipeOrOneMessage() {
         String text = sound.text();
         String strays = ":-#'\"[]{}&*!|>%@`\t,?~\\ \n";

@@ -9,6 +9,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -16,6 +17,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.waggle.driver.cli.Said;
 import org.waggle.executor.reward.judge.ChatServer;
 
+@Tag("slow")
 class RankedAnswersTest {
     private static final double HALF_A_DIGIT = 0.5e-5;
 

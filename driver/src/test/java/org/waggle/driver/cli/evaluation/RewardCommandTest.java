@@ -14,6 +14,7 @@ import java.util.jar.JarEntry;
 import java.util.jar.JarOutputStream;
 import java.util.stream.Stream;
 import javax.tools.ToolProvider;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -23,6 +24,7 @@ import org.waggle.common.data.Problem;
 import org.waggle.common.spi.CompletionReward;
 import org.waggle.driver.cli.Said;
 
+@Tag("slow")
 class RewardCommandTest {
     private static final String TWO_CHANNELS = """
             rewards:

@@ -13,6 +13,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import org.apache.hadoop.conf.Configuration;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -36,6 +37,7 @@ class LogprobsCommandTest {
     @ValueSource(
             strings = {"llama-tied", "llama-untied-llama3-rope-biased", "llama-linear-rope-wide-head", "qwen2", "qwen3"
             })
+    @Tag("slow")
     void logProbabilitiesAndEntropiesAreThoseOfTransformers(String name) throws IOException {
         Path model = MODELS.resolve(name);
         Storage storage = new Storage(new Configuration());
@@ -99,6 +101,7 @@ class LogprobsCommandTest {
                 "{\"prompt\": \"x\"}|Missing value: text, line 2",
                 "{|Cannot read line 2: it is not JSON"
             })
+    @Tag("slow")
     void aBadLineIsNamedByItsNumber(String line, String message) {
         Said said = logprobs(MODELS.resolve("llama-tied"), "{\"ids\": [1]}\n" + line + "\n");
         assertThat(said.code()).isEqualTo(2);

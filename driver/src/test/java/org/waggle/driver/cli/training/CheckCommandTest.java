@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.waggle.driver.cli.Said;
@@ -23,6 +24,7 @@ class CheckCommandTest {
     private Path folder;
 
     @Test
+    @Tag("slow")
     void literalSecretsAreRedactedAndTheOutputIsStillARecipe() throws IOException {
         String printed =
                 check(RECIPE.formatted("http://ann:hunter1@judge.invalid/score?key=hunter2", "Bearer hunter3"));

@@ -16,6 +16,7 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -28,6 +29,7 @@ import org.waggle.driver.dataset.schema.BadRow;
 import org.waggle.driver.dataset.schema.Schema;
 
 /** Rows are JSON with single quotes; S(x), U(x) and A(x) are messages, and ~ is a line break. */
+@Tag("slow")
 class DatasetFormatsTest {
     private static JsonNode row(String text) throws IOException {
         return new ObjectMapper()

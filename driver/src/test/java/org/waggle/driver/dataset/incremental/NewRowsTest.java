@@ -16,6 +16,7 @@ import org.apache.spark.sql.SparkSession;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -24,6 +25,7 @@ import org.waggle.common.warning.Warning;
 import org.waggle.driver.dataset.incremental.Watermark.RowCount;
 import org.waggle.driver.spark.SparkSessions;
 
+@Tag("slow")
 class NewRowsTest {
     private static final Instant NOW = Instant.parse("2026-01-10T12:00:00Z");
 

@@ -13,12 +13,14 @@ import java.util.Set;
 import java.util.stream.IntStream;
 import org.apache.hadoop.conf.Configuration;
 import org.apache.hadoop.io.compress.BZip2Codec;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.waggle.common.data.Seed;
 import org.waggle.driver.dataset.schema.SizeLimit;
 import org.waggle.executor.task.DataFormat;
 
+@Tag("slow")
 class LinesTest {
     @TempDir
     private Path folder;

@@ -14,6 +14,7 @@ import java.util.List;
 import java.util.TreeSet;
 import java.util.zip.GZIPOutputStream;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -77,6 +78,7 @@ class SavedCsvTest {
     }
 
     @Test
+    @Tag("slow")
     void linesMayEndInSeveralWays() throws IOException {
         assertThat(rows("q,a\r\n1,2\r\n3,4\n5,6\n7,8\r\n")).containsExactly("2|1", "4|3", "6|5", "8|7");
         assertThat(rows("q,a\n1,2\r\n3,\"4\"\r\n5,6\n")).containsExactly("2|1", "4|3", "6|5");

@@ -18,12 +18,14 @@ import org.apache.spark.api.java.JavaSparkContext;
 import org.apache.spark.util.LongAccumulator;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.waggle.common.warning.Log;
 import org.waggle.driver.observe.progress.ProgressDisplay.Surface;
 import org.waggle.driver.observe.progress.RunConsole;
 import org.waggle.driver.spark.SparkSessions;
 
+@Tag("slow")
 class ScanProgressTest {
     private static final CountDownLatch SHOWN = new CountDownLatch(1);
 

@@ -12,6 +12,7 @@ import java.util.Map;
 import java.util.Set;
 import org.apache.hadoop.conf.Configuration;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.waggle.common.data.Chat;
@@ -24,6 +25,7 @@ import org.waggle.common.storage.Storage;
 import org.waggle.driver.dataset.Settings;
 import org.waggle.driver.dataset.snapshot.SnapshotManifest.Part;
 
+@Tag("slow")
 class SnapshotTaskTest {
     private static final Storage STORAGE = new Storage(new Configuration());
     private static final Seed SEED = new Seed(3);

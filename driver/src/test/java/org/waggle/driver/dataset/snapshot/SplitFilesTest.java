@@ -12,6 +12,7 @@ import org.apache.hadoop.conf.Configuration;
 import org.apache.hadoop.fs.Path;
 import org.apache.spark.sql.Row;
 import org.apache.spark.sql.catalyst.expressions.GenericRowWithSchema;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.waggle.common.data.Problem;
@@ -20,6 +21,7 @@ import org.waggle.driver.dataset.Settings;
 import org.waggle.driver.dataset.snapshot.SnapshotManifest.Part;
 import org.waggle.driver.dataset.validation.RowStatus;
 
+@Tag("slow")
 class SplitFilesTest {
     private final SerializableStorage hadoop = new SerializableStorage(new Configuration());
 

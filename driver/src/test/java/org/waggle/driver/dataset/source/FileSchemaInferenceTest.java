@@ -11,6 +11,7 @@ import org.apache.hadoop.conf.Configuration;
 import org.apache.parquet.hadoop.example.ExampleParquetWriter;
 import org.apache.parquet.io.LocalOutputFile;
 import org.apache.parquet.schema.MessageTypeParser;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -19,6 +20,7 @@ import org.waggle.common.storage.Storage;
 import org.waggle.executor.task.DataFormat;
 
 /** What a recipe needn't say of its data. */
+@Tag("slow")
 class FileSchemaInferenceTest {
     @TempDir
     private Path folder;

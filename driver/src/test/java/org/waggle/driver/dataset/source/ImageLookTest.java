@@ -17,6 +17,7 @@ import org.apache.parquet.hadoop.example.ExampleParquetWriter;
 import org.apache.parquet.io.LocalOutputFile;
 import org.apache.parquet.schema.MessageType;
 import org.apache.parquet.schema.MessageTypeParser;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -27,6 +28,7 @@ import org.waggle.driver.dataset.layout.DataFile;
 import org.waggle.executor.task.DataFormat;
 
 /** What is inferred about the data of a model that generates images. */
+@Tag("slow")
 class ImageLookTest {
     private final Storage storage = new Storage(new Configuration());
 

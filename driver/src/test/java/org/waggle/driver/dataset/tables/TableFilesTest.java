@@ -19,12 +19,14 @@ import org.apache.parquet.schema.MessageType;
 import org.apache.parquet.schema.MessageTypeParser;
 import org.apache.spark.api.java.JavaSparkContext;
 import org.apache.spark.sql.SparkSession;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.waggle.common.storage.Storage;
 import org.waggle.common.warning.Warning;
 import org.waggle.driver.spark.SparkSessions;
 
+@Tag("slow")
 class TableFilesTest {
     private final Storage storage = new Storage(new Configuration());
     private final List<Warning> warnings = new ArrayList<>();

@@ -14,6 +14,7 @@ import java.util.Queue;
 import java.util.TreeMap;
 import java.util.concurrent.ConcurrentLinkedDeque;
 import java.util.concurrent.ConcurrentLinkedQueue;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.waggle.common.failure.RunException;
 import org.waggle.common.spi.RunEnd;
@@ -138,6 +139,7 @@ class TrackerQueueTest {
     }
 
     @Test
+    @Tag("slow")
     void whatFailsComesAgainToANewSessionAndIsToldOnce() throws InterruptedException {
         notebook.failures.add(new IllegalStateException("no ink"));
         notebook.failures.add(new IllegalStateException("no paper"));
@@ -193,6 +195,7 @@ class TrackerQueueTest {
     }
 
     @Test
+    @Tag("slow")
     void whatNeverArrivesIsSaid() throws InterruptedException {
         for (int i = 0; i < 99; i++) {
             notebook.failures.add(new IllegalStateException("no ink"));

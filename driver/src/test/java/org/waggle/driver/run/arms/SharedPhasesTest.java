@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import java.io.IOException;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.waggle.common.recipe.PhaseRecipe;
 import org.waggle.common.recipe.Recipe;
@@ -31,6 +32,7 @@ class SharedPhasesTest {
     }
 
     @Test
+    @Tag("slow")
     void armsShareThePhasesBeforeTheFirstThatDiffers() throws IOException {
         Recipe arm = judged();
         Recipe last = judged("phases.chosen.problems=32");

@@ -11,6 +11,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
 import org.apache.spark.SparkConf;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.waggle.common.recipe.GradientCheckpointing;
@@ -22,6 +23,7 @@ import org.waggle.executor.engine.ActivationReuse.Extent;
 import org.waggle.executor.engine.runtime.CpuArithmetic;
 
 /** Without kernels, Qwen3-0.6B with LoRA has 3.6 GiB of weights, and keeps 3.3 GiB of activations per 1,024 tokens. */
+@Tag("slow")
 class CpuFitTest {
     private static final long GIB = 1L << 30;
     private static final String SFT = "phases=[{type: sft}]";

@@ -10,6 +10,7 @@ import static org.waggle.driver.run.memory.LargeModels.local;
 import java.io.IOException;
 import java.nio.file.Path;
 import org.apache.spark.SparkConf;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.waggle.common.recipe.GradientTransport;
@@ -42,6 +43,7 @@ class DefaultTransportTest {
     }
 
     @Test
+    @Tag("slow")
     void aRecipeThatStatesItsTransportItsLanesOrFullPrecisionKeepsFloat32() throws IOException {
         assertThat(transport(cluster(8), STATED)).isEqualTo(FLOAT32);
         assertThat(transport(cluster(8), "engine.precision=float32")).isEqualTo(FLOAT32);
@@ -51,6 +53,7 @@ class DefaultTransportTest {
     }
 
     @Test
+    @Tag("slow")
     void aBegunRunKeepsItsTransportOnAnyCluster() throws IOException {
         Recipe exact = models.recipe("tiny", cluster(8), STATED);
         Recipe rounded = models.recipe("tiny", cluster(8));

@@ -13,6 +13,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import org.apache.spark.SparkConf;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.waggle.common.recipe.Recipe;
@@ -23,6 +24,7 @@ import org.waggle.driver.spark.TaskGpus;
 import org.waggle.executor.engine.runtime.CpuArithmetic;
 
 /** The heap and the disk of the executors in docs/deploy/capacity-planning.md, which train Qwen2.5-7B. */
+@Tag("slow")
 class ExecutorNeedTest {
     private static final long GIB = 1L << 30;
     private static final double GRADIENT = 4 * 7_615_616_512.0;

@@ -19,6 +19,7 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.stream.Stream;
 import org.apache.spark.SparkConf;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -35,6 +36,7 @@ import org.waggle.driver.spark.GpuSize;
 import org.waggle.driver.spark.TaskGpus;
 import org.waggle.executor.engine.DeviceShard;
 
+@Tag("slow")
 class GpuFitTest {
     private static final long GIB = 1L << 30;
 

@@ -19,6 +19,7 @@ import java.util.Objects;
 import java.util.Set;
 import java.util.stream.Stream;
 import org.apache.spark.SparkConf;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.waggle.common.data.Seed;
@@ -27,6 +28,7 @@ import org.waggle.driver.cli.dryrun.RunPlan;
 import org.waggle.driver.run.memory.estimate.RunMemory;
 import org.waggle.executor.engine.runtime.CpuArithmetic;
 
+@Tag("slow")
 class MemoryCheckTest {
     private static final long GIB = 1L << 30;
 

@@ -15,6 +15,7 @@ import org.apache.spark.api.java.JavaSparkContext;
 import org.apache.spark.sql.SparkSession;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.io.TempDir;
@@ -22,6 +23,7 @@ import org.waggle.common.storage.Storage;
 import org.waggle.driver.spark.SparkSessions;
 
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
+@Tag("slow")
 class DriverFileSystemTest {
     private final JavaSparkContext spark = SparkSessions.open("test", "local[1]", Map.of("spark.ui.enabled", "false"));
     private final FileEndpoint endpoint = FileEndpoint.of(spark.env());

@@ -10,6 +10,7 @@ import java.nio.FloatBuffer;
 import java.util.List;
 import org.apache.spark.util.SizeEstimator;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.waggle.common.data.Precision;
 import org.waggle.common.data.WeightedSums;
@@ -61,6 +62,7 @@ class DeviceHoldingTest {
     }
 
     @Test
+    @Tag("slow")
     void whatSparkKeepsIsSmall() {
         StateShard held = stateStorage.hold(StateShard.fresh(0, 0, weights(1)));
         assertThat(SizeEstimator.estimate(held)).isLessThan(SMALL);

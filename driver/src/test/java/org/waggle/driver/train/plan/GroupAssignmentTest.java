@@ -7,6 +7,7 @@ import java.util.Collections;
 import java.util.List;
 import java.util.stream.IntStream;
 import java.util.stream.LongStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.waggle.common.data.GroupId;
 import org.waggle.common.data.Seed;
@@ -30,6 +31,7 @@ class GroupAssignmentTest {
     }
 
     @Test
+    @Tag("slow")
     void anyStrideOfOrdinalsIsSpreadEvenlyOverAnyNumberOfTasks() {
         for (int tasks = 1; tasks <= 256; tasks++) {
             for (int stride : new int[] {1, 31, tasks}) {

@@ -9,6 +9,7 @@ import java.util.Locale;
 import java.util.TreeMap;
 import java.util.stream.IntStream;
 import java.util.stream.LongStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -56,6 +57,7 @@ class LaneBalanceTest {
 
     @ParameterizedTest
     @CsvSource({"1, 1.0, 1.03", "8, 2.0, 1.05", "16, 4.0, 1.10"})
+    @Tag("slow")
     void theBusiestOf64LanesHasLittleMoreThanTheMean(int miniBatches, double wholeAtLeast, double atMost) {
         TrainingPlan plan = plan(miniBatches);
         double mean = 0;

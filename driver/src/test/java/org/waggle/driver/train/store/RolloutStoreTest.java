@@ -17,6 +17,7 @@ import org.apache.hadoop.fs.Path;
 import org.apache.spark.sql.Row;
 import org.apache.spark.sql.SparkSession;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.waggle.common.data.Chat;
@@ -35,6 +36,7 @@ import org.waggle.common.storage.Storage;
 import org.waggle.driver.report.SampleGroup;
 import org.waggle.executor.image.ProblemImages;
 
+@Tag("slow")
 class RolloutStoreTest {
     @TempDir
     private java.nio.file.Path local;

@@ -11,6 +11,7 @@ import java.util.function.Consumer;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.Named;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledIf;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -72,6 +73,7 @@ class ActivationReuseTest {
 
     @ParameterizedTest
     @MethodSource("cases")
+    @Tag("slow")
     void scoresAndGradientsAreBitwiseIdenticalAfterForksAppendsAndPeeks(
             TextShape shape, Extent extent, boolean hasLora) {
         try (GeneratingPolicy policy = open(shape, hasLora);
@@ -88,6 +90,7 @@ class ActivationReuseTest {
 
     @ParameterizedTest
     @MethodSource("cases")
+    @Tag("slow")
     void groupsThatSharePromptsNeedOneRowPerToken(TextShape shape, Extent extent, boolean hasLora) {
         try (GeneratingPolicy policy = open(shape, hasLora);
                 GeneratingPolicy plain = open(shape, hasLora)) {

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.waggle.common.data.SamplingSettings;
 import org.waggle.common.data.Seed;
@@ -13,6 +14,7 @@ import org.waggle.executor.engine.tuned.DecoderShape;
 import org.waggle.executor.engine.tuned.TestPolicies;
 import org.waggle.executor.tokenizer.Tokenizer;
 
+@Tag("slow")
 class FinishedSlotsTest {
     private static final int SLOTS = 24;
     private static final DecoderShape SHAPE = new DecoderShape(37, 32, 48, 2, 4, 2, 8, 256, 10000, 1e-5, true);

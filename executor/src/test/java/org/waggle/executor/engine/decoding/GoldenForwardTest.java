@@ -7,6 +7,7 @@ import static org.assertj.core.api.Assertions.within;
 import java.util.Arrays;
 import java.util.List;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
@@ -50,6 +51,7 @@ class GoldenForwardTest {
 
     @ParameterizedTest
     @MethodSource("models")
+    @Tag("slow")
     void logitsAreThoseOfTransformersUpToTheNormaliser(String model) {
         GoldenTensors golden = golden(model);
         try (GeneratingPolicy policy = TestPolicies.golden(model)) {

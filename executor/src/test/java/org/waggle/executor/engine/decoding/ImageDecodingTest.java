@@ -12,6 +12,7 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.Arguments;
@@ -28,6 +29,7 @@ import org.waggle.executor.engine.tuned.TestPolicies;
 import org.waggle.executor.tokenizer.Tokenizer;
 
 /** Cached decoding with images, compared with scoring whole sequences. */
+@Tag("slow")
 class ImageDecodingTest {
     private static final SamplingSettings SETTINGS = new SamplingSettings(1, 0, 1, 0, 40);
     private static final Tokenizer TOKENIZER = TestPolicies.goldenTokenizer();

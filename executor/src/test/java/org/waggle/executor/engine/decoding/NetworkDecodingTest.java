@@ -11,6 +11,7 @@ import java.util.List;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.Named;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
@@ -81,6 +82,7 @@ class NetworkDecodingTest {
 
     @ParameterizedTest
     @MethodSource("shapes")
+    @Tag("slow")
     void decodingMatchesScoringAndIsBatchInvariant(TextShape shape) {
         try (Policy policy = open(shape.withValues(1), Precision.FLOAT32)) {
             int[] lengths = {5, 1, 16, 17, 140, 3, 31, 9, 2, 64, 7};
@@ -93,6 +95,7 @@ class NetworkDecodingTest {
 
     @ParameterizedTest
     @MethodSource("shapes")
+    @Tag("slow")
     void theProbePassesTheBatchInvarianceCheck(TextShape shape) {
         try (Policy policy = open(shape.probe(), Precision.FLOAT32)) {
             assertThat(new BatchInvarianceCheck(policy, TOKENIZER).firstDifference())
@@ -102,6 +105,7 @@ class NetworkDecodingTest {
 
     @ParameterizedTest
     @MethodSource("shapes")
+    @Tag("slow")
     void idleAndReusedSlotsDoNotChangeASample(TextShape shape) {
         try (Policy policy = open(shape, Precision.FLOAT32);
                 DecodingSession session = policy.session(new DecodingSpec(TOKENIZER, 16, 70));

@@ -10,6 +10,7 @@ import java.util.function.Consumer;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.Named;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.Arguments;
@@ -28,6 +29,7 @@ import org.waggle.executor.engine.tuned.TestPolicies;
 import org.waggle.executor.tokenizer.Tokenizer;
 
 /** Slots that share prompts, against scoring each sequence alone. With the CPU kernels, the bits are the same. */
+@Tag("slow")
 class SharedPromptsTest {
     private static final Tokenizer TOKENIZER = TestPolicies.goldenTokenizer();
     private static final int MAX_LENGTH = 140;

@@ -10,6 +10,7 @@ import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.waggle.common.data.SamplingSettings;
 import org.waggle.common.data.Seed;
@@ -47,6 +48,7 @@ class SideBySideTest {
     }
 
     @Test
+    @Tag("slow")
     void twoThreadsTrainAndGenerateSideBySideWithTheBitsOfOne() throws Exception {
         try (GeneratingPolicy policy = TestPolicies.random(SHAPE, 0.2)) {
             Outcome alone = work(policy);

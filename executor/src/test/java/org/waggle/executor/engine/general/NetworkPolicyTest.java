@@ -12,6 +12,7 @@ import java.util.function.Function;
 import java.util.function.UnaryOperator;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
@@ -36,6 +37,7 @@ import org.waggle.executor.engine.tuned.TestPolicies;
 import org.waggle.executor.policy.WeightPieces;
 
 /** Scores and gradients of the general path, against the tuned path and against finite differences. */
+@Tag("slow")
 class NetworkPolicyTest {
     private static final double TEMPERATURE = 0.8;
     private static final TextShape GPT2 = Networks.gpt2("").withValues(1).withValueBias();

@@ -8,6 +8,7 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.OptionalInt;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -34,6 +35,7 @@ class RecurrentLayersTest {
 
     @ParameterizedTest
     @ValueSource(ints = {1, 4})
+    @Tag("slow")
     void sharedPromptsAndPaddingChangeNeitherScoresNorGradients(int kernel) {
         TextShape shape = Networks.qwen35("'linear_conv_kernel_dim': %d,".formatted(kernel));
         List<TokenBatch> singles = FAMILIES.stream()

@@ -8,6 +8,7 @@ import java.util.OptionalInt;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Named;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
@@ -31,6 +32,7 @@ import org.waggle.executor.engine.general.Networks;
 import org.waggle.executor.engine.tuned.TestPolicies;
 
 /** The CUDA branches of scoring and training against the CPU's, on random mixes of lengths. */
+@Tag("slow")
 class BlockwiseAttentionTest {
     private static final String SIZES = """
             'vocab_size': 37, 'hidden_size': 32, 'intermediate_size': 48, 'num_hidden_layers': 2, 'num_attention_heads': 4

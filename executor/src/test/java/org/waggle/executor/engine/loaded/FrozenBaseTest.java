@@ -22,6 +22,7 @@ import java.util.stream.Stream;
 import org.apache.hadoop.conf.Configuration;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.Named;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledOnOs;
 import org.junit.jupiter.api.condition.OS;
@@ -66,6 +67,7 @@ import org.waggle.executor.policy.QuantizedLayers;
 import org.waggle.executor.tokenizer.Tokenizer;
 
 /** A frozen base, mapped, quantized or offloaded, against the same values in a flat vector. */
+@Tag("slow")
 class FrozenBaseTest {
     private static final Tokenizer TOKENIZER = TestPolicies.goldenTokenizer();
     private static final SerializableStorage HADOOP = new SerializableStorage(new Configuration());

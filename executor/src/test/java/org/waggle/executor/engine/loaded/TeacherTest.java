@@ -8,6 +8,7 @@ import java.util.OptionalInt;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Named;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.MethodSource;
@@ -28,6 +29,7 @@ import org.waggle.executor.engine.general.Networks;
 import org.waggle.executor.engine.tuned.TestPolicies;
 
 /** The comparison with a teacher, between both paths of the engine, on the CPU's and on the CUDA branches. */
+@Tag("slow")
 class TeacherTest {
     private static final int VOCABULARY = 37;
     private static final double TEMPERATURE = 0.8;

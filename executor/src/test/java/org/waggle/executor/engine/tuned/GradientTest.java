@@ -9,6 +9,7 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.OptionalInt;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
@@ -41,6 +42,7 @@ class GradientTest {
     /** Along random directions within each parameter: d loss = gradient · direction, by central differences. */
     @ParameterizedTest
     @MethodSource("shapes")
+    @Tag("slow")
     void gradientOfEveryParameterIsThatOfFiniteDifferences(DecoderShape shape) {
         float[] weights = TestPolicies.randomValues(shape, 0.4);
         float[] gradient = gradient(shape, weights);

@@ -20,6 +20,7 @@ import java.util.Map;
 import java.util.concurrent.CountDownLatch;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.waggle.common.data.Problem;
 import org.waggle.common.failure.FailureKind;
@@ -133,6 +134,7 @@ class HttpRewardTest {
     }
 
     @Test
+    @Tag("slow")
     void whatMayPassIsTriedAgain() {
         script.add(new Said(503, ""));
         script.add(new Said(429, ""));
@@ -177,6 +179,7 @@ class HttpRewardTest {
     }
 
     @Test
+    @Tag("slow")
     void whatDoesNotPassIsTold() {
         script.add(new Said(500, ""));
         script.add(new Said(500, ""));
@@ -219,6 +222,7 @@ class HttpRewardTest {
     }
 
     @Test
+    @Tag("slow")
     void aReplyThatStopsInTheMiddleIsGivenUp() throws Exception {
         CountDownLatch over = new CountDownLatch(1);
         server.createContext("/stall", exchange -> {

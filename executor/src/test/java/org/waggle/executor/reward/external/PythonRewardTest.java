@@ -9,6 +9,7 @@ import java.nio.file.Path;
 import java.util.Map;
 import java.util.Set;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -22,6 +23,7 @@ import org.waggle.executor.Examples;
 import org.waggle.executor.ShortLimit;
 import org.waggle.executor.tokenizer.ReservedExtra;
 
+@Tag("slow")
 class PythonRewardTest {
     private static final Problem PROBLEM = new Problem("1+1", "1+1=", "2", Map.of("level", "easy"));
 

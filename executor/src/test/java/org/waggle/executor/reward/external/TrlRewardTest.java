@@ -12,6 +12,7 @@ import java.util.Map;
 import java.util.TreeMap;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -39,6 +40,7 @@ import org.waggle.executor.score.ChannelWorker;
 import org.waggle.executor.score.EvaluationWorker;
 import org.waggle.executor.score.ScoreWorker;
 
+@Tag("slow")
 class TrlRewardTest {
     private static final Problem SUM = new Problem("p", "1+1=", "2", Map.of());
 

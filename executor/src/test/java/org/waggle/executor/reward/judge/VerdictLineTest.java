@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import java.util.List;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -221,6 +222,7 @@ class VerdictLineTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"{", "{\"a\":", "[[", ". Score: ", " ", "`", "Score: a\n"})
+    @Tag("slow")
     void aLongRepetitiveResponseIsRejectedQuickly(String piece) {
         LinearTime.assertUpTo(
                 50_000,

@@ -2,6 +2,7 @@ package org.waggle.executor.reward.math;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -9,6 +10,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 import org.waggle.common.spi.Verifier.UnfinishedReasoning;
 import org.waggle.executor.reward.Judged;
 
+@Tag("slow")
 class MathAnswerTest {
     private static double score(String reference, String answer) {
         return Judged.by(new MathAnswer(UnfinishedReasoning.ZERO), Judged.problem(reference), answer);

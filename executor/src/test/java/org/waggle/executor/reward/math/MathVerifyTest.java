@@ -7,12 +7,14 @@ import java.util.Collection;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeSet;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.waggle.common.spi.Verifier.UnfinishedReasoning;
 import org.waggle.executor.Golden;
 import org.waggle.executor.reward.Judged;
 
 /** Against the verdicts of math-verify: 1594 of 1620 are the same. */
+@Tag("slow")
 class MathVerifyTest {
     /** Reference, sign and answer of what we judge in another way, by the reason. */
     private static final Map<String, List<String>> DIFFERING = Map.of(

@@ -8,10 +8,12 @@ import java.util.Collections;
 import java.util.List;
 import java.util.stream.DoubleStream;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.waggle.agents.Played;
 import org.waggle.executor.Examples;
 
+@Tag("slow")
 class DistillationBonusTest {
     private static final List<String> STATES = List.of("a", "b", "c", "d", "e", "f", "g", "h", "i");
 

@@ -8,11 +8,13 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.waggle.common.storage.Json;
 import org.waggle.driver.cli.Said;
 
+@Tag("slow")
 class RewardMathTest {
     private static final List<String> ROWS = List.of(
             row("1+1", "['Add.', '2']", "chosen"),

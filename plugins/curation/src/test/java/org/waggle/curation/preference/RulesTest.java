@@ -4,6 +4,7 @@ import static java.lang.Double.NaN;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.util.Map;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.waggle.curation.preference.Decision.Action;
@@ -19,6 +20,7 @@ class RulesTest {
         "0.5,  0,   0.6, SOFTENED, 0.6, 0.5",
         "3,    9,   1,   KEPT,     1,   3"
     })
+    @Tag("slow")
     void strengthDecides(
             double strength, double deviation, double own, Action action, double probability, double margin) {
         Decision decision = new StrengthRule(-1, 1).decide(new Evidence(strength, deviation, NaN, NaN, own, NaN));

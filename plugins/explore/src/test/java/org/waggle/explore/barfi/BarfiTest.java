@@ -8,6 +8,7 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.function.ToDoubleFunction;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.waggle.common.spi.Job;
 import org.waggle.explore.Jobs;
@@ -95,6 +96,7 @@ class BarfiTest {
     }
 
     @Test
+    @Tag("slow")
     void itTurnsAMisleadingHeuristicDownAndAHelpfulOneUp() {
         String job = "{type: barfi, steps: 50, buffer: 160, entropy: 0.02, reward-learning-rate: 0.02, reward: %s,"
                 + " environment: {type: grid-world, heuristic: %s}}";

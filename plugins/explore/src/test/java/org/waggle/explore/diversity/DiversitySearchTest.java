@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.within;
 
 import java.util.List;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.waggle.common.data.Seed;
 import org.waggle.common.spi.Job;
@@ -79,6 +80,7 @@ class DiversitySearchTest {
     }
 
     @Test
+    @Tag("slow")
     void theAutoencoderIsSurprisedOnlyByImagesUnlikeItsTrainingData() {
         AutoencoderSettings settings = new AutoencoderSettings(2, 16, 40, 16, 0.003);
         LinearLayers network = Autoencoder.network(settings, 8);
@@ -99,6 +101,7 @@ class DiversitySearchTest {
     }
 
     @Test
+    @Tag("slow")
     void sereneSpendsItsExactBudgetAndItsEmittersReachBothGoals() {
         List<Job.Report> reports = Jobs.run("{type: serene, environment: point-maze, steps: 20}");
         List<Evaluation> exploiting = reports.stream()

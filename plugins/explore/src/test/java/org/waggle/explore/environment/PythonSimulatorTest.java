@@ -7,6 +7,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -60,6 +61,7 @@ class PythonSimulatorTest {
     }
 
     @Test
+    @Tag("slow")
     void episodesEndSeparatelyAndDoNotDependOnTheirBatch() throws IOException {
         Constant slow = new Constant(-0.5, new Seed(1));
 

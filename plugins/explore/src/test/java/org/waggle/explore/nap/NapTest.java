@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.within;
 import java.util.List;
 import java.util.function.ToDoubleFunction;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -77,6 +78,7 @@ class NapTest {
     }
 
     @Test
+    @Tag("slow")
     void theOutputsDependOnTheHistoryButNotOnItsOrder() {
         List<EvaluationHistory> histories =
                 List.of(FIRST.with(1, 0), EvaluationHistory.EMPTY.with(1, 0).with(0, 0.9), FIRST.with(1, 0.7));
@@ -92,6 +94,7 @@ class NapTest {
     }
 
     @Test
+    @Tag("slow")
     void itLearnsToFindTheOptimumOfNewTasksInTwoOfTwelvePoints() {
         List<Job.Report> reports = Jobs.run("""
             {type: nap, function: {type: java, class-name: %s}, dimensions: 1, source-tasks: 2, target-tasks: 2,

@@ -12,6 +12,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.waggle.common.data.Precision;
@@ -28,6 +29,7 @@ import org.waggle.flow.policy.DiffusionShape;
 import org.waggle.flow.schedule.Vectors;
 
 /** AdamW's first step on a UNet's LoRA adapter, which raises the sum of the outputs. */
+@Tag("slow")
 class SmallUpdateTest {
     private static final Lora LORA = new Lora(16, 16, List.of("to_q", "to_k", "to_v", "to_out.0"));
     private static final List<TensorRows> INPUTS = List.of(random(4, 8, 8), random(), random(16));

@@ -7,6 +7,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -28,6 +29,7 @@ import org.waggle.flow.schedule.Level;
 import org.waggle.flow.schedule.Scheduler;
 
 /** What opens, with which hints, and what is refused. test_diffusers.py compares the images with diffusers'. */
+@Tag("slow")
 class StableDiffusionFolderTest {
     private static final String UNET = "unet/diffusion_pytorch_model";
 

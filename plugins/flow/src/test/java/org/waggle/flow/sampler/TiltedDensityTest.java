@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.within;
 
 import java.util.List;
 import java.util.stream.DoubleStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -17,6 +18,7 @@ import org.waggle.search.sampler.BestOfN;
 import org.waggle.search.sampler.FkSteering;
 
 /** The samplers against p(x) exp(λ r(x)), which for a Gaussian mixture and a quadratic reward is a known mixture. */
+@Tag("slow")
 class TiltedDensityTest {
     private static final double LAMBDA = 1.5;
     private static final int SAMPLES = 600;

@@ -9,6 +9,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
@@ -44,6 +45,7 @@ class GymTaskTest {
 
     @ParameterizedTest
     @EnumSource(GymKind.class)
+    @Tag("slow")
     void everyQuestionIsAnsweredRightByItsOwnAnswer(GymKind kind) {
         int drawn = 0;
         for (int i = 0; drawn < DRAWS; i++) {
@@ -60,6 +62,7 @@ class GymTaskTest {
 
     @ParameterizedTest
     @EnumSource(Wording.class)
+    @Tag("slow")
     void whatOneTaskMakesAnotherFindsSound(Wording wording) {
         GymTask stranger = nine(wording);
         GymTask receiver = only(new BaseConversion(2, 3, 0, 9), 0.01);
@@ -161,6 +164,7 @@ class GymTaskTest {
     }
 
     @Test
+    @Tag("slow")
     void heldOutProblemsGoThroughTheKindsEvenly() {
         GymTask task = nine(Wording.SHORT);
         Map<String, Integer> counts = new TreeMap<>();

@@ -14,6 +14,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.locks.LockSupport;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -28,6 +29,7 @@ import org.waggle.remote.PythonServer;
 import org.waggle.remote.ServerFailures;
 
 /** Servers that misbehave. {@link McpOnServer} has the real one. */
+@Tag("slow")
 class McpTest {
     private static final List<String> BARE = PythonServer.command("bare_mcp_server.py");
 

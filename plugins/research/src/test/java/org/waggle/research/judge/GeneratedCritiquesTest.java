@@ -11,6 +11,7 @@ import java.util.Iterator;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -195,6 +196,7 @@ class GeneratedCritiquesTest {
     }
 
     @Test
+    @Tag("slow")
     void theMetaRewardOverrulesAMajorityOfPoorCritiques() {
         String[] votes = {"Guess.\nno", "Checked.\nyes", "Checked, but unsure", "Guess.\nno", "Guess.\nno"};
         Map.of("0.25", 1.0, "0.5", 0.5, "1", 0.25).forEach((keep, expected) -> {

@@ -7,6 +7,7 @@ import static org.assertj.core.api.Assertions.within;
 import java.util.Arrays;
 import java.util.List;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.waggle.common.data.Pick;
 import org.waggle.common.data.SampleSummary;
@@ -46,6 +47,7 @@ class RejectionSamplingTest {
 
     /** Eight texts, each with its probability and reward, of which 64 are drawn again and again. */
     @Test
+    @Tag("slow")
     void whatIsAcceptedIsDistributedAsTheTiltedPolicy() {
         double[] policy = {0.3, 0.2, 0.15, 0.12, 0.1, 0.08, 0.04, 0.01};
         double[] rewards = {0, 0.5, -0.5, 0.25, 1, 0.1, 0.75, -1};

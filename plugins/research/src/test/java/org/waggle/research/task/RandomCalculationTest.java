@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import java.util.HashSet;
 import java.util.Set;
 import java.util.stream.LongStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -18,6 +19,7 @@ class RandomCalculationTest {
 
     @ParameterizedTest
     @ValueSource(ints = {1, 2, 3, 5, 20})
+    @Tag("slow")
     void problemsNeverRepeatWithinOrAcrossSplits(int operations) {
         RandomCalculation task = new RandomCalculation(operations, 4, PROMPT, 500);
         Set<String> questions = new HashSet<>();
@@ -31,6 +33,7 @@ class RandomCalculationTest {
     }
 
     @Test
+    @Tag("slow")
     void aTaskWithALargeHoldOutIsDisjointAndWithoutRepeats() {
         RandomCalculation task = new RandomCalculation(1, 2, PROMPT, 20_000);
         assertThat(task.size(Split.TRAIN)).isEqualTo(626_400);

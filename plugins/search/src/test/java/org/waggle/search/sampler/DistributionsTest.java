@@ -14,6 +14,7 @@ import java.util.SortedMap;
 import java.util.function.Predicate;
 import java.util.function.ToDoubleFunction;
 import java.util.stream.Collectors;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -75,6 +76,7 @@ class DistributionsTest {
 
     @ParameterizedTest
     @CsvSource({"DIFFERENCE, false", "DIFFERENCE, true", "MAX, false", "SUM, true"})
+    @Tag("slow")
     void fkSteeringSamplesTheTiltedDistribution(FkSteering.Potential potential, boolean adaptive) {
         assertFollows(
                 rollout(SAMPLES / 4).run(new FkSteering(64, LAMBDA, 1, potential, adaptive, false, "", SETTINGS)),

@@ -13,6 +13,7 @@ import java.util.Map;
 import java.util.TreeMap;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -25,6 +26,7 @@ import org.waggle.common.spi.TrackedStep;
 import org.waggle.common.spi.TrackingSession;
 import org.waggle.trackers.KeptFiles;
 
+@Tag("slow")
 class MlflowTest {
     private static final TrackedSample SAMPLE =
             new TrackedSample("1+1=", "3", "2", 0, new TreeMap<>(Map.of("exact", 0.0)));

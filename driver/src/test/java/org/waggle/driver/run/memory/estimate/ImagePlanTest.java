@@ -14,6 +14,7 @@ import java.util.stream.Stream;
 import org.apache.hadoop.conf.Configuration;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.waggle.common.architecture.Script;
@@ -39,6 +40,7 @@ import org.waggle.executor.image.VisionPlugin;
 import org.waggle.executor.model.ModelFolder;
 import org.waggle.executor.model.Models;
 
+@Tag("slow")
 class ImagePlanTest {
     private static final String MODELS = "src/test/resources/reward-models/";
     private static final int HIDDEN = 16;

@@ -9,6 +9,7 @@ import java.util.List;
 import java.util.Map;
 import org.apache.hadoop.conf.Configuration;
 import org.apache.spark.SparkConf;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.waggle.common.data.Completion;
@@ -71,6 +72,7 @@ class JudgePlanTest {
     }
 
     @Test
+    @Tag("slow")
     void theKvCacheGrowsWithEverythingInTheJudgesPrompt() throws IOException {
         double plain = generationBytes("question: Right");
 

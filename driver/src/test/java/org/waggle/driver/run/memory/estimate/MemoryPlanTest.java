@@ -6,6 +6,7 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
 import org.apache.hadoop.conf.Configuration;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.waggle.common.recipe.Recipe;
@@ -21,6 +22,7 @@ import org.waggle.executor.model.Models;
 import org.waggle.executor.policy.ModelSpec;
 
 /** What {@code check} says of memory, for the small model of the arithmetic recipe. */
+@Tag("slow")
 class MemoryPlanTest {
     private static final String BFLOAT16 = "engine.precision=bfloat16";
     private static final CpuArithmetic KERNELS = new CpuArithmetic(true, false);

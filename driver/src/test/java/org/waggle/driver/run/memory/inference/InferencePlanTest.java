@@ -8,6 +8,7 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.stream.Stream;
 import org.apache.spark.SparkConf;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.waggle.driver.run.memory.LargeModels;
@@ -97,6 +98,7 @@ class InferencePlanTest {
     }
 
     @Test
+    @Tag("slow")
     void aRunLeavesItsJudgeWhatTheWeightsDoNotTake() throws IOException {
         SparkConf cluster = LargeModels.cluster(1).set(GpuSize.SETTING, "8g");
         PlacedRun run = models.placed("qwen3-0.6b", cluster, LargeModels.LORA, judge(""));

@@ -2,6 +2,7 @@ package org.waggle.driver.train.stage.device;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.waggle.common.data.Precision;
 import org.waggle.common.recipe.DecodingPrecision;
@@ -40,6 +41,7 @@ class BatchInvarianceStageTest {
     }
 
     @Test
+    @Tag("slow")
     void nothingIsToldWhereCompanyDoesNotMatter() {
         assertThat(BatchInvarianceStage.here(DummyModel.of(SHAPE).spec().modality(), engine(Precision.FLOAT32)))
                 .isEmpty();
