@@ -16,10 +16,26 @@ concurrency:
   cancel-in-progress: true
 
 jobs:
-  test:
+  suites:
     runs-on: ubuntu-24.04
-    timeout-minutes: 330
+    outputs:
+      names: ${{ steps.list.outputs.names }}
+    steps:
+      - uses: actions/checkout@v5
+      - id: list
+        run: echo "names=$(.ci/run --list | jq -cnR '[inputs]')" >>"$GITHUB_OUTPUT"
+
+  test:
+    name: ${{ matrix.suite }}
+    needs: suites
+    strategy:
+      fail-fast: false
+      matrix:
+        suite: ${{ fromJSON(needs.suites.outputs.names) }}
+    runs-on: ubuntu-24.04
+    timeout-minutes: 120
     env:
+      SUITE: ${{ matrix.suite }}
       TIER: ${{ (github.event_name == 'push' || github.event_name == 'pull_request') && 'slice' || 'all' }}
     steps:
       - uses: actions/checkout@v5
@@ -35,9 +51,9 @@ jobs:
         run: sudo sysctl kernel.apparmor_restrict_unprivileged_userns=0
       - name: Make room for PyTorch, Spark and the models
         run: sudo rm -rf /usr/local/lib/android /usr/share/dotnet /usr/local/.ghcup
-      - run: .ci/run "$TIER"
+      - run: .ci/run "$TIER" "$SUITE"
       - if: failure()
         uses: actions/upload-artifact@v4
         with:
-          name: logs
+          name: logs-${{ matrix.suite }}
           path: target/ci/*/log

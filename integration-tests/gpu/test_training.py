@@ -107,7 +107,9 @@ IN_BFLOAT16 = {
 
 def registered(machine: Machine, axis: str) -> set[str]:
     waggle = machine.jvm.org.waggle
-    plugins = machine.waggle.array(waggle.common.spi.Plugin, [waggle.executor.BuiltinPlugin(), waggle.driver.train.phase.PhasePlugin()])
+    plugins = machine.waggle.array(
+        waggle.common.spi.Plugin, [waggle.executor.BuiltinPlugin(), waggle.driver.train.phase.PhasePlugin()]
+    )
     return set(waggle.common.spi.ComponentRegistry.of(plugins).components(machine.jvm.java.lang.Class.forName(axis)))
 
 

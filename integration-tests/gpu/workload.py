@@ -73,7 +73,9 @@ class Setup:
             True,
         )
         quantization = common.recipe.Quantization.valueOf(self.quantization.upper())
-        return machine.jvm.org.waggle.driver.run.memory.estimate.GpuWorkload(json.dumps(self.config), self.lora, quantization, settings)
+        return machine.jvm.org.waggle.driver.run.memory.estimate.GpuWorkload(
+            json.dumps(self.config), self.lora, quantization, settings
+        )
 
 
 class Workload:
