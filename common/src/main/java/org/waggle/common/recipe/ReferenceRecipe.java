@@ -9,16 +9,13 @@ import org.waggle.common.spi.Resource;
 /** Selects an objective's reference policy. */
 public sealed interface ReferenceRecipe extends Component {
     /** Returns whether the policy is copied to the reference at the start of this step of the phase, counted from 1. */
-    boolean isRefreshedAt(int step);
+    default boolean isRefreshedAt(int step) {
+        return false;
+    }
 
     /** No reference policy. */
     @Doc("No reference model, for objectives that need none.")
-    record None() implements ReferenceRecipe {
-        @Override
-        public boolean isRefreshedAt(int step) {
-            return false;
-        }
-    }
+    record None() implements ReferenceRecipe {}
 
     /** The model as it was when the phase began. */
     @Doc("A frozen copy of the policy from the start of the phase.")
@@ -45,12 +42,7 @@ public sealed interface ReferenceRecipe extends Component {
 
     /** The base model without its adapter. */
     @Doc("The base model with its adapter disabled. Needs no extra weights in memory.")
-    record Base() implements ReferenceRecipe {
-        @Override
-        public boolean isRefreshedAt(int step) {
-            return false;
-        }
-    }
+    record Base() implements ReferenceRecipe {}
 
     /** A model of its own, which executors load from its files. It is not part of the training state. */
     @Doc("Another language model with the policy's vocabulary, such as the teacher in distillation.")
@@ -60,10 +52,5 @@ public sealed interface ReferenceRecipe extends Component {
 
             @Default("auto") @Doc("Quantization of its linear layers; auto keeps that of its files.")
             Quantization quantization)
-            implements ReferenceRecipe {
-        @Override
-        public boolean isRefreshedAt(int step) {
-            return false;
-        }
-    }
+            implements ReferenceRecipe {}
 }

@@ -16,9 +16,6 @@ public record WarningsRecipe(
         List<String> allow)
         implements Serializable {
 
-    /** The default, with which no warning stops a run. */
-    public static final WarningsRecipe LENIENT = new WarningsRecipe(false, List.of());
-
     /** Rejects unknown names, since a misspelled one would stop a later run. */
     public WarningsRecipe {
         allow = List.copyOf(allow);

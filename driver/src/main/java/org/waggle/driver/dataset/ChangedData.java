@@ -182,7 +182,7 @@ public record ChangedData(JavaSparkContext spark, RunFolder run, Log log) {
     }
 
     private Storage storage() {
-        return new Storage(HadoopSettings.of(spark));
+        return HadoopSettings.storage(spark);
     }
 
     /** A count of problems and the sum of their hashes, which does not depend on their order. */

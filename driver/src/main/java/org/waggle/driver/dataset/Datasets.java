@@ -92,7 +92,7 @@ public final class Datasets {
     private static SnapshotTask opened(Snapshot snapshot, Path folder, Log log) {
         JavaSparkContext spark = snapshot.spark();
         RowTask settings = snapshot.settings();
-        SnapshotManifest manifest = SnapshotManifest.read(new Storage(HadoopSettings.of(spark)), folder)
+        SnapshotManifest manifest = SnapshotManifest.read(HadoopSettings.storage(spark), folder)
                 .orElseGet(() -> written(snapshot, folder, log));
         if (!manifest.hasTrainingExamples()) {
             throw RunException.input(
@@ -172,7 +172,7 @@ public final class Datasets {
     }
 
     private static SnapshotManifest written(Snapshot snapshot, Path folder, Log log) {
-        new Storage(HadoopSettings.of(snapshot.spark())).delete(folder);
+        HadoopSettings.storage(snapshot.spark()).delete(folder);
         return preparing(snapshot, log, () -> snapshot.write(folder));
     }
 

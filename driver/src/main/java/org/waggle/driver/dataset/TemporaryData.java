@@ -25,7 +25,7 @@ public final class TemporaryData implements AutoCloseable {
      * system, or the driver's {@code java.io.tmpdir} if that file system is the local one.
      */
     public TemporaryData(JavaSparkContext spark) {
-        storage = new Storage(HadoopSettings.of(spark));
+        storage = HadoopSettings.storage(spark);
         String parent = spark.getConf().get(PARENT, "");
         location = new Path(
                 parent.isEmpty() ? defaultParent(storage) : storage.qualified(parent),

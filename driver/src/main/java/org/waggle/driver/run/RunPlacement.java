@@ -41,7 +41,7 @@ record RunPlacement(Recipe recipe, Optional<PlacedRun> placed, Runnable awaitExe
      * @throws RunException if the weights do not fit the GPU
      */
     static RunPlacement of(JavaSparkContext spark, Recipe recipe, RunConsole console, StopSignal stop) {
-        Storage storage = new Storage(HadoopSettings.of(spark));
+        Storage storage = HadoopSettings.storage(spark);
         RunMemory memory;
         try {
             memory = RunMemory.of(recipe, storage);

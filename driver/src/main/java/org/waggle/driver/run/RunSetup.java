@@ -70,7 +70,8 @@ public record RunSetup(JavaSparkContext spark, Recipe recipe, String yaml, Log l
 
     /** Creates a run on newly arrived data, or returns empty if there are fewer than {@code minProblems} problems. */
     public Optional<RunFolder> of(Path root, DataIncrement increment, int minProblems) {
-        ModelSpec model = Models.ofNodes(recipe, storage()).get(0).spec();
+        ModelSpec model =
+                Models.ofNodes(recipe, HadoopSettings.storage(spark)).get(0).spec();
         return of(root, folder -> Datasets.arrived(spark, recipe, model, folder.data(), increment, log), minProblems);
     }
 
@@ -81,7 +82,7 @@ public record RunSetup(JavaSparkContext spark, Recipe recipe, String yaml, Log l
     }
 
     private Optional<RunFolder> of(Path root, DataMaking data, int minProblems) {
-        Storage storage = storage();
+        Storage storage = HadoopSettings.storage(spark);
         Components.find(recipe, SetupCheck.class).forEach(SetupCheck::checkSetup);
         Recipe prepared = new ClusterResources(spark).prepare(recipe);
         new ClusterLibraries(spark).require(recipe);
@@ -201,9 +202,5 @@ public record RunSetup(JavaSparkContext spark, Recipe recipe, String yaml, Log l
                 .filter(PhaseRecipe::hasOwnTask)
                 .forEach(phase -> storage.delete(folder.dataOfPhase(phase.name())));
         recipe.allNodes().keySet().forEach(node -> storage.delete(folder.data(node)));
-    }
-
-    private Storage storage() {
-        return new Storage(HadoopSettings.of(spark));
     }
 }

@@ -99,7 +99,7 @@ public final class TrainingRun {
         this.recipe = recipe;
         this.placement = new RunPlacement(recipe);
         this.folder = folder;
-        this.storage = new Storage(HadoopSettings.of(spark));
+        this.storage = HadoopSettings.storage(spark);
         this.console = console;
         this.stop = stop;
         this.losses = new ExecutorLosses(spark.getConf(), InstantSource.system());

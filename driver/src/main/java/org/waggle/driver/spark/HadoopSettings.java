@@ -14,6 +14,7 @@ import org.apache.spark.TaskContext;
 import org.apache.spark.api.java.JavaSparkContext;
 import org.apache.spark.deploy.SparkHadoopUtil;
 import org.apache.spark.sql.SparkSession;
+import org.waggle.common.storage.Storage;
 import scala.Tuple2;
 
 /**
@@ -76,5 +77,20 @@ public final class HadoopSettings {
     /** As {@link #of(SparkContext)}. */
     public static Configuration of(JavaSparkContext context) {
         return of(context.sc());
+    }
+
+    /** Returns storage with the settings of {@link #of(SparkSession)}. */
+    public static Storage storage(SparkSession session) {
+        return new Storage(of(session));
+    }
+
+    /** Returns storage with the settings of {@link #of(SparkContext)}. */
+    public static Storage storage(SparkContext context) {
+        return new Storage(of(context));
+    }
+
+    /** Returns storage with the settings of {@link #of(JavaSparkContext)}. */
+    public static Storage storage(JavaSparkContext context) {
+        return new Storage(of(context));
     }
 }

@@ -9,7 +9,6 @@ import java.util.stream.IntStream;
 import org.apache.spark.sql.SparkSession;
 import org.waggle.common.failure.RunException;
 import org.waggle.common.recipe.PromptRecipe;
-import org.waggle.common.storage.Storage;
 import org.waggle.driver.dataset.schema.BadRow;
 import org.waggle.driver.dataset.validation.RequiredColumns;
 import org.waggle.driver.dataset.validation.TrlReader;
@@ -50,7 +49,7 @@ public final class ExampleTokens {
             String chatTemplate,
             Map<String, String> columns,
             Preprocessing.Trl rules) {
-        Map<String, String> files = ModelSource.resolve(new Storage(HadoopSettings.of(spark)), source)
+        Map<String, String> files = ModelSource.resolve(HadoopSettings.storage(spark), source)
                 .folder()
                 .tokenizer();
         PromptRecipe plain = new PromptRecipe.Plain();

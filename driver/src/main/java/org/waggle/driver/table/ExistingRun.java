@@ -12,15 +12,16 @@ import org.waggle.common.warning.ResumeWarning;
 import org.waggle.common.warning.Warning;
 import org.waggle.driver.dataset.ChangedData;
 import org.waggle.driver.spark.HadoopSettings;
+import org.waggle.driver.train.phase.PhasePlugin;
 import org.waggle.executor.model.RunFolders;
 
 /** A run that a program resumes, or whose folder it names for a new training. */
 record ExistingRun(JavaSparkContext spark, RunFolder folder) {
     /** Returns the stored recipe, with overrides of the keys that may change. */
     Recipe recipe(List<String> overrides) {
-        String stored = new RunFolders(new Storage(HadoopSettings.of(spark)))
+        String stored = new RunFolders(HadoopSettings.storage(spark))
                 .recipe(folder.root().toString());
-        return new RecipeReader(TableTraining.components())
+        return new RecipeReader(PhasePlugin.components())
                 .resumed(folder.recipe().toString(), stored, overrides);
     }
 

@@ -45,7 +45,7 @@ public final class FileRows {
      * @throws RunException if there are no data files
      */
     public FileRows(SparkSession spark, String path) {
-        Storage storage = new Storage(HadoopSettings.of(spark));
+        Storage storage = HadoopSettings.storage(spark);
         this.spark = spark;
         this.path = path;
         this.origins = new DataOrigins(spark, storage);
@@ -90,7 +90,7 @@ public final class FileRows {
         return TableSchemaInference.promptImageColumn(rows.schema())
                 .map(column -> rows.withMetadata(
                         column,
-                        new MediaReferences(new Storage(HadoopSettings.of(spark)), path)
+                        new MediaReferences(HadoopSettings.storage(spark), path)
                                 .notedIn(rows.schema().apply(column).metadata())))
                 .orElse(rows);
     }

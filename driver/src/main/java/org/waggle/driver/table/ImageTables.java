@@ -23,7 +23,7 @@ public final class ImageTables {
      * or part of the prompt for one that reads them. There are none for other models, or without such a column.
      */
     public static List<String> overrides(Dataset<Row> table, String model) {
-        Storage storage = new Storage(HadoopSettings.of(table.sparkSession()));
+        Storage storage = HadoopSettings.storage(table.sparkSession());
         Supplier<String> source = () -> TableTraining.model(table.sparkSession(), model);
         return TableSchemaInference.imageColumn(table.schema())
                 .filter(column -> RunResolutionContext.generatesImages(storage, source.get()))

@@ -6,7 +6,6 @@ import org.apache.spark.api.java.JavaSparkContext;
 import org.waggle.common.data.Completion;
 import org.waggle.common.data.SamplingSettings;
 import org.waggle.common.episode.Trajectory;
-import org.waggle.common.storage.Storage;
 import org.waggle.driver.run.resolve.EnvironmentSpec;
 import org.waggle.driver.run.resolve.LazySpark;
 import org.waggle.driver.run.resolve.RunResolutionContext;
@@ -21,8 +20,7 @@ import org.waggle.executor.policy.SlotPlanner;
 record RowEpisodes(Requests requests, SamplingSettings settings, EpisodeRunner runner) implements RowsWithColumns.Work {
     /** Prepares an environment, given as {@link EnvironmentSpec#read} takes it, for the executors. */
     static EpisodeRunner runner(SparkContext context, String spec) {
-        RunResolutionContext resolution =
-                new RunResolutionContext(new Storage(HadoopSettings.of(context)), context.getConf());
+        RunResolutionContext resolution = new RunResolutionContext(HadoopSettings.storage(context), context.getConf());
         // Never closed: the session is the caller's, and the rows are computed later.
         LazySpark spark = new LazySpark(() -> JavaSparkContext.fromSparkContext(context), line -> {});
         try {

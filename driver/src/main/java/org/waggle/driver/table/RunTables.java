@@ -36,7 +36,7 @@ public final class RunTables {
      */
     public RunTables(SparkSession spark, String run) {
         this.spark = spark;
-        this.storage = new Storage(HadoopSettings.of(spark));
+        this.storage = HadoopSettings.storage(spark);
         RunFolders runs = new RunFolders(storage);
         if (!runs.isRun(run)) {
             throw RunException.input(
@@ -48,7 +48,7 @@ public final class RunTables {
 
     /** Returns whether a run's path equals a folder or is inside it. */
     public static boolean isInside(SparkSession spark, String run, String folder) {
-        Storage storage = new Storage(HadoopSettings.of(spark));
+        Storage storage = HadoopSettings.storage(spark);
         return (storage.qualified(run) + "/").startsWith(storage.qualified(folder) + "/");
     }
 

@@ -61,7 +61,7 @@ public final class StepChannel implements StepListener {
             return CLOSED;
         }
         requests.add(Request.valueOf(request));
-        return take(replies);
+        return ScriptChannel.take(replies);
     }
 
     /** Unblocks the caller's thread and the training thread. A run that has not ended continues on its own. */
@@ -129,15 +129,6 @@ public final class StepChannel implements StepListener {
     }
 
     private Request nextRequest() {
-        return closed ? Request.NEXT : take(requests);
-    }
-
-    private static <T> T take(BlockingQueue<T> queue) {
-        try {
-            return queue.take();
-        } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
-            throw new RunException(FailureKind.STOPPED, "Stopped", e);
-        }
+        return closed ? Request.NEXT : ScriptChannel.take(requests);
     }
 }

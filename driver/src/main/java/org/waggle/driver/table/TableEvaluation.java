@@ -16,6 +16,7 @@ import org.waggle.driver.run.journal.Reports;
 import org.waggle.driver.spark.HadoopSettings;
 import org.waggle.driver.spark.SparkSessions;
 import org.waggle.driver.train.context.StopSignal;
+import org.waggle.driver.train.phase.PhasePlugin;
 import org.waggle.driver.train.rollout.StepMetrics;
 import org.waggle.executor.inference.ModelLoader;
 import org.waggle.executor.model.Model;
@@ -39,9 +40,9 @@ public record TableEvaluation(
     public SortedMap<String, Double> in(SparkSession session, StopSignal stop) {
         JavaSparkContext spark = JavaSparkContext.fromSparkContext(session.sparkContext());
         return SparkSessions.within(session, () -> {
-            Recipe recipe = training.read(
-                    spark, TableTraining.components(), "evaluation", warning -> {}, Evaluation.progress());
-            Evaluation.Subject subject = subject(recipe, new Storage(HadoopSettings.of(spark)));
+            Recipe recipe =
+                    training.read(spark, PhasePlugin.components(), "evaluation", warning -> {}, Evaluation.progress());
+            Evaluation.Subject subject = subject(recipe, HadoopSettings.storage(spark));
             SortedMap<String, Double> means = new TreeMap<>();
             Evaluation.run(spark, recipe, subject, Optional.empty(), Optional.empty(), stop)
                     .forEach((name, measurement) -> means.put(name, measurement.mean()));
@@ -51,7 +52,7 @@ public record TableEvaluation(
 
     /** Returns the tokens that the model's run has trained on, which TRL logs with each evaluation; 0 without a run. */
     public double trainedTokens(SparkSession spark) {
-        RunFolders runs = new RunFolders(new Storage(HadoopSettings.of(spark)));
+        RunFolders runs = new RunFolders(HadoopSettings.storage(spark));
         return model == null || !runs.isRun(model)
                 ? 0
                 : StepMetrics.tokensSoFar(Reports.lines(runs.storage(), runs.open(model)), new WeightedSums());

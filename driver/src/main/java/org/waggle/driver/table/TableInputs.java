@@ -22,7 +22,6 @@ import org.apache.spark.sql.types.StructField;
 import org.apache.spark.sql.types.StructType;
 import org.waggle.common.failure.RunException;
 import org.waggle.common.recipe.PromptRecipe;
-import org.waggle.common.storage.Storage;
 import org.waggle.common.warning.ModelWarning;
 import org.waggle.driver.dataset.format.InferenceRows;
 import org.waggle.driver.dataset.image.ImageRows;
@@ -237,7 +236,6 @@ record TableInputs(TableColumns table, InferenceModel model, Map<String, String>
         Map<String, String> columns = new TreeMap<>(roles);
         // Types do not show that a column of text holds conversations as JSON.
         Optional.ofNullable(roles.get(RowTask.PROMPT)).ifPresent(column -> columns.put(RowTask.MESSAGES, column));
-        return new ImageRows(
-                decoder, columns, MediaReferences.ofTable(new Storage(HadoopSettings.of(spark)), table.schema()));
+        return new ImageRows(decoder, columns, MediaReferences.ofTable(HadoopSettings.storage(spark), table.schema()));
     }
 }

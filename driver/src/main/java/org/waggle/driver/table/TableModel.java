@@ -112,7 +112,7 @@ public record TableModel(String key, InferenceModel model, long writtenMillis, i
     }
 
     private static Storage storage(SparkSession spark) {
-        return new Storage(HadoopSettings.of(spark));
+        return HadoopSettings.storage(spark);
     }
 
     /**

@@ -46,7 +46,6 @@ import org.waggle.driver.spark.Versions;
 import org.waggle.driver.train.context.StopSignal;
 import org.waggle.driver.train.context.Termination;
 import org.waggle.driver.train.phase.PhasePlugin;
-import org.waggle.executor.BuiltinPlugin;
 import org.waggle.executor.model.RunFolders;
 
 /**
@@ -67,18 +66,18 @@ public record TableTraining(String recipe, List<String> overrides, String run) {
      * holds a run.
      */
     public static String free(SparkSession spark, String run) {
-        Storage storage = new Storage(HadoopSettings.of(spark));
+        Storage storage = HadoopSettings.storage(spark);
         return Storage.shown(new RunFolder(storage.qualified(run)).free(storage).root());
     }
 
     /** Returns a model's path for use in a recipe. If {@code source} is a run, returns the path of its final model. */
     public static String model(SparkSession spark, String source) {
-        return new RunFolders(new Storage(HadoopSettings.of(spark))).forRecipe(source);
+        return new RunFolders(HadoopSettings.storage(spark)).forRecipe(source);
     }
 
     /** Returns a run's report so far as HTML; empty before its first step has ended. */
     public static String page(SparkSession spark, String run) {
-        Storage storage = new Storage(HadoopSettings.of(spark));
+        Storage storage = HadoopSettings.storage(spark);
         RunFolder folder = new RunFolder(storage.qualified(run));
         List<MetricsLine> lines = Reports.lines(storage, folder);
         return lines.isEmpty() ? "" : Reports.page(storage, folder, lines);
@@ -160,9 +159,9 @@ public record TableTraining(String recipe, List<String> overrides, String run) {
 
     private TrainingRun prepared(SparkSession spark, RunConsole console, StopSignal stop) {
         JavaSparkContext context = JavaSparkContext.fromSparkContext(spark.sparkContext());
-        Storage storage = new Storage(HadoopSettings.of(context));
+        Storage storage = HadoopSettings.storage(context);
         Path root = storage.qualified(run);
-        ComponentRegistry components = components();
+        ComponentRegistry components = PhasePlugin.components();
         new RunningCluster(context, console, stop::check).awaitAny();
         Recipe read = read(context, components, root.getName(), warning -> console.record(warning, 0), console);
         if (storage.exists(new RunFolder(root).recipe())) {
@@ -186,7 +185,7 @@ public record TableTraining(String recipe, List<String> overrides, String run) {
             String name,
             Consumer<Warning> logged,
             Log progress) {
-        Storage storage = new Storage(HadoopSettings.of(context));
+        Storage storage = HadoopSettings.storage(context);
         RunResolutionContext resolution = RunResolutionContext.forRun(
                         storage, context.getConf(), () -> new RunningCluster(context, progress::progress))
                 .scanningWith(new Scans(() -> context, progress));
@@ -225,12 +224,12 @@ public record TableTraining(String recipe, List<String> overrides, String run) {
             StopSignal stop,
             StepListener listener) {
         JavaSparkContext context = JavaSparkContext.fromSparkContext(spark.sparkContext());
-        Storage storage = new Storage(HadoopSettings.of(context));
+        Storage storage = HadoopSettings.storage(context);
         RunFolder folder = RunFolder.open(storage, storage.qualified(run));
         Recipe stored = new ExistingRun(context, folder).recipe(overrides);
         new RunningCluster(context, console, stop::check).awaitAny();
         try (Lease lease = Lease.acquire(storage, folder.lease())) {
-            new LengthChange(storage, folder, components()).store(stored);
+            new LengthChange(storage, folder, PhasePlugin.components()).store(stored);
             new ChangedInputs(context, folder).report(stored, console);
             TrainingRun training = new TrainingRun(context, stored, folder, console, stop).steeredBy(listener);
             return Termination.delayedFor(stop, () -> training.run(lease)).summary();
@@ -239,10 +238,6 @@ public record TableTraining(String recipe, List<String> overrides, String run) {
 
     /** Returns the keyword arguments of all training methods on the class path, including methods from plugins. */
     public static MethodKeywords keywords() {
-        return new MethodKeywords(components());
-    }
-
-    static ComponentRegistry components() {
-        return ComponentRegistry.of(new BuiltinPlugin(), new PhasePlugin());
+        return new MethodKeywords(PhasePlugin.components());
     }
 }

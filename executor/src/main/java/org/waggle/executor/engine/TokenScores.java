@@ -20,11 +20,6 @@ public record TokenScores(
         this(logp, entropy, values, means, new float[0], Teacher.Scores.NONE);
     }
 
-    /** Creates a text model's scores, without Gaussian means or top-1 flags. */
-    public TokenScores(float[] logp, float[] entropy, float[][] values) {
-        this(logp, entropy, values, new float[0][]);
-    }
-
     /** Returns whether all log-probabilities, entropies and values are finite. */
     public boolean areFinite() {
         return Stream.concat(Stream.of(logp, entropy), Stream.of(values)).allMatch(TokenScores::areFinite);

@@ -1,6 +1,5 @@
 package org.waggle.executor.evaluator;
 
-import java.util.Collection;
 import java.util.List;
 import java.util.SortedMap;
 import java.util.SortedSet;
@@ -8,8 +7,6 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import org.waggle.common.data.Default;
 import org.waggle.common.data.Doc;
-import org.waggle.common.data.Problem;
-import org.waggle.common.data.SamplingSettings;
 import org.waggle.common.data.ScoredGroup;
 import org.waggle.common.failure.Check;
 import org.waggle.common.spi.Evaluator;
@@ -27,7 +24,7 @@ public record ByColumn(
         List<String> values,
 
         @Default("pass-at-k") @Doc("Evaluator to apply.") Evaluator evaluator)
-        implements Evaluator {
+        implements EvaluatorWrapper {
     /** Checks that a column and at least one value are given, and that no value is blank or contains a slash. */
     public ByColumn {
         Check.that(!column.isBlank(), "column", "''", "must name a dataset column");
@@ -40,28 +37,8 @@ public record ByColumn(
         values = List.copyOf(values);
     }
 
-    @Override
-    public int problems() {
-        return evaluator.problems();
-    }
-
-    @Override
-    public int samples() {
-        return evaluator.samples();
-    }
-
-    @Override
-    public SamplingSettings sampling() {
-        return evaluator.sampling();
-    }
-
     private static String name(String value, String metric) {
         return value + "/" + metric;
-    }
-
-    @Override
-    public Problem asked(Problem problem) {
-        return evaluator.asked(problem);
     }
 
     @Override
@@ -90,15 +67,5 @@ public record ByColumn(
     public boolean usesGeometricMean(String metric) {
         String[] parts = metric.split("/", 2);
         return evaluator.usesGeometricMean(parts.length == 2 && values.contains(parts[0]) ? parts[1] : metric);
-    }
-
-    @Override
-    public boolean readsChannel(String name) {
-        return evaluator.readsChannel(name);
-    }
-
-    @Override
-    public String objection(Collection<String> channels) {
-        return evaluator.objection(channels);
     }
 }

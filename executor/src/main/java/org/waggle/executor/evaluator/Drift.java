@@ -1,6 +1,5 @@
 package org.waggle.executor.evaluator;
 
-import java.util.Collection;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Objects;
@@ -12,8 +11,6 @@ import java.util.TreeSet;
 import org.waggle.common.data.Completion;
 import org.waggle.common.data.Default;
 import org.waggle.common.data.Doc;
-import org.waggle.common.data.Problem;
-import org.waggle.common.data.SamplingSettings;
 import org.waggle.common.data.ScoredGroup;
 import org.waggle.common.spi.Evaluator;
 import org.waggle.common.spi.Sampler;
@@ -29,7 +26,7 @@ import org.waggle.common.spi.Sampler;
         + " divergence from that model in nats per completion (sequence-kl).")
 public record Drift(
         @Default("mean-score") @Doc("Evaluator whose completions are measured.")
-        Evaluator evaluator) implements Evaluator {
+        Evaluator evaluator) implements EvaluatorWrapper {
     /** Name of the perplexity metric. */
     public static final String PERPLEXITY = "perplexity";
 
@@ -79,37 +76,7 @@ public record Drift(
     }
 
     @Override
-    public int problems() {
-        return evaluator.problems();
-    }
-
-    @Override
-    public int samples() {
-        return evaluator.samples();
-    }
-
-    @Override
-    public SamplingSettings sampling() {
-        return evaluator.sampling();
-    }
-
-    @Override
     public Optional<Sampler> search() {
         return evaluator.search();
-    }
-
-    @Override
-    public Problem asked(Problem problem) {
-        return evaluator.asked(problem);
-    }
-
-    @Override
-    public boolean readsChannel(String name) {
-        return evaluator.readsChannel(name);
-    }
-
-    @Override
-    public String objection(Collection<String> channels) {
-        return evaluator.objection(channels);
     }
 }

@@ -66,6 +66,7 @@ public record TrainerScores(int microBatchTokens) implements Serializable {
                 each[item.samples()[0]] = new TokenScores(
                         Arrays.copyOfRange(all.logp(), from, to),
                         Arrays.copyOfRange(all.entropy(), from, to),
+                        new float[0][],
                         new float[0][]);
                 from = to;
             }

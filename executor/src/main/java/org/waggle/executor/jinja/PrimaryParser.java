@@ -6,14 +6,7 @@ import java.util.function.Supplier;
 import org.waggle.executor.jinja.Token.Kind;
 
 /** Parses primary expressions: names, numbers, strings and bracketed expressions. */
-final class PrimaryParser {
-    private final TokenStream tokens;
-    private final ExpressionParser expressions;
-
-    PrimaryParser(TokenStream tokens, ExpressionParser expressions) {
-        this.tokens = tokens;
-        this.expressions = expressions;
-    }
+record PrimaryParser(TokenStream tokens, ExpressionParser expressions) {
 
     Expression primary() {
         Token token = tokens.next();

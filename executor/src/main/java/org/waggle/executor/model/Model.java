@@ -68,11 +68,6 @@ public record Model(ModelSpec spec, InitialWeights weights, InitialWeights base,
         }
     }
 
-    /** A model with random weights. */
-    public static Model random(String name, RandomLlama recipe, Seed runSeed) {
-        return random(name, recipe, runSeed, 0);
-    }
-
     /**
      * Returns a model with random weights.
      *

@@ -241,7 +241,7 @@ public final class Models {
         }
         return judges
                 ? Model.random(name, (RandomLlama) model, new Seed(recipe.seed()), values)
-                : Model.random(name, (RandomLlama) model, new Seed(recipe.seed()))
+                : Model.random(name, (RandomLlama) model, new Seed(recipe.seed()), 0)
                         .withValues(head);
     }
 

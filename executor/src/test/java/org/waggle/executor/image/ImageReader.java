@@ -64,7 +64,7 @@ final class ImageReader implements Policy {
     @Override
     public TokenScores score(TokenBatch batch, double temperature) {
         read(batch.tokens().limit(batch.computed()));
-        return new TokenScores(new float[batch.scored()], new float[batch.scored()], new float[0][]);
+        return new TokenScores(new float[batch.scored()], new float[batch.scored()], new float[0][], new float[0][]);
     }
 
     @Override

@@ -87,7 +87,7 @@ public final class PolicyModel extends SamplingParams implements DefaultParamsWr
      * @throws org.waggle.common.failure.RunException if there is no such model
      */
     public static PolicyModel open(SparkSession spark, String path, String uid) {
-        Storage storage = new Storage(HadoopSettings.of(spark));
+        Storage storage = HadoopSettings.storage(spark);
         Path root = storage.qualified(path);
         if (storage.exists(new Path(root, "stages")) && storage.exists(new Path(root, "metadata"))) {
             throw RunException.input("Cannot load %s as a model: it is a pipeline (use PipelineModel.load)", path);
@@ -136,7 +136,7 @@ public final class PolicyModel extends SamplingParams implements DefaultParamsWr
 
     /** Returns the warnings of the run that trained this model, oldest first. A saved model keeps them. */
     public List<RunWarning> warnings() {
-        return new ModelWarnings(new Storage(HadoopSettings.of(SparkSession.active())), files()).read();
+        return new ModelWarnings(HadoopSettings.storage(SparkSession.active()), files()).read();
     }
 
     /** Makes the prompt column of training the default input column. */
@@ -189,7 +189,7 @@ public final class PolicyModel extends SamplingParams implements DefaultParamsWr
     public PolicyModel setSource(String value) {
         if (IN_PIPELINE.matcher(value).find()
                 && SparkSession.getDefaultSession().isDefined()) {
-            backUp(new Storage(HadoopSettings.of(SparkSession.active())), value);
+            backUp(HadoopSettings.storage(SparkSession.active()), value);
         }
         set(source, value);
         return this;
@@ -333,7 +333,7 @@ public final class PolicyModel extends SamplingParams implements DefaultParamsWr
         int usual = MAX_TOKENS < model.contextLength() ? MAX_TOKENS : model.contextLength() / 2;
         if (hasSampler() && getOrDefault(replyCol).isEmpty()) {
             SamplerSpec spec = new SamplerSpec("sampler", getOrDefault(sampler()), "reward", getOrDefault(reward()));
-            boolean hasLabels = spec.hasLabels(new Storage(HadoopSettings.of(table.sparkSession())));
+            boolean hasLabels = spec.hasLabels(HadoopSettings.storage(table.sparkSession()));
             SamplingSettings settings = sampling(hasLabels ? Optional.empty() : trained, usual);
             return model.searched(table.toDF(), input, output, settings, draws, spec);
         }

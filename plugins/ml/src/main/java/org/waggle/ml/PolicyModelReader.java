@@ -2,7 +2,6 @@ package org.waggle.ml;
 
 import org.apache.hadoop.fs.Path;
 import org.apache.spark.ml.param.Param;
-import org.waggle.common.storage.Storage;
 import org.waggle.common.warning.ScriptWarning;
 import org.waggle.driver.spark.HadoopSettings;
 import org.waggle.driver.table.InferenceHints;
@@ -20,7 +19,7 @@ final class PolicyModelReader extends ParamsReader<PolicyModel> {
                 model,
                 model.reward(),
                 path + " was saved with a reward, which is not loaded; call setReward to use one");
-        return model.readFrom(new Storage(HadoopSettings.of(sc())), new Path(path));
+        return model.readFrom(HadoopSettings.storage(sc()), new Path(path));
     }
 
     private static void unload(PolicyModel model, Param<String> param, String warning) {

@@ -202,6 +202,6 @@ final class PolicyModelWriter extends MLWriter {
     }
 
     private Storage storage() {
-        return new Storage(HadoopSettings.of(sc()));
+        return HadoopSettings.storage(sc());
     }
 }

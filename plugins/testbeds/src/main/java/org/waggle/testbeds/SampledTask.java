@@ -26,7 +26,9 @@ public interface SampledTask extends Task, NoisyDemonstrations {
 
     /** Probability that a demonstration answers another question, in [0, 1]. */
     @Override
-    double demonstrationNoise();
+    default double demonstrationNoise() {
+        return 0;
+    }
 
     /** Samples a problem from a split. */
     Problem sample(Seed seed, Split split);

@@ -36,7 +36,7 @@ public final class Doctor {
             JavaSparkContext spark, Path beside, Optional<Record> recipe, Optional<RunMemory> need, Log log) {
         // This also gives all of a standalone cluster's executors the time to register.
         int executors = new RunningCluster(spark, log).size().executors();
-        Storage storage = new Storage(HadoopSettings.of(spark));
+        Storage storage = HadoopSettings.storage(spark);
         Round round = Round.begun(storage, beside);
         try {
             Cluster cluster = inspectCluster(spark, storage, round, need);

@@ -24,6 +24,7 @@ import org.waggle.driver.cli.option.YamlArgument;
 import org.waggle.driver.run.evaluation.TaskEvaluation;
 import org.waggle.driver.run.resolve.RunResolutionContext;
 import org.waggle.driver.run.resolve.SamplerSpec;
+import org.waggle.driver.train.phase.PhasePlugin;
 import org.waggle.executor.evaluator.CombinedEvaluator;
 import org.waggle.executor.evaluator.MajorityAtK;
 import org.waggle.executor.evaluator.PassAtK;
@@ -175,7 +176,7 @@ final class TaskOptions {
         if (task == null) {
             throw RunException.input("Missing value: --task");
         }
-        RecipeReader reader = new RecipeReader(RecipeOptions.components(), context);
+        RecipeReader reader = new RecipeReader(PhasePlugin.components(), context);
         SortedMap<String, Reward> rewards = new YamlArgument(reward == null ? "exact-match" : reward)
                 .read("--reward", reader::rewards)
                 .channels();

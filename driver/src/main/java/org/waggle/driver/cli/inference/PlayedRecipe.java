@@ -10,6 +10,7 @@ import org.waggle.driver.cli.option.RecipeOptions;
 import org.waggle.driver.cli.option.RecipeText;
 import org.waggle.driver.run.resolve.EnvironmentSpec;
 import org.waggle.driver.run.resolve.RunResolutionContext;
+import org.waggle.driver.train.phase.PhasePlugin;
 import org.waggle.executor.model.RunFolders;
 
 /**
@@ -31,8 +32,8 @@ record PlayedRecipe(String source, EnvironmentSpec environment, RecipeOptions op
     <T extends Record> T part(Class<T> kind) {
         RecipeText text = text();
         RecipeReader reader = environment.run().isPresent()
-                ? new RecipeReader(RecipeOptions.components())
-                : new RecipeReader(RecipeOptions.components(), context);
+                ? new RecipeReader(PhasePlugin.components())
+                : new RecipeReader(PhasePlugin.components(), context);
         return reader.part(kind, text.name(), text.text(), options.overrides());
     }
 

@@ -22,7 +22,6 @@ import org.waggle.driver.run.preflight.RecipeValidation;
 import org.waggle.driver.run.resolve.ReplayQueries;
 import org.waggle.driver.run.resolve.RunResolutionContext;
 import org.waggle.driver.train.phase.PhasePlugin;
-import org.waggle.executor.BuiltinPlugin;
 import picocli.CommandLine.Option;
 
 /** Options of every command that reads a recipe. */
@@ -53,7 +52,7 @@ public final class RecipeOptions {
 
     /** Resolves a recipe for training, and validates its models and the first problems of its tasks. */
     public static Recipe tried(RecipeText recipe, List<String> overrides, RunResolutionContext context) {
-        ComponentRegistry components = components();
+        ComponentRegistry components = PhasePlugin.components();
         components.replaced().forEach(replaced -> context.warn(SetupWarning.REPLACED_COMPONENT.of(replaced)));
         Recipe tried = new RecipeReader(components, context)
                 .read(
@@ -67,12 +66,12 @@ public final class RecipeOptions {
 
     /** Parses a recipe with its overrides, without inspecting its models or data. */
     public static RawRecipe readRaw(RecipeText recipe, List<String> overrides, RunResolutionContext context) {
-        return new RecipeReader(components(), context).readRaw(recipe.name(), recipe.text(), overrides);
+        return new RecipeReader(PhasePlugin.components(), context).readRaw(recipe.name(), recipe.text(), overrides);
     }
 
     /** Resolves a user's recipe without the checks for training. */
     public static Recipe read(RecipeText recipe, List<String> overrides, RunResolutionContext context) {
-        return new RecipeReader(components(), context).read(recipe.name(), recipe.text(), overrides);
+        return new RecipeReader(PhasePlugin.components(), context).read(recipe.name(), recipe.text(), overrides);
     }
 
     /** The resolved recipe of a run. */
@@ -87,7 +86,7 @@ public final class RecipeOptions {
 
     /** Returns a run's recipe with the changes that {@link RecipeReader#resumed} allows. */
     public Recipe resumed(Storage storage, org.apache.hadoop.fs.Path file, List<String> changes) {
-        return new RecipeReader(components())
+        return new RecipeReader(PhasePlugin.components())
                 .resumed(file.toString(), new String(storage.read(file), StandardCharsets.UTF_8), changes);
     }
 
@@ -98,22 +97,17 @@ public final class RecipeOptions {
 
     /** Returns a recipe writer that can serialize all built-in and plugin components. */
     public RecipeWriter writer() {
-        return new RecipeWriter(components());
+        return new RecipeWriter(PhasePlugin.components());
     }
 
     /** Returns a reader of recipe fragments, for commands that run locally. */
     public static RecipeReader parts() {
-        return new RecipeReader(components(), new SparkOptions().resolutionContext());
-    }
-
-    /** Returns the built-in components and those of all plugins. */
-    public static ComponentRegistry components() {
-        return ComponentRegistry.of(new BuiltinPlugin(), new PhasePlugin());
+        return new RecipeReader(PhasePlugin.components(), new SparkOptions().resolutionContext());
     }
 
     /** Parses a run's stored recipe, which is already resolved. */
     public static Recipe complete(String source, String text, List<String> overrides) {
-        return new RecipeReader(components()).read(source, text, overrides);
+        return new RecipeReader(PhasePlugin.components()).read(source, text, overrides);
     }
 
     /** Reads a local recipe file, or throws a {@link RunException} with the reason. */

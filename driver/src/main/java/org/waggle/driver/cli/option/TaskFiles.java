@@ -41,7 +41,7 @@ public record TaskFiles(LazySpark spark) {
         if (!(DerivedTask.source(task) instanceof RowTask)) {
             return task;
         }
-        Storage storage = new Storage(HadoopSettings.of(spark.context()));
+        Storage storage = HadoopSettings.storage(spark.context());
         Path folder = snapshot.filter(stored -> Datasets.areAt(storage, stored)).orElseGet(() -> spark.folder("task"));
         return Datasets.opened(spark.context(), task, model, required, folder, System.err::println);
     }

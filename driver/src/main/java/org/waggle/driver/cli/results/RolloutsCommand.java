@@ -85,7 +85,7 @@ public final class RolloutsCommand implements Callable<Integer> {
     private int show(SparkSession session, String table) {
         try {
             DriverFiles files = DriverFiles.of(session);
-            Storage storage = new Storage(HadoopSettings.of(session));
+            Storage storage = HadoopSettings.storage(session);
             Path root = new Path(table);
             session.sql(new RolloutTable(storage, files.readable(root)).query()).createOrReplaceTempView("rollouts");
             session.sql(RolloutPairs.SQL).createOrReplaceTempView("rollout_pairs");

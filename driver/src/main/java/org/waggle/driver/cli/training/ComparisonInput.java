@@ -14,6 +14,7 @@ import org.waggle.driver.cli.option.RecipeOptions;
 import org.waggle.driver.cli.option.RecipeText;
 import org.waggle.driver.report.compare.Arm;
 import org.waggle.driver.report.compare.ArmsFile;
+import org.waggle.driver.train.phase.PhasePlugin;
 
 /** The arms file of {@code waggle compare}, and the recipe and overrides of each arm. */
 final class ComparisonInput {
@@ -74,7 +75,7 @@ final class ComparisonInput {
     }
 
     private ArmsFile read(Function<ArmsFile, Optional<DeferredRecipeError>> check) {
-        return new RecipeReader(RecipeOptions.components()).read(ArmsFile.class, path.toString(), text, check);
+        return new RecipeReader(PhasePlugin.components()).read(ArmsFile.class, path.toString(), text, check);
     }
 
     private Path path(Arm arm) {

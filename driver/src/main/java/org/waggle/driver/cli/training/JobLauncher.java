@@ -22,10 +22,11 @@ import org.waggle.driver.run.arms.ArmRuns;
 import org.waggle.driver.run.job.JobRun;
 import org.waggle.driver.run.resolve.LazySpark;
 import org.waggle.driver.train.context.StopSignal;
+import org.waggle.driver.train.phase.PhasePlugin;
 
 /** Launches recipes that have the key {@code job}. */
 final class JobLauncher implements Launcher<JobRecipe> {
-    private final JobRecipes recipes = new JobRecipes(RecipeOptions.components());
+    private final JobRecipes recipes = new JobRecipes(PhasePlugin.components());
     private final List<String> overrides;
     private final SparkOptions spark;
     private final Storage storage;

@@ -3,7 +3,7 @@ package org.waggle.driver.cli.training;
 import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
 import org.waggle.common.recipe.catalog.MethodReference;
-import org.waggle.driver.cli.option.RecipeOptions;
+import org.waggle.driver.train.phase.PhasePlugin;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Parameters;
 
@@ -29,7 +29,7 @@ public final class MethodsCommand implements Callable<Integer> {
 
     @Override
     public Integer call() {
-        MethodReference reference = new MethodReference(RecipeOptions.components());
+        MethodReference reference = new MethodReference(PhasePlugin.components());
         System.out.print(name == null ? reference.list() : reference.page(name));
         return 0;
     }

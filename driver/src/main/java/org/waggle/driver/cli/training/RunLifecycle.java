@@ -93,7 +93,7 @@ record RunLifecycle<R>(Launcher<R> launcher, SparkOptions spark, Duration grace)
             String command = ResumeHint.of(folder, context).command();
             StopSignal stop = launcher.stopSignal(context);
             String summary = Termination.during(stop, grace, () -> {
-                try (Lease lease = takeLease.apply(new Storage(HadoopSettings.of(context)), folder.lease())) {
+                try (Lease lease = takeLease.apply(HadoopSettings.storage(context), folder.lease())) {
                     prepareFolder.accept(context);
                     notice.advise(launcher.stopNotice(recipe, command));
                     return launcher.run(context, recipe, folder, stop, lease);

@@ -136,8 +136,7 @@ public final class ScheduledCommand implements Callable<Integer> {
                     context,
                     folder,
                     read,
-                    new RecipeTexts(
-                            file -> recipes.stored(new Storage(HadoopSettings.of(context)), file), recipes::write),
+                    new RecipeTexts(file -> recipes.stored(HadoopSettings.storage(context), file), recipes::write),
                     console);
             SeriesResult outcome =
                     Termination.during(new StopSignal(runs::stop), grace, () -> next(context, runs, folder));
@@ -148,7 +147,7 @@ public final class ScheduledCommand implements Callable<Integer> {
     }
 
     private static SeriesResult next(JavaSparkContext context, Series runs, SeriesFolder folder) {
-        try (Lease held = RunLifecycle.awaitLease(new Storage(HadoopSettings.of(context)), folder.lease())) {
+        try (Lease held = RunLifecycle.awaitLease(HadoopSettings.storage(context), folder.lease())) {
             return runs.next(Instant.now(), held, RunLifecycle::awaitLease);
         }
     }

@@ -28,6 +28,7 @@ import org.waggle.driver.run.resolve.LazySpark;
 import org.waggle.driver.run.resolve.RunResolutionContext;
 import org.waggle.driver.spark.HadoopSettings;
 import org.waggle.driver.train.context.StopSignal;
+import org.waggle.driver.train.phase.PhasePlugin;
 
 /** Launches recipes that train models. */
 final class TrainingLauncher implements Launcher<Recipe> {
@@ -55,7 +56,7 @@ final class TrainingLauncher implements Launcher<Recipe> {
 
     @Override
     public void storeChanges(Recipe recipe, RunFolder folder) {
-        new LengthChange(storage, folder, RecipeOptions.components()).store(recipe);
+        new LengthChange(storage, folder, PhasePlugin.components()).store(recipe);
     }
 
     @Override
@@ -170,7 +171,7 @@ final class TrainingLauncher implements Launcher<Recipe> {
         public void create(JavaSparkContext context, Recipe recipe, RunFolder folder) {
             new RunSetup(context, recipe, recipes.write(recipe), console).of(folder.root());
             hasCreatedRun = true;
-            new Storage(HadoopSettings.of(context))
+            HadoopSettings.storage(context)
                     .replace(folder.rawRecipe(), given.text().getBytes(StandardCharsets.UTF_8));
         }
     }

@@ -51,11 +51,6 @@ public record InferenceRows(String prompt, Map<String, String> parts, boolean ha
 
     private static final String NO_TEXT = "no text";
 
-    /** Creates a reader that treats a final assistant turn as a prefill only if the row itself requests that. */
-    public InferenceRows(String prompt, Map<String, String> parts, boolean hasTemplate) {
-        this(prompt, parts, hasTemplate, new PromptRecipe.Plain());
-    }
-
     /** A completion to score, and the problem that it answers. */
     public record Reply(Problem problem, String text) {}
 

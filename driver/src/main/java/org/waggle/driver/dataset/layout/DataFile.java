@@ -32,6 +32,7 @@ public record DataFile(FileStatus status, String name, Use use, String note, Str
         return as(other, why, group);
     }
 
+    /** Returns this file with another use, the reason for it, and another group. */
     public DataFile as(Use other, String why, String within) {
         return new DataFile(status, name, other, why, within);
     }

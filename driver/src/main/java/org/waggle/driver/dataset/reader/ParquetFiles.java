@@ -53,7 +53,7 @@ public final class ParquetFiles {
      * @throws RunException if one is unreadable
      */
     public ParquetFiles(SparkSession spark, List<FileStatus> files) {
-        storage = new Storage(HadoopSettings.of(spark));
+        storage = HadoopSettings.storage(spark);
         pageLimit = pageLimit(spark);
         Map<MessageType, MessageType> schemas = new ConcurrentHashMap<>();
         footers = files.parallelStream().map(file -> footer(file, schemas)).toList();

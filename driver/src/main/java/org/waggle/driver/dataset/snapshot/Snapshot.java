@@ -217,7 +217,7 @@ public record Snapshot(
     }
 
     Storage storage() {
-        return new Storage(HadoopSettings.of(spark));
+        return HadoopSettings.storage(spark);
     }
 
     DataOrigins origins() {

@@ -14,7 +14,6 @@ import org.apache.spark.sql.SparkSession;
 import org.apache.spark.sql.types.StructField;
 import org.apache.spark.sql.types.StructType;
 import org.waggle.common.storage.LiteralPaths;
-import org.waggle.common.storage.Storage;
 import org.waggle.driver.dataset.reader.ParquetFiles;
 import org.waggle.driver.dataset.reader.ReadFailure;
 import org.waggle.driver.dataset.reader.RowColumns;
@@ -35,8 +34,8 @@ public record ParquetRows(ParquetFiles footers, Dataset<Row> located, StructType
                 .map(group -> group.getKey().restore(located(merged(spark, group.getValue()))))
                 .reduce((first, second) -> first.unionByName(second, true))
                 .orElseThrow();
-        Dataset<Row> located = PartitionColumns.of(new Storage(HadoopSettings.of(spark)), path, files)
-                .addTo(stored, col(RowColumns.FILE));
+        Dataset<Row> located =
+                PartitionColumns.of(HadoopSettings.storage(spark), path, files).addTo(stored, col(RowColumns.FILE));
         StructType schema = located.drop(RowColumns.FILE, RowColumns.ROW).schema();
         return new ParquetRows(footers, located, footers.withJsonMarked(schema));
     }

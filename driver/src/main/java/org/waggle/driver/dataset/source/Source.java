@@ -24,7 +24,6 @@ import org.apache.spark.sql.types.StructField;
 import org.apache.spark.sql.types.StructType;
 import org.waggle.common.failure.RunException;
 import org.waggle.common.storage.SerializableStorage;
-import org.waggle.common.storage.Storage;
 import org.waggle.driver.dataset.imagefolder.ImageColumns;
 import org.waggle.driver.dataset.reader.ColumnDecoder;
 import org.waggle.driver.dataset.reader.ColumnPreview;
@@ -117,8 +116,7 @@ public record Source(org.apache.spark.sql.Dataset<Row> rows, RowDecoder decoder,
                 DriverFiles.of(spark).readable(files),
                 spark.sessionState().conf().filesMaxPartitionBytes(),
                 spark.sparkContext().defaultParallelism());
-        PartitionColumns partitions =
-                PartitionColumns.of(new Storage(HadoopSettings.of(spark)), settings.path(), files);
+        PartitionColumns partitions = PartitionColumns.of(HadoopSettings.storage(spark), settings.path(), files);
         Set<String> stored = required(settings);
         stored.removeAll(partitions.types().keySet());
         FileRecords records =

@@ -109,7 +109,7 @@ public final class ArmRuns implements ArmRunner {
         this.arms = arms;
         this.writer = writer;
         this.console = console;
-        this.storage = new Storage(HadoopSettings.of(spark));
+        this.storage = HadoopSettings.storage(spark);
     }
 
     /** Returns the name of an arm's run with the given seed: {@code ARM-seed-N}. */

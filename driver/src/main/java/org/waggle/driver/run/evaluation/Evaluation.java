@@ -69,7 +69,7 @@ public final class Evaluation {
     /** Like {@link #run}, for the recipe's initial model. */
     public static SortedMap<String, Measurement> ofInitialModel(
             JavaSparkContext spark, Recipe recipe, RunFolder run, int step) {
-        Storage storage = new Storage(HadoopSettings.of(spark));
+        Storage storage = HadoopSettings.storage(spark);
         Model model = Models.ofNodes(new StoredPaths(storage, run).resolve(recipe), storage)
                 .get(0);
         return run(spark, recipe, model, Optional.of(run.data()), Optional.of(run), step);
@@ -104,7 +104,7 @@ public final class Evaluation {
             Optional<RunFolder> run,
             StopSignal stop) {
         Model model = subject.model();
-        Storage storage = new Storage(HadoopSettings.of(spark));
+        Storage storage = HadoopSettings.storage(spark);
         Map<String, PythonCode> code = run.map(folder -> new StoredCode(storage, folder).read(given))
                 .orElseGet(() -> StoredCode.originals(given));
         Recipe recipe = prepared(

@@ -24,6 +24,7 @@ import org.waggle.common.data.StopReason;
 import org.waggle.common.data.TokenTrace;
 import org.waggle.common.failure.RunException;
 import org.waggle.common.recipe.FailedReward;
+import org.waggle.common.recipe.PromptRecipe;
 import org.waggle.common.recipe.RewardRecipe;
 import org.waggle.driver.dataset.format.InferenceRows;
 import org.waggle.driver.dataset.schema.BadRow;
@@ -146,7 +147,7 @@ public record TextScorer(ScoreWorker rewards, Function<String, int[]> tokens) {
         try {
             return column.isEmpty()
                     ? new Problem("", line.shown(PROMPT), "", Map.of())
-                    : new InferenceRows(column.get(), parts, true).problem(line.fields());
+                    : new InferenceRows(column.get(), parts, true, new PromptRecipe.Plain()).problem(line.fields());
         } catch (BadRow e) {
             throw RunException.input("Cannot read %s: %s", line.place(), e.reason());
         }

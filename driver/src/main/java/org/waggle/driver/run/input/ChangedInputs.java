@@ -13,7 +13,7 @@ import org.waggle.driver.spark.files.PlainRewardFiles;
 public record ChangedInputs(JavaSparkContext spark, RunFolder folder) {
     /** Warns of each one that has changed. */
     public void report(Recipe stored, Log log) {
-        Storage storage = new Storage(HadoopSettings.of(spark));
+        Storage storage = HadoopSettings.storage(spark);
         Recipe recipe = new StoredPaths(storage, folder).resolve(stored);
         new ChangedData(spark, folder, log).warnings(recipe).forEach(log::warn);
         new PlainRewardFiles(storage, folder).warnings(recipe).forEach(log::warn);

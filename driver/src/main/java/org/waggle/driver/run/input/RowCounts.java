@@ -13,7 +13,6 @@ import org.waggle.common.recipe.Passes;
 import org.waggle.common.recipe.PhaseRecipe;
 import org.waggle.common.recipe.Recipe;
 import org.waggle.common.spi.Task;
-import org.waggle.common.storage.Storage;
 import org.waggle.common.warning.Log;
 import org.waggle.driver.dataset.Datasets;
 import org.waggle.driver.dataset.snapshot.RowSample;
@@ -96,9 +95,8 @@ public final class RowCounts {
         if (isQuery(phase)) {
             return List.of(phase.task());
         }
-        ModelSpec model = Models.ofRun(part, new Storage(HadoopSettings.of(spark)), folder)
-                .get(0)
-                .spec();
+        ModelSpec model =
+                Models.ofRun(part, HadoopSettings.storage(spark), folder).get(0).spec();
         Recipe bound = new TableSnapshots(spark, folder.tables(), Optional.empty(), log).bind(part);
         return List.of(Datasets.opened(
                 spark, phase.task(), model, RequiredColumns.of(bound, phase), folder.dataOfPhase(phase.name()), log));

@@ -24,7 +24,7 @@ public final class RunData {
 
     /** Returns the recipe bound to the run's snapshots, which are written if they are missing. */
     public static Recipe opened(JavaSparkContext spark, Recipe recipe, RunFolder folder, Log log) {
-        Storage storage = new Storage(HadoopSettings.of(spark));
+        Storage storage = HadoopSettings.storage(spark);
         List<Model> models = Models.ofRun(recipe, storage, folder);
         Recipe bound = new TableSnapshots(spark, folder.tables(), Optional.empty(), log).bind(recipe);
         Recipe opened = Datasets.opened(spark, bound, models.get(0).spec(), folder.data(), log);

@@ -28,7 +28,7 @@ public record RunResources(JavaSparkContext spark, RunFolder folder) {
      * @throws org.waggle.common.failure.RunException if an executor cannot read something that the remaining steps need
      */
     public Recipe prepare(Recipe stored, Lengths lengths, int finished) {
-        Storage storage = new Storage(HadoopSettings.of(spark));
+        Storage storage = HadoopSettings.storage(spark);
         Recipe recipe = new StoredPaths(storage, folder).resolve(stored);
         requireFolders(recipe);
         List<PhaseRecipe> remaining = remaining(recipe.phases(), lengths, finished);
@@ -74,7 +74,7 @@ public record RunResources(JavaSparkContext spark, RunFolder folder) {
         shared.requireSameFolder(folder.root(), "the run folder (%s)".formatted(Term.RUN_OPTION.of()));
         if (recipe.rollouts() instanceof RolloutsRecipe.Vllm vllm) {
             shared.requireSameFolder(
-                    Publications.folderOf(vllm, new Storage(HadoopSettings.of(spark)), folder), "rollouts.folder");
+                    Publications.folderOf(vllm, HadoopSettings.storage(spark), folder), "rollouts.folder");
         }
     }
 }

@@ -62,7 +62,7 @@ public final class JobRun {
         this.spark = spark;
         this.recipe = recipe;
         this.folder = folder;
-        this.storage = new Storage(HadoopSettings.of(spark));
+        this.storage = HadoopSettings.storage(spark);
         this.console = console;
         this.stop = stop;
     }
@@ -80,7 +80,7 @@ public final class JobRun {
 
     /** Creates the folder of a new run. The recipe is written last, so a failed start leaves no run behind. */
     public static void prepare(JavaSparkContext spark, JobRecipe recipe, Path root, String recipeYaml) {
-        Storage storage = new Storage(HadoopSettings.of(spark));
+        Storage storage = HadoopSettings.storage(spark);
         new ClusterResources(spark).prepare(recipe);
         RunFolder folder = RunFolder.create(storage, root);
         new StoredPaths(storage, folder).store(recipe);

@@ -19,7 +19,6 @@ import org.waggle.driver.run.input.StoredCode;
 import org.waggle.driver.run.input.StoredPaths;
 import org.waggle.driver.spark.files.ClusterResources;
 import org.waggle.driver.train.phase.PhasePlugin;
-import org.waggle.executor.BuiltinPlugin;
 import org.waggle.executor.environment.PythonEnvironment;
 import org.waggle.executor.inference.EpisodeRunner;
 import org.waggle.executor.model.RunFolders;
@@ -40,7 +39,7 @@ public record EnvironmentSpec(EnvironmentRecipe recipe, Optional<RunFolder> run,
      * @throws RunException if it is invalid, or has no environment
      */
     public static EnvironmentSpec read(RunResolutionContext context, String name, String spec, List<String> overrides) {
-        ComponentRegistry components = ComponentRegistry.of(new BuiltinPlugin(), new PhasePlugin());
+        ComponentRegistry components = PhasePlugin.components();
         RunFolders runs = new RunFolders(context.storage());
         if (isPath(spec) && runs.isRun(spec)) {
             if (typeOfRun(runs, spec).isEmpty()) {

@@ -12,13 +12,11 @@ import org.waggle.common.recipe.SamplerFit;
 import org.waggle.common.recipe.resolve.CompletionLimits;
 import org.waggle.common.recipe.resolve.RecipeReader;
 import org.waggle.common.spi.Component;
-import org.waggle.common.spi.ComponentRegistry;
 import org.waggle.common.spi.Sampler;
 import org.waggle.common.storage.Storage;
 import org.waggle.driver.run.preflight.MediaCheck;
 import org.waggle.driver.train.phase.PhasePlugin;
 import org.waggle.driver.train.phase.RunRules;
-import org.waggle.executor.BuiltinPlugin;
 import org.waggle.executor.inference.ComponentModels;
 import org.waggle.executor.policy.ModelSpec;
 import org.waggle.executor.policy.SlotPlanner;
@@ -45,7 +43,7 @@ public record SamplerSpec(String samplerName, String sampler, String rewardName,
      */
     public SamplerRunner read(
             RunResolutionContext context, ModelSpec model, SamplingSettings settings, int samples, Seed seed) {
-        RecipeReader reader = new RecipeReader(ComponentRegistry.of(new BuiltinPlugin(), new PhasePlugin()), context);
+        RecipeReader reader = new RecipeReader(PhasePlugin.components(), context);
         Sampler read =
                 yaml(context.storage(), samplerName, sampler, (source, text) -> reader.sampler(source, text, settings));
         requireSupport(samplerName, read, model);

@@ -55,7 +55,7 @@ public final class Series {
         this.recipe = recipe;
         this.texts = texts;
         this.console = console;
-        this.storage = new Storage(HadoopSettings.of(spark));
+        this.storage = HadoopSettings.storage(spark);
         this.training = StopSignal.of(spark);
     }
 

@@ -86,7 +86,7 @@ public record Session(
                 code,
                 Optional.empty(),
                 Map.of());
-        Storage storage = new Storage(HadoopSettings.of(spark));
+        Storage storage = HadoopSettings.storage(spark);
         UpdateStage update = new UpdateStage(context);
         RunRdds.begin(spark, context.run());
         InitialStage initial = new InitialStage(context, update);

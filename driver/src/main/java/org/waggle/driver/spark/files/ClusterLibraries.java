@@ -13,7 +13,7 @@ import org.waggle.driver.spark.HadoopSettings;
 public record ClusterLibraries(JavaSparkContext spark) {
     /** Returns the dependencies of a recipe, or of any record, map or list of components. */
     public List<NativeDependency> of(Object root) {
-        Storage storage = new Storage(HadoopSettings.of(spark));
+        Storage storage = HadoopSettings.storage(spark);
         return Components.find(root, NativeDependency.Dependent.class).stream()
                 .distinct()
                 .flatMap(component -> component.nativeDependencies(storage).stream())

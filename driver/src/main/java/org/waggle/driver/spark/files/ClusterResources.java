@@ -193,6 +193,6 @@ public record ClusterResources(JavaSparkContext spark, Map<String, PythonCode> s
     }
 
     private Storage storage() {
-        return new Storage(HadoopSettings.of(spark));
+        return HadoopSettings.storage(spark);
     }
 }

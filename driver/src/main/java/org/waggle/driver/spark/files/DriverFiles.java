@@ -51,7 +51,9 @@ public record DriverFiles(JavaSparkContext spark) {
      * files as the driver.
      */
     public Path readable(Path path) {
-        if (!isOnDriver(path) || areShared(below(storage(), qualified(path)).toList())) {
+        if (!isOnDriver(path)
+                || areShared(
+                        below(HadoopSettings.storage(spark), qualified(path)).toList())) {
             return path;
         }
         Path served = served(qualified(path));
@@ -91,7 +93,7 @@ public record DriverFiles(JavaSparkContext spark) {
     private FileEndpoint endpoint() {
         spark.hadoopConfiguration().set("fs.%s.impl".formatted(Storage.DRIVER), DriverFileSystem.class.getName());
         // Fills Hadoop's cache, where earlier copies of the configuration find the file system too.
-        storage().fileSystem(served(new Path("/")));
+        HadoopSettings.storage(spark).fileSystem(served(new Path("/")));
         return FileEndpoint.of(spark.env());
     }
 
@@ -121,11 +123,7 @@ public record DriverFiles(JavaSparkContext spark) {
     }
 
     private Path qualified(Path path) {
-        return storage().fileSystem(path).makeQualified(path);
-    }
-
-    private Storage storage() {
-        return new Storage(HadoopSettings.of(spark));
+        return HadoopSettings.storage(spark).fileSystem(path).makeQualified(path);
     }
 
     /**

@@ -10,7 +10,6 @@ import org.apache.hadoop.fs.Path;
 import org.apache.spark.api.java.JavaSparkContext;
 import org.waggle.common.failure.OneLine;
 import org.waggle.common.failure.RunException;
-import org.waggle.common.storage.Storage;
 import org.waggle.driver.spark.HadoopSettings;
 import org.waggle.executor.hub.ExecutorSnapshots;
 import org.waggle.executor.hub.HubCache;
@@ -56,7 +55,7 @@ public final class HubShipping {
     }
 
     static synchronized void ship(JavaSparkContext spark, HubId id) {
-        HubModels models = new HubModels(new Storage(HadoopSettings.of(spark)));
+        HubModels models = new HubModels(HadoopSettings.storage(spark));
         Map<HubId, SnapshotOffer> offers = HubEndpoint.offers(spark.env());
         List<SnapshotFile> known =
                 Optional.ofNullable(offers.get(id)).map(SnapshotOffer::files).orElse(List.of());

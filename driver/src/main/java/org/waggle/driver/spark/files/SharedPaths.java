@@ -23,7 +23,7 @@ public record SharedPaths(JavaSparkContext spark) {
      * @throws RunException if an executor does not share the folder, which is then removed if it is empty
      */
     public void requireSameFolder(Path folder, String what) {
-        Storage storage = new Storage(HadoopSettings.of(spark));
+        Storage storage = HadoopSettings.storage(spark);
         Path qualified = storage.fileSystem(folder).makeQualified(folder);
         storage.makeFolder(qualified);
         if (spark.isLocal() || !isLocal(qualified)) {
@@ -59,7 +59,7 @@ public record SharedPaths(JavaSparkContext spark) {
      * @throws RunException if it has not
      */
     public void requirePipelineMetadata(Path stage) {
-        Storage storage = new Storage(HadoopSettings.of(spark));
+        Storage storage = HadoopSettings.storage(spark);
         Path stages = storage.fileSystem(stage).makeQualified(stage).getParent();
         if (stages == null || !stages.getName().equals("stages")) {
             return;

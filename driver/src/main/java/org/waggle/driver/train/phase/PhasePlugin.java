@@ -3,6 +3,7 @@ package org.waggle.driver.train.phase;
 import org.waggle.common.recipe.PhaseRecipe;
 import org.waggle.common.spi.ComponentRegistry;
 import org.waggle.common.spi.Plugin;
+import org.waggle.executor.BuiltinPlugin;
 
 /** Registers the built-in phase types, and the methods based on them. */
 public final class PhasePlugin implements Plugin {
@@ -13,5 +14,10 @@ public final class PhasePlugin implements Plugin {
                 .add(PhaseRecipe.class, "labelled", Labelled.class)
                 .add(PhaseRecipe.class, "rl", Reinforcement.class)
                 .addMethods(PhasePlugin.class);
+    }
+
+    /** Returns the built-in components and those of all plugins. */
+    public static ComponentRegistry components() {
+        return ComponentRegistry.of(new BuiltinPlugin(), new PhasePlugin());
     }
 }

@@ -71,7 +71,7 @@ public record RecordedSamples(String folder, long groups, double temperature) im
             throw RunException.input("%s", findError(rows));
         }
         SparkSession spark = rows.sparkSession();
-        Storage storage = new Storage(HadoopSettings.of(spark));
+        Storage storage = HadoopSettings.storage(spark);
         CountedParquet stored = new CountedParquet(storage, folder);
         if (storage.exists(new Path(folder, "_SUCCESS"))) {
             stored.requireIntact();

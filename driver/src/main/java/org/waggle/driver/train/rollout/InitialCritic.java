@@ -34,7 +34,7 @@ public record InitialCritic(List<PrefixScores> scores) implements RolloutStage.N
         if (channel.isEmpty()) {
             return Optional.empty();
         }
-        Storage storage = new Storage(HadoopSettings.of(context.spark()));
+        Storage storage = HadoopSettings.storage(context.spark());
         return Optional.of(new InitialCritic(context.each(node -> {
             Reward reward = context.nodeRecipes().get(node).rewards().get(channel);
             PrefixScores scores = new PrefixScores((ModelReward) Objects.requireNonNull(reward, channel));

@@ -126,7 +126,8 @@ public final class ScriptChannel {
         return WorkerMessages.json("the script", answer);
     }
 
-    private static String take(BlockingQueue<String> queue) {
+    /** Waits for the next message of a queue. An interrupt stops the run. */
+    public static <T> T take(BlockingQueue<T> queue) {
         try {
             return queue.take();
         } catch (InterruptedException e) {

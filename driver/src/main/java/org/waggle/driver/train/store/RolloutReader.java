@@ -25,8 +25,12 @@ import org.waggle.common.failure.FailureKind;
 import org.waggle.common.failure.RunException;
 import org.waggle.common.message.Term;
 
-/** Reads samples from the rollouts table without Spark, for display and verification. */
-public final class RolloutReader {
+/**
+ * Reads samples from the rollouts table without Spark, for display and verification.
+ *
+ * @param table may have no rows
+ */
+public record RolloutReader(RolloutTable table) {
     private static final String UPDATES = "updates";
     private static final String LIST = "list";
     private static final String REWARDS = "rewards";
@@ -34,13 +38,6 @@ public final class RolloutReader {
     private static final Set<String> COLUMNS = Set.of(
             "node", "group_id", "sample", "prompt", "completion", "answer", "reward", REWARDS, "advantage", UPDATES);
     private static final Set<String> CONSUMED = Set.of("node", "group_id", "sample", UPDATES);
-
-    private final RolloutTable table;
-
-    /** Reads from a table, which may have no rows. */
-    public RolloutReader(RolloutTable table) {
-        this.table = table;
-    }
 
     /**
      * Returns samples of a step from as many different groups as possible, in an order independent of the file layout.

@@ -19,12 +19,7 @@ import org.waggle.driver.train.stage.Batches;
 import scala.Tuple2;
 
 /** Transfers groups, as text, from the nodes that sampled them to the nodes that examine them. */
-final class OfferStage {
-    private final RunContext context;
-
-    public OfferStage(RunContext context) {
-        this.context = context;
-    }
+record OfferStage(RunContext context) {
 
     /**
      * The groups offered to one node. The partition index is the node's index.

@@ -53,7 +53,7 @@ final class RemotePeers implements Peers {
      */
     static RemotePeers join(RunContext context, Meet meet, Run run) {
         Identity identity = Identity.in(Path.of(meet.identity()));
-        Storage storage = new Storage(HadoopSettings.of(context.spark()));
+        Storage storage = HadoopSettings.storage(context.spark());
         List<PeerFolder> folders = context.each(node -> PeerFolder.open(
                         storage,
                         meet,

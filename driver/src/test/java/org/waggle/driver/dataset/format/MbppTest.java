@@ -11,6 +11,7 @@ import java.io.IOException;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.waggle.common.data.Problem;
+import org.waggle.common.recipe.PromptRecipe;
 import org.waggle.driver.dataset.schema.BadRow;
 import org.waggle.driver.dataset.schema.Schema;
 
@@ -29,7 +30,9 @@ class MbppTest {
                         problem(row, false),
                         problem(fromPandas, false),
                         problem(json(ROW.formatted("'source_file':'a','prompt'")), false),
-                        new InferenceRows("text", InferenceRows.promptInputs(roles(row)), true).problem(row)))
+                        new InferenceRows(
+                                        "text", InferenceRows.promptInputs(roles(row)), true, new PromptRecipe.Plain())
+                                .problem(row)))
                 .extracting(Problem::prompt)
                 .containsOnly("Double it.\n\nassert f(1) == 2");
     }

@@ -12,6 +12,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.waggle.common.data.Problem;
 import org.waggle.common.episode.Chats;
+import org.waggle.common.recipe.PromptRecipe;
 import org.waggle.driver.dataset.Settings;
 import org.waggle.driver.dataset.schema.BadRow;
 import org.waggle.driver.dataset.schema.Schema;
@@ -64,7 +65,7 @@ class ToolRowsTest {
         assertThat(Chats.tree(problem.chat()).path("tools")).containsExactly(json("""
                 {'type':'function','function':{'name':'tide','parameters':{'type':'object','required':['port'],
                  'properties':{'port':{'type':'string'},'days':{'type':'array','items':{'type':'integer'}}}}}}"""));
-        assertThat(new InferenceRows("query", InferenceRows.promptInputs(roles(xlam())), true)
+        assertThat(new InferenceRows("query", InferenceRows.promptInputs(roles(xlam())), true, new PromptRecipe.Plain())
                         .problem(xlam())
                         .chat())
                 .isEqualTo(problem.chat());

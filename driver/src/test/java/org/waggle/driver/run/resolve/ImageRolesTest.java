@@ -19,12 +19,12 @@ import org.waggle.common.recipe.Recipe;
 import org.waggle.common.recipe.resolve.RecipeReader;
 import org.waggle.common.storage.CellJson;
 import org.waggle.common.storage.Storage;
-import org.waggle.driver.cli.option.RecipeOptions;
 import org.waggle.driver.dataset.format.DatasetFormats;
 import org.waggle.driver.dataset.schema.Schema;
 import org.waggle.driver.dataset.source.TableSchemaInference;
 import org.waggle.driver.dataset.validation.DataRules;
 import org.waggle.driver.dataset.validation.RequiredColumns;
+import org.waggle.driver.train.phase.PhasePlugin;
 import org.waggle.executor.model.Models;
 import org.waggle.executor.task.RowTask;
 
@@ -43,7 +43,7 @@ class ImageRolesTest {
                 phases: [{type: sft}]
                 """.formatted(Files.writeString(folder.resolve("rows.jsonl"), ROW), keys);
         return new RecipeReader(
-                        RecipeOptions.components(),
+                        PhasePlugin.components(),
                         new RunResolutionContext(STORAGE, new SparkConf(false).setMaster("local[1]")))
                 .read("recipe.yaml", yaml, List.of());
     }

@@ -152,7 +152,7 @@ class ContradictionsTest {
                         new ScheduledRecipe.None(),
                         List.of(),
                         new RolloutsRecipe.Local(),
-                        WarningsRecipe.LENIENT,
+                        new WarningsRecipe(false, List.of()),
                         List.of(phase))
                 .contradictions();
     }

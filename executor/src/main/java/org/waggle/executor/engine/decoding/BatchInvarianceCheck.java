@@ -16,19 +16,11 @@ import org.waggle.executor.tokenizer.Tokenizer;
  * Tests whether a policy's sampling is batch-invariant on this hardware and in its precision. {@link Padding} achieves
  * that on the CPUs tested, but others may round differently.
  */
-public final class BatchInvarianceCheck {
+public record BatchInvarianceCheck(Policy policy, Tokenizer tokenizer) {
     private static final int TOKENS = 6;
     private static final int MAX_APPENDED = 3;
     private static final int[] BATCH_SIZES = {2, 3, 5, 8, 32};
     private static final SamplingSettings SETTINGS = new SamplingSettings(1, 0, 1, 0, TOKENS);
-
-    private final Policy policy;
-    private final Tokenizer tokenizer;
-
-    public BatchInvarianceCheck(Policy policy, Tokenizer tokenizer) {
-        this.policy = policy;
-        this.tokenizer = tokenizer;
-    }
 
     /**
      * Returns the smallest tested batch size at which a sequence's log-probabilities differ from batch size 1, if any.

@@ -52,7 +52,8 @@ public record HttpReward(
     @Override
     public Scores score(Group group, StepContext context) {
         Service service = new Service(url, headers, timeoutSeconds, retries);
-        String body = service.body(service.post(RewardRequest.of(group).toString()));
+        String body =
+                service.body(service.post(RewardRequest.of(group, Set.of()).toString()));
         try {
             return WorkerMessages.scores(service.name(), body);
         } catch (RunException e) {

@@ -23,13 +23,9 @@ public final class RewardRequest {
 
     private RewardRequest() {}
 
-    /** Returns a list per column, with an entry per completion. The problem's values are repeated. */
-    static ObjectNode of(Group group) {
-        return of(group, Set.of());
-    }
-
     /**
-     * Encodes a group, with a list of nulls for each column that the problem lacks.
+     * Returns a list per column, with an entry per completion. The problem's values are repeated, and a column that it
+     * lacks has nulls.
      *
      * @param names of columns that another problem may have
      */

@@ -41,11 +41,6 @@ public record Mazes(
     }
 
     @Override
-    public double demonstrationNoise() {
-        return 0;
-    }
-
-    @Override
     public Problem sample(Seed seed, Split split) {
         Layout maze = question(seed, split, each -> Layout.sample(side, goals, each));
         return new Problem(

@@ -13,11 +13,11 @@ import org.waggle.curation.preference.Criteria;
 import org.waggle.curation.preference.Curation;
 import org.waggle.driver.cli.evaluation.RewardCommand;
 import org.waggle.driver.cli.option.ModelOptions;
-import org.waggle.driver.cli.option.RecipeOptions;
 import org.waggle.driver.cli.option.SparkOptions;
 import org.waggle.driver.cli.option.TimeoutOption;
 import org.waggle.driver.cli.option.YamlArgument;
 import org.waggle.driver.run.resolve.LazySpark;
+import org.waggle.driver.train.phase.PhasePlugin;
 import org.waggle.executor.task.RowTask;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -116,7 +116,7 @@ final class CurateCommand implements Callable<Integer> {
         Check.that(review >= 0 && review <= MAX_REVIEW, "--review", review, "must be from 0 to " + MAX_REVIEW);
         try (LazySpark cluster = spark.lazily("curate")) {
             RecipeReader reader = new RecipeReader(
-                    RecipeOptions.components(), spark.resolutionContext().scanningWith(cluster.scans()));
+                    PhasePlugin.components(), spark.resolutionContext().scanningWith(cluster.scans()));
             Criteria criteria = criteria(reader);
             criteria.rewards().forEach(RewardCommand::validateModels);
             Curation curation = new Curation(

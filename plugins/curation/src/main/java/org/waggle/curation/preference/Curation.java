@@ -56,7 +56,7 @@ public record Curation(RowTask data, Criteria criteria, boolean flips, int revie
      * @throws RunException if the output folder is not empty, a row is invalid, or no pair could be scored
      */
     public CurationSummary run(JavaSparkContext spark, int timeoutSeconds) {
-        Storage storage = new Storage(HadoopSettings.of(spark));
+        Storage storage = HadoopSettings.storage(spark);
         if (!storage.list(out).isEmpty()) {
             throw RunException.input(
                     "Cannot write to %s: it is not empty (remove it, or choose another --out)", Storage.shown(out));
@@ -67,8 +67,7 @@ public record Curation(RowTask data, Criteria criteria, boolean flips, int revie
                 VerifiedBroadcast.of(spark, criteria.verified(), rewards.readConversations())) {
             Dataset<Row> scored = scored(spark, rewards, verified).persist(StorageLevel.DISK_ONLY());
             try (DriverFiles.Writable folder = new DriverFiles(spark).writable(out)) {
-                CurationSummary summary =
-                        written(scored, new Storage(HadoopSettings.of(spark)), folder.path(), verified);
+                CurationSummary summary = written(scored, HadoopSettings.storage(spark), folder.path(), verified);
                 storage.replace(new Path(out, SUMMARY), summary.json().getBytes(UTF_8));
                 return summary;
             } finally {

@@ -28,7 +28,7 @@ record CurationRewards(List<ScoreWorker> workers, List<Model> models) {
      * @throws org.waggle.common.failure.RunException if one is missing or does not fit its reward
      */
     static CurationRewards of(Criteria criteria, JavaSparkContext spark, int timeoutSeconds) {
-        Storage storage = new Storage(HadoopSettings.of(spark));
+        Storage storage = HadoopSettings.storage(spark);
         List<Model> models = criteria.rewards().stream()
                 .flatMap(recipe -> new ComponentModels(recipe).validated(storage).stream())
                 .toList();

@@ -25,7 +25,7 @@ record PairSource(Dataset<Row> rows, PairReader reader) {
     static PairSource open(
             JavaSparkContext spark, RowTask data, Map<String, Reward> rewards, boolean readsConversations) {
         SparkSession session = SparkSession.builder().getOrCreate();
-        Storage storage = new Storage(HadoopSettings.of(spark));
+        Storage storage = HadoopSettings.storage(spark);
         RequiredColumns required = RequiredColumns.of(data, rewards);
         boolean isTyped = required.consumers().selection() == Source.Selection.ALL_TYPED;
         Source source = Source.open(

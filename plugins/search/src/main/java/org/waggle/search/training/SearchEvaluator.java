@@ -19,6 +19,7 @@ import org.waggle.common.data.ScoredGroup;
 import org.waggle.common.failure.Check;
 import org.waggle.common.spi.Evaluator;
 import org.waggle.common.spi.Sampler;
+import org.waggle.executor.evaluator.AtKEvaluator;
 
 /**
  * Evaluates a sampler together with the policy. With r the index of a group's first correct completion, hit@k is 1[r
@@ -98,9 +99,7 @@ public record SearchEvaluator(
 
     @Override
     public String objection(Collection<String> channels) {
-        return channels.contains(channel)
-                ? ""
-                : "channel %s (must be one of the rewards %s)".formatted(channel, new TreeSet<>(channels));
+        return AtKEvaluator.findError(channel, channels);
     }
 
     @Override

@@ -13,7 +13,7 @@ import org.waggle.service.run.RunService;
  */
 record Caller(SparkSession spark, Handles handles, boolean isRemote) {
     Storage storage() {
-        return new Storage(HadoopSettings.of(spark));
+        return HadoopSettings.storage(spark);
     }
 
     Path path(String path) {

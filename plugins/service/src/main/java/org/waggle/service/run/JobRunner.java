@@ -163,6 +163,6 @@ record JobRunner(
     }
 
     private Storage storage() {
-        return new Storage(HadoopSettings.of(spark));
+        return HadoopSettings.storage(spark);
     }
 }

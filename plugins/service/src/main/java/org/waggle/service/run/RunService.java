@@ -99,7 +99,7 @@ public final class RunService {
                     QUEUE, limit);
         }
         Duration timeout = Duration.ofSeconds(context.getConf().getTimeAsSeconds(CLIENT_TIMEOUT, "60s"));
-        Storage storage = new Storage(HadoopSettings.of(spark));
+        Storage storage = HadoopSettings.storage(spark);
         Path folder = folder(storage, order);
         Job job;
         if (isRecorded(storage, order, folder, isRemote)) {

@@ -57,11 +57,6 @@ public record LetterValues(
     }
 
     @Override
-    public double demonstrationNoise() {
-        return 0;
-    }
-
-    @Override
     public Problem sample(Seed seed, Split split) {
         String prompt = question(
                 seed,

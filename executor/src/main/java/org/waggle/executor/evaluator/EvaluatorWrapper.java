@@ -1,0 +1,42 @@
+package org.waggle.executor.evaluator;
+
+import java.util.Collection;
+import org.waggle.common.data.Problem;
+import org.waggle.common.data.SamplingSettings;
+import org.waggle.common.spi.Evaluator;
+
+/** An evaluator that adds metrics to another one's, with the same problems, sampling settings and rewards. */
+public interface EvaluatorWrapper extends Evaluator {
+    /** Returns the wrapped evaluator. */
+    Evaluator evaluator();
+
+    @Override
+    default int problems() {
+        return evaluator().problems();
+    }
+
+    @Override
+    default int samples() {
+        return evaluator().samples();
+    }
+
+    @Override
+    default SamplingSettings sampling() {
+        return evaluator().sampling();
+    }
+
+    @Override
+    default Problem asked(Problem problem) {
+        return evaluator().asked(problem);
+    }
+
+    @Override
+    default boolean readsChannel(String name) {
+        return evaluator().readsChannel(name);
+    }
+
+    @Override
+    default String objection(Collection<String> channels) {
+        return evaluator().objection(channels);
+    }
+}
