@@ -39,7 +39,7 @@ def _checkout(tmp_path, monkeypatch):
     monkeypatch.chdir(tmp_path)
     shutil.copytree(ROOT / ".ci", ".ci")
     shutil.copy(ROOT / ".gitignore", ".")
-    write("python/tests/test_guide.py", "PAGE = 'docs/tested.md'")
+    write("python/tests/test_guide.py", "PAGE = 'TESTED.md'")
     subprocess.run(["git", "init", "-q", "-b", "main"], check=True)
     commit()
     subprocess.run(["git", "switch", "-qc", "topic"], check=True)
@@ -49,7 +49,7 @@ def _checkout(tmp_path, monkeypatch):
     ("path", "text", "expected"),
     [
         ("docs/a new pagé.md", "", "java"),
-        ("docs/tested.md", "", "java python"),
+        ("TESTED.md", "", "java python"),
         ("integration-tests/gpu/test_new.py", "", "lint gpu"),
         ("driver/src/test/java/org/NewTest.java", "", "lint java unit"),
         ("integration-tests/src/test/java/org/NewIT.java", '@Tag("faults") @Tag("slice")', "lint java faults"),

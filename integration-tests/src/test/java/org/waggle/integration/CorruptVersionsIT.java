@@ -11,6 +11,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** No result depends on {@code versions.json}, so damage to it stops nothing. */
 @Tag("slow")
+@Tag("slow")
 class CorruptVersionsIT {
     @Test
     void aRunWithACorruptListOfBuildsResumesToTheSameWeights(@TempDir Path folder) throws IOException {

@@ -7,8 +7,10 @@ import java.util.Map;
 import org.apache.spark.TaskContext;
 import org.apache.spark.api.java.JavaSparkContext;
 import org.apache.spark.sql.SparkSession;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
+@Tag("slow")
 class SessionTagTest {
     @Test
     void taggingATaskChangesNeitherItsPropertiesNorTheNextTask() {
