@@ -53,7 +53,7 @@ class UnreadDataIT {
                 .filter(warning -> warning.name().equals(kind.id()))
                 .toList();
         assertThat(found).as(data.warnings().toString()).hasSize(1);
-        return found.get(0).message();
+        return found.get(0).text();
     }
 
     @Test

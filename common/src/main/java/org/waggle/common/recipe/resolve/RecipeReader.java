@@ -39,6 +39,7 @@ import org.waggle.common.storage.Json;
  * path, problem and fix.
  */
 public final class RecipeReader {
+    /** Extension points return a contradiction as a string, in one of the standard forms that start with its key. */
     private static final Pattern SENTENCE = Pattern.compile("[A-Z][a-z]+(?: value:)? ([^ :]+).*", Pattern.DOTALL);
 
     private static final String NAME = "name";
