@@ -51,7 +51,7 @@ public sealed interface RopeScaling extends Serializable {
      */
     record Linear(double factor) implements RopeScaling {
         public Linear {
-            positive("factor", factor);
+            Check.positive("factor", factor);
         }
 
         @Override
@@ -72,14 +72,14 @@ public sealed interface RopeScaling extends Serializable {
     record Llama3(double factor, double lowFrequencyFactor, double highFrequencyFactor, int originalPositions)
             implements RopeScaling {
         public Llama3 {
-            positive("factor", factor);
-            positive("low_freq_factor", lowFrequencyFactor);
+            Check.positive("factor", factor);
+            Check.positive("low_freq_factor", lowFrequencyFactor);
             Check.that(
                     highFrequencyFactor > lowFrequencyFactor,
                     "high_freq_factor",
                     highFrequencyFactor,
                     "must be > low_freq_factor " + lowFrequencyFactor);
-            positive("original_max_position_embeddings", originalPositions);
+            Check.positive("original_max_position_embeddings", originalPositions);
         }
 
         @Override
@@ -118,11 +118,11 @@ public sealed interface RopeScaling extends Serializable {
             double attentionFactor)
             implements RopeScaling {
         public Yarn {
-            positive("factor", factor);
-            positive("original_max_position_embeddings", originalPositions);
-            positive("beta_fast", betaFast);
-            positive("beta_slow", betaSlow);
-            positive("attention_factor", attentionFactor);
+            Check.positive("factor", factor);
+            Check.positive("original_max_position_embeddings", originalPositions);
+            Check.positive("beta_fast", betaFast);
+            Check.positive("beta_slow", betaSlow);
+            Check.positive("attention_factor", attentionFactor);
         }
 
         @Override
@@ -161,9 +161,9 @@ public sealed interface RopeScaling extends Serializable {
      */
     record LongRope(List<Double> shortFactors, int originalPositions, double attentionFactor) implements RopeScaling {
         public LongRope {
-            shortFactors.forEach(factor -> positive("short_factor", factor));
-            positive("original_max_position_embeddings", originalPositions);
-            positive("attention_factor", attentionFactor);
+            shortFactors.forEach(factor -> Check.positive("short_factor", factor));
+            Check.positive("original_max_position_embeddings", originalPositions);
+            Check.positive("attention_factor", attentionFactor);
             shortFactors = List.copyOf(shortFactors);
         }
 
@@ -179,9 +179,5 @@ public sealed interface RopeScaling extends Serializable {
         public int maxPositions(int configured) {
             return Math.min(configured, originalPositions);
         }
-    }
-
-    private static void positive(String key, double value) {
-        Check.that(value > 0 && Double.isFinite(value), key, value, "must be > 0");
     }
 }

@@ -12,7 +12,7 @@ import org.waggle.common.failure.Check;
  */
 public record RotaryEmbedding(double theta, RopeScaling scaling, double fraction) implements Serializable {
     public RotaryEmbedding {
-        Check.that(theta > 0 && Double.isFinite(theta), "rope-theta", theta, "must be > 0");
+        Check.positive("rope-theta", theta);
         Check.that(fraction > 0 && fraction <= 1, "partial_rotary_factor", fraction, "must be in (0, 1]");
     }
 

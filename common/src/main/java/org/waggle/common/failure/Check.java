@@ -15,4 +15,14 @@ public final class Check {
             throw new InvalidValueException(key, "%s (%s)".formatted(value, rule));
         }
     }
+
+    /** Requires a finite number above 0, in the way of {@link #that}. */
+    public static void positive(String key, double value) {
+        that(value > 0 && Double.isFinite(value), key, value, "must be > 0");
+    }
+
+    /** Requires a finite number of at least 0, in the way of {@link #that}. */
+    public static void nonNegative(String key, double value) {
+        that(value >= 0 && Double.isFinite(value), key, value, "must be >= 0");
+    }
 }

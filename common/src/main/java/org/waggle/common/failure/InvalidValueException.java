@@ -18,7 +18,8 @@ public final class InvalidValueException extends IllegalArgumentException {
         return key;
     }
 
-    String marked() {
+    /** Returns the message with the settings that it names as data. */
+    public String marked() {
         return marked;
     }
 

@@ -53,6 +53,12 @@ public final class RunException extends RuntimeException {
         return new RunException(FailureKind.INPUT, format.formatted(shown));
     }
 
+    /** Creates the error for an interrupted wait, and restores the thread's interrupt status. */
+    public static RunException interrupted(FailureKind kind, String message, InterruptedException cause) {
+        Thread.currentThread().interrupt();
+        return new RunException(kind, message, cause);
+    }
+
     /** Returns the message with the settings that it names as data, for use in another failure's message. */
     public String marked() {
         return marked;

@@ -1,6 +1,7 @@
 package org.waggle.common.message;
 
 import java.util.List;
+import java.util.Optional;
 import java.util.function.BiFunction;
 import java.util.function.UnaryOperator;
 import java.util.regex.Matcher;
@@ -32,6 +33,8 @@ public enum Term {
     AUTO_OF("auto of %s", "auto of %s"),
     METHOD("method %s", "method %s"),
     OF_PROBLEM(" of problem %s", " of problem %s"),
+    /** The path of the recipe key that a message is about, by which a reader finds its line. */
+    ABOUT("", ""),
     /** The command line's words for resuming. */
     RESUME("%s", "waggle.resume"),
     /** The command line's words for resuming a run, and that run's folder. */
@@ -69,9 +72,11 @@ public enum Term {
         this.python = python;
     }
 
-    /** Returns this term as marked text. */
+    /** Returns this term as marked text. Stray marks in an argument are replaced, since they would break it. */
     public String of(String... arguments) {
-        return Stream.of(arguments).map(Term::plain).collect(Collectors.joining(NEXT, START + name() + NEXT, END));
+        return Stream.of(arguments)
+                .map(argument -> plain(argument).replaceAll("[" + START + NEXT + END + "]", "�"))
+                .collect(Collectors.joining(NEXT, START + name() + NEXT, END));
     }
 
     /** Returns a path as marked text, in which the scheme that Hadoop gives a local file is a term. */
@@ -82,6 +87,15 @@ public enum Term {
     /** Returns whether marked text has this term. */
     public boolean isIn(String marked) {
         return marked.contains(START + name() + NEXT);
+    }
+
+    /** Returns the argument of this term's first occurrence in marked text. */
+    public Optional<String> argumentIn(String marked) {
+        return MARKED.matcher(marked)
+                .results()
+                .filter(found -> found.group(2).equals(name()))
+                .map(found -> found.group(3))
+                .findFirst();
     }
 
     /** Returns marked text in the command line's words. */

@@ -95,7 +95,7 @@ public sealed interface AdapterRecipe extends Component {
 
         public Lora {
             Check.that(rank >= 1, "rank", rank, "must be >= 1");
-            Check.that(alpha > 0 && Double.isFinite(alpha), "alpha", alpha, "must be > 0");
+            Check.positive("alpha", alpha);
             Check.that(!targets.isEmpty(), "targets", targets, "must name at least one target module");
             targets = List.copyOf(new TreeSet<>(targets));
             checkDropout(dropout);

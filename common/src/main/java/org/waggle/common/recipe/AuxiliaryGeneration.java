@@ -43,15 +43,17 @@ public record AuxiliaryGeneration(Recipe recipe) {
             return found;
         }
         if (!evaluatesOnServers() && recipe.phases().stream().anyMatch(this::usesRollouts)) {
-            found.add(
-                    "Invalid rollouts: local (a base in host memory, engine.offload: base, cannot generate: set rollouts: {type: vllm, urls: [URL]}%s)"
-                            .formatted(samples(recipe.phases()) ? "" : ", or evaluators: {}"));
+            found.add(Conflict.invalid(
+                    "rollouts",
+                    "local (a base in host memory, engine.offload: base, cannot generate: set rollouts: {type: vllm, urls: [URL]}%s)",
+                    samples(recipe.phases()) ? "" : ", or evaluators: {}"));
         }
         Resources.of(recipe, Resource.Kind.MODEL).stream()
                 .filter(model -> model.owner() instanceof GeneratingReward reward && reward.generatesLocally())
-                .forEach(model -> found.add(
-                        "Invalid %s: %s (executors do not generate with engine.offload: base: serve the judge, and set its server key)"
-                                .formatted(model.key(), model.value())));
+                .forEach(model -> found.add(Conflict.invalid(
+                        model.key(),
+                        "%s (executors do not generate with engine.offload: base: serve the judge, and set its server key)",
+                        model.value())));
         return found;
     }
 

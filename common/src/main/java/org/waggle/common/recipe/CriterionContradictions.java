@@ -37,25 +37,24 @@ record CriterionContradictions(Recipe recipe) {
                         || criterion.isOfTraining(recipe)
                         || recipe.measured().contains(metric)
                 ? Optional.empty()
-                : Optional.of("Invalid %s: %s (must be empty, train/NAME or one of %s)"
-                        .formatted(key, metric, recipe.measured()));
+                : Optional.of(Conflict.invalid(
+                        key, "%s (must be empty, train/NAME or one of %s)", metric, recipe.measured()));
     }
 
     private Optional<String> unmeasured(String key, Criterion criterion, PhaseRecipe phase) {
         if (criterion.metric().isEmpty()) {
             return Optional.of(
-                    "Invalid %s: it has no metric that phase %s measures (name one)".formatted(key, phase.name()));
+                    Conflict.invalid(key, "it has no metric that phase %s measures (name one)", phase.name()));
         }
         if (phase.evaluateEvery().equals(Interval.NEVER)) {
-            return Optional.of(
-                    "Invalid %s: phase %s never evaluates (set evaluate-every)".formatted(key, phase.name()));
+            return Optional.of(Conflict.invalid(key, "phase %s never evaluates (set evaluate-every)", phase.name()));
         }
         boolean lacksRows = !criterion.isOfTraining(recipe)
                 && !phase.hasOwnTask()
                 && recipe.task().size(Split.HELD_OUT) == 0;
         return lacksRows
-                ? Optional.of("Invalid %s: no rows are held out to measure %s (set task.held-out)"
-                        .formatted(key, criterion.metric()))
+                ? Optional.of(Conflict.invalid(
+                        key, "no rows are held out to measure %s (set task.held-out)", criterion.metric()))
                 : Optional.empty();
     }
 }

@@ -5,7 +5,6 @@ import org.waggle.common.data.Default;
 import org.waggle.common.data.Doc;
 import org.waggle.common.failure.Check;
 
-/** The limits of an episode, besides the sampler's {@code max-tokens}. */
 @Doc("Limits of multi-turn episodes. The sampler's max-tokens bounds all turns and observations together.")
 public record EpisodeRecipe(
         @Default("10") @Doc("Maximum number of assistant turns, >= 1.")

@@ -11,7 +11,6 @@ public interface ExchangeRecipe extends Component {
         return List.of();
     }
 
-    /** Nodes don't share. */
     @Doc("Nodes do not share rollouts.")
     record None() implements ExchangeRecipe {}
 }

@@ -115,7 +115,6 @@ public sealed interface ModelRecipe extends Serializable {
         }
     }
 
-    /** A Hugging Face folder: {@code config.json}, {@code model.safetensors}, {@code tokenizer.json}. */
     @Doc("A pretrained model in Hugging Face format: config.json, safetensors weights (sharded or not) and"
             + " tokenizer.json.")
     record Pretrained(
@@ -230,15 +229,15 @@ public sealed interface ModelRecipe extends Serializable {
         List<String> contradictions(String name, Recipe recipe) {
             ModelRecipe original = recipe.models().get(model);
             if (original == null || original instanceof Copy) {
-                return List.of("Invalid models.%s.model: %s (must name another model that is not itself a copy)"
-                        .formatted(name, model));
+                return List.of(Conflict.invalid(
+                        "models." + name + ".model", "%s (must name another model that is not itself a copy)", model));
             }
             return recipe.phases().stream()
                     .filter(phase -> List.of(name, model).contains(phase.model()))
                     .limit(1)
                     .filter(phase -> phase.model().equals(name))
-                    .map(phase -> "Invalid phases.%s.model: %s (must come after a phase of %s, which it is a copy of)"
-                            .formatted(phase.name(), name, model))
+                    .map(phase -> phase.invalid(
+                            "model", "%s (must come after a phase of %s, which it is a copy of)", name, model))
                     .toList();
         }
     }

@@ -33,7 +33,6 @@ public sealed interface NewDataRecipe extends Component {
         }
     }
 
-    /** Selects table rows by a watermark column. */
     @Doc("Reads table rows whose watermark column exceeds the last value consumed. Rows where it is null are"
             + " never read.")
     record Column(

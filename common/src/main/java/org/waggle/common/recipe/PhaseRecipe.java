@@ -167,8 +167,8 @@ public interface PhaseRecipe extends Component {
     default List<String> contradictions(Recipe recipe) {
         List<String> found = new ArrayList<>();
         if (!recipe.models().containsKey(model())) {
-            found.add("Invalid phases.%s.model: %s (must be one of %s)"
-                    .formatted(name(), model(), recipe.models().keySet()));
+            found.add(invalid(
+                    "model", "%s (must be one of %s)", model(), recipe.models().keySet()));
         }
         found.addAll(new ReferenceContradictions(recipe, this).find());
         return found;
@@ -182,8 +182,13 @@ public interface PhaseRecipe extends Component {
     default List<String> contradictions(String key, NodeRecipe node) {
         return signals().stream()
                 .filter(signal -> !signal.isIn(node.task()))
-                .map(signal -> "Invalid %s.task: it has no %s (phase %s trains on them)"
-                        .formatted(key, Names.of(signal), name()))
+                .map(signal -> Conflict.invalid(
+                        key + ".task", "it has no %s (phase %s trains on them)", Names.of(signal), name()))
                 .toList();
+    }
+
+    /** Returns a {@link Conflict} about one of this phase's keys. */
+    default String invalid(String key, String reason, Object... arguments) {
+        return Conflict.invalid("phases.%s.%s".formatted(name(), key), reason, arguments);
     }
 }

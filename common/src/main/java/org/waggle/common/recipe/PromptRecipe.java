@@ -14,7 +14,6 @@ public sealed interface PromptRecipe extends Serializable {
     @Doc("Passes prompts as plain text, after the BOS token if the tokenizer has one.")
     record Plain() implements PromptRecipe {}
 
-    /** Passes the prompt as a user message in the chat template. */
     @Doc("Applies the model's chat template. A text prompt becomes a user message.")
     record Chat(
             @Shorthand @Default("\"\"") @Doc("System message for conversations without one; empty for none.")

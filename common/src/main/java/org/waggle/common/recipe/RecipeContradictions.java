@@ -12,10 +12,10 @@ record RecipeContradictions(Recipe recipe) {
         List<String> found = new ArrayList<>();
         List<String> names = recipe.phases().stream().map(PhaseRecipe::name).toList();
         if (names.stream().distinct().count() < names.size()) {
-            found.add("Invalid phases: %s (names must be unique)".formatted(names));
+            found.add(Conflict.invalid("phases", "%s (names must be unique)", names));
         }
         if (recipe.task() instanceof RecipeTask) {
-            found.add("Invalid task: recipe (only valid as the task of a phase)");
+            found.add(Conflict.invalid("task", "recipe (only valid as the task of a phase)"));
         }
         recipe.phases().forEach(phase -> found.addAll(of(phase)));
         recipe.models().forEach((key, model) -> {
@@ -30,8 +30,10 @@ record RecipeContradictions(Recipe recipe) {
         found.addAll(ofEvaluation());
         found.addAll(recipe.scheduled().contradictions(recipe));
         if (recipe.hasEnvironment() && !(recipe.exchange() instanceof ExchangeRecipe.None)) {
-            found.add("Invalid exchange: the recipe has an environment (must be none: receivers would train on"
-                    + " observations as if the policy had written them)");
+            found.add(Conflict.invalid(
+                    "exchange",
+                    "the recipe has an environment (must be none: receivers would train on"
+                            + " observations as if the policy had written them)"));
         }
         return found;
     }
@@ -39,12 +41,12 @@ record RecipeContradictions(Recipe recipe) {
     private List<String> of(PhaseRecipe phase) {
         List<String> found = new ArrayList<>(phase.contradictions(recipe.of(phase)));
         boolean sharesRollouts = !(recipe.nodes().isEmpty() && recipe.exchange() instanceof ExchangeRecipe.None);
-        String shared = "Invalid phases.%s.%s: (must be the recipe's where nodes share their rollouts)";
+        String shared = "(must be the recipe's where nodes share their rollouts)";
         if (sharesRollouts && phase.hasOwnTask()) {
-            found.add(shared.formatted(phase.name(), "task"));
+            found.add(phase.invalid("task", shared));
         }
         if (sharesRollouts && !phase.rewards().isEmpty()) {
-            found.add(shared.formatted(phase.name(), "rewards"));
+            found.add(phase.invalid("rewards", shared));
         }
         return found;
     }
@@ -54,7 +56,7 @@ record RecipeContradictions(Recipe recipe) {
         recipe.evaluators().forEach((key, evaluator) -> {
             String error = evaluator.objection(recipe.rewards().keySet());
             if (!error.isEmpty()) {
-                found.add("Invalid evaluators.%s: %s".formatted(key, error));
+                found.add(Conflict.invalid("evaluators." + key, "%s", error));
             }
             evaluator.search().ifPresent(sampler -> found.addAll(ofSearch("evaluators." + key, evaluator, sampler)));
         });
@@ -64,15 +66,17 @@ record RecipeContradictions(Recipe recipe) {
 
     private List<String> ofSearch(String key, Evaluator evaluator, Sampler sampler) {
         if (recipe.hasEnvironment()) {
-            return List.of("Invalid %s: its sampler samples single turns (use another evaluator with an environment)"
-                    .formatted(key));
+            return List.of(Conflict.invalid(
+                    key, "its sampler samples single turns (use another evaluator with an environment)"));
         }
         // The sum of all rewards would let the search see the ground truth.
         if (sampler.usesRewards()
                 && sampler.rewardChannel().isEmpty()
                 && recipe.rewards().size() > 1) {
-            return List.of("Missing value: %s.sampler.channel (must be the reward that guides the search, one of %s)"
-                    .formatted(key, recipe.rewards().keySet()));
+            return List.of(Conflict.missing(
+                    key + ".sampler.channel",
+                    "must be the reward that guides the search, one of "
+                            + recipe.rewards().keySet()));
         }
         return new SamplerFit(
                         recipe.engine().slots(),

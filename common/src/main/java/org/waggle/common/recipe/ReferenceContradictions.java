@@ -18,24 +18,24 @@ record ReferenceContradictions(Recipe recipe, PhaseRecipe phase) {
         }
         List<String> found = new ArrayList<>();
         if (reference instanceof ReferenceRecipe.Model other && recipe.models().containsKey(other.model())) {
-            found.add("Invalid %s.model: %s (must be a Hub id, a folder or a run, not a name from models)"
-                    .formatted(key, other.model()));
+            found.add(Conflict.invalid(
+                    key + ".model", "%s (must be a Hub id, a folder or a run, not a name from models)", other.model()));
         }
         ModelRecipe trained = recipe.model(phase.model());
         if (reference instanceof ReferenceRecipe.Base
                 && trained != null
                 && trained.adapter() instanceof AdapterRecipe.None) {
-            found.add("Invalid %s: base (must have a model with an adapter)".formatted(key));
+            found.add(Conflict.invalid(key, "base (must have a model with an adapter)"));
         }
         boolean isUsed = phase.usesReference();
         if (isUsed == reference instanceof ReferenceRecipe.None) {
-            found.add("Invalid %s: %s (must %s: the %s %s a reference policy)"
-                    .formatted(
-                            key,
-                            Names.kebab(reference.getClass().getSimpleName()),
-                            isUsed ? "not be none" : "be none",
-                            isUsed && !phase.objective().usesReference() ? "advantage" : "objective",
-                            isUsed ? "needs" : "doesn't use"));
+            found.add(Conflict.invalid(
+                    key,
+                    "%s (must %s: the %s %s a reference policy)",
+                    Names.kebab(reference.getClass().getSimpleName()),
+                    isUsed ? "not be none" : "be none",
+                    isUsed && !phase.objective().usesReference() ? "advantage" : "objective",
+                    isUsed ? "needs" : "doesn't use"));
         }
         return found;
     }

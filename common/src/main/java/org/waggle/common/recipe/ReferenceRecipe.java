@@ -13,7 +13,6 @@ public sealed interface ReferenceRecipe extends Component {
         return false;
     }
 
-    /** No reference policy. */
     @Doc("No reference model, for objectives that need none.")
     record None() implements ReferenceRecipe {}
 
@@ -26,7 +25,6 @@ public sealed interface ReferenceRecipe extends Component {
         }
     }
 
-    /** A copy of the policy that is refreshed at a fixed interval. */
     @Doc("A frozen copy of the policy that is synchronized with it at a fixed interval.")
     record Periodic(
             @Doc("Synchronization interval in steps, >= 1.") int everySteps) implements ReferenceRecipe {
@@ -40,7 +38,6 @@ public sealed interface ReferenceRecipe extends Component {
         }
     }
 
-    /** The base model without its adapter. */
     @Doc("The base model with its adapter disabled. Needs no extra weights in memory.")
     record Base() implements ReferenceRecipe {}
 

@@ -142,24 +142,25 @@ public sealed interface RolloutsRecipe extends Component {
             List<String> models =
                     sampling.stream().map(PhaseRecipe::model).distinct().toList();
             if (models.isEmpty()) {
-                found.add(
-                        "Invalid rollouts: vllm (must be local: no phase samples completions, and nothing is evaluated)");
+                found.add(Conflict.invalid(
+                        "rollouts", "vllm (must be local: no phase samples completions, and nothing is evaluated)"));
             }
             if (models.size() > 1) {
-                found.add(
-                        "Invalid rollouts: vllm (must be local when phases or evaluators sample from several models, %s: a server holds one)"
-                                .formatted(models));
+                found.add(Conflict.invalid(
+                        "rollouts",
+                        "vllm (must be local when phases or evaluators sample from several models, %s: a server holds one)",
+                        models));
             }
             if (recipe.nodes().size() > 1 || !(recipe.exchange() instanceof ExchangeRecipe.None)) {
-                found.add("Invalid rollouts: vllm (must be local in a swarm: a server holds one policy)");
+                found.add(Conflict.invalid("rollouts", "vllm (must be local in a swarm: a server holds one policy)"));
             }
             sampling.forEach(phase -> phase.sampling()
                     .flatMap(Vllm::unsupported)
-                    .ifPresent(why -> found.add("Invalid phases.%s.sampler: %s".formatted(phase.name(), why))));
+                    .ifPresent(why -> found.add(phase.invalid("sampler", "%s", why))));
             if (generation.evaluatesOnServers()) {
                 recipe.evaluators()
                         .forEach((name, evaluator) -> unsupported(evaluator)
-                                .ifPresent(why -> found.add("Invalid evaluators.%s: %s".formatted(name, why))));
+                                .ifPresent(why -> found.add(Conflict.invalid("evaluators." + name, "%s", why))));
             }
             return found;
         }

@@ -21,17 +21,25 @@ public record SamplerFit(int slots, int samples, Collection<String> channels) {
     public List<String> contradictions(String key, Sampler sampler) {
         List<String> found = new ArrayList<>();
         if (sampler.slotsNeeded() > slots) {
-            found.add(
-                    "Invalid %s: it decodes %d sequences at once (must be at most the %d slots; narrow it, or raise engine.slots in a recipe)"
-                            .formatted(key, sampler.slotsNeeded(), slots));
+            found.add(Conflict.invalid(
+                    key,
+                    "it decodes %d sequences at once (must be at most the %d slots; narrow it, or raise engine.slots in a recipe)",
+                    sampler.slotsNeeded(),
+                    slots));
         }
         if (samples > sampler.maxSamples()) {
-            found.add("Invalid %s: it returns at most %d completions of a prompt, but %d are requested"
-                    .formatted(key, sampler.maxSamples(), samples));
+            found.add(Conflict.invalid(
+                    key,
+                    "it returns at most %d completions of a prompt, but %d are requested",
+                    sampler.maxSamples(),
+                    samples));
         }
         if (!sampler.rewardChannel().isEmpty() && !channels.contains(sampler.rewardChannel())) {
-            found.add("Invalid %s: channel %s (must be one of the rewards %s)"
-                    .formatted(key, sampler.rewardChannel(), new TreeSet<>(channels)));
+            found.add(Conflict.invalid(
+                    key,
+                    "channel %s (must be one of the rewards %s)",
+                    sampler.rewardChannel(),
+                    new TreeSet<>(channels)));
         }
         return found;
     }

@@ -51,7 +51,7 @@ public record ScheduleRecipe(
     public ScheduleRecipe {
         Check.that(Interval.isValid(warmUp), "warm-up", warmUp, "must be an integer >= 0, or a fraction below 1");
         Check.that(finalFraction >= 0 && finalFraction <= 1, "final-fraction", finalFraction, "must be in [0, 1]");
-        Check.that(timescale >= 0 && Double.isFinite(timescale), "timescale", timescale, "must be >= 0");
+        Check.nonNegative("timescale", timescale);
         Check.that(
                 timescale == 0 || shape == Shape.INVERSE_SQRT,
                 "timescale",

@@ -18,7 +18,6 @@ public sealed interface ScheduledRecipe extends Component {
     @Doc("A single run, started with waggle train.")
     record None() implements ScheduledRecipe {}
 
-    /** Recurring runs, started by the {@code scheduled} command. */
     @Doc("Recurring runs, started with waggle scheduled. Each continues from an earlier run's model on the data"
             + " added since.")
     record Series(
@@ -52,7 +51,7 @@ public sealed interface ScheduledRecipe extends Component {
             implements ScheduledRecipe {
         public Series {
             Check.that(minProblems >= 1, "min-problems", minProblems, "must be >= 1");
-            Check.that(tolerance >= 0 && Double.isFinite(tolerance), "tolerance", tolerance, "must be >= 0");
+            Check.nonNegative("tolerance", tolerance);
             Check.that(maxMinutes >= 0, "max-minutes", maxMinutes, "must be >= 0");
             Check.that(keepRuns >= 1, "keep-runs", keepRuns, "must be >= 1");
         }
@@ -61,8 +60,8 @@ public sealed interface ScheduledRecipe extends Component {
         public List<String> contradictions(Recipe recipe) {
             return recipe.evaluatorMetrics().contains(metric)
                     ? List.of()
-                    : List.of("Invalid scheduled.metric: %s (must be one of %s)"
-                            .formatted(metric, recipe.evaluatorMetrics()));
+                    : List.of(Conflict.invalid(
+                            "scheduled.metric", "%s (must be one of %s)", metric, recipe.evaluatorMetrics()));
         }
     }
 }

@@ -71,7 +71,6 @@ public interface Environment extends Component {
         return Collections.nCopies(group.size(), Map.of());
     }
 
-    /** No environment: every completion is a single turn. */
     @Doc("No environment: a completion is a single turn.")
     record None() implements Environment {
         @Override

@@ -11,11 +11,9 @@ public sealed interface TrustRecipe extends Component {
     /** The pattern of a public key: 64 hexadecimal digits, as {@code waggle swarm-key} prints it. */
     String KEY = "[0-9a-f]{64}";
 
-    /** Trusts any peer with a valid signature. */
     @Doc("Accepts any peer with a valid signature, including unknown peers.")
     record Any() implements TrustRecipe {}
 
-    /** Trusts the given keys. */
     @Doc("Accepts peers with the given public keys.")
     record Keys(
             @Doc("Public keys of 64 hexadecimal digits, as printed by waggle swarm-key.")
@@ -27,7 +25,6 @@ public sealed interface TrustRecipe extends Component {
         }
     }
 
-    /** Trusts the keys listed in a file. */
     @Doc("Accepts peers whose public keys are listed in a file.")
     record Listed(
             @Resource(Resource.Kind.DRIVER)

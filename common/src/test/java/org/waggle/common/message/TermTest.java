@@ -92,4 +92,25 @@ class TermTest {
         assertThat(remote.of(Term.ON_SERVER.of())).isEqualTo(", in the server's folder");
         assertThat(PythonWording.DEFAULT.of(Term.ON_SERVER.of())).isEmpty();
     }
+
+    @Test
+    void strayMarksInAnArgumentDoNotBreakItsTerm() {
+        assertThat(Term.plain(Term.SET.of("a=\uFDD0b\uFDD1c\uFDD2"))).isEqualTo("--set a=\uFFFDb\uFFFDc\uFFFD");
+    }
+
+    @Test
+    void anEditThatShortensTextNeverCutsAMark() {
+        for (int length = 0; length <= 10; length++) {
+            assertThat(Term.plain(Term.edited("use " + Term.JARS.of(), ("%." + length + "s")::formatted)))
+                    .isEqualTo("use --jars".substring(0, length));
+        }
+    }
+
+    @Test
+    void aMessageIsAboutTheFirstKeyThatItCarries() {
+        String marked = Term.KEY.of("c") + Term.ABOUT.of("a.b") + " is wrong" + Term.ABOUT.of("a");
+        assertThat(Term.ABOUT.argumentIn(marked)).contains("a.b");
+        assertThat(Term.ABOUT.argumentIn("Invalid a.b: 1")).isEmpty();
+        assertWords(RunException.input("%s", marked), "c is wrong", "c is wrong");
+    }
 }

@@ -24,8 +24,8 @@ import picocli.CommandLine.ParseResult;
 final class Failures implements IExecutionExceptionHandler, IParameterExceptionHandler {
     static final String STACKTRACE = "--stacktrace";
 
-    /** The scheme of local paths, which is stripped from messages. */
-    private static final Pattern LOCAL = Pattern.compile("\\bfile:(?=/)");
+    /** The scheme that Hadoop prints before a local path. A quoted value and a {@code file://} URL are the user's. */
+    private static final Pattern LOCAL = Pattern.compile("(?<![\\w:'\"])file:(?=/[^/])");
 
     private final BooleanSupplier stacktraces;
 

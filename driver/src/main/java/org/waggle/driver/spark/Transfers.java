@@ -5,6 +5,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.ExecutionException;
+import java.util.stream.IntStream;
 import org.apache.spark.SparkEnv;
 import org.apache.spark.TaskContext;
 import org.apache.spark.api.java.JavaFutureAction;
@@ -52,8 +53,7 @@ public final class Transfers {
         } catch (ExecutionException e) {
             throw new CompletionException(e.getCause());
         } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
-            throw new RunException(FailureKind.STOPPED, "Stopped while waiting for the executors", e);
+            throw RunException.interrupted(FailureKind.STOPPED, "Stopped while waiting for the executors", e);
         } finally {
             jobs.forEach(job -> job.cancel(true));
         }
@@ -134,5 +134,10 @@ public final class Transfers {
                 .closureSerializer()
                 .newInstance()
                 .deserialize(ByteBuffer.wrap(bytes), SparkTypes.<T>anyTag());
+    }
+
+    /** Returns {@code count} partitions, each of which holds its own index. */
+    public static JavaRDD<Integer> indices(JavaSparkContext spark, int count) {
+        return spark.parallelize(IntStream.range(0, count).boxed().toList(), count);
     }
 }

@@ -102,10 +102,6 @@ public record TableTraining(String recipe, List<String> overrides, String run) {
         }
     }
 
-    private static RunConsole plain(PrintStream out) {
-        return new RunConsole(out, Surface.LOG);
-    }
-
     /** Returns a copy of this training that uses a table as its task, for as long as the views are open. */
     public TableTraining on(Dataset<Row> table, TableViews views) {
         requireDistinctNames(table);
@@ -131,7 +127,8 @@ public record TableTraining(String recipe, List<String> overrides, String run) {
 
     /** Trains on the task that the overrides name, and returns the closing summary. */
     public String train(SparkSession spark, PrintStream out, StopSignal stop) {
-        return Termination.delayedFor(stop, () -> prepare(spark, plain(out), stop, StepListener.NONE))
+        return Termination.delayedFor(
+                        stop, () -> prepare(spark, new RunConsole(out, Surface.LOG), stop, StepListener.NONE))
                 .get();
     }
 
@@ -197,14 +194,8 @@ public record TableTraining(String recipe, List<String> overrides, String run) {
 
     /**
      * Resumes a run with another length or other inference servers, given as overrides such as
-     * {@code rollouts.urls=[URL]}.
+     * {@code rollouts.urls=[URL]}. The listener sees each step.
      */
-    public static String resume(
-            SparkSession spark, String run, List<String> overrides, PrintStream out, StopSignal stop) {
-        return resume(spark, run, overrides, plain(out), stop, StepListener.NONE);
-    }
-
-    /** Resumes a run with a listener that sees each step. */
     public static String resume(
             SparkSession spark,
             String run,

@@ -77,4 +77,11 @@ class FailuresTest {
         assertThat(told(new StackOverflowError("deep\n  down"))).isEqualTo(70);
         assertThat(err.toString().lines()).hasSize(1).first().asString().contains("StackOverflowError: deep down (");
     }
+
+    @Test
+    void onlyTheSchemeThatHadoopPrintsIsLeftOut() {
+        String users = "write file:///a, not 'file:/a' or jar:file:/a";
+        told(RunException.input("File file:/b does not exist (%s)", users));
+        assertThat(err.toString().strip()).isEqualTo("waggle: File /b does not exist (" + users + ")");
+    }
 }

@@ -22,7 +22,7 @@ public record BatchMean(
         @Default("1e-8") @Doc("Added to the standard deviation for numerical stability, > 0.")
         double epsilon) implements SequenceAdvantage {
     public BatchMean {
-        Check.that(epsilon > 0 && Double.isFinite(epsilon), "epsilon", epsilon, "must be > 0");
+        Check.positive("epsilon", epsilon);
     }
 
     @Override

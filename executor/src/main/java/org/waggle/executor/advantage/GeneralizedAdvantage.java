@@ -73,8 +73,7 @@ public record GeneralizedAdvantage(
     public GeneralizedAdvantage {
         Check.that(gamma > 0 && gamma <= 1, "gamma", gamma, "must be in (0, 1]");
         Check.that(lambda >= 0 && lambda <= 1, "lambda", lambda, "must be in [0, 1]");
-        Check.that(
-                klCoefficient >= 0 && Double.isFinite(klCoefficient), "kl-coefficient", klCoefficient, "must be >= 0");
+        Check.nonNegative("kl-coefficient", klCoefficient);
     }
 
     @Override

@@ -24,8 +24,7 @@ public record LeaveOneOut(
         double klCoefficient)
         implements SequenceAdvantage {
     public LeaveOneOut {
-        Check.that(
-                klCoefficient >= 0 && Double.isFinite(klCoefficient), "kl-coefficient", klCoefficient, "must be >= 0");
+        Check.nonNegative("kl-coefficient", klCoefficient);
     }
 
     @Override

@@ -33,7 +33,7 @@ public record NormalizeThenSum(
         @Default("1e-4") @Doc("Added to each standard deviation, > 0; TRL uses 1e-4.")
         double epsilon) implements AdvantageEstimator {
     public NormalizeThenSum {
-        Check.that(epsilon > 0 && Double.isFinite(epsilon), "epsilon", epsilon, "must be > 0");
+        Check.positive("epsilon", epsilon);
     }
 
     /** Returns whether an estimator is or wraps this one, although the composer is no weighted sum of the channels. */

@@ -1,6 +1,5 @@
 package org.waggle.executor.architecture;
 
-import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import java.util.EnumSet;
 import java.util.List;
@@ -11,6 +10,7 @@ import org.waggle.common.architecture.ConfigNode;
 import org.waggle.common.architecture.RopeConfig;
 import org.waggle.common.architecture.RotaryEmbedding;
 import org.waggle.common.architecture.SlidingWindows;
+import org.waggle.common.storage.Json;
 import org.waggle.executor.engine.tuned.DecoderShape;
 import org.waggle.executor.engine.tuned.DecoderVariant;
 import org.waggle.executor.engine.tuned.DecoderVariant.Multipliers;
@@ -25,8 +25,6 @@ abstract class LlamaFamily implements Architecture {
     static final String POSITIONS = "max_position_embeddings";
     static final String KEY_VALUE_HEADS = "num_key_value_heads";
     static final double DEFAULT_THETA = 10_000;
-
-    private static final ObjectMapper JSON = new ObjectMapper();
 
     private final String modelType;
     private final String classPrefix;
@@ -56,7 +54,7 @@ abstract class LlamaFamily implements Architecture {
 
     @Override
     public DecoderShape read(ConfigNode stored) {
-        ObjectNode merged = JSON.valueToTree(defaults);
+        ObjectNode merged = (ObjectNode) Json.tree(defaults);
         ConfigNode config = new ConfigNode(merged.setAll((ObjectNode) stored.node()), stored.where());
         config.oneOf("hidden_act", "silu", "swish");
         int hidden = config.integer("hidden_size");

@@ -1,6 +1,5 @@
 package org.waggle.executor.architecture;
 
-import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import java.util.List;
 import java.util.Map;
@@ -10,6 +9,7 @@ import org.waggle.common.architecture.Block;
 import org.waggle.common.architecture.ConfigNode;
 import org.waggle.common.architecture.Head;
 import org.waggle.common.architecture.Network;
+import org.waggle.common.storage.Json;
 import org.waggle.executor.engine.tuned.DecoderShape;
 import org.waggle.executor.engine.tuned.OptionalParameter;
 
@@ -22,7 +22,6 @@ import org.waggle.executor.engine.tuned.OptionalParameter;
  *     configuration
  */
 record LlamaNetwork(String modelType, LlamaFamily family, Map<String, Object> defaults) implements Architecture {
-    private static final ObjectMapper JSON = new ObjectMapper();
 
     @Override
     public List<String> classes() {
@@ -31,7 +30,7 @@ record LlamaNetwork(String modelType, LlamaFamily family, Map<String, Object> de
 
     @Override
     public Network read(ConfigNode stored) {
-        ObjectNode merged = JSON.valueToTree(defaults);
+        ObjectNode merged = (ObjectNode) Json.tree(defaults);
         ConfigNode config = new ConfigNode(merged.setAll((ObjectNode) stored.node()), stored.where());
         DecoderShape shape = family.read(config);
         DecoderModules modules = new DecoderModules(config, shape.hidden());

@@ -80,8 +80,7 @@ public final class Pythons {
             return process.waitFor(TIMEOUT_SECONDS, TimeUnit.SECONDS) && process.exitValue() == 0;
         } catch (InterruptedException e) {
             // Answering "not found" would leave this JVM on the CPU for good.
-            Thread.currentThread().interrupt();
-            throw new RunException(FailureKind.STOPPED, "Stopped while waiting for Python", e);
+            throw RunException.interrupted(FailureKind.STOPPED, "Stopped while waiting for Python", e);
         } finally {
             process.destroyForcibly();
         }

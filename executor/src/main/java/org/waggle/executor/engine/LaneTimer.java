@@ -58,8 +58,7 @@ public record LaneTimer(int lanes, LongSupplier clock) {
             }
             throw new RunException(FailureKind.INTERNAL, "Cannot measure: a lane threw " + e.getCause(), e);
         } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
-            throw new RunException(FailureKind.INTERNAL, "Cannot measure: interrupted", e);
+            throw RunException.interrupted(FailureKind.INTERNAL, "Cannot measure: interrupted", e);
         }
         return (clock.getAsLong() - start) / NANOS;
     }

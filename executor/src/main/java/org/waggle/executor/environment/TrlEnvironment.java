@@ -7,6 +7,7 @@ import java.util.stream.Stream;
 import org.waggle.common.data.Default;
 import org.waggle.common.data.Doc;
 import org.waggle.common.failure.Check;
+import org.waggle.common.recipe.Conflict;
 import org.waggle.common.recipe.FormerDefault;
 import org.waggle.common.recipe.Later;
 import org.waggle.common.spi.Resource;
@@ -91,9 +92,11 @@ public record TrlEnvironment(
     public Optional<String> contradiction(int maxTurns) {
         return maxToolCallingIterations < maxTurns
                 ? Optional.empty()
-                : Optional.of(
-                        "Invalid environment.max-tool-calling-iterations: %d (must be less than episodes.max-turns, %d)"
-                                .formatted(maxToolCallingIterations, maxTurns));
+                : Optional.of(Conflict.invalid(
+                        "environment.max-tool-calling-iterations",
+                        "%d (must be less than episodes.max-turns, %d)",
+                        maxToolCallingIterations,
+                        maxTurns));
     }
 
     @Override

@@ -97,10 +97,6 @@ public record AllRewards(
 
     @Override
     public String objection(Collection<String> channels) {
-        return weights.keySet().stream()
-                .map(channel -> AtKEvaluator.findError(channel, channels))
-                .filter(error -> !error.isEmpty())
-                .findFirst()
-                .orElse("");
+        return AtKEvaluator.findError(weights.keySet(), channels);
     }
 }

@@ -14,15 +14,11 @@ import org.waggle.common.data.ScoredGroup;
 import org.waggle.common.data.Scores;
 import org.waggle.common.failure.Check;
 import org.waggle.common.failure.RunException;
-import org.waggle.common.spi.Evaluator;
 
 /** An evaluator that samples several completions per problem and reports a metric for each k, such as pass@k. */
-public interface AtKEvaluator extends Evaluator {
+public interface AtKEvaluator extends ChannelEvaluator {
     /** Returns the values of k to report. */
     List<Integer> k();
-
-    /** Returns the reward channel that determines correctness. */
-    String channel();
 
     /** Returns the minimum score of a correct completion. */
     double threshold();
@@ -66,16 +62,6 @@ public interface AtKEvaluator extends Evaluator {
         return right;
     }
 
-    @Override
-    default boolean readsChannel(String name) {
-        return name.equals(channel());
-    }
-
-    @Override
-    default String objection(Collection<String> channels) {
-        return findError(channel(), channels);
-    }
-
     /** Returns a group's scores in a reward channel, which must exist. */
     static Scores scores(String channel, ScoredGroup group) {
         Scores scores = group.channels().get(channel);
@@ -87,11 +73,14 @@ public interface AtKEvaluator extends Evaluator {
         return scores;
     }
 
-    /** Returns an error message if the channel does not exist, otherwise the empty string. */
-    static String findError(String channel, Collection<String> channels) {
-        return channels.contains(channel)
-                ? ""
-                : "channel %s (must be one of the rewards %s)".formatted(channel, new TreeSet<>(channels));
+    /** Returns an error message if a channel that is read does not exist, otherwise the empty string. */
+    static String findError(Collection<String> read, Collection<String> channels) {
+        return read.stream()
+                .filter(channel -> !channels.contains(channel))
+                .map(channel ->
+                        "channel %s (must be one of the rewards %s)".formatted(channel, new TreeSet<>(channels)))
+                .findFirst()
+                .orElse("");
     }
 
     /** Refuses settings that are out of range. */

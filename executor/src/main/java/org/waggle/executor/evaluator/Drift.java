@@ -3,7 +3,6 @@ package org.waggle.executor.evaluator;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Objects;
-import java.util.Optional;
 import java.util.SortedMap;
 import java.util.SortedSet;
 import java.util.TreeMap;
@@ -13,7 +12,6 @@ import org.waggle.common.data.Default;
 import org.waggle.common.data.Doc;
 import org.waggle.common.data.ScoredGroup;
 import org.waggle.common.spi.Evaluator;
-import org.waggle.common.spi.Sampler;
 
 /**
  * Adds the policy's distance from the initial model π₀ to another evaluator's metrics, on the same completions y.
@@ -73,10 +71,5 @@ public record Drift(
     @Override
     public boolean usesGeometricMean(String metric) {
         return metric.equals(PERPLEXITY) || evaluator.usesGeometricMean(metric);
-    }
-
-    @Override
-    public Optional<Sampler> search() {
-        return evaluator.search();
     }
 }

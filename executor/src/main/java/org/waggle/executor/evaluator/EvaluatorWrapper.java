@@ -1,11 +1,13 @@
 package org.waggle.executor.evaluator;
 
 import java.util.Collection;
+import java.util.Optional;
 import org.waggle.common.data.Problem;
 import org.waggle.common.data.SamplingSettings;
 import org.waggle.common.spi.Evaluator;
+import org.waggle.common.spi.Sampler;
 
-/** An evaluator that adds metrics to another one's, with the same problems, sampling settings and rewards. */
+/** An evaluator that adds metrics to another one's, with the same problems, sampling and rewards. */
 public interface EvaluatorWrapper extends Evaluator {
     /** Returns the wrapped evaluator. */
     Evaluator evaluator();
@@ -38,5 +40,10 @@ public interface EvaluatorWrapper extends Evaluator {
     @Override
     default String objection(Collection<String> channels) {
         return evaluator().objection(channels);
+    }
+
+    @Override
+    default Optional<Sampler> search() {
+        return evaluator().search();
     }
 }

@@ -1,7 +1,6 @@
 package org.waggle.executor.evaluator;
 
 import java.util.Arrays;
-import java.util.Collection;
 import java.util.List;
 import java.util.Map;
 import java.util.SortedMap;
@@ -16,7 +15,6 @@ import org.waggle.common.data.SamplingSettings;
 import org.waggle.common.data.ScoredGroup;
 import org.waggle.common.data.Shorthand;
 import org.waggle.common.failure.Check;
-import org.waggle.common.spi.Evaluator;
 
 /**
  * Reports mean score and accuracy with greedy decoding. It has no sampling noise and costs one completion per problem.
@@ -38,7 +36,7 @@ public record Greedy(
 
         @Default("[]") @Doc("Stop strings. The completion is cut before the first match.")
         List<String> stop)
-        implements Evaluator {
+        implements ChannelEvaluator {
     static final String MEAN_SCORE = "mean-score";
     /** Name of the accuracy metric. */
     public static final String PASS = "pass@1";
@@ -71,16 +69,6 @@ public record Greedy(
                 .average()
                 .orElseThrow();
         return new TreeMap<>(Map.of(MEAN_SCORE, score, PASS, score >= threshold ? 1.0 : 0.0));
-    }
-
-    @Override
-    public boolean readsChannel(String name) {
-        return name.equals(channel);
-    }
-
-    @Override
-    public String objection(Collection<String> channels) {
-        return AtKEvaluator.findError(channel, channels);
     }
 
     @Override

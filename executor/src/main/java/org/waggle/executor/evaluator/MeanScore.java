@@ -1,7 +1,6 @@
 package org.waggle.executor.evaluator;
 
 import java.util.Arrays;
-import java.util.Collection;
 import java.util.List;
 import java.util.Map;
 import java.util.SortedMap;
@@ -14,7 +13,6 @@ import org.waggle.common.data.Default;
 import org.waggle.common.data.Doc;
 import org.waggle.common.data.SamplingSettings;
 import org.waggle.common.data.ScoredGroup;
-import org.waggle.common.spi.Evaluator;
 
 /**
  * Reports the mean score of sampled completions, which estimates the expected reward that training maximizes. The score
@@ -32,7 +30,7 @@ public record MeanScore(
 
         @Default("{}") @Doc("Sampling parameters. Temperature 0 is greedy decoding and requires samples: 1.")
         SamplingSettings sampling)
-        implements Evaluator {
+        implements ChannelEvaluator {
     public MeanScore {
         AtKEvaluator.check(problems, samples, List.of(1), 0, sampling);
     }
@@ -47,16 +45,6 @@ public record MeanScore(
         double[] scores = AtKEvaluator.scores(channel, group).values();
         return new TreeMap<>(
                 Map.of(Greedy.MEAN_SCORE, Arrays.stream(scores).average().orElseThrow()));
-    }
-
-    @Override
-    public boolean readsChannel(String name) {
-        return name.equals(channel);
-    }
-
-    @Override
-    public String objection(Collection<String> channels) {
-        return AtKEvaluator.findError(channel, channels);
     }
 
     @Override

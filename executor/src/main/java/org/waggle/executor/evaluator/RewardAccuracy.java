@@ -1,6 +1,5 @@
 package org.waggle.executor.evaluator;
 
-import java.util.Collection;
 import java.util.List;
 import java.util.OptionalDouble;
 import java.util.SortedMap;
@@ -15,7 +14,6 @@ import org.waggle.common.data.Moments;
 import org.waggle.common.data.SamplingSettings;
 import org.waggle.common.data.ScoredGroup;
 import org.waggle.common.failure.Check;
-import org.waggle.common.spi.Evaluator;
 
 /**
  * Measures a reward model r against a gold reward g on the policy's own completions of a problem:
@@ -41,7 +39,7 @@ public record RewardAccuracy(
         @Doc("Reward channel with the gold reward.") String channel,
 
         @Default("{}") @Doc("Sampling parameters.") SamplingSettings sampling)
-        implements Evaluator {
+        implements ChannelEvaluator {
     private static final String ACCURACY = "accuracy";
     private static final String BEST_OF_N = "best-of-n";
 
@@ -80,14 +78,8 @@ public record RewardAccuracy(
     }
 
     @Override
-    public boolean readsChannel(String name) {
-        return name.equals(judge) || name.equals(channel);
-    }
-
-    @Override
-    public String objection(Collection<String> channels) {
-        String error = AtKEvaluator.findError(judge, channels);
-        return error.isEmpty() ? AtKEvaluator.findError(channel, channels) : error;
+    public List<String> channels() {
+        return List.of(judge, channel);
     }
 
     @Override

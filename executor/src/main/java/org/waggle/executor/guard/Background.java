@@ -29,8 +29,7 @@ public final class Background {
         try {
             return call.get();
         } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
-            throw new RunException(
+            throw RunException.interrupted(
                     FailureKind.INTERNAL, "Cannot continue: interrupted while waiting for a response", e);
         } catch (ExecutionException e) {
             if (e.getCause() instanceof Error error) {

@@ -108,8 +108,8 @@ public record Guarded<C extends Component>(String name, C component, int timeout
             throw blamed(about.apply(things.get(turn.index())), e.getCause() == null ? e : e.getCause());
         } catch (InterruptedException e) {
             answers.cancel(true);
-            Thread.currentThread().interrupt();
-            throw new RunException(FailureKind.INTERNAL, "Cannot continue: interrupted (%s)".formatted(name), e);
+            throw RunException.interrupted(
+                    FailureKind.INTERNAL, "Cannot continue: interrupted (%s)".formatted(name), e);
         }
     }
 

@@ -80,8 +80,8 @@ record HubClient(
         } catch (IOException e) {
             throw failure.apply(OneLine.of(e));
         } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
-            throw new RunException(FailureKind.STOPPED, "Stopped while downloading from the Hugging Face Hub", e);
+            throw RunException.interrupted(
+                    FailureKind.STOPPED, "Stopped while downloading from the Hugging Face Hub", e);
         }
     }
 

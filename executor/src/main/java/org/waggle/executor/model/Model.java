@@ -1,6 +1,6 @@
 package org.waggle.executor.model;
 
-import com.fasterxml.jackson.databind.ObjectMapper;
+import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import java.io.Serializable;
 import java.util.List;
 import java.util.Map;
@@ -44,7 +44,6 @@ import org.waggle.executor.tokenizer.Tokenizer;
  */
 public record Model(ModelSpec spec, InitialWeights weights, InitialWeights base, List<Warning> hints)
         implements Serializable {
-    private static final ObjectMapper JSON = new ObjectMapper();
 
     public Model {
         hints = List.copyOf(hints);
@@ -158,7 +157,8 @@ public record Model(ModelSpec spec, InitialWeights weights, InitialWeights base,
     }
 
     private static String generation(int endOfSequence, int padding) {
-        return JSON.createObjectNode()
+        return JsonNodeFactory.instance
+                        .objectNode()
                         .put("do_sample", true)
                         .put("temperature", 1.0)
                         .put("eos_token_id", endOfSequence)

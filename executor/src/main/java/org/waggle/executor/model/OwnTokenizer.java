@@ -41,7 +41,6 @@ record OwnTokenizer(Path folder, Map<String, String> own, Map<String, String> ba
     private static final String END = "eos_token";
     private static final String TEMPLATES = ".jinja";
 
-    /** Returns whether the files contain a complete tokenizer. */
     static boolean isComplete(Map<String, String> files) {
         return files.containsKey(Tokenizer.RULES_FILE) && files.containsKey(Tokenizer.CONFIG_FILE);
     }

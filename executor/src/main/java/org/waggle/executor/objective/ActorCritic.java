@@ -52,17 +52,9 @@ public record ActorCritic(
         double valueLearningRate)
         implements Objective {
     public ActorCritic {
-        Check.that(
-                valueCoefficient > 0 && Double.isFinite(valueCoefficient),
-                "value-coefficient",
-                valueCoefficient,
-                "must be > 0");
+        Check.positive("value-coefficient", valueCoefficient);
         Check.that(valueClip > 0, "value-clip", valueClip, "must be > 0");
-        Check.that(
-                valueLearningRate >= 0 && Double.isFinite(valueLearningRate),
-                "value-learning-rate",
-                valueLearningRate,
-                "must be >= 0");
+        Check.nonNegative("value-learning-rate", valueLearningRate);
         Check.that(policy.values() == 0, "policy", "an objective with a value loss", "must be a policy-only objective");
     }
 

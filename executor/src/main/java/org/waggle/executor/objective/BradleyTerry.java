@@ -41,11 +41,7 @@ public record BradleyTerry(
 
     public BradleyTerry {
         Check.that(heads >= 1 && heads <= MAX_HEADS, "heads", heads, "must be in [1, %d]".formatted(MAX_HEADS));
-        Check.that(
-                centerCoefficient >= 0 && Double.isFinite(centerCoefficient),
-                "center-coefficient",
-                centerCoefficient,
-                "must be >= 0");
+        Check.nonNegative("center-coefficient", centerCoefficient);
     }
 
     /** Creates the loss for a single reward head, which trains on every pair once, without bootstrap resampling. */

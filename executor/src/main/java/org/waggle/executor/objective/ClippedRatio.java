@@ -39,15 +39,10 @@ public record ClippedRatio(
 
         @Later @Default("false") @Doc(KlPenalty.BIAS_CORRECTION)
         boolean klBiasCorrection)
-        implements TokenObjective, AdvantageWeighted {
+        implements TokenObjective, AdvantageWeighted, KlPenalized {
     public ClippedRatio {
         new ClipBounds(clipLow, clipHigh);
         new KlPenalty(klCoefficient, klBiasCorrection);
-    }
-
-    @Override
-    public boolean usesReference() {
-        return penalty().isUsed();
     }
 
     @Override
@@ -72,9 +67,5 @@ public record ClippedRatio(
 
     private ClipBounds bounds() {
         return new ClipBounds(clipLow, clipHigh);
-    }
-
-    private KlPenalty penalty() {
-        return new KlPenalty(klCoefficient, klBiasCorrection);
     }
 }

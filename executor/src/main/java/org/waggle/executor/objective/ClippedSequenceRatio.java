@@ -41,15 +41,10 @@ public record ClippedSequenceRatio(
         @Default("true")
         @Doc("Whether the ratio is the geometric mean of the tokens' ratios (GSPO) rather than their product (RLOO).")
         boolean lengthNormalized)
-        implements SequenceObjective, AdvantageWeighted {
+        implements SequenceObjective, AdvantageWeighted, KlPenalized {
     public ClippedSequenceRatio {
         new ClipBounds(clipLow, clipHigh);
         new KlPenalty(klCoefficient, klBiasCorrection);
-    }
-
-    @Override
-    public boolean usesReference() {
-        return penalty().isUsed();
     }
 
     @Override
@@ -99,9 +94,5 @@ public record ClippedSequenceRatio(
 
     private ClipBounds bounds() {
         return new ClipBounds(clipLow, clipHigh);
-    }
-
-    private KlPenalty penalty() {
-        return new KlPenalty(klCoefficient, klBiasCorrection);
     }
 }

@@ -30,15 +30,10 @@ public record ClippedWeight(
 
         @Later @Default("false") @Doc(KlPenalty.BIAS_CORRECTION)
         boolean klBiasCorrection)
-        implements TokenObjective, AdvantageWeighted {
+        implements TokenObjective, AdvantageWeighted, KlPenalized {
     public ClippedWeight {
-        Check.that(ratioCap > 0 && Double.isFinite(ratioCap), "ratio-cap", ratioCap, "must be > 0");
+        Check.positive("ratio-cap", ratioCap);
         new KlPenalty(klCoefficient, klBiasCorrection);
-    }
-
-    @Override
-    public boolean usesReference() {
-        return penalty().isUsed();
     }
 
     @Override
@@ -55,9 +50,5 @@ public record ClippedWeight(
                         "clip_ratio/high_mean",
                         (sequence, token) ->
                                 sequence.advantage()[token] > 0 && ImportanceRatio.of(sequence, token) > ratioCap);
-    }
-
-    private KlPenalty penalty() {
-        return new KlPenalty(klCoefficient, klBiasCorrection);
     }
 }

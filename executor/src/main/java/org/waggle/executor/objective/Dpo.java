@@ -34,12 +34,8 @@ public record Dpo(
         double nllCoefficient)
         implements PairObjective {
     public Dpo {
-        PairObjective.checkBeta(beta);
-        Check.that(
-                nllCoefficient >= 0 && Double.isFinite(nllCoefficient),
-                "nll-coefficient",
-                nllCoefficient,
-                "must be >= 0");
+        Check.positive("beta", beta);
+        Check.nonNegative("nll-coefficient", nllCoefficient);
     }
 
     /** Creates the loss without the negative log-likelihood term. */

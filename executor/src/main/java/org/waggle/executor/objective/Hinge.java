@@ -2,6 +2,7 @@ package org.waggle.executor.objective;
 
 import org.waggle.common.data.Default;
 import org.waggle.common.data.Doc;
+import org.waggle.common.failure.Check;
 
 /**
  * The hinge loss on the margin between a pair's policy-to-reference log-ratios:
@@ -16,7 +17,7 @@ public record Hinge(
         @Default("0.1") @Doc("Inverse of the margin at which the loss reaches 0, > 0.")
         double beta) implements PairObjective {
     public Hinge {
-        PairObjective.checkBeta(beta);
+        Check.positive("beta", beta);
     }
 
     @Override

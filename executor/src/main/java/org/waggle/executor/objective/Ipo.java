@@ -2,6 +2,7 @@ package org.waggle.executor.objective;
 
 import org.waggle.common.data.Default;
 import org.waggle.common.data.Doc;
+import org.waggle.common.failure.Check;
 
 /**
  * Regresses the margin between a pair's policy-to-reference log-ratios on a target, so that a deterministic preference
@@ -17,7 +18,7 @@ public record Ipo(
         @Default("0.1") @Doc("Regularization strength, > 0. The target margin is 1 / (2 beta).")
         double beta) implements PairObjective {
     public Ipo {
-        PairObjective.checkBeta(beta);
+        Check.positive("beta", beta);
     }
 
     @Override

@@ -49,17 +49,9 @@ public record Kto(
         int klBatchSize)
         implements UnpairedObjective {
     public Kto {
-        PairObjective.checkBeta(beta);
-        Check.that(
-                desirableWeight >= 0 && Double.isFinite(desirableWeight),
-                "desirable-weight",
-                desirableWeight,
-                "must be >= 0");
-        Check.that(
-                undesirableWeight >= 0 && Double.isFinite(undesirableWeight),
-                "undesirable-weight",
-                undesirableWeight,
-                "must be >= 0");
+        Check.positive("beta", beta);
+        Check.nonNegative("desirable-weight", desirableWeight);
+        Check.nonNegative("undesirable-weight", undesirableWeight);
         Check.that(
                 klBatchSize >= (klBaseline ? 2 : 1),
                 "kl-batch-size",

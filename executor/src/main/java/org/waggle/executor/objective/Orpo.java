@@ -27,12 +27,8 @@ public record Orpo(
     private static final double ALMOST_CERTAIN = -1e-7;
 
     public Orpo {
-        Check.that(oddsWeight > 0 && Double.isFinite(oddsWeight), "odds-weight", oddsWeight, "must be > 0");
-        Check.that(
-                likelihoodWeight >= 0 && Double.isFinite(likelihoodWeight),
-                "likelihood-weight",
-                likelihoodWeight,
-                "must be >= 0");
+        Check.positive("odds-weight", oddsWeight);
+        Check.nonNegative("likelihood-weight", likelihoodWeight);
     }
 
     @Override

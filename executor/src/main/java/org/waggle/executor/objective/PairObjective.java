@@ -4,7 +4,6 @@ import java.util.List;
 import org.waggle.common.data.BatchTotals;
 import org.waggle.common.data.TrainingItem;
 import org.waggle.common.data.WeightedSums;
-import org.waggle.common.failure.Check;
 import org.waggle.common.failure.RunException;
 import org.waggle.common.spi.ItemLoss;
 import org.waggle.common.spi.Objective;
@@ -57,11 +56,6 @@ public interface PairObjective extends Objective {
                         PairSide.derivatives(sequences.get(0), weight * pair.chosenSlope()),
                         PairSide.derivatives(sequences.get(1), weight * pair.rejectedSlope())),
                 report(chosen, rejected));
-    }
-
-    /** Validates the key {@code beta}. */
-    static void checkBeta(double beta) {
-        Check.that(beta > 0 && Double.isFinite(beta), "beta", beta, "must be > 0");
     }
 
     private WeightedSums report(PairSide chosen, PairSide rejected) {

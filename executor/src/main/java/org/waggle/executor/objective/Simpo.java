@@ -21,8 +21,8 @@ public record Simpo(
         double margin)
         implements PairObjective {
     public Simpo {
-        PairObjective.checkBeta(beta);
-        Check.that(margin >= 0 && Double.isFinite(margin), "margin", margin, "must be >= 0");
+        Check.positive("beta", beta);
+        Check.nonNegative("margin", margin);
     }
 
     @Override

@@ -34,16 +34,11 @@ public record SoftClippedRatio(
 
         @Later @Default("false") @Doc(KlPenalty.BIAS_CORRECTION)
         boolean klBiasCorrection)
-        implements TokenObjective, AdvantageWeighted {
+        implements TokenObjective, AdvantageWeighted, KlPenalized {
     public SoftClippedRatio {
-        checkTemperature("positive-temperature", positiveTemperature);
-        checkTemperature("negative-temperature", negativeTemperature);
+        Check.positive("positive-temperature", positiveTemperature);
+        Check.positive("negative-temperature", negativeTemperature);
         new KlPenalty(klCoefficient, klBiasCorrection);
-    }
-
-    @Override
-    public boolean usesReference() {
-        return penalty().isUsed();
     }
 
     @Override
@@ -59,13 +54,5 @@ public record SoftClippedRatio(
     @Override
     public TokenMetrics metrics() {
         return TokenMetrics.ofRatio(penalty());
-    }
-
-    private static void checkTemperature(String key, double temperature) {
-        Check.that(temperature > 0 && Double.isFinite(temperature), key, temperature, "must be > 0");
-    }
-
-    private KlPenalty penalty() {
-        return new KlPenalty(klCoefficient, klBiasCorrection);
     }
 }

@@ -43,7 +43,7 @@ public record SquaredError(
                 "attributes",
                 attributes,
                 "must have at least one name, without duplicates");
-        Check.that(scale > 0 && Double.isFinite(scale), "scale", scale, "must be > 0");
+        Check.positive("scale", scale);
     }
 
     @Override

@@ -35,7 +35,7 @@ public record TwoSidedClip(
 
         @Later @Default("false") @Doc(KlPenalty.BIAS_CORRECTION)
         boolean klBiasCorrection)
-        implements TokenObjective, AdvantageWeighted {
+        implements TokenObjective, AdvantageWeighted, KlPenalized {
     public TwoSidedClip {
         new ClipBounds(clipLow, clipHigh);
         Check.that(
@@ -44,11 +44,6 @@ public record TwoSidedClip(
                 ratioCap,
                 "must be > 1, the importance ratio of an unchanged policy");
         new KlPenalty(klCoefficient, klBiasCorrection);
-    }
-
-    @Override
-    public boolean usesReference() {
-        return penalty().isUsed();
     }
 
     @Override
@@ -75,9 +70,5 @@ public record TwoSidedClip(
 
     private ClipBounds bounds() {
         return new ClipBounds(clipLow, clipHigh);
-    }
-
-    private KlPenalty penalty() {
-        return new KlPenalty(klCoefficient, klBiasCorrection);
     }
 }

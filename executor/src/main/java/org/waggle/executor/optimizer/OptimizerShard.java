@@ -10,7 +10,6 @@ package org.waggle.executor.optimizer;
  */
 public record OptimizerShard(long start, float[] weights, float[] firstMoment, float[] secondMoment)
         implements TrainedShard {
-    /** Checks that the arrays have one length. */
     public OptimizerShard {
         if (firstMoment.length != weights.length || secondMoment.length != weights.length) {
             throw new IllegalArgumentException(

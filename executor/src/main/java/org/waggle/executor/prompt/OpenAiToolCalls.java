@@ -115,7 +115,6 @@ final class OpenAiToolCalls {
         return functions;
     }
 
-    /** Whether a message is a tool's result. */
     static boolean isResult(JsonNode message) {
         return Set.of("tool", "ipython").contains(message.path("role").asText());
     }

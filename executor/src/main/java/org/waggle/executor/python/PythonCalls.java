@@ -132,8 +132,8 @@ public final class PythonCalls {
             try {
                 return response(function, current, request, timeoutSeconds);
             } catch (InterruptedException e) {
-                Thread.currentThread().interrupt();
-                throw new RunException(FailureKind.INTERNAL, "Cannot call %s: interrupted".formatted(function), e);
+                throw RunException.interrupted(
+                        FailureKind.INTERNAL, "Cannot call %s: interrupted".formatted(function), e);
             }
         });
     }

@@ -84,8 +84,8 @@ public final class WorkerMessages {
 
     /** Restores the thread's interrupt flag, and returns the failure of the call that was waiting. */
     public static RunException interrupted(String callee, InterruptedException cause) {
-        Thread.currentThread().interrupt();
-        return new RunException(FailureKind.INTERNAL, "Cannot call the %s: interrupted".formatted(callee), cause);
+        return RunException.interrupted(
+                FailureKind.INTERNAL, "Cannot call the %s: interrupted".formatted(callee), cause);
     }
 
     private static RunException unexpected(String from, String text) {

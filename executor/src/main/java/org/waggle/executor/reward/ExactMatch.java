@@ -9,7 +9,6 @@ import org.waggle.common.recipe.Later;
 import org.waggle.common.spi.CompletionVerifier;
 import org.waggle.common.spi.Verifier.UnfinishedReasoning;
 
-/** Scores 1 if the completion equals the ground truth, ignoring surrounding whitespace, else 0. */
 @Doc("Returns 1 if the completion equals the ground truth, ignoring surrounding whitespace, else 0.")
 public record ExactMatch(
         @Later

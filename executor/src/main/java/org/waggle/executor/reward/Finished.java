@@ -7,7 +7,6 @@ import org.waggle.common.data.Problem;
 import org.waggle.common.data.StopReason;
 import org.waggle.common.spi.CompletionReward;
 
-/** Scores 0 if the completion was truncated at the length limit, else 1. */
 @Doc("Returns 0 if the completion was truncated at the length limit, else 1. Use it with the gated composer"
         + " to penalize truncation.")
 public record Finished() implements CompletionReward {

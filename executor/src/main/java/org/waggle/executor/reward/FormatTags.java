@@ -27,7 +27,6 @@ public record FormatTags(
         @Later("score") @Default("zero") @Doc(UnfinishedReasoning.DOC)
         UnfinishedReasoning unfinishedReasoning)
         implements CompletionVerifier {
-    /** Requires at least one tag, and valid, unique names. */
     public FormatTags {
         tags = List.copyOf(tags);
         Check.that(!tags.isEmpty(), "tags", tags, "must name at least one tag");

@@ -77,8 +77,7 @@ public abstract class GeneratorLoop implements Generator {
         try {
             return events.take();
         } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
-            throw new RunException(FailureKind.INTERNAL, "Cannot continue: interrupted while sampling", e);
+            throw RunException.interrupted(FailureKind.INTERNAL, "Cannot continue: interrupted while sampling", e);
         }
     }
 

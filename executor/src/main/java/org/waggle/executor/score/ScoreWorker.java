@@ -74,7 +74,6 @@ public record ScoreWorker(ChannelWorker channels, Guarded<Composer> composer) im
         return Optional.of(sampler.rewardChannel().isEmpty() ? this : summing(channels, sampler.rewardChannel()));
     }
 
-    /** Scores one group. */
     @Override
     public ScoredGroup score(Group group) {
         return score(List.of(group)).get(0);

@@ -34,7 +34,6 @@ public sealed interface OffPolicy extends Component {
         return 1;
     }
 
-    /** Applies no correction. */
     @Doc("No correction: external tokens are treated as on-policy (ratio 1) in every update.")
     record None() implements OffPolicy {
         @Override

@@ -13,7 +13,6 @@ import org.waggle.common.recipe.Later;
 import org.waggle.common.spi.Resource;
 import org.waggle.executor.tokenizer.Truncation;
 
-/** A task that reads its problems from dataset files. */
 @Doc("A dataset in files. It is read once at the start and stored as a snapshot in the run folder.")
 public record Dataset(
         @Shorthand

@@ -9,7 +9,6 @@ import org.waggle.common.spi.Resource;
 
 /** A rule for dropping training problems that leak held-out prompts. */
 public sealed interface Decontamination extends Component {
-    /** Drops only problems whose prompt exactly matches a held-out prompt. */
     @Doc("Drops only training examples whose prompt exactly matches a held-out prompt.")
     record None() implements Decontamination {}
 

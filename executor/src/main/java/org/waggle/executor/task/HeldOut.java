@@ -34,7 +34,6 @@ public sealed interface HeldOut extends Component {
         return this instanceof Share || this instanceof Count;
     }
 
-    /** A fixed number of the prompts, chosen by their hashes. */
     @Doc(
             "Holds out this many prompts, each with all of its examples. They are chosen by hash, which takes one more pass"
                     + " over the data. A series keeps those of its first run.")
@@ -46,7 +45,6 @@ public sealed interface HeldOut extends Component {
         }
     }
 
-    /** A fraction of the problems, chosen by prompt hash. */
     @Doc("Holds out a fraction of the examples by prompt hash, so added data does not move examples between splits. If"
             + " that selects none of a small dataset, a run outside a series takes the fraction as a count.")
     record Share(
@@ -75,7 +73,6 @@ public sealed interface HeldOut extends Component {
         }
     }
 
-    /** A held-out set in a separate table or query. */
     @Doc("Reads the held-out set from another table or query with the same columns. Overlapping training"
             + " examples are dropped.")
     record Rows(
@@ -96,7 +93,6 @@ public sealed interface HeldOut extends Component {
         }
     }
 
-    /** Several held-out sets, which are measured separately. */
     @Doc("Holds out several sets with the same format and columns. Each gets metrics of its own, with set/NAME/ before"
             + " the metric's name; the plain metric is their mean. Overlapping training examples are dropped.")
     record Named(

@@ -1,7 +1,5 @@
 package org.waggle.executor.task;
 
-import org.waggle.common.data.LabelledReply;
-import org.waggle.common.data.Preference;
 import org.waggle.common.data.Problem;
 import org.waggle.common.data.Seed;
 import org.waggle.common.data.Split;
@@ -12,7 +10,7 @@ import org.waggle.common.spi.Task;
  *
  * @param task whose held-out split is served
  */
-public record HeldOutView(Task task) implements Task {
+public record HeldOutView(Task task) implements TaskWrapper {
     @Override
     public long size(Split split) {
         return split == Split.TRAIN ? task.size(Split.HELD_OUT) : 0;
@@ -21,20 +19,5 @@ public record HeldOutView(Task task) implements Task {
     @Override
     public Problem problem(Seed seed, Split split, long index) {
         return task.problem(seed, Split.HELD_OUT, index);
-    }
-
-    @Override
-    public String demonstration(Problem problem, Seed seed) {
-        return task.demonstration(problem, seed);
-    }
-
-    @Override
-    public LabelledReply labelledReply(Problem problem, Seed seed) {
-        return task.labelledReply(problem, seed);
-    }
-
-    @Override
-    public Preference preference(Problem problem, Seed seed) {
-        return task.preference(problem, seed);
     }
 }

@@ -11,7 +11,6 @@ import org.waggle.common.failure.Check;
 import org.waggle.common.recipe.Later;
 import org.waggle.executor.tokenizer.Truncation;
 
-/** Problems from a Spark table or SQL query. */
 @Doc("A Spark table or SQL query. It is read once at the start and stored as a snapshot in the run folder.")
 public record Table(
         @Default("''") @Doc("Table or view name, such as sales.questions; empty if sql is set.")

@@ -34,7 +34,6 @@ final class AmbiguousRepetition {
         this.tokens = tokens;
     }
 
-    /** Returns whether a pattern contains an ambiguous repetition. */
     static boolean isIn(String pattern) {
         return new AmbiguousRepetition(tokens(pattern)).isFound();
     }

@@ -5,11 +5,17 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
+import java.util.SortedMap;
+import java.util.SortedSet;
 import org.junit.jupiter.api.Test;
 import org.waggle.common.data.Group;
 import org.waggle.common.data.Problem;
 import org.waggle.common.data.ScoredGroup;
+import org.waggle.common.spi.Evaluator;
+import org.waggle.common.spi.Sampler;
 import org.waggle.executor.Examples;
+import org.waggle.executor.sampler.PlainSampler;
 
 class ByColumnTest {
     private static final PassAtK INNER = new PassAtK(2, 4, List.of(1), Examples.CHANNEL, 1, Examples.SAMPLING);
@@ -46,5 +52,26 @@ class ByColumnTest {
                 .hasMessage("Invalid values: [a/b] (must not be blank or contain /)");
         assertThatThrownBy(() -> new ByColumn("", List.of("a"), INNER))
                 .hasMessage("Invalid column: '' (must name a dataset column)");
+    }
+
+    private record Searching(Evaluator evaluator, Optional<Sampler> search) implements EvaluatorWrapper {
+        @Override
+        public SortedSet<String> metrics() {
+            return evaluator.metrics();
+        }
+
+        @Override
+        public SortedMap<String, Double> measure(ScoredGroup group) {
+            return evaluator.measure(group);
+        }
+    }
+
+    @Test
+    void aWrappedSearchKeepsItsSampler() {
+        Sampler sampler = new PlainSampler(Examples.SAMPLING);
+        Evaluator byKind = new ByColumn("kind", List.of("sums"), new Searching(INNER, Optional.of(sampler)));
+        assertThat(byKind.search()).containsSame(sampler);
+        assertThat(new Drift(byKind).search()).containsSame(sampler);
+        assertThat(BY_KIND.search()).isEmpty();
     }
 }

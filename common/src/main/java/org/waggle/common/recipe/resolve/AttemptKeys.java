@@ -46,8 +46,7 @@ public final class AttemptKeys {
     public static List<String> overrides(RawRecipe given) {
         YamlNode root = RecipeReader.parsed("recipe", given.text());
         Stream<String> keys = PATHS.stream()
-                .flatMap(path -> YamlPath.parse(path)
-                        .flatMap(steps -> steps.in(root))
+                .flatMap(path -> YamlPath.at(root, path)
                         .filter(value -> !value.missing() && !(FITTED.contains(path) && isAuto(value)))
                         .map(value -> path + "=" + YamlText.of(value).strip())
                         .stream());

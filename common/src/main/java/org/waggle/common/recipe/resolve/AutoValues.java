@@ -265,7 +265,7 @@ record AutoValues(YamlNode recipe, RecipeSchema schema, RecordReader records, Re
     }
 
     Optional<YamlNode> node(String path) {
-        return YamlPath.parse(path).flatMap(steps -> steps.in(recipe));
+        return YamlPath.at(recipe, path);
     }
 
     Optional<String> at(String path) {

@@ -39,7 +39,7 @@ public record CompletionLimits(int maxTokens, List<String> stop, boolean ofEpiso
      */
     public static Optional<CompletionLimits> ofRun(String source, String yaml, String model) {
         YamlNode recipe = RecipeReader.parsed(source, yaml);
-        boolean isOther = at(recipe, "models")
+        boolean isOther = YamlPath.at(recipe, "models")
                         .flatMap(models -> YamlPath.child(models, model))
                         .isPresent()
                 && !model.equals(trainedLast(recipe));
@@ -51,13 +51,13 @@ public record CompletionLimits(int maxTokens, List<String> stop, boolean ofEpiso
      * first, because evaluators use that task.
      */
     static Optional<CompletionLimits> of(YamlNode recipe) {
-        if (at(recipe, "validation.inherit-limits")
+        if (YamlPath.at(recipe, "validation.inherit-limits")
                 .filter(value -> (Boolean) ScalarReader.read(boolean.class, value, "validation.inherit-limits"))
                 .isEmpty()) {
             return Optional.empty();
         }
         List<YamlNode> sampling = phases(recipe).stream()
-                .filter(phase -> text(phase, "model").equals(trainedLast(recipe)))
+                .filter(phase -> YamlPath.text(phase, "model").equals(trainedLast(recipe)))
                 .filter(phase -> settings(phase).isPresent())
                 .toList();
         boolean hasEnvironment = !List.of("", "none").contains(type(recipe, "environment"));
@@ -73,7 +73,7 @@ public record CompletionLimits(int maxTokens, List<String> stop, boolean ofEpiso
 
     /** Returns whether a sampler chooses among labels. Its completions end with the label, so it inherits no limits. */
     public static boolean hasLabels(YamlNode sampler) {
-        return at(sampler, "labels").orElse(null) instanceof YamlNode.Items labels
+        return YamlPath.at(sampler, "labels").orElse(null) instanceof YamlNode.Items labels
                 && !labels.items().isEmpty();
     }
 
@@ -95,7 +95,7 @@ public record CompletionLimits(int maxTokens, List<String> stop, boolean ofEpiso
         if (!hasLimits(root)) {
             throw RunException.input("Cannot read %s: it must have max-tokens and a list as stop", source);
         }
-        return read(root, text(root, EPISODES).equals("true"));
+        return read(root, YamlPath.text(root, EPISODES).equals("true"));
     }
 
     YamlNode.Items stopNode(String place) {
@@ -108,13 +108,15 @@ public record CompletionLimits(int maxTokens, List<String> stop, boolean ofEpiso
 
     /** Returns whether a node holds sampling settings. */
     static boolean hasLimits(YamlNode node) {
-        return at(node, MAX_TOKENS).isPresent() && at(node, STOP).orElse(null) instanceof YamlNode.Items;
+        return YamlPath.at(node, MAX_TOKENS).isPresent()
+                && YamlPath.at(node, STOP).orElse(null) instanceof YamlNode.Items;
     }
 
     private static CompletionLimits read(YamlNode settings, boolean ofEpisodes) {
-        YamlNode.Items stop = (YamlNode.Items) at(settings, STOP).orElseThrow();
+        YamlNode.Items stop = (YamlNode.Items) YamlPath.at(settings, STOP).orElseThrow();
         return new CompletionLimits(
-                (Integer) ScalarReader.read(int.class, at(settings, MAX_TOKENS).orElseThrow(), MAX_TOKENS),
+                (Integer) ScalarReader.read(
+                        int.class, YamlPath.at(settings, MAX_TOKENS).orElseThrow(), MAX_TOKENS),
                 stop.items().stream()
                         .map(text -> (String) ScalarReader.read(String.class, text, STOP))
                         .toList(),
@@ -122,33 +124,27 @@ public record CompletionLimits(int maxTokens, List<String> stop, boolean ofEpiso
     }
 
     private static Optional<YamlNode> settings(YamlNode phase) {
-        return at(phase, "sampler").flatMap(CompletionLimits::settingsOfSampler);
+        return YamlPath.at(phase, "sampler").flatMap(CompletionLimits::settingsOfSampler);
     }
 
     /** Looks inside a sampler that only wraps another. */
     private static Optional<YamlNode> settingsOfSampler(YamlNode sampler) {
-        return at(sampler, "settings").filter(CompletionLimits::hasLimits).or(() -> settings(sampler));
+        return YamlPath.at(sampler, "settings")
+                .filter(CompletionLimits::hasLimits)
+                .or(() -> settings(sampler));
     }
 
     private static List<YamlNode> phases(YamlNode recipe) {
-        return at(recipe, "phases").orElse(null) instanceof YamlNode.Items phases ? phases.items() : List.of();
+        return YamlPath.at(recipe, "phases").orElse(null) instanceof YamlNode.Items phases ? phases.items() : List.of();
     }
 
     private static String trainedLast(YamlNode recipe) {
         List<YamlNode> phases = phases(recipe);
-        return phases.isEmpty() ? "" : text(phases.get(phases.size() - 1), "model");
+        return phases.isEmpty() ? "" : YamlPath.text(phases.get(phases.size() - 1), "model");
     }
 
     /** A stored recipe has only the name of a component without keys. */
     private static String type(YamlNode parent, String key) {
-        return text(parent, key) + text(parent, key + ".type");
-    }
-
-    private static String text(YamlNode parent, String path) {
-        return at(parent, path).orElse(null) instanceof YamlNode.Scalar scalar ? scalar.text() : "";
-    }
-
-    private static Optional<YamlNode> at(YamlNode parent, String path) {
-        return YamlPath.parse(path).orElseThrow().in(parent);
+        return YamlPath.text(parent, key) + YamlPath.text(parent, key + ".type");
     }
 }

@@ -1,6 +1,5 @@
 package org.waggle.common.recipe.resolve;
 
-import java.util.Optional;
 import org.waggle.common.message.Term;
 import org.waggle.common.recipe.PhaseRecipe;
 import org.waggle.common.recipe.RawRecipe;
@@ -16,15 +15,15 @@ import org.waggle.common.recipe.yaml.YamlPath;
  */
 record ImpliedDefaults(YamlNode root, SettingOverrides settings) {
     void apply() {
-        boolean needsMetric = text(root, "checkpoints.result").equals("best");
+        boolean needsMetric = YamlPath.text(root, "checkpoints.result").equals("best");
         if (YamlPath.child(root, "phases").orElse(null) instanceof YamlNode.Items phases) {
             for (YamlNode phase : phases.items()) {
                 adjust(phase);
                 needsMetric |= isPositive(phase, "early-stopping.patience")
-                        && text(phase, "early-stopping.metric").isEmpty();
+                        && YamlPath.text(phase, "early-stopping.metric").isEmpty();
             }
         }
-        if (needsMetric && text(root, "checkpoints.best").isEmpty()) {
+        if (needsMetric && YamlPath.text(root, "checkpoints.best").isEmpty()) {
             replace(root, "checkpoints.best", "loss");
         }
     }
@@ -42,7 +41,7 @@ record ImpliedDefaults(YamlNode root, SettingOverrides settings) {
     }
 
     private static void replaceDefault(YamlNode phase, String path, int value) {
-        at(phase, path)
+        YamlPath.at(phase, path)
                 .filter(old -> Term.DEFAULT_OF.isIn(old.place()) || Term.METHOD.isIn(old.place()))
                 .ifPresent(old -> replace(phase, path, String.valueOf(value)));
     }
@@ -54,16 +53,8 @@ record ImpliedDefaults(YamlNode root, SettingOverrides settings) {
     }
 
     private static boolean isPositive(YamlNode node, String path) {
-        return at(node, path)
+        return YamlPath.at(node, path)
                 .filter(value -> (Double) ScalarReader.read(double.class, value, path) > 0)
                 .isPresent();
-    }
-
-    private static String text(YamlNode node, String path) {
-        return at(node, path).orElse(null) instanceof YamlNode.Scalar scalar ? scalar.text() : "";
-    }
-
-    private static Optional<YamlNode> at(YamlNode node, String path) {
-        return YamlPath.parse(path).orElseThrow().in(node);
     }
 }

@@ -4,8 +4,6 @@ import java.util.List;
 import java.util.Optional;
 import java.util.SortedMap;
 import java.util.function.Function;
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import org.waggle.common.data.Records;
@@ -39,9 +37,6 @@ import org.waggle.common.storage.Json;
  * path, problem and fix.
  */
 public final class RecipeReader {
-    /** Extension points return a contradiction as a string, in one of the standard forms that start with its key. */
-    private static final Pattern SENTENCE = Pattern.compile("[A-Z][a-z]+(?: value:)? ([^ :]+).*", Pattern.DOTALL);
-
     private static final String NAME = "name";
 
     private final RecipeSchema schema;
@@ -343,9 +338,7 @@ public final class RecipeReader {
 
     private static void requireUsable(Optional<DeferredRecipeError> found, YamlNode root) {
         found.ifPresent(error -> {
-            YamlNode near =
-                    YamlPath.parse(error.path()).map(path -> path.deepest(root)).orElse(root);
-            throw RecordReader.failure(error.what(), near, error.path());
+            throw RecordReader.failure(error.what(), YamlPath.nearest(root, error.path()), error.path());
         });
     }
 
@@ -373,12 +366,7 @@ public final class RecipeReader {
     }
 
     private static String located(YamlNode root, String sentence) {
-        Matcher matcher = SENTENCE.matcher(sentence);
-        return matcher.matches()
-                ? YamlPath.parse(matcher.group(1))
-                        .map(path ->
-                                "%s, %s".formatted(sentence, path.deepest(root).place()))
-                        .orElse(sentence)
-                : sentence;
+        YamlNode near = YamlPath.nearest(root, Term.ABOUT.argumentIn(sentence).orElse(""));
+        return sentence + ", " + near.place();
     }
 }

@@ -65,7 +65,6 @@ final class Rounds {
         }
     }
 
-    /** Returns the phases to repeat. */
     static YamlNode.Items phases(YamlNode.Mapping rounds) {
         for (Map.Entry<String, YamlNode> key : rounds.values().entrySet()) {
             if (!List.of(TYPE, TIMES, PHASES).contains(key.getKey())) {

@@ -65,8 +65,7 @@ final class SettingOverrides {
                 .map(SetOption::value)
                 .filter(steps -> SettingValues.is(steps, "-1"))
                 .ifPresent(steps -> inPhases(Setting.EPOCHS, root, schema).stream()
-                        .filter(path ->
-                                YamlPath.parse(path).orElseThrow().in(root).isEmpty())
+                        .filter(path -> YamlPath.at(root, path).isEmpty())
                         .forEach(path -> set(root, path, SettingValues.word("3", steps))));
     }
 

@@ -167,8 +167,7 @@ public final class RecordReader {
             return new RunException(FailureKind.INPUT, at(what, mapping, path), cause);
         }
         String key = cause instanceof InvalidValueException invalid ? invalid.key() : "";
-        YamlNode value =
-                YamlPath.parse(key).map(steps -> steps.deepest(mapping)).orElse(mapping);
+        YamlNode value = YamlPath.nearest(mapping, key);
         return new RunException(
                 FailureKind.INPUT, at(message, value, value == mapping ? path : below(path, key)), cause);
     }

@@ -42,10 +42,20 @@ public record YamlPath(List<String> steps) {
         return node;
     }
 
-    /** Returns the deepest existing value on this path, which may be the root. */
-    public YamlNode deepest(YamlNode root) {
+    /** Returns the value at a path, if the path is valid and the value exists. */
+    public static Optional<YamlNode> at(YamlNode root, String path) {
+        return parse(path).flatMap(steps -> steps.in(root));
+    }
+
+    /** Returns the text of the scalar at a path, or the empty string if there is none. */
+    public static String text(YamlNode root, String path) {
+        return at(root, path).orElse(null) instanceof YamlNode.Scalar scalar ? scalar.text() : "";
+    }
+
+    /** Returns the deepest existing value on a path. That is the root if the path's syntax is invalid. */
+    public static YamlNode nearest(YamlNode root, String path) {
         YamlNode node = root;
-        for (String step : steps) {
+        for (String step : parse(path).map(YamlPath::steps).orElse(List.of())) {
             Optional<YamlNode> next = child(node, step);
             if (next.isEmpty()) {
                 return node;

@@ -8,12 +8,12 @@ import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.stream.IntStream;
 import org.apache.spark.api.java.JavaRDD;
 import org.waggle.common.data.WeightedSums;
 import org.waggle.common.recipe.GradientTransport;
 import org.waggle.common.recipe.OptimizerRecipe;
 import org.waggle.driver.spark.GatherRdd;
+import org.waggle.driver.spark.Transfers;
 import org.waggle.driver.spark.state.GradientShard;
 import org.waggle.driver.spark.state.LocalGradientTransfer;
 import org.waggle.driver.spark.state.Policies;
@@ -100,8 +100,7 @@ public record ReduceBench(RunContext context, OptimizerRecipe optimizer) {
     }
 
     private JavaRDD<Integer> lanes() {
-        int lanes = context.engine().lanes();
-        return context.spark().parallelize(IntStream.range(0, lanes).boxed().toList(), lanes);
+        return Transfers.indices(context.spark(), context.engine().lanes());
     }
 
     private Policies step(UpdateStage updates, Policies policies) {

@@ -62,8 +62,7 @@ public final class Staging implements AutoCloseable {
         try {
             return start(command).waitFor();
         } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
-            throw new RunException(FailureKind.STOPPED, "Stopped while waiting for " + command.get(0), e);
+            throw RunException.interrupted(FailureKind.STOPPED, "Stopped while waiting for " + command.get(0), e);
         }
     }
 

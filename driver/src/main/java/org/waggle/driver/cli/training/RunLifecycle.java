@@ -123,8 +123,7 @@ record RunLifecycle<R>(Launcher<R> launcher, SparkOptions spark, Duration grace)
         try {
             TimeUnit.MILLISECONDS.sleep(duration.toMillis());
         } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
-            throw new RunException(FailureKind.INTERNAL, "Interrupted while waiting for another driver", e);
+            throw RunException.interrupted(FailureKind.INTERNAL, "Interrupted while waiting for another driver", e);
         }
     }
 }

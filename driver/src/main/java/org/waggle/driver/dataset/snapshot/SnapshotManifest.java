@@ -1,6 +1,5 @@
 package org.waggle.driver.dataset.snapshot;
 
-import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.DeserializationFeature;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
@@ -15,6 +14,7 @@ import java.util.SortedMap;
 import org.apache.hadoop.fs.Path;
 import org.waggle.common.data.Split;
 import org.waggle.common.failure.RunException;
+import org.waggle.common.storage.Json;
 import org.waggle.common.storage.Storage;
 import org.waggle.common.warning.DataWarning;
 import org.waggle.common.warning.Warning;
@@ -86,13 +86,7 @@ public record SnapshotManifest(
 
     /** Writes the manifest, which commits the snapshot in the folder. */
     public void write(Storage storage, Path folder) {
-        try {
-            storage.replace(
-                    new Path(folder, NAME),
-                    JSON.writerWithDefaultPrettyPrinter().writeValueAsBytes(this));
-        } catch (JsonProcessingException e) {
-            throw new IllegalStateException("Cannot write the manifest of %s as JSON".formatted(folder), e);
-        }
+        storage.replace(new Path(folder, NAME), Json.page(this));
     }
 
     /**

@@ -9,8 +9,6 @@ import java.util.UUID;
 import java.util.stream.LongStream;
 import java.util.stream.Stream;
 import org.apache.hadoop.fs.Path;
-import org.waggle.common.data.LabelledReply;
-import org.waggle.common.data.Preference;
 import org.waggle.common.data.Problem;
 import org.waggle.common.data.Seed;
 import org.waggle.common.data.Split;
@@ -22,6 +20,7 @@ import org.waggle.executor.task.Epochs;
 import org.waggle.executor.task.HeldOut;
 import org.waggle.executor.task.HeldOutSets;
 import org.waggle.executor.task.RowTask;
+import org.waggle.executor.task.TaskWrapper;
 
 /**
  * A task that reads problems from a dataset snapshot, on the driver or any executor.
@@ -41,7 +40,7 @@ public record SnapshotTask(
         Set<String> absent,
         SourceColumns sourceColumns,
         UUID id)
-        implements Task, HeldOutSets {
+        implements TaskWrapper, HeldOutSets {
     public SnapshotTask {
         absent = Set.copyOf(absent);
     }
@@ -146,32 +145,7 @@ public record SnapshotTask(
     }
 
     @Override
-    public boolean hasDemonstrations() {
-        return settings.hasDemonstrations();
-    }
-
-    @Override
-    public String demonstration(Problem problem, Seed seed) {
-        return settings.demonstration(problem, seed);
-    }
-
-    @Override
-    public boolean hasLabels() {
-        return settings.hasLabels();
-    }
-
-    @Override
-    public LabelledReply labelledReply(Problem problem, Seed seed) {
-        return settings.labelledReply(problem, seed);
-    }
-
-    @Override
-    public boolean hasPreferences() {
-        return settings.hasPreferences();
-    }
-
-    @Override
-    public Preference preference(Problem problem, Seed seed) {
-        return settings.preference(problem, seed);
+    public Task task() {
+        return settings;
     }
 }

@@ -4,6 +4,7 @@ import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.core.type.TypeReference;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import java.util.Map;
+import org.waggle.common.storage.Json;
 import org.waggle.driver.dataset.schema.SizeLimit;
 
 /** Converts a problem's extra values to and from a JSON object. */
@@ -15,11 +16,7 @@ public final class ExtraText {
 
     /** Encodes the values as JSON. */
     public static String of(Map<String, String> extra) {
-        try {
-            return JSON.writeValueAsString(extra);
-        } catch (JsonProcessingException e) {
-            throw new IllegalStateException("Cannot write %s as JSON".formatted(extra.keySet()), e);
-        }
+        return Json.line(extra);
     }
 
     /** Decodes what {@link #of} returned. */

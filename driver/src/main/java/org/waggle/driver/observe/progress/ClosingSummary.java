@@ -38,12 +38,7 @@ public record ClosingSummary(
      */
     public record Effort(int steps, Duration took) {}
 
-    /** Returns the results, output paths and suggested next commands, as newline-terminated lines. */
-    public String text() {
-        return Term.plain(marked());
-    }
-
-    /** Returns the {@link #text} with its {@link Term}s. */
+    /** Returns the results, output paths and suggested next commands, as lines with marked {@link Term}s. */
     public String marked() {
         return """
                 %s

@@ -24,7 +24,6 @@ public record ChartSeries(String label, Style style, double[] x, double[] y, dou
 
     private static final double[] NONE = {};
 
-    /** Checks that the arrays are as long as each other. */
     public ChartSeries {
         if (x.length != y.length || low.length != high.length || (low.length != 0 && low.length != x.length)) {
             throw new IllegalArgumentException("Invalid series %s: %d x, %d y, %d low, %d high (lengths must agree)"

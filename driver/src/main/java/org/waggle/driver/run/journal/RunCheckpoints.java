@@ -1,6 +1,6 @@
 package org.waggle.driver.run.journal;
 
-import com.fasterxml.jackson.databind.ObjectMapper;
+import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -31,7 +31,6 @@ import org.waggle.executor.model.ModelFolder;
 
 /** Writes, commits, prunes and restores a run's checkpoints, including the state stored with the weights. */
 public final class RunCheckpoints {
-    private static final ObjectMapper JSON = new ObjectMapper();
     private static final String MOMENT_UPDATES = "moment_updates";
     private static final String REFERENCE = "reference";
     private static final String COMPONENTS = "components";
@@ -143,7 +142,7 @@ public final class RunCheckpoints {
     }
 
     private ObjectNode state(Step step, Policies policies, ComponentStates states) {
-        ObjectNode state = JSON.createObjectNode();
+        ObjectNode state = JsonNodeFactory.instance.objectNode();
         state.put("seed", context.recipe().seed());
         state.put("next_problem", step.nextProblem());
         state.put(MOMENT_UPDATES, policies.momentUpdates());

@@ -1,6 +1,5 @@
 package org.waggle.driver.run.series;
 
-import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.DeserializationFeature;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.PropertyNamingStrategies;
@@ -13,6 +12,7 @@ import org.apache.hadoop.fs.Path;
 import org.waggle.common.checkpoint.SeriesFolder;
 import org.waggle.common.checkpoint.SeriesFolder.Promoted;
 import org.waggle.common.failure.RunException;
+import org.waggle.common.storage.Json;
 import org.waggle.common.storage.Storage;
 import org.waggle.common.warning.Warning;
 import org.waggle.driver.dataset.incremental.Skipped;
@@ -94,11 +94,7 @@ public record SeriesResult(
     }
 
     void write(Storage storage, Path file) {
-        try {
-            storage.replace(file, JSON.writerWithDefaultPrettyPrinter().writeValueAsBytes(this));
-        } catch (JsonProcessingException e) {
-            throw new IllegalStateException("Cannot write an outcome as JSON", e);
-        }
+        storage.replace(file, Json.page(this));
     }
 
     static Optional<SeriesResult> read(Storage storage, Path file) {

@@ -36,7 +36,6 @@ public record ExampleSequence(String kind, int[] tokens, boolean[] mask, List<Fl
         return new ExampleSequence("prompt", tokens, new boolean[tokens.length], List.of());
     }
 
-    /** Returns the sequences of an item of a phase. */
     static List<ExampleSequence> of(TrainingItem item, PhaseRecipe phase) {
         List<TrainingSequence> all = item.sequences();
         return all.size() == 1 || phase.signals().contains(TrainingSignal.DEMONSTRATIONS)

@@ -12,6 +12,7 @@ import org.waggle.common.data.LabelledReply;
 import org.waggle.common.data.Problem;
 import org.waggle.common.data.Seed;
 import org.waggle.common.failure.RunException;
+import org.waggle.common.recipe.Conflict;
 import org.waggle.common.recipe.EarlyStopping;
 import org.waggle.common.recipe.Interval;
 import org.waggle.common.recipe.LastBatch;
@@ -36,7 +37,6 @@ import org.waggle.executor.task.HeldOutView;
 import org.waggle.executor.task.RowTask;
 import org.waggle.executor.tokenizer.ReservedExtra;
 
-/** A phase that trains a reward model, or the policy itself, on completions with labels or ratings. */
 @Doc("Trains on completions with labels or ratings: an outcome or process reward model or, with KTO, the policy.")
 public record Labelled(
         @Doc(Phase.NAME_DOC) String name,
@@ -114,13 +114,13 @@ public record Labelled(
         List<String> found = new ArrayList<>();
         if (!TrainingSignal.FEEDBACK.isIn(rows)) {
             found.add(
-                    "Invalid phases.%s: the task has no labels (must have the columns completion and label, or chosen and rejected, or others mapped to these roles in task.columns)"
-                            .formatted(name));
+                    Conflict.invalid(
+                            "phases." + name,
+                            "the task has no labels (must have the columns completion and label, or chosen and rejected, or others mapped to these roles in task.columns)"));
         }
         if (loss.readsMismatched() && batchSize < 2) {
             found.add(
-                    "Invalid phases.%s.batch-size: 1 (must be >= 2: the KL estimate gives each prompt another's completion)"
-                            .formatted(name));
+                    invalid("batch-size", "1 (must be >= 2: the KL estimate gives each prompt another's completion)"));
         }
         return found;
     }
@@ -133,16 +133,16 @@ public record Labelled(
             return found;
         }
         if (objective.trainsWriter() || objective.comparesPairs()) {
-            found.add(
-                    "Invalid phases.%s.objective: it does not use labels (must be binary-cross-entropy, or another objective that does)"
-                            .formatted(name));
+            found.add(invalid(
+                    "objective",
+                    "it does not use labels (must be binary-cross-entropy, or another objective that does)"));
         }
         if (isRated()) {
             found.addAll(missingRatings(DerivedTask.source(recipe.task())));
         } else if (!recipe.task().hasLabels()) {
-            found.add(
-                    "Invalid phases.%s: the task has no labels (must have completions, with their labels in columns.label)"
-                            .formatted(name));
+            found.add(Conflict.invalid(
+                    "phases." + name,
+                    "the task has no labels (must have completions, with their labels in columns.label)"));
         }
         return found;
     }
@@ -160,9 +160,11 @@ public record Labelled(
                 .toList();
         return missing.isEmpty()
                 ? List.of()
-                : List.of(
-                        "Invalid phases.%s: the task has no ratings of %s (must have them in its columns, as in {prompt: prompt, completion: response, %3$s: %3$s})"
-                                .formatted(name, missing, missing.get(0)));
+                : List.of(Conflict.invalid(
+                        "phases." + name,
+                        "the task has no ratings of %s (must have them in its columns, as in {prompt: prompt, completion: response, %2$s: %2$s})",
+                        missing,
+                        missing.get(0)));
     }
 
     @Override

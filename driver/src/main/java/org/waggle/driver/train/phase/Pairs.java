@@ -7,6 +7,7 @@ import org.waggle.common.data.Choice;
 import org.waggle.common.data.Default;
 import org.waggle.common.data.Doc;
 import org.waggle.common.data.Seed;
+import org.waggle.common.recipe.Conflict;
 import org.waggle.common.recipe.EarlyStopping;
 import org.waggle.common.recipe.Interval;
 import org.waggle.common.recipe.LastBatch;
@@ -22,7 +23,6 @@ import org.waggle.executor.gradient.PreferenceWorker;
 import org.waggle.executor.guard.Guarded;
 import org.waggle.executor.policy.ModelSpec;
 
-/** A phase that trains on preference pairs of chosen and rejected completions. */
 @Doc("Preference training on pairs of chosen and rejected completions.")
 public record Pairs(
         @Doc(Phase.NAME_DOC) String name,
@@ -73,18 +73,18 @@ public record Pairs(
     public List<String> contradictions(Recipe recipe) {
         List<String> found = TextPhase.super.contradictions(recipe);
         if (!objective.comparesPairs()) {
-            found.add("Invalid phases.%s.objective: it trains on single completions (must be a pairwise objective)"
-                    .formatted(name));
+            found.add(invalid("objective", "it trains on single completions (must be a pairwise objective)"));
         }
         if (objective.comparesTypical()) {
-            found.add(
-                    "Invalid phases.%s.objective: it needs a completion from the policy (must be in a phase of type rl, which samples one)"
-                            .formatted(name));
+            found.add(invalid(
+                    "objective",
+                    "it needs a completion from the policy (must be in a phase of type rl, which samples one)"));
         }
         if (!recipe.task().hasPreferences()) {
             found.add(
-                    "Invalid phases.%s: pairs (must have a task with preference pairs: columns chosen and rejected, or others mapped to these roles in task.columns; for rated completions, use the method attribute-reward-model and list the ratings in task.columns, or pair them with SQL)"
-                            .formatted(name));
+                    Conflict.invalid(
+                            "phases." + name,
+                            "pairs (must have a task with preference pairs: columns chosen and rejected, or others mapped to these roles in task.columns; for rated completions, use the method attribute-reward-model and list the ratings in task.columns, or pair them with SQL)"));
         }
         return found;
     }

@@ -16,6 +16,7 @@ import org.waggle.common.data.Problem;
 import org.waggle.common.data.SamplingSettings;
 import org.waggle.common.data.Seed;
 import org.waggle.common.failure.Check;
+import org.waggle.common.recipe.Conflict;
 import org.waggle.common.recipe.CorrectionRecipe;
 import org.waggle.common.recipe.EarlyStopping;
 import org.waggle.common.recipe.ExchangeRecipe;
@@ -61,7 +62,6 @@ import org.waggle.executor.rollout.ContextLengthCheck;
 import org.waggle.executor.selector.None;
 import org.waggle.executor.task.Query;
 
-/** Reinforcement learning: rollout, reward, advantage, selection, update. */
 @Doc("Reinforcement learning: generates completions, scores them, estimates advantages and updates the" + " policy.")
 public record Reinforcement(
         @Doc(Phase.NAME_DOC) String name,
@@ -240,51 +240,55 @@ public record Reinforcement(
         String error = composer.objection(node.rewards().keySet());
         return error.isEmpty()
                 ? InitialCritic.contradictions(this, node.rewards())
-                : List.of("Invalid %s.rewards: composer of phase %s: %s".formatted(key, name, error));
+                : List.of(Conflict.invalid(key + ".rewards", "composer of phase %s: %s", name, error));
     }
 
     private List<String> contradictionsOfCompletions() {
         List<String> found = new ArrayList<>();
         if (replays() && !(task instanceof Query)) {
-            found.add(
-                    "Invalid phases.%s.completions: recorded (must have a task {type: query, sql: SELECT * FROM rollouts}, which provides them)"
-                            .formatted(name));
+            found.add(invalid(
+                    "completions",
+                    "recorded (must have a task {type: query, sql: SELECT * FROM rollouts}, which provides them)"));
         }
         if (completions == Completions.GIVEN && !(selector instanceof None)) {
             found.add(
-                    "Invalid phases.%s.selector: it selects completions for training (must be none with given completions: they were not sampled from a policy; use a pairs or sft phase to train on them)"
-                            .formatted(name));
+                    invalid(
+                            "selector",
+                            "it selects completions for training (must be none with given completions: they were not sampled from a policy; use a pairs or sft phase to train on them)"));
         }
         return found;
     }
 
     private List<String> contradictionsOfMiniBatches() {
-        String tooMany = "Invalid phases.%s.mini-batches: %d (must be at most its %d %s)";
+        String tooMany = "%d (must be at most its %d %s)";
         if (!splitGroups) {
             return miniBatches > problems
-                    ? List.of(tooMany.formatted(name, miniBatches, problems, "problems, unless split-groups is true"))
+                    ? List.of(invalid(
+                            "mini-batches", tooMany, miniBatches, problems, "problems, unless split-groups is true"))
                     : List.of();
         }
         if (objective.comparesPairs()) {
             return List.of(
-                    "Invalid phases.%s.split-groups: true (must be false: the objective compares the completions of a group, so an update needs them together)"
-                            .formatted(name));
+                    invalid(
+                            "split-groups",
+                            "true (must be false: the objective compares the completions of a group, so an update needs them together)"));
         }
         return completionsPerStep() > 0 && miniBatches > completionsPerStep()
-                ? List.of(tooMany.formatted(name, miniBatches, completionsPerStep(), "completions"))
+                ? List.of(invalid("mini-batches", tooMany, miniBatches, completionsPerStep(), "completions"))
                 : List.of();
     }
 
     private List<String> contradictionsOfAdvantage(Recipe recipe) {
         if (advantage.usesReference() && !recipe.nodes().isEmpty()) {
-            return List.of(
-                    "Invalid phases.%s.advantage: it uses a reference policy (must not with nodes; set the objective's kl-coefficient instead)"
-                            .formatted(name));
+            return List.of(invalid(
+                    "advantage",
+                    "it uses a reference policy (must not with nodes; set the objective's kl-coefficient instead)"));
         }
         if (NormalizeThenSum.lacksWeights(advantage, composer, recipe.rewards().keySet())) {
             return List.of(
-                    "Invalid phases.%s.composer: it is no weighted sum (must be weighted-sum: the advantage normalize-then-sum takes only its weights)"
-                            .formatted(name));
+                    invalid(
+                            "composer",
+                            "it is no weighted sum (must be weighted-sum: the advantage normalize-then-sum takes only its weights)"));
         }
         return InitialCritic.contradictions(this, recipe.rewards());
     }
@@ -292,21 +296,19 @@ public record Reinforcement(
     private List<String> contradictionsOfRewards(Recipe recipe) {
         List<String> found = new ArrayList<>();
         if (isRewarded() && recipe.rewards().isEmpty()) {
-            found.add("Missing value: rewards (phase %s needs at least one)".formatted(name));
+            found.add(Conflict.missing("rewards", "phase %s needs at least one".formatted(name)));
         }
         String error = !isRewarded() && trains() && divergence().isEmpty()
                 ? "none (must combine the rewards, unless the objective is divergence)"
                 : composer.objection(recipe.rewards().keySet());
         if (!error.isEmpty()) {
-            found.add("Invalid phases.%s.composer: %s".formatted(name, error));
+            found.add(invalid("composer", "%s", error));
         }
         if (divergence().isPresent() && !(correction instanceof CorrectionRecipe.None)) {
-            found.add("Invalid phases.%s.correction: it weights advantages (must be none: a divergence has none)"
-                    .formatted(name));
+            found.add(invalid("correction", "it weights advantages (must be none: a divergence has none)"));
         }
         if (UnpairedObjective.in(objective).isPresent()) {
-            found.add("Invalid phases.%s.objective: it trains on labels (must be in a phase of type labelled)"
-                    .formatted(name));
+            found.add(invalid("objective", "it trains on labels (must be in a phase of type labelled)"));
         }
         return found;
     }
@@ -325,17 +327,20 @@ public record Reinforcement(
     private List<String> contradictionsOfCritic(Recipe recipe) {
         boolean hasCritic = objective.trainsValueHead();
         if (hasCritic != advantage.usesCritic()) {
-            return List.of((hasCritic
-                            ? "Invalid phases.%s.advantage: it does not use a critic (must be one that does, such as"
-                                    + " gae: the objective trains a critic)"
-                            : "Invalid phases.%s.objective: it does not train a critic (must be one that does, such as"
-                                    + " actor-critic: the advantage needs one)")
-                    .formatted(name));
+            return List.of(
+                    hasCritic
+                            ? invalid(
+                                    "advantage",
+                                    "it does not use a critic (must be one that does, such as gae: the objective trains a critic)")
+                            : invalid(
+                                    "objective",
+                                    "it does not train a critic (must be one that does, such as actor-critic: the advantage needs one)"));
         }
         return hasCritic && (replays() || !(recipe.exchange() instanceof ExchangeRecipe.None))
                 ? List.of(
-                        "Invalid phases.%s: it trains on completions from other policies (must sample its own: the critic estimates values during rollout)"
-                                .formatted(name))
+                        Conflict.invalid(
+                                "phases." + name,
+                                "it trains on completions from other policies (must sample its own: the critic estimates values during rollout)"))
                 : List.of();
     }
 
@@ -350,24 +355,23 @@ public record Reinforcement(
         found.addAll(new EnvironmentLimits(this, recipe).contradictions());
         found.addAll(contradictionsOfSampler(recipe));
         if (objective.comparesPairs() && !selector.picksPairs()) {
-            found.add(
-                    "Invalid phases.%s.selector: it does not select pairs (must select pairs for a pairwise objective)"
-                            .formatted(name));
+            found.add(invalid("selector", "it does not select pairs (must select pairs for a pairwise objective)"));
         }
         found.addAll(contradictionsOfRewards(recipe));
         if ((updatesPerStep() > 1 || replays()) && !(correction instanceof CorrectionRecipe.None)) {
-            found.add(
-                    "Invalid phases.%s.correction: %s (must be none with %s: their importance ratios already use the sampler's probabilities)"
-                            .formatted(
-                                    name,
-                                    correction.getClass().getSimpleName().toLowerCase(Locale.ROOT),
-                                    replays() ? "recorded completions" : updatesPerStep() + " updates per step"));
+            found.add(invalid(
+                    "correction",
+                    "%s (must be none with %s: their importance ratios already use the sampler's probabilities)",
+                    correction.getClass().getSimpleName().toLowerCase(Locale.ROOT),
+                    replays() ? "recorded completions" : updatesPerStep() + " updates per step"));
         }
         int groupSize = allocator.sizeOfEveryGroup().orElse(Integer.MAX_VALUE);
         if (groupSize < advantage.smallestGroup()) {
-            found.add(
-                    "Invalid phases.%s.allocator: groups of %d (must be >= %d: the advantage compares the completions of a problem)"
-                            .formatted(name, groupSize, advantage.smallestGroup()));
+            found.add(invalid(
+                    "allocator",
+                    "groups of %d (must be >= %d: the advantage compares the completions of a problem)",
+                    groupSize,
+                    advantage.smallestGroup()));
         }
         return found;
     }

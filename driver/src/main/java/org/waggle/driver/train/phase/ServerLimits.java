@@ -19,27 +19,23 @@ public record ServerLimits(Reinforcement phase, RolloutsRecipe rollouts) {
         }
         if (phase.sampler().needsDecodingSession()) {
             found.add(
-                    invalid(
+                    phase.invalid(
                             "sampler",
                             "it controls decoding token by token, which a vLLM server does not allow (use the plain sampler, or rollouts: local)"));
         }
         if (rollouts.staleness() > 0 && phase.sampler().settings().excludesTokens()) {
             found.add(
-                    invalid(
+                    phase.invalid(
                             "sampler",
                             "top-k, top-p, min-p, min-tokens or temperature 0 (must be unset with rollouts.staleness 1: servers return only filtered log-probabilities, and the trainer no longer has the weights that sampled)"));
         }
         if (rollouts.staleness() > 0 && phase.allocator().usesGradientNorms(0)) {
             found.add(
-                    invalid(
+                    phase.invalid(
                             "allocator",
                             "it needs gradient norms during sampling, while the trainer is updating its weights (use another allocator, or rollouts.staleness 0)"));
         }
         return found;
-    }
-
-    private String invalid(String key, String reason) {
-        return "Invalid phases.%s.%s: %s".formatted(phase.name(), key, reason);
     }
 
     /** Returns a hint if lanes that wait for servers leave too few task slots for training; else an empty string. */

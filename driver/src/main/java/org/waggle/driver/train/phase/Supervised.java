@@ -8,6 +8,7 @@ import org.waggle.common.data.Choice;
 import org.waggle.common.data.Default;
 import org.waggle.common.data.Doc;
 import org.waggle.common.data.Seed;
+import org.waggle.common.recipe.Conflict;
 import org.waggle.common.recipe.EarlyStopping;
 import org.waggle.common.recipe.EpisodeRecipe;
 import org.waggle.common.recipe.Interval;
@@ -25,7 +26,6 @@ import org.waggle.executor.gradient.ItemMaker;
 import org.waggle.executor.guard.Guarded;
 import org.waggle.executor.policy.ModelSpec;
 
-/** Supervised training on the task's demonstrations. */
 @Doc("Supervised fine-tuning (SFT) on the task's completions.")
 public record Supervised(
         @Doc(Phase.NAME_DOC) String name,
@@ -89,14 +89,14 @@ public record Supervised(
     public List<String> contradictions(Recipe recipe) {
         List<String> found = TextPhase.super.contradictions(recipe);
         if (objective.comparesPairs()) {
-            found.add("Invalid phases.%s.objective: it is pairwise (must train on single completions)".formatted(name));
+            found.add(invalid("objective", "it is pairwise (must train on single completions)"));
         }
         // An environment may have an expert; ExpertTask reports a problem without a completion.
         if (!recipe.task().hasDemonstrations() && (hasOwnTask() || !recipe.hasEnvironment())) {
-            found.add(
-                    ("Invalid phases.%s: sft (the task has no completions to train on; if a column holds them, list it"
-                                    + " in task.columns as completion, along with the prompt's)")
-                            .formatted(name));
+            found.add(Conflict.invalid(
+                    "phases." + name,
+                    "sft (the task has no completions to train on; if a column holds them, list it"
+                            + " in task.columns as completion, along with the prompt's)"));
         }
         return found;
     }

@@ -47,8 +47,7 @@ record TextSource(RunContext context, IntFunction<ItemMaker> maker) implements E
         context.describe(step.stage("gradient"));
         NodeItems nodeItems = nodeItems();
         Broadcast<NodeModels> nodes = context.nodes();
-        JavaRDD<ArrowBatch> items = context.spark()
-                .parallelize(IntStream.range(0, slices.size()).boxed().toList(), slices.size())
+        JavaRDD<ArrowBatch> items = Transfers.indices(context.spark(), slices.size())
                 .flatMap(index -> Batches.split(
                                 nodeItems.items(nodes.value(), slices.get(index)),
                                 TrainingItem::attachedBytes,

@@ -48,9 +48,11 @@ public record InitialCritic(List<PrefixScores> scores) implements RolloutStage.N
         String channel = phase.advantage().initialCritic();
         return channel.isEmpty() || rewards.get(channel) instanceof ModelReward
                 ? List.of()
-                : List.of(
-                        "Invalid phases.%s.advantage.initial-critic: %s (must name a reward of type model; the rewards are %s)"
-                                .formatted(phase.name(), channel, rewards.keySet()));
+                : List.of(phase.invalid(
+                        "advantage.initial-critic",
+                        "%s (must name a reward of type model; the rewards are %s)",
+                        channel,
+                        rewards.keySet()));
     }
 
     @Override

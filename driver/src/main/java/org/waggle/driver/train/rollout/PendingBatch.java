@@ -64,8 +64,7 @@ final class PendingBatch implements Lookahead {
         try {
             thread.join(millis);
         } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
-            throw new RunException(FailureKind.INTERNAL, "Cannot continue: interrupted while sampling", e);
+            throw RunException.interrupted(FailureKind.INTERNAL, "Cannot continue: interrupted while sampling", e);
         }
     }
 }

@@ -131,8 +131,7 @@ public final class ScriptChannel {
         try {
             return queue.take();
         } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
-            throw new RunException(FailureKind.STOPPED, "Stopped", e);
+            throw RunException.interrupted(FailureKind.STOPPED, "Stopped", e);
         }
     }
 }

@@ -3,7 +3,6 @@ package org.waggle.driver.train.stage;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
-import java.util.stream.IntStream;
 import org.apache.hadoop.fs.Path;
 import org.apache.spark.api.java.JavaRDD;
 import org.apache.spark.broadcast.Broadcast;
@@ -88,10 +87,11 @@ public final class CheckpointStage {
         return updateStage.keep(
                 version,
                 updates,
-                shards().map(shard -> moments.read(
-                        shard,
-                        layout.from(shard),
-                        weights.get(layout.node(shard)).read(layout.from(shard), layout.length(shard)))));
+                Transfers.indices(context.spark(), context.shards())
+                        .map(shard -> moments.read(
+                                shard,
+                                layout.from(shard),
+                                weights.get(layout.node(shard)).read(layout.from(shard), layout.length(shard)))));
     }
 
     /** Returns the folder of a model's reference policy, given the model's folder in a checkpoint. */
@@ -108,8 +108,7 @@ public final class CheckpointStage {
         int nodes = context.specs().size();
         GatherRdd.Lanes oneTaskEach =
                 new GatherRdd.Lanes(nodes, 1, context.engine().shards());
-        JavaRDD<Integer> work =
-                context.spark().parallelize(IntStream.range(0, nodes).boxed().toList(), nodes);
+        JavaRDD<Integer> work = Transfers.indices(context.spark(), nodes);
         // Capture the broadcast, or the models' tokenizers would be serialized with every task.
         Broadcast<NodeModels> models = context.nodes();
         SerializableStorage conf = hadoop;
@@ -162,10 +161,5 @@ public final class CheckpointStage {
 
     private ShardLayout shardLayout() {
         return context.shardLayout();
-    }
-
-    private JavaRDD<Integer> shards() {
-        int count = context.shards();
-        return context.spark().parallelize(IntStream.range(0, count).boxed().toList(), count);
     }
 }

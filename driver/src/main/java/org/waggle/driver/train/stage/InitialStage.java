@@ -1,7 +1,6 @@
 package org.waggle.driver.train.stage;
 
 import java.util.List;
-import java.util.stream.IntStream;
 import org.apache.spark.api.java.JavaRDD;
 import org.waggle.common.data.Precision;
 import org.waggle.driver.spark.Actions;
@@ -34,10 +33,11 @@ public record InitialStage(RunContext context, UpdateStage updateStage) {
         return updateStage.keep(
                 version,
                 0,
-                shards().map(shard -> StateShard.fresh(
-                        shard,
-                        layout.from(shard),
-                        sources.get(layout.node(shard)).read(layout.from(shard), layout.length(shard)))));
+                Transfers.indices(context.spark(), context.shards())
+                        .map(shard -> StateShard.fresh(
+                                shard,
+                                layout.from(shard),
+                                sources.get(layout.node(shard)).read(layout.from(shard), layout.length(shard)))));
     }
 
     /** Returns the same weights with fresh optimizer state, for a new phase. The given policies are not released. */
@@ -55,11 +55,12 @@ public record InitialStage(RunContext context, UpdateStage updateStage) {
         List<InitialWeights> sources = List.copyOf(weights);
         ShardLayout layout = context.shardLayout();
         List<Precision> precisions = context.precisions();
-        return keep(shards().map(shard -> WeightShard.of(
-                precisions.get(layout.node(shard)),
-                shard,
-                layout.from(shard),
-                sources.get(layout.node(shard)).read(layout.from(shard), layout.length(shard)))));
+        return keep(Transfers.indices(context.spark(), context.shards())
+                .map(shard -> WeightShard.of(
+                        precisions.get(layout.node(shard)),
+                        shard,
+                        layout.from(shard),
+                        sources.get(layout.node(shard)).read(layout.from(shard), layout.length(shard)))));
     }
 
     /** Persists a copy of the current weights as a reference policy. */
@@ -73,10 +74,5 @@ public record InitialStage(RunContext context, UpdateStage updateStage) {
         weights.rdd().localCheckpoint();
         Actions.compute(weights);
         return weights;
-    }
-
-    private JavaRDD<Integer> shards() {
-        int count = context.shards();
-        return context.spark().parallelize(IntStream.range(0, count).boxed().toList(), count);
     }
 }

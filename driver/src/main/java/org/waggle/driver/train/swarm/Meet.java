@@ -5,6 +5,7 @@ import java.util.List;
 import org.waggle.common.data.Default;
 import org.waggle.common.data.Doc;
 import org.waggle.common.failure.Check;
+import org.waggle.common.recipe.Conflict;
 import org.waggle.common.recipe.Later;
 import org.waggle.common.recipe.Recipe;
 import org.waggle.common.spi.Draw;
@@ -19,7 +20,6 @@ import org.waggle.driver.train.rollout.Exchange;
 import org.waggle.driver.train.rollout.Exchange.Run;
 import org.waggle.executor.swarm.OffPolicy;
 
-/** Exchanges rollouts between independent jobs through a shared folder. */
 @Doc("Independent jobs exchange rollouts asynchronously as signed files in a shared folder. Received groups"
         + " are validated.")
 public record Meet(
@@ -97,13 +97,14 @@ public record Meet(
         List<String> found = new ArrayList<>();
         recipe.nodes().forEach((name, node) -> {
             if (!node.drawsFrom().isEmpty()) {
-                found.add(
-                        "Invalid nodes.%s.draws-from: %s (must be [] with exchange type meet: exchange.trust selects the peers)"
-                                .formatted(name, node.drawsFrom()));
+                found.add(Conflict.invalid(
+                        "nodes." + name + ".draws-from",
+                        "%s (must be [] with exchange type meet: exchange.trust selects the peers)",
+                        node.drawsFrom()));
             }
         });
         if (recipe.phases().stream().allMatch(phase -> phase.sampling().isEmpty())) {
-            found.add("Invalid exchange: meet (must have a phase of type rl, which has groups to share)");
+            found.add(Conflict.invalid("exchange", "meet (must have a phase of type rl, which has groups to share)"));
         }
         return found;
     }

@@ -3,6 +3,7 @@ package org.waggle.driver.train.swarm;
 import java.util.List;
 import org.waggle.common.data.Default;
 import org.waggle.common.data.Doc;
+import org.waggle.common.recipe.Conflict;
 import org.waggle.common.recipe.Later;
 import org.waggle.common.recipe.Recipe;
 import org.waggle.common.spi.Draw;
@@ -11,7 +12,6 @@ import org.waggle.driver.train.rollout.Exchange;
 import org.waggle.driver.train.rollout.Exchange.Run;
 import org.waggle.executor.swarm.OffPolicy;
 
-/** Exchanges rollouts between the nodes of one run. */
 @Doc("The nodes of one run exchange their groups synchronously in each round.")
 public record Share(
         @Default("uniform") @Doc("Strategy for sampling external groups.")
@@ -42,7 +42,7 @@ public record Share(
     @Override
     public List<String> contradictions(Recipe recipe) {
         return recipe.nodes().size() < 2
-                ? List.of("Invalid exchange: share (must have at least two nodes to share among)")
+                ? List.of(Conflict.invalid("exchange", "share (must have at least two nodes to share among)"))
                 : List.of();
     }
 

@@ -14,6 +14,7 @@ import java.util.Optional;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
+import org.waggle.common.message.Term;
 import org.waggle.common.warning.RunWarning;
 import org.waggle.driver.observe.metrics.Accuracy;
 import org.waggle.driver.observe.metrics.MetricsLine;
@@ -263,7 +264,7 @@ class ProgressTest {
     }
 
     private static String summary(List<MetricsLine> lines, int stepsNow, String... training) {
-        return new ClosingSummary(
+        return Term.plain(new ClosingSummary(
                         "arithmetic-grpo",
                         "runs/my run",
                         "runs/my run/checkpoints/step-000340/policy",
@@ -274,7 +275,7 @@ class ProgressTest {
                                 .toList(),
                         new ClosingSummary.Effort(stepsNow, Duration.ofSeconds(252)),
                         "47+35=")
-                .text();
+                .marked());
     }
 
     @Test

@@ -8,6 +8,7 @@ import org.junit.jupiter.api.Test;
 import org.waggle.common.data.Precision;
 import org.waggle.common.data.Records;
 import org.waggle.common.data.SamplingSettings;
+import org.waggle.common.message.Term;
 import org.waggle.common.recipe.AdapterRecipe;
 import org.waggle.common.recipe.CheckpointRecipe;
 import org.waggle.common.recipe.CorrectionRecipe;
@@ -154,7 +155,7 @@ class ContradictionsTest {
                         new RolloutsRecipe.Local(),
                         new WarningsRecipe(false, List.of()),
                         List.of(phase))
-                .contradictions();
+                .contradictions().stream().map(Term::plain).toList();
     }
 
     @Test

@@ -68,7 +68,7 @@ public record BatchInvarianceCheck(Policy policy, Tokenizer tokenizer) {
         return Arrays.copyOf(prompt(sequence), 1 + sequence % MAX_APPENDED);
     }
 
-    private static float[] uniforms(int sequences, int token) {
+    static float[] uniforms(int sequences, int token) {
         float[] uniforms = new float[sequences];
         for (int i = 0; i < sequences; i++) {
             uniforms[i] = (float) new Seed(i).at(token).uniform();

@@ -1,5 +1,7 @@
 package org.waggle.executor.engine.decoding;
 
+import static org.waggle.executor.engine.decoding.BatchInvarianceCheck.uniforms;
+
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
@@ -7,7 +9,6 @@ import java.util.OptionalDouble;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.stream.IntStream;
 import org.waggle.common.data.SamplingSettings;
-import org.waggle.common.data.Seed;
 import org.waggle.common.spi.DecodingSession;
 import org.waggle.executor.engine.LaneTimer;
 import org.waggle.executor.engine.Policy;
@@ -66,8 +67,8 @@ public record DecodingBenchmark(int sequences, int promptTokens, int tokens) {
             seated(second);
             double largest = 0;
             for (int token = 0; token < tokens; token++) {
-                DecodingSession.Draw expected = first.session().step(slots, uniforms(token), SETTINGS);
-                DecodingSession.Draw actual = second.session().step(slots, uniforms(token), SETTINGS);
+                DecodingSession.Draw expected = first.session().step(slots, uniforms(sequences, token), SETTINGS);
+                DecodingSession.Draw actual = second.session().step(slots, uniforms(sequences, token), SETTINGS);
                 for (int slot : slots) {
                     largest = Math.max(largest, Math.abs(expected.entropy()[slot] - actual.entropy()[slot]));
                     second.session().force(slot, expected.tokens()[slot]);
@@ -110,7 +111,7 @@ public record DecodingBenchmark(int sequences, int promptTokens, int tokens) {
     private void decode(Lane lane) {
         int[] slots = seated(lane);
         for (int token = 0; token < tokens; token++) {
-            lane.session().step(slots, uniforms(token), SETTINGS);
+            lane.session().step(slots, uniforms(sequences, token), SETTINGS);
         }
     }
 
@@ -122,13 +123,5 @@ public record DecodingBenchmark(int sequences, int promptTokens, int tokens) {
                         Arrays.stream(slots).map(slot -> slot / SHARERS).toArray(),
                         slots);
         return slots;
-    }
-
-    private float[] uniforms(int token) {
-        float[] uniforms = new float[sequences];
-        for (int i = 0; i < sequences; i++) {
-            uniforms[i] = (float) new Seed(i).at(token).uniform();
-        }
-        return uniforms;
     }
 }

@@ -110,7 +110,7 @@ public record AnnotatedBonus(
         Check.that(Double.isFinite(threshold), "threshold", threshold, "must be finite");
         Check.that(beta >= 0 && Double.isFinite(beta), "beta", beta, "must be finite and >= 0");
         Check.that(labelsPerPrompt >= 1, "labels-per-prompt", labelsPerPrompt, "must be >= 1");
-        Check.that(learningRate > 0 && Double.isFinite(learningRate), "learning-rate", learningRate, "must be > 0");
+        Check.positive("learning-rate", learningRate);
         Check.that(updates >= 1, "updates", updates, "must be >= 1");
     }
 

@@ -64,7 +64,7 @@ public record DistillationBonus(
     public DistillationBonus {
         Check.that(sigma >= 0 && Double.isFinite(sigma), "sigma", sigma, "must be finite and >= 0");
         Check.that(dimensions >= 1 && dimensions <= 4096, "dimensions", dimensions, "must be from 1 to 4096");
-        Check.that(learningRate > 0 && Double.isFinite(learningRate), "learning-rate", learningRate, "must be > 0");
+        Check.positive("learning-rate", learningRate);
         Check.that(updates >= 1, "updates", updates, "must be >= 1");
         Check.that(gamma >= 0 && gamma <= 1, "gamma", gamma, "must be in [0, 1]");
     }

@@ -15,7 +15,6 @@ import org.waggle.common.spi.NativeDependency;
 import org.waggle.executor.guard.Background;
 import org.waggle.executor.http.Service;
 
-/** The settings of the sandbox, and the way to run programs in it. */
 @Doc("Where generated Python runs, and its limits. A program that exceeds a limit fails.")
 public record Sandbox(
         @Default("10")

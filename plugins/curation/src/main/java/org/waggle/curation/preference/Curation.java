@@ -41,7 +41,6 @@ public record Curation(RowTask data, Criteria criteria, boolean flips, int revie
     private static final String SUMMARY = "summary.json";
     private static final String POSITION = "position";
 
-    /** Validates that the data has pairs. */
     public Curation {
         if (!data.hasPreferences()) {
             throw RunException.input(

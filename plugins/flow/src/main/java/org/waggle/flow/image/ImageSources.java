@@ -46,12 +46,12 @@ public final class ImageSources {
                     text.startsWith("file:") ? LOCAL : ModelHost.find().storage();
             file = storage.read(storage.qualified(text), ImageFiles.MAX_BYTES + 1);
         } catch (RunException e) {
-            throw RunException.input("%.1000s", e.marked());
+            throw RunException.input("%s", Term.edited(e.marked(), "%.1000s"::formatted));
         }
         try {
             return ImageFiles.decode(file);
         } catch (RunException e) {
-            throw RunException.input("%.1000s, in %." + SHOWN + "s", e.marked(), text);
+            throw RunException.input("%.1000s, in %." + SHOWN + "s", e.getMessage(), text);
         }
     }
 

@@ -28,7 +28,7 @@ public record Extremes(
         @Default("8") @Doc(PromptHistory.DOC) int history)
         implements Selector {
     public Extremes {
-        Check.that(threshold >= 0 && Double.isFinite(threshold), "threshold", threshold, "must be >= 0");
+        Check.nonNegative("threshold", threshold);
         PromptHistory.check(history);
     }
 

@@ -32,8 +32,7 @@ public record GaussianKl(
         implements Objective {
     public GaussianKl {
         Check.that(objective.values() == 0, "objective", "one that reads values", "must be a policy-only objective");
-        Check.that(
-                klCoefficient >= 0 && Double.isFinite(klCoefficient), "kl-coefficient", klCoefficient, "must be >= 0");
+        Check.nonNegative("kl-coefficient", klCoefficient);
     }
 
     @Override

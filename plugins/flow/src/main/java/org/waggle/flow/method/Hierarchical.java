@@ -29,7 +29,6 @@ public record Hierarchical(
         @Default("[]") @Doc("Channels that each score one relation between subjects.")
         List<String> relations)
         implements Composer {
-    /** Validates that no channel has two levels. */
     public Hierarchical {
         subjects = List.copyOf(subjects);
         relations = List.copyOf(relations);

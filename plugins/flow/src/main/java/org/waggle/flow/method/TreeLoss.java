@@ -42,8 +42,8 @@ public record TreeLoss(
     public TreeLoss {
         Check.that(clipLow > 0 && clipLow < 1, "clip-low", clipLow, "must be in (0, 1)");
         Check.that(clipHigh >= clipLow && clipHigh < 1, "clip-high", clipHigh, "must be in [clip-low, 1)");
-        Check.that(sensitivity >= 0 && Double.isFinite(sensitivity), "sensitivity", sensitivity, "must be >= 0");
-        Check.that(tuningWeight >= 0 && Double.isFinite(tuningWeight), "tuning-weight", tuningWeight, "must be >= 0");
+        Check.nonNegative("sensitivity", sensitivity);
+        Check.nonNegative("tuning-weight", tuningWeight);
     }
 
     @Override

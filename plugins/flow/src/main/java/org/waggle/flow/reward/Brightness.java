@@ -7,7 +7,6 @@ import org.waggle.common.data.Seed;
 import org.waggle.flow.image.Image;
 import org.waggle.flow.schedule.Vectors;
 
-/** The mean of an image's values. */
 @Doc("Images: the mean pixel value, in [0, 1]. Differentiable.")
 public record Brightness() implements DifferentiableReward {
     @Override

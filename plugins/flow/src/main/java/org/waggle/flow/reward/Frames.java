@@ -37,7 +37,7 @@ public record Frames(
                 "one without a gradient",
                 "must be a differentiable image reward");
         Check.that(segments >= 1, "segments", segments, "must be >= 1");
-        Check.that(decay >= 0 && Double.isFinite(decay), "decay", decay, "must be >= 0");
+        Check.nonNegative("decay", decay);
     }
 
     @Override

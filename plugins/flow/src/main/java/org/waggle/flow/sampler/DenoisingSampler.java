@@ -44,6 +44,6 @@ interface DenoisingSampler extends Sampler {
 
     static void check(int steps, double noise) {
         Check.that(steps >= 2, "steps", steps, "must be >= 2");
-        Check.that(noise > 0 && Double.isFinite(noise), "noise", noise, "must be > 0");
+        Check.positive("noise", noise);
     }
 }

@@ -40,13 +40,9 @@ public record NoiseOptimization(
     public NoiseOptimization {
         Check.that(steps >= 1, "steps", steps, "must be >= 1");
         Check.that(iterations >= 1, "iterations", iterations, "must be >= 1");
-        Check.that(learningRate > 0 && Double.isFinite(learningRate), "learning-rate", learningRate, "must be > 0");
+        Check.positive("learning-rate", learningRate);
         Check.that(clip > 0, "clip", clip, "must be > 0");
-        Check.that(
-                regularization >= 0 && Double.isFinite(regularization),
-                "regularization",
-                regularization,
-                "must be >= 0");
+        Check.nonNegative("regularization", regularization);
     }
 
     @Override

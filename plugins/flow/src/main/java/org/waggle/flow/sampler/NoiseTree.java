@@ -46,7 +46,7 @@ public record NoiseTree(
                 "depth",
                 depth,
                 "must be in [1, 10] and less than steps");
-        Check.that(growth >= 0 && Double.isFinite(growth), "growth", growth, "must be >= 0");
+        Check.nonNegative("growth", growth);
         Check.that(slideEvery >= 1, "slide-every", slideEvery, "must be >= 1");
     }
 

@@ -31,7 +31,7 @@ public record Sde(
         implements DenoisingSampler {
     public Sde {
         DenoisingSampler.check(steps, noise);
-        Check.that(finalFraction > 0 && Double.isFinite(finalFraction), "final-fraction", finalFraction, "must be > 0");
+        Check.positive("final-fraction", finalFraction);
     }
 
     @Override

@@ -31,7 +31,7 @@ public record Svdd(
     public Svdd {
         DenoisingSampler.check(steps, noise);
         Check.that(candidates >= 1, "candidates", candidates, "must be >= 1");
-        Check.that(alpha >= 0 && Double.isFinite(alpha), "alpha", alpha, "must be >= 0");
+        Check.nonNegative("alpha", alpha);
     }
 
     @Override

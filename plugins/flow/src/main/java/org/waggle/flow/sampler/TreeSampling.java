@@ -70,10 +70,10 @@ public record TreeSampling(
         Check.that(rollouts >= 1, "rollouts", rollouts, "must be >= 1");
         Check.that(branchings >= 1, "branchings", branchings, "must be >= 1");
         branchings = Math.min(branchings, steps);
-        Check.that(lambda > 0 && Double.isFinite(lambda), "lambda", lambda, "must be > 0");
+        Check.positive("lambda", lambda);
         Check.that(width >= 1 && Double.isFinite(width), "width", width, "must be >= 1");
         Check.that(alpha > 0 && alpha < 1, "alpha", alpha, "must be in (0, 1)");
-        Check.that(exploration >= 0 && Double.isFinite(exploration), "exploration", exploration, "must be >= 0");
+        Check.nonNegative("exploration", exploration);
     }
 
     private static final class Node {

@@ -28,7 +28,7 @@ public record Points(
         boolean areAlike = centers.stream().map(List::size).distinct().count() == 1
                 && !centers.get(0).isEmpty();
         Check.that(areAlike, "centers", centers, "must be points with the same number of coordinates");
-        Check.that(deviation > 0 && Double.isFinite(deviation), "deviation", deviation, "must be > 0");
+        Check.positive("deviation", deviation);
     }
 
     @Override

@@ -25,7 +25,6 @@ record ArcBlock(int from, int to) {
         return blocks;
     }
 
-    /** The only block of a row. */
     static ArcBlock only(int[] row) {
         List<ArcBlock> blocks = of(row);
         GymJson.require(blocks.size() == 1, "input");

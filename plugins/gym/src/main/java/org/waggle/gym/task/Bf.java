@@ -8,7 +8,6 @@ import org.waggle.common.data.Doc;
 import org.waggle.common.failure.Check;
 import org.waggle.common.storage.JarText;
 
-/** Generates {@code bf} problems: predict the word that a BF program prints. */
 @Doc("bf: predict the lowercase word that a BF program prints. Short form: the program, then =.")
 public record Bf(
         @Doc("Word source: common five-letter English words or random letters.")

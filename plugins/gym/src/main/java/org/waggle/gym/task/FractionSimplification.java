@@ -8,7 +8,6 @@ import java.util.Optional;
 import org.waggle.common.data.Doc;
 import org.waggle.common.failure.Check;
 
-/** Generates {@code fraction_simplification} problems, such as reducing 24/36 to lowest terms. */
 @Doc("fraction_simplification: reduce a proper fraction to lowest terms. Short form: 24/36=.")
 public record FractionSimplification(
         @Doc("Minimum numerator and denominator of the answer, >= 1.")

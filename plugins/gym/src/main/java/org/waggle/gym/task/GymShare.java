@@ -5,7 +5,6 @@ import org.waggle.common.data.Default;
 import org.waggle.common.data.Doc;
 import org.waggle.common.failure.Check;
 
-/** A weighted entry in a task mix. */
 @Doc("One entry in a mix of reasoning-gym tasks.")
 public record GymShare(
         @Default("1") @Doc("Relative sampling weight, >= 0.")

@@ -35,8 +35,8 @@ final class Inbox implements WebSocket.Listener {
     }
 
     static RunException interrupted(InterruptedException cause) {
-        Thread.currentThread().interrupt();
-        return new RunException(FailureKind.INTERNAL, "Cannot continue: interrupted while waiting for OpenEnv", cause);
+        return RunException.interrupted(
+                FailureKind.INTERNAL, "Cannot continue: interrupted while waiting for OpenEnv", cause);
     }
 
     @Override

@@ -23,8 +23,8 @@ public record ExponentialReward(
         @Default("20") @Doc("Maximum weight, > 0.") double largest)
         implements SequenceAdvantage {
     public ExponentialReward {
-        Check.that(temperature > 0 && Double.isFinite(temperature), "temperature", temperature, "must be > 0");
-        Check.that(largest > 0 && Double.isFinite(largest), "largest", largest, "must be > 0");
+        Check.positive("temperature", temperature);
+        Check.positive("largest", largest);
     }
 
     @Override

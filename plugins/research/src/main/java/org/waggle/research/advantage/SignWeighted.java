@@ -31,8 +31,8 @@ public record SignWeighted(
         double threshold)
         implements SequenceAdvantage {
     public SignWeighted {
-        Check.that(right >= 0 && Double.isFinite(right), "right", right, "must be >= 0");
-        Check.that(wrong >= 0 && Double.isFinite(wrong), "wrong", wrong, "must be >= 0");
+        Check.nonNegative("right", right);
+        Check.nonNegative("wrong", wrong);
         Check.that(right > 0 || wrong > 0, "wrong", wrong, "must be > 0 if right is 0: nothing would be learned");
         Check.that(Double.isFinite(threshold), "threshold", threshold, "must be finite");
     }

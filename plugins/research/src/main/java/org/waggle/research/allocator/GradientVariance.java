@@ -48,7 +48,7 @@ public record GradientVariance(
     public GradientVariance {
         Check.that(probe >= 1, "probe", probe, "must be >= 1");
         Check.that(samples >= 1, "samples", samples, "must be >= 1");
-        Check.that(alpha >= 0 && Double.isFinite(alpha), "alpha", alpha, "must be >= 0");
+        Check.nonNegative("alpha", alpha);
         Check.that(beta >= 1 && Double.isFinite(beta), "beta", beta, "must be >= 1");
         Check.that(Double.isFinite(threshold), "threshold", threshold, "must be finite");
     }

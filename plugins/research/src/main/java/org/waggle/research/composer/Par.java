@@ -44,7 +44,7 @@ public record Par(
                 "references",
                 references,
                 "must name at least one reward channel, other than " + channel);
-        Check.that(steepness > 0 && Double.isFinite(steepness), "steepness", steepness, "must be > 0");
+        Check.positive("steepness", steepness);
         references = List.copyOf(references);
     }
 

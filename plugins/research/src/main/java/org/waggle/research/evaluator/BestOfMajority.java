@@ -1,7 +1,6 @@
 package org.waggle.research.evaluator;
 
 import java.util.ArrayList;
-import java.util.Collection;
 import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -20,9 +19,9 @@ import org.waggle.common.data.Doc;
 import org.waggle.common.data.SamplingSettings;
 import org.waggle.common.data.ScoredGroup;
 import org.waggle.common.failure.Check;
-import org.waggle.common.spi.Evaluator;
 import org.waggle.executor.evaluator.AnswerPattern;
 import org.waggle.executor.evaluator.AtKEvaluator;
+import org.waggle.executor.evaluator.ChannelEvaluator;
 
 /**
  * Reports pass@k for three ways to select k answers from N completions. Let π(a) be the fraction of completions with
@@ -70,7 +69,7 @@ public record BestOfMajority(
 
         @Default("{}") @Doc("Sampling parameters. Temperature 0 is greedy decoding and requires samples: 1.")
         SamplingSettings sampling)
-        implements Evaluator {
+        implements ChannelEvaluator {
     /** An unreachable frequency threshold, so that answers are ranked by votes alone. */
     private static final double NEVER = 2;
 
@@ -154,13 +153,7 @@ public record BestOfMajority(
     }
 
     @Override
-    public boolean readsChannel(String name) {
-        return name.equals(judge) || name.equals(channel);
-    }
-
-    @Override
-    public String objection(Collection<String> channels) {
-        String error = AtKEvaluator.findError(judge, channels);
-        return error.isEmpty() ? AtKEvaluator.findError(channel, channels) : error;
+    public List<String> channels() {
+        return List.of(judge, channel);
     }
 }

@@ -1,6 +1,5 @@
 package org.waggle.research.evaluator;
 
-import java.util.Collection;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -16,7 +15,7 @@ import org.waggle.common.data.SamplingSettings;
 import org.waggle.common.data.ScoredGroup;
 import org.waggle.common.failure.Check;
 import org.waggle.common.failure.RunException;
-import org.waggle.common.spi.Evaluator;
+import org.waggle.executor.evaluator.ChannelEvaluator;
 import org.waggle.executor.evaluator.Greedy;
 
 /**
@@ -48,7 +47,7 @@ public record ContaminationAudit(
 
         @Default("[]") @Doc("Stop strings. The completion is cut before the first match.")
         List<String> stop)
-        implements Evaluator {
+        implements ChannelEvaluator {
     private static final String EXACT = "exact-match";
     private static final String ROUGE = "rouge-l";
     private static final String REST = "rest of the question";
@@ -106,15 +105,5 @@ public record ContaminationAudit(
             measured.put(ROUGE, likeness.rougeL());
         }
         return measured;
-    }
-
-    @Override
-    public boolean readsChannel(String name) {
-        return name.equals(channel);
-    }
-
-    @Override
-    public String objection(Collection<String> channels) {
-        return greedy().objection(channels);
     }
 }

@@ -43,8 +43,8 @@ public record AdaptiveEntropyBonus(
         Aggregation aggregation)
         implements ObjectiveWrapper {
     public AdaptiveEntropyBonus {
-        Check.that(scale > 0 && Double.isFinite(scale), "scale", scale, "must be > 0");
-        Check.that(cap > 0 && Double.isFinite(cap), "cap", cap, "must be > 0");
+        Check.positive("scale", scale);
+        Check.positive("cap", cap);
     }
 
     @Override

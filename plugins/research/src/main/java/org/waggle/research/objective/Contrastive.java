@@ -47,8 +47,8 @@ public record Contrastive(
 
     public Contrastive {
         BradleyTerry.require(objective);
-        Check.that(weight >= 0 && Double.isFinite(weight), "weight", weight, "must be >= 0");
-        Check.that(temperature > 0 && Double.isFinite(temperature), "temperature", temperature, "must be > 0");
+        Check.nonNegative("weight", weight);
+        Check.positive("temperature", temperature);
         Check.that(dropout >= 0 && dropout < 1, "dropout", dropout, "must be in [0, 1)");
     }
 

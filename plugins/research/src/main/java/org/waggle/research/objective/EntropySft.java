@@ -27,8 +27,7 @@ public record EntropySft(
         implements SequenceObjective {
     public EntropySft {
         Check.that(share > 0 && share <= 1, "share", share, "must be in (0, 1]");
-        Check.that(
-                entropyWeight >= 0 && Double.isFinite(entropyWeight), "entropy-weight", entropyWeight, "must be >= 0");
+        Check.nonNegative("entropy-weight", entropyWeight);
     }
 
     @Override

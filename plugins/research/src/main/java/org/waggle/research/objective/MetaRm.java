@@ -40,11 +40,7 @@ public record MetaRm(
 
     public MetaRm {
         BradleyTerry.require(objective);
-        Check.that(
-                innerLearningRate >= 0 && Double.isFinite(innerLearningRate),
-                "inner-learning-rate",
-                innerLearningRate,
-                "must be >= 0");
+        Check.nonNegative("inner-learning-rate", innerLearningRate);
     }
 
     @Override

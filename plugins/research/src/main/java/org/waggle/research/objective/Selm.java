@@ -12,7 +12,6 @@ import org.waggle.common.spi.ItemLoss;
 import org.waggle.common.spi.Objective;
 import org.waggle.common.spi.TokenArrays;
 import org.waggle.executor.objective.Dpo;
-import org.waggle.executor.objective.PairObjective;
 import org.waggle.executor.objective.PairSide;
 
 /**
@@ -35,7 +34,7 @@ public record Selm(
         double alpha)
         implements Objective {
     public Selm {
-        PairObjective.checkBeta(beta);
+        Check.positive("beta", beta);
         Check.that(Double.isFinite(alpha), "alpha", alpha, "must be finite");
     }
 

@@ -71,8 +71,8 @@ public record PosteriorReward(
                 "model",
                 "another reward",
                 "must be of type model, without a separator");
-        Check.that(threshold >= 0 && Double.isFinite(threshold), "threshold", threshold, "must be >= 0");
-        Check.that(ridge > 0 && Double.isFinite(ridge), "ridge", ridge, "must be > 0");
+        Check.nonNegative("threshold", threshold);
+        Check.positive("ridge", ridge);
     }
 
     /**

@@ -26,7 +26,7 @@ public record Luce(
         double temperature)
         implements Selector {
     public Luce {
-        Check.that(temperature > 0 && Double.isFinite(temperature), "temperature", temperature, "must be > 0");
+        Check.positive("temperature", temperature);
     }
 
     @Override

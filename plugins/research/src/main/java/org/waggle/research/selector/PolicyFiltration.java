@@ -54,7 +54,7 @@ public record PolicyFiltration(
 
     public PolicyFiltration {
         Check.that(draws >= 1, "draws", draws, "must be >= 1");
-        Check.that(power > 0 && Double.isFinite(power), "power", power, "must be > 0");
+        Check.positive("power", power);
     }
 
     @Override

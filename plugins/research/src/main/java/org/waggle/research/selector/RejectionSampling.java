@@ -38,7 +38,7 @@ public record RejectionSampling(
         int keep)
         implements Selector {
     public RejectionSampling {
-        Check.that(beta > 0 && Double.isFinite(beta), "beta", beta, "must be > 0");
+        Check.positive("beta", beta);
         Check.that(keep >= 2, "keep", keep, "must be >= 2");
     }
 

@@ -7,8 +7,6 @@ import java.util.Set;
 import java.util.TreeMap;
 import org.waggle.common.data.Default;
 import org.waggle.common.data.Doc;
-import org.waggle.common.data.LabelledReply;
-import org.waggle.common.data.Preference;
 import org.waggle.common.data.Problem;
 import org.waggle.common.data.Seed;
 import org.waggle.common.data.Split;
@@ -18,6 +16,7 @@ import org.waggle.common.spi.Task;
 import org.waggle.executor.task.DerivedTask;
 import org.waggle.executor.task.PromptTemplate;
 import org.waggle.executor.task.Rephrased;
+import org.waggle.executor.task.TaskWrapper;
 import org.waggle.research.composer.DirectionalSum;
 
 /**
@@ -46,7 +45,7 @@ public record DirectedTask(
         @Doc("Prompt template with the placeholders {prompt} and {direction}, which becomes text such as correct*87"
                 + " + brief*50.")
         String prompt)
-        implements DerivedTask {
+        implements DerivedTask, TaskWrapper {
     public DirectedTask {
         Check.that(
                 !(task instanceof DirectedTask),
@@ -109,35 +108,5 @@ public record DirectedTask(
     @Override
     public Set<String> optionalColumns() {
         return task.optionalColumns();
-    }
-
-    @Override
-    public boolean hasDemonstrations() {
-        return task.hasDemonstrations();
-    }
-
-    @Override
-    public String demonstration(Problem problem, Seed seed) {
-        return task.demonstration(problem, seed);
-    }
-
-    @Override
-    public boolean hasLabels() {
-        return task.hasLabels();
-    }
-
-    @Override
-    public LabelledReply labelledReply(Problem problem, Seed seed) {
-        return task.labelledReply(problem, seed);
-    }
-
-    @Override
-    public boolean hasPreferences() {
-        return task.hasPreferences();
-    }
-
-    @Override
-    public Preference preference(Problem problem, Seed seed) {
-        return task.preference(problem, seed);
     }
 }

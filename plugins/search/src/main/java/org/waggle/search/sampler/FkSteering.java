@@ -60,7 +60,7 @@ public record FkSteering(
 
     public FkSteering {
         Check.that(particles >= 1, "particles", particles, "must be >= 1");
-        Check.that(lambda > 0 && Double.isFinite(lambda), "lambda", lambda, "must be > 0");
+        Check.positive("lambda", lambda);
         Check.that(every >= 0, "every", every, "must be >= 0");
         GuidedSampler.requireVariety(settings, particles);
     }

@@ -1,6 +1,5 @@
 package org.waggle.search.training;
 
-import java.util.Collection;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
@@ -17,9 +16,9 @@ import org.waggle.common.data.Moments;
 import org.waggle.common.data.SamplingSettings;
 import org.waggle.common.data.ScoredGroup;
 import org.waggle.common.failure.Check;
-import org.waggle.common.spi.Evaluator;
 import org.waggle.common.spi.Sampler;
-import org.waggle.executor.evaluator.AtKEvaluator;
+import org.waggle.executor.evaluator.ChannelEvaluator;
+import org.waggle.executor.evaluator.Greedy;
 
 /**
  * Evaluates a sampler together with the policy. With r the index of a group's first correct completion, hit@k is 1[r
@@ -44,9 +43,8 @@ public record SearchEvaluator(
 
         @Default("1") @Doc("Minimum score of a correct completion.")
         double threshold)
-        implements Evaluator {
+        implements ChannelEvaluator {
     private static final String MEAN_SCORE = "mean-score";
-    private static final String PASS = "pass@1";
 
     public SearchEvaluator {
         Check.that(problems >= 1, "problems", problems, "must be >= 1");
@@ -69,7 +67,7 @@ public record SearchEvaluator(
 
     @Override
     public SortedSet<String> metrics() {
-        SortedSet<String> metrics = new TreeSet<>(List.of(MEAN_SCORE, PASS));
+        SortedSet<String> metrics = new TreeSet<>(List.of(MEAN_SCORE, Greedy.PASS));
         k.forEach(count -> metrics.addAll(List.of("hit@" + count, "ndcg@" + count)));
         return metrics;
     }
@@ -83,23 +81,13 @@ public record SearchEvaluator(
                 .toArray();
         SortedMap<String, Double> measured = new TreeMap<>();
         measured.put(MEAN_SCORE, Moments.of(scores).mean());
-        measured.put(PASS, (double) correct.length / scores.length);
+        measured.put(Greedy.PASS, (double) correct.length / scores.length);
         for (int count : k) {
             boolean isHit = correct.length > 0 && correct[0] < count;
             measured.put("hit@" + count, isHit ? 1.0 : 0.0);
             measured.put("ndcg@" + count, isHit ? RankingReward.discount(correct[0]) : 0.0);
         }
         return measured;
-    }
-
-    @Override
-    public boolean readsChannel(String name) {
-        return name.equals(channel);
-    }
-
-    @Override
-    public String objection(Collection<String> channels) {
-        return AtKEvaluator.findError(channel, channels);
     }
 
     @Override

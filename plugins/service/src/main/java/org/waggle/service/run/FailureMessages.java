@@ -26,7 +26,9 @@ public final class FailureMessages {
                 .or(() -> causes(failure)
                         .filter(cause -> cause instanceof RunException || cause instanceof InvalidValueException)
                         .findFirst()
-                        .map(cause -> cause instanceof RunException own ? own.marked() : cause.getMessage()))
+                        .map(cause -> cause instanceof RunException own
+                                ? own.marked()
+                                : ((InvalidValueException) cause).marked()))
                 .or(
                         () -> causes(failure)
                                 .filter(OutOfMemoryError.class::isInstance)

@@ -26,8 +26,7 @@ final class Turns {
                 job.stop().check();
             }
         } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
-            throw new RunException(FailureKind.STOPPED, "Stopped", e);
+            throw RunException.interrupted(FailureKind.STOPPED, "Stopped", e);
         }
     }
 

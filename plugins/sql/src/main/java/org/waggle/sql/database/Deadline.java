@@ -58,7 +58,7 @@ record Deadline(String database, SqlLimits limits) {
     }
 
     RunException interrupted(InterruptedException cause) {
-        Thread.currentThread().interrupt();
-        return new RunException(FailureKind.INTERNAL, "Cannot query %s: interrupted".formatted(database), cause);
+        return RunException.interrupted(
+                FailureKind.INTERNAL, "Cannot query %s: interrupted".formatted(database), cause);
     }
 }

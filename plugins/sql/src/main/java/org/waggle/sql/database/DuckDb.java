@@ -22,7 +22,6 @@ public record DuckDb(List<Snapshot> tables, SqlLimits limits) implements Databas
     private static final String BOUNDED = "FROM (FROM query(%s) LIMIT %s) waggle_row QUALIFY CASE WHEN"
             + " sum(strlen(waggle_row::VARCHAR)) OVER (ROWS UNBOUNDED PRECEDING) > %s THEN error('%s') ELSE true END";
 
-    /** Validates that the tables have distinct names. */
     public DuckDb {
         tables = List.copyOf(tables);
         List<String> names = tables.stream().map(DuckDb::shown).toList();

@@ -33,7 +33,6 @@ public record Sqlite(List<SqliteFile> files, SqlLimits limits) implements Databa
         T on(SQLiteConnection connection) throws SQLException, QueryException;
     }
 
-    /** Validates that the files have distinct names. */
     public Sqlite {
         files = List.copyOf(files);
         List<String> names = files.stream().map(SqliteFile::name).toList();

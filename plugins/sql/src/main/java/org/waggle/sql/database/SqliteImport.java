@@ -54,7 +54,6 @@ public record SqliteImport(List<Snapshot> tables, SqlLimits limits) implements D
         }
     }
 
-    /** Validates that the tables have distinct names. */
     public SqliteImport {
         tables = List.copyOf(tables);
         List<String> names = tables.stream().map(SqliteImport::name).toList();

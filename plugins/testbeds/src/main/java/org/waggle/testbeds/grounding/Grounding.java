@@ -56,13 +56,9 @@ public record Grounding(
     }
 
     public Grounding {
-        check("hit", hit);
-        check("overlap", overlap);
-        check("edges", edges);
-    }
-
-    private static void check(String key, double weight) {
-        Check.that(weight >= 0 && Double.isFinite(weight), key, weight, "must be >= 0");
+        Check.nonNegative("hit", hit);
+        Check.nonNegative("overlap", overlap);
+        Check.nonNegative("edges", edges);
     }
 
     @Override

@@ -132,8 +132,7 @@ final class Server {
         } catch (IOException e) {
             throw new RunException(FailureKind.RESOURCE, lack(e), e);
         } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
-            throw new RunException(FailureKind.RESOURCE, "the request was interrupted", e);
+            throw RunException.interrupted(FailureKind.RESOURCE, "the request was interrupted", e);
         }
     }
 

@@ -68,7 +68,7 @@ final class Message {
         bytes.write((int) rest);
     }
 
-    private static ByteBuffer little(int length) {
+    static ByteBuffer little(int length) {
         return ByteBuffer.allocate(length).order(ByteOrder.LITTLE_ENDIAN);
     }
 }

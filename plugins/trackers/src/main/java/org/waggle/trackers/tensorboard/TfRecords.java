@@ -2,8 +2,6 @@ package org.waggle.trackers.tensorboard;
 
 import java.io.IOException;
 import java.io.OutputStream;
-import java.nio.ByteBuffer;
-import java.nio.ByteOrder;
 import java.util.zip.CRC32C;
 
 /**
@@ -13,7 +11,7 @@ record TfRecords(OutputStream out) {
     private static final int MASK = 0xa282ead8;
 
     void write(byte[] record) throws IOException {
-        byte[] length = little(Long.BYTES).putLong(record.length).array();
+        byte[] length = Message.little(Long.BYTES).putLong(record.length).array();
         out.write(length);
         out.write(checksum(length));
         out.write(record);
@@ -27,10 +25,6 @@ record TfRecords(OutputStream out) {
         CRC32C crc = new CRC32C();
         crc.update(data);
         int masked = Integer.rotateRight((int) crc.getValue(), 15) + MASK;
-        return little(Integer.BYTES).putInt(masked).array();
-    }
-
-    private static ByteBuffer little(int length) {
-        return ByteBuffer.allocate(length).order(ByteOrder.LITTLE_ENDIAN);
+        return Message.little(Integer.BYTES).putInt(masked).array();
     }
 }

@@ -104,8 +104,7 @@ final class Client implements AutoCloseable {
             throw new RunException(FailureKind.LOST, "its Python client does not answer", e);
         } catch (InterruptedException e) {
             process.destroy();
-            Thread.currentThread().interrupt();
-            throw new RunException(FailureKind.STOPPED, "Stopped", e);
+            throw RunException.interrupted(FailureKind.STOPPED, "Stopped", e);
         }
     }
 

@@ -4,7 +4,6 @@ import java.io.Serializable;
 import java.util.Iterator;
 import java.util.List;
 import java.util.SortedMap;
-import java.util.stream.IntStream;
 import org.apache.spark.TaskContext;
 import org.jspecify.annotations.Nullable;
 import org.waggle.common.data.BatchTotals;
@@ -84,8 +83,7 @@ public final class ValidationStage {
     public List<SortedMap<String, Measurement>> run(Guarded<Objective> objective, Items items, long examples) {
         GatherRdd.Lanes lanes = context.lanes();
         List<BatchMeans> parts = Transfers.collect(GatherRdd.of(
-                context.spark()
-                        .parallelize(IntStream.range(0, lanes.count()).boxed().toList(), lanes.count()),
+                Transfers.indices(context.spark(), lanes.count()),
                 0,
                 policies.withReferenceWeights(),
                 lanes,
