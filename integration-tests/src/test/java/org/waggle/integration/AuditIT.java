@@ -31,8 +31,8 @@ class AuditIT {
     private static RunFiles run = new RunFiles(Path.of(""));
 
     @BeforeAll
-    static void train() throws IOException {
-        run = Waggle.trained(Waggle.tiny(folder), folder.resolve("run"));
+    static void copyRun() throws IOException {
+        run = TinyRun.copyTo(folder.resolve("run"));
     }
 
     @Test

@@ -24,7 +24,7 @@ class AutoResumeIT {
     @Test
     void theSameCommandAgainAndAgainFinishesTheRun() throws Exception {
         String recipe = Waggle.tiny(folder);
-        RunFiles expected = Waggle.trained(recipe, folder.resolve("expected"));
+        RunFiles expected = TinyRun.copyTo(folder.resolve("expected"));
         RunFiles run = new RunFiles(folder.resolve("run"));
         String[] command = {
             "train", recipe, "--resume", "auto", "--run", run.root().toString()
@@ -66,7 +66,7 @@ class AutoResumeIT {
 
     @Test
     void aResumedRunTakesTheSettingsThatRunningOutOfMemoryAdvises() throws Exception {
-        RunFiles run = Waggle.trained(Waggle.tiny(folder), folder.resolve("run"));
+        RunFiles run = TinyRun.copyTo(folder.resolve("run"));
         String root = run.root().toString();
 
         Waggle.Outcome longer = Waggle.spark(
@@ -89,7 +89,7 @@ class AutoResumeIT {
     @Test
     void theRecipeWithThoseSettingsResumesAsTheRunsFolderDoes() throws Exception {
         String recipe = Waggle.tiny(folder);
-        RunFiles run = Waggle.trained(recipe, folder.resolve("run"));
+        RunFiles run = TinyRun.copyTo(folder.resolve("run"));
         byte[] unchanged = run.model(LAST);
         run.deleteCheckpoint(LAST);
         RunFiles named = RunFiles.copyOf(run.root(), folder.resolve("named"));
@@ -107,7 +107,7 @@ class AutoResumeIT {
     @Test
     void anotherSeedIsRefusedAndOtherStateReplicasAreNot() throws Exception {
         String recipe = Waggle.tiny(folder);
-        String run = Waggle.trained(recipe, folder.resolve("run")).root().toString();
+        String run = TinyRun.copyTo(folder.resolve("run")).root().toString();
 
         Waggle.Outcome outcome = Waggle.run("train", recipe, "--resume", "auto", "--run", run, "--seed", "2");
 

@@ -15,7 +15,7 @@ import org.junit.jupiter.api.io.TempDir;
 class CorruptVersionsIT {
     @Test
     void aRunWithACorruptListOfBuildsResumesToTheSameWeights(@TempDir Path folder) throws IOException {
-        RunFiles run = Waggle.trained(Waggle.tiny(folder), folder.resolve("run"));
+        RunFiles run = TinyRun.copyTo(folder.resolve("run"));
         String root = run.root().toString();
         byte[] expected = run.model(7);
         run.deleteCheckpoint(7);

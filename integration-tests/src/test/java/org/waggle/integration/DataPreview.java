@@ -29,6 +29,8 @@ final class DataPreview implements Log {
             + "{% if add_generation_prompt %}<|im_start|>assistant:{% endif %}";
     static final String GRPO = "{type: grpo, sampler: {settings: {max-tokens: 4}}}";
 
+    private static final ComponentRegistry REGISTRY = ComponentRegistry.of(new BuiltinPlugin(), new PhasePlugin());
+
     private final JavaSparkContext spark =
             JavaSparkContext.fromSparkContext(SharedSpark.session().sparkContext());
     private final List<String> lines = new ArrayList<>();
@@ -65,9 +67,7 @@ final class DataPreview implements Log {
         Storage storage = new Storage(spark.hadoopConfiguration());
         String yaml = "{models: {policy: '%s'}, task: %s, rewards: {r: finished}, evaluators: {}, phases: [%s]}"
                 .formatted(model, task, phase);
-        Recipe recipe = new RecipeReader(
-                        ComponentRegistry.of(new BuiltinPlugin(), new PhasePlugin()),
-                        new RunResolutionContext(storage, spark.getConf()))
+        Recipe recipe = new RecipeReader(REGISTRY, new RunResolutionContext(storage, spark.getConf()))
                 .read("test.yaml", yaml, List.of(overrides));
         opened = Models.ofNodes(recipe, storage);
         lines.clear();

@@ -7,24 +7,25 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.Map;
 import java.util.Objects;
 import java.util.regex.Matcher;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.apache.hadoop.conf.Configuration;
-import org.apache.spark.sql.SparkSession;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.waggle.common.storage.Storage;
-import org.waggle.driver.spark.SparkSessions;
 
 /** Problems from files, from the command line. */
 @Tag("slow")
 class DatasetIT {
+    @RegisterExtension
+    static final SharedSpark SPARK = new SharedSpark("local[1]");
+
     private static final int PROBLEMS = 200;
 
     @TempDir
@@ -127,18 +128,17 @@ class DatasetIT {
         data("sums.jsonl", sums("{\"q\": \"%d+%d=\", \"a\": %d}"));
         data("sums.txt", sums("%d+%d="));
         String source = folder.resolve("data/sums.jsonl").toString();
-        try (SparkSession spark = SparkSessions.sql("test", "local[1]", Map.of())) {
-            // Columns that nobody asks for have types of all kinds.
-            spark.read()
-                    .json(source)
-                    .selectExpr(
-                            "*",
-                            "array(named_struct('role', q, 'right', true)) as l",
-                            "map(q, cast(q as binary)) as m",
-                            "cast('2024-01-01' as timestamp_ntz) as t")
-                    .write()
-                    .parquet(folder.resolve("data/sums.parquet").toString());
-        }
+        // Columns that nobody asks for have types of all kinds.
+        SharedSpark.session()
+                .read()
+                .json(source)
+                .selectExpr(
+                        "*",
+                        "array(named_struct('role', q, 'right', true)) as l",
+                        "map(q, cast(q as binary)) as m",
+                        "cast('2024-01-01' as timestamp_ntz) as t")
+                .write()
+                .parquet(folder.resolve("data/sums.parquet").toString());
 
         String jsonl = counts(check(recipe("jsonl", "prompt: q, answer: a", "")));
 

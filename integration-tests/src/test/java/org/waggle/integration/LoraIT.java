@@ -43,8 +43,7 @@ class LoraIT {
 
     @BeforeAll
     static void trainABaseAndAnAdapter() throws IOException {
-        RunFiles first = new RunFiles(folder.resolve("base"));
-        train(Waggle.tiny(folder), first);
+        RunFiles first = TinyRun.copyTo(folder.resolve("base"));
         base = first.checkpoint(7).resolve("policy");
         baseBefore = Files.readAllBytes(base.resolve("model.safetensors"));
         run = new RunFiles(folder.resolve("adapter"));

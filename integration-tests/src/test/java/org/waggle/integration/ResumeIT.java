@@ -28,7 +28,7 @@ class ResumeIT {
     @Tag("slice")
     void killedAtAnyMomentARunGoesOnToTheSameBits() throws Exception {
         String recipe = Waggle.tiny(folder);
-        RunFiles expected = Waggle.trained(recipe, folder.resolve("expected"));
+        RunFiles expected = TinyRun.copyTo(folder.resolve("expected"));
         RunFiles run = new RunFiles(folder.resolve("run"));
 
         killBeforeTheFirstCheckpoint(recipe, run);
@@ -103,7 +103,7 @@ class ResumeIT {
     @Test
     void sigtermSavesTheLastFinishedStep() throws Exception {
         String recipe = Waggle.tiny(folder);
-        RunFiles expected = Waggle.trained(recipe, folder.resolve("expected"));
+        RunFiles expected = TinyRun.copyTo(folder.resolve("expected"));
         RunFiles run = new RunFiles(folder.resolve("run"));
         Faults.plant(folder, "gradient-6", Faults.Kind.PAUSE);
         try (WaggleProcess process =

@@ -16,15 +16,29 @@ final class SharedSpark implements BeforeAllCallback, AfterAllCallback {
     static final String MASTER = "local[2]";
 
     private static boolean enabled;
+    private static String sharedMaster = MASTER;
+
+    private final String master;
+
+    SharedSpark() {
+        this(MASTER);
+    }
+
+    /** For a class whose commands mostly use another master. Put it in a static {@code @RegisterExtension} field. */
+    SharedSpark(String master) {
+        this.master = master;
+    }
 
     @Override
     public void beforeAll(ExtensionContext context) {
         enabled = true;
+        sharedMaster = master;
     }
 
     @Override
     public void afterAll(ExtensionContext context) {
         enabled = false;
+        sharedMaster = MASTER;
         stop();
     }
 
@@ -32,7 +46,7 @@ final class SharedSpark implements BeforeAllCallback, AfterAllCallback {
     static SparkSession session() {
         return SparkSessions.running()
                 .orElseGet(() -> SparkSession.builder()
-                        .sparkContext(SparkSessions.open("tests", MASTER, Map.of("spark.ui.enabled", "false"))
+                        .sparkContext(SparkSessions.open("tests", sharedMaster, Map.of("spark.ui.enabled", "false"))
                                 .sc())
                         .getOrCreate());
     }
@@ -45,7 +59,7 @@ final class SharedSpark implements BeforeAllCallback, AfterAllCallback {
         }
         boolean hasOwnSettings = command.indexOf("--conf") != command.lastIndexOf("--conf")
                 || command.stream().anyMatch(List.of("rollouts", "--jars", "--gpu")::contains);
-        if (command.contains(MASTER) && !hasOwnSettings) {
+        if (command.contains(sharedMaster) && !hasOwnSettings) {
             session();
         } else {
             stop();

@@ -65,7 +65,9 @@ class WrongShapeTest {
     @ParameterizedTest
     @MethodSource("recipes")
     void anyKeyRefusesAWrongShapeWithItsLine(Path file) throws IOException {
-        List<String> forms = List.of(Files.readString(file), new ShippedRecipe(file).complete());
+        List<Object> forms = Stream.of(Files.readString(file), new ShippedRecipe(file).complete())
+                .map(text -> new Yaml().<Object>load(text))
+                .toList();
         List<String> faults = new ArrayList<>();
         for (int trial = 0; trial < TRIALS; trial++) {
             Seed seed = new Seed(1).at(file.getFileName().toString()).at(trial);
@@ -119,12 +121,12 @@ class WrongShapeTest {
         }
     }
 
-    private static String withPlaceholder(String recipe, Seed seed) {
+    private static String withPlaceholder(Object recipe, Seed seed) {
         DumperOptions options = new DumperOptions();
         options.setDefaultFlowStyle(DumperOptions.FlowStyle.BLOCK);
         Yaml yaml = new Yaml(options);
         List<Runnable> replacements = new ArrayList<>();
-        Object tree = copy(yaml.load(recipe), replacements);
+        Object tree = copy(recipe, replacements);
         replacements.get((int) seed.below(replacements.size())).run();
         return yaml.dump(tree);
     }
