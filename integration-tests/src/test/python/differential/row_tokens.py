@@ -135,7 +135,7 @@ class Waggle:
         """Returns the sequences of a row under `preprocessing: trl`, without Spark."""
         node, tasks = self._json.readTree(json.dumps(row)), self._root.executor.task
         settings = self._settings(self._dataset.format.DatasetFormats.inferred(self._dataset.schema.Schema().add(node)), "rows")
-        rules = tasks.Preprocessing.Trl(True, assistant_only, True, tasks.Packing.NONE, tasks.Packing.NONE, 0)
+        rules = tasks.Preprocessing.Trl(True, assistant_only, True, tasks.Packing.NONE, tasks.Packing.NONE, 0, 0)
         needs = self._needs(row)
         reader = self._dataset.validation.TrlReader(settings, rules, needs)
         stored = self._root.executor.tokenizer.MaskedTokens.store(reader.sequences(node, self._prompts), reader.problem(node))
