@@ -43,17 +43,7 @@ class RolloutPairsIT {
 
     @BeforeAll
     static void start() {
-        // For so few rows, compiling each stage and loading its classes takes longer than running it.
-        spark = SparkSessions.sql(
-                "test",
-                "local[2]",
-                Map.of(
-                        "spark.sql.shuffle.partitions",
-                        "2",
-                        "spark.sql.codegen.wholeStage",
-                        "false",
-                        "spark.sql.artifact.isolation.enabled",
-                        "false"));
+        spark = SparkSessions.sql("test", "local[2]", Map.of("spark.sql.shuffle.partitions", "2"));
     }
 
     @AfterAll
