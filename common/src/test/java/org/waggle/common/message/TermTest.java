@@ -60,7 +60,7 @@ class TermTest {
     @Test
     void aWrappedMessageKeepsItsTerms() {
         Exception cause = new InvalidValueException("class-name", "use " + Term.JARS.of());
-        RunException inner = new RunException(FailureKind.INPUT, cause.getMessage(), cause);
+        RunException inner = new RunException(FailureKind.INPUT, String.valueOf(cause.getMessage()), cause);
 
         assertWords(
                 new RunException(FailureKind.INPUT, "--jars: " + inner.getMessage(), inner).withSuffix("."),

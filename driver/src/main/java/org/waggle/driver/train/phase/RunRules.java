@@ -18,6 +18,7 @@ import org.waggle.executor.policy.ModelSpec;
 
 /** What a run can do with a text or a media model, and how it builds and shows that model's examples. */
 public sealed interface RunRules permits TextRunRules, MediaRunRules {
+    /** Returns the rules of a model. */
     static RunRules of(ModelSpec model) {
         return model.modality().select(TextRunRules::new, MediaRunRules::new);
     }

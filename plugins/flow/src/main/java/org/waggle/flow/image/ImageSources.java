@@ -51,7 +51,7 @@ public final class ImageSources {
         try {
             return ImageFiles.decode(file);
         } catch (RunException e) {
-            throw RunException.input("%.1000s, in %." + SHOWN + "s", e.getMessage(), text);
+            throw RunException.input("%.1000s, in %." + SHOWN + "s", Term.plain(e.marked()), text);
         }
     }
 
