@@ -463,6 +463,12 @@
         </pluginManagement>
       </build>
     </profile>
+    <!-- Plugins are built two at a time and have few tests, so a second test JVM would only add its start. -->
+    <profile>
+      <id>plugin</id>
+      <activation><file><exists>${basedir}/../../plugins/pom.xml</exists></file></activation>
+      <properties><forkCount>1</forkCount></properties>
+    </profile>
     <!-- The jar for Spark 3.5, compiled against the libraries of that distribution: mvn -Pquick,spark-3.5 package -->
     <profile>
       <id>spark-3.5</id>
