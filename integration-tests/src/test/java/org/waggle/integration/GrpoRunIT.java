@@ -38,7 +38,8 @@ class GrpoRunIT {
         RunFiles resumed = RunFiles.copyOf(run.root(), folder.resolve("resumed"));
         resumed.deleteCheckpoint(LAST);
 
-        outputOf(Waggle.spark(SharedSpark.MASTER, "train", "--resume", resumed.root().toString()));
+        outputOf(Waggle.spark(
+                SharedSpark.MASTER, "train", "--resume", resumed.root().toString()));
 
         assertThat(resumed.model(LAST)).isEqualTo(run.model(LAST));
         assertThat(resumed.ledger()).isEqualTo(run.ledger());

@@ -87,7 +87,8 @@ class MethodDefaultsTest {
                         last("raft-plus-plus", MODEL),
                         last("{type: raft-plus-plus, selector: {threshold: 2}}", MODEL)))
                 .extracting(phase -> ((Reinforcement) phase).selector())
-                .containsExactly(new AboveThreshold(0, false), new AboveThreshold(0, true), new AboveThreshold(2, false));
+                .containsExactly(
+                        new AboveThreshold(0, false), new AboveThreshold(0, true), new AboveThreshold(2, false));
     }
 
     @Test
