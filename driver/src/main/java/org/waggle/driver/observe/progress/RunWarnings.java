@@ -47,8 +47,9 @@ public final class RunWarnings {
     /** Gives a new run its first warnings, in place of those of a start that failed in the same folder. */
     public static void begin(Storage storage, RunFolder folder, List<Warning> warnings) {
         storage.delete(folder.warnings());
-        RunWarnings stored = new RunWarnings(storage, folder);
-        warnings.stream().map(warning -> RunWarning.at(0, warning)).forEach(plain -> stored.add(Map.of(plain, plain)));
+        Map<RunWarning, RunWarning> first = new LinkedHashMap<>();
+        warnings.forEach(warning -> first.computeIfAbsent(RunWarning.at(0, warning), plain -> plain));
+        new RunWarnings(storage, folder).add(first);
     }
 
     private void parse(String line) {
@@ -73,9 +74,10 @@ public final class RunWarnings {
 
     /** Adds printed warnings by their plain form. A known warning keeps its place, and takes the new words. */
     void add(Map<RunWarning, RunWarning> warnings) {
-        if (!all.entrySet().containsAll(warnings.entrySet())) {
-            // Release 0.2.0 stored no plain form, so its warnings are known by their printed one.
-            warnings.forEach((plain, printed) -> all.put(all.containsKey(printed) ? printed : plain, printed));
+        List<RunWarning> before = all();
+        // Release 0.2.0 stored no plain form, so its warnings are known by their printed one.
+        warnings.forEach((plain, printed) -> all.put(all.containsKey(printed) ? printed : plain, printed));
+        if (!before.equals(all())) {
             write();
         }
     }
