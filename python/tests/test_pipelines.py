@@ -95,6 +95,9 @@ def test_save_takes_a_dtype_or_writes_the_adapter_alone(fitted, tmp_path):
 
     config = tmp_path / "adapter" / "adapter_config.json"
     config.write_text(json.dumps(json.loads(config.read_text()) | {"base_model_name_or_path": str(tmp_path / "merged")}))
+    with pytest.raises(waggle.Error, match="has other weights than it was trained on"):
+        waggle.Model.load(tmp_path / "adapter")
+    (tmp_path / "adapter" / "waggle_base.json").unlink()
     with pytest.raises(waggle.Error, match="overwriting would delete its base model"):
         waggle.Model.load(tmp_path / "adapter").write().overwrite().save(tmp_path / "merged", adapter_only=True)
 

@@ -12,7 +12,7 @@ import pytest
 import torch
 import waggle
 from peft import LoraConfig, PeftModel
-from safetensors.torch import load_file
+from safetensors.torch import load_file, save_file
 from transformers import AutoModelForCausalLM, AutoModelForSequenceClassification, AutoTokenizer
 from waggle.trl import (
     DPOConfig,
@@ -184,6 +184,41 @@ def test_an_adapter_keeps_its_base_as_the_working_folder_changes(starts_with_jvm
         trainer.save_model("saved")
 
         assert Path(LoraConfig.from_pretrained("saved").base_model_name_or_path).samefile(base)
+
+
+@pytest.mark.parametrize("is_rounded_object", [False, True])
+def test_a_saved_adapter_refuses_a_base_that_has_changed(is_rounded_object, spark, tmp_path):
+    def scale_base():
+        file = base / "model.safetensors"
+        save_file({name: 1.001 * tensor.float() for name, tensor in load_file(file).items()}, tmp_path / "new", {"format": "pt"})
+        (tmp_path / "new").replace(file)
+
+    base, saved = shutil.copytree(BASE, tmp_path / "base"), tmp_path / "saved"
+    scale_base()
+    kind = AutoModelForSequenceClassification if is_rounded_object else AutoModelForCausalLM
+    if is_rounded_object:
+        model = kind.from_pretrained(base, num_labels=1, dtype=torch.bfloat16)
+        trainer = RewardTrainer(model, RewardConfig(tmp_path / "out", **FAST), train_dataset=PAIRS, peft_config=LoraConfig())
+    else:
+        trainer = SFTTrainer(str(base), SFTConfig(tmp_path / "out", **FAST), train_dataset=TEXTS, peft_config=LoraConfig())
+    trainer.train()
+    trainer.save_model(saved)
+    fresh = kind.from_pretrained(base, num_labels=1)
+    with warnings.catch_warnings():
+        warnings.simplefilter("error", UserWarning)
+        PeftModel.from_pretrained(fresh, saved)
+    opened, rows = waggle.Model.load(saved), spark.sql("SELECT 'One' AS prompt, ' two' AS completion")
+    assert math.isfinite(opened.score(rows, reply="completion").first().score)
+
+    scale_base()
+
+    for use in (
+        lambda: waggle.Model.load(saved),
+        lambda: opened.score(rows, reply="completion"),
+        lambda: opened.save(tmp_path / "merged"),
+    ):
+        with pytest.raises(waggle.Error, match="has other weights than it was trained on"):
+            use()
 
 
 def test_remove_unused_columns_keeps_the_environment_column(tmp_path):

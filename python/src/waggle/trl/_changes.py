@@ -6,7 +6,8 @@ Objects keep no record of edits, so their contents are compared. Whatever cannot
 from __future__ import annotations
 
 import json
-from contextlib import ExitStack
+from collections.abc import Iterator
+from contextlib import ExitStack, contextmanager
 from importlib import import_module
 from pathlib import Path
 from typing import Any
@@ -41,13 +42,19 @@ def base_tensors(model: Any) -> dict[str, Any]:
     }
 
 
+@contextmanager
+def stored_tensors(model: Any, folder: Path) -> Iterator[dict[str, tuple[Any, str]]]:
+    """Yields the open file and the key of each tensor in a model's folder, by the part of its name that loading keeps."""
+    with ExitStack() as stack:
+        files = [stack.enter_context(import_module("safetensors").safe_open(path, "pt")) for path in _weight_files(folder)]
+        yield {_stable_name(model, key): (file, key) for file in files for key in file.keys()}  # noqa: SIM118 (no dict)
+
+
 def changed_weights(model: Any, folder: Path) -> list[str]:
     """Returns the names of the tensors that the folder lacks or that differ from its own, reading one at a time."""
     # bitsandbytes lists a weight's scales below its name; they are compared with the weight.
     tensors = {name: tensor for name, tensor in base_tensors(model).items() if ".weight." not in name}
-    with ExitStack() as stack:
-        files = [stack.enter_context(import_module("safetensors").safe_open(path, "pt")) for path in _weight_files(folder)]
-        stored = {_stable_name(model, key): (file, key) for file in files for key in file.keys()}  # noqa: SIM118 (no dict)
+    with stored_tensors(model, folder) as stored:
         # transformers 5 renames GPT-NeoX's LM head on loading.
         if "embed_out.weight" in stored:
             stored.setdefault("lm_head.weight", stored["embed_out.weight"])

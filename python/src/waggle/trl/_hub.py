@@ -8,9 +8,11 @@ from contextlib import contextmanager
 from huggingface_hub import CommitInfo, HfApi
 
 from waggle.errors import Error
+from waggle.trl import _base_fingerprint
 
 # transformers would prefer an earlier upload's single file to new shards, and apply its adapter to new full weights.
 _REPLACED = ["model*.safetensors", "model.safetensors.index.json", "adapter_config.json", "adapter_model.safetensors"]
+_REPLACED += [_base_fingerprint.FILE]
 
 
 def check(repo_id: str, token: str | None, private: bool | None) -> str:

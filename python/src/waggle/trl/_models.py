@@ -21,7 +21,7 @@ from huggingface_hub import try_to_load_from_cache
 from waggle._download import download
 from waggle._params import may_be_hub_id
 from waggle.errors import Error
-from waggle.trl import _adapters, _names, _processors, _trainable
+from waggle.trl import _adapters, _base_fingerprint, _names, _processors, _trainable
 from waggle.trl._changes import base_tensors, changed_settings, changed_weights, follows_file, is_same_tokenizer
 
 _COPY = "from-memory-"
@@ -45,6 +45,7 @@ class Source:
         adapter: The configuration of a PeftModel.
         frozen: What the script froze, as a value of the model's key `frozen`; of a PeftModel, only within its adapter.
         original: The Hub id or folder that a trained adapter can name as its base, in place of a saved copy.
+        original_hashes: Those of its tensors, if the copy is of an object, which may hold them in lower precision.
     """
 
     path: str
@@ -54,6 +55,7 @@ class Source:
     adapter: Any | None = None
     frozen: tuple[str, ...] = ()
     original: str | None = None
+    original_hashes: dict[str, str] | None = None
 
 
 def source(model: Any, processing_class: Any, scratch: str) -> Source:
@@ -178,7 +180,9 @@ def _of_object(model: Any, tokenizer: Any, scratch: Path) -> Source:
 
     path = _saved(scratch, write, f"the model in memory differs from {name or 'any files'} in {(weights + settings)[0]}")
     is_same_base = all(key.startswith(_HEADS) for key in weights) and all(map(_ADAPTER_KEYS.fullmatch, settings))
-    return replace(loaded, path=path, original=original if is_same_base else None)
+    if folder and is_same_base:
+        return replace(loaded, path=path, original=original, original_hashes=_base_fingerprint.of_files(model, folder))
+    return replace(loaded, path=path)
 
 
 def _of_adapted(model: Any, tokenizer: Any, scratch: Path) -> Source:

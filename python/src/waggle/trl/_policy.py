@@ -21,7 +21,7 @@ from waggle._tables import any_session
 from waggle._warnings import Kind, hint, warn
 from waggle.errors import Error
 from waggle.model import Model
-from waggle.trl import _adapters, _loading, _models, _objects, _processors, _trainable
+from waggle.trl import _adapters, _base_fingerprint, _loading, _models, _objects, _processors, _trainable
 from waggle.trl._changes import is_resized, restore_4bit_layout
 from waggle.trl._current_model import CurrentModel, LazyModel
 from waggle.trl._folder import Folder
@@ -189,7 +189,8 @@ class Policy:
                 )
             written |= set(os.listdir(local))
         # transformers would prefer an earlier single file to new shards, and combine an adapter with any full weights.
-        if stale := [name for name in target.names() if _matches(name, _FULL + _ADAPTER) and name not in written]:
+        of_a_model = (*_FULL, *_ADAPTER, _base_fingerprint.FILE)
+        if stale := [name for name in target.names() if _matches(name, of_a_model) and name not in written]:
             aside = target / f"replaced-{uuid.uuid4().hex[:8]}"
             for name in stale:
                 target.copy(name, aside)
@@ -207,7 +208,8 @@ class Policy:
         if isinstance(model := self.load(), _WithoutTorch):
             raise Error("Cannot save the model: it has not been trained (call train first)")
         for name, content in self._files.items():
-            (local / name).write_bytes(content)
+            if name != _base_fingerprint.FILE:
+                (local / name).write_bytes(content)
         restore_4bit_layout(model)
         model.save_pretrained(str(local))
         # Those files include the model's own tokenizer, which the installed transformers may be unable to load.
@@ -216,6 +218,8 @@ class Policy:
         if not _adapters.has_adapter(model):
             return local
         adapter = _adapters.saved_in(model, local)
+        if fingerprint := self._files.get(_base_fingerprint.FILE):
+            (adapter / _base_fingerprint.FILE).write_bytes(fingerprint)
         # PEFT names the folder that the base was loaded from, whatever has been merged into it since.
         if self._changed_base:
             _models.rebase(adapter, self._changed_base)
@@ -240,8 +244,12 @@ class Policy:
         shutil.rmtree(export)
         if _adapters.has_adapter(self._held) and _adapters.splits_base(self._held):
             _adapters.save_config(self._held, local)
+            # That names the base before the split, which the engine has not seen.
+            (local / _base_fingerprint.FILE).unlink(missing_ok=True)
         elif self.is_adapter and self.source and self.source.original:
             _models.rebase(local, self.source.original)
+            if self.source.original_hashes:
+                _base_fingerprint.replace(local, self.source.original_hashes)
         if self.is_adapter and (rate := _trainable.configured_dropout(self.plan)):
             # As in TRL, disable_dropout leaves the saved configuration as it was given.
             _adapters.configure(local, lora_dropout=rate)

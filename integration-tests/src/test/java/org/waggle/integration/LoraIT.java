@@ -132,6 +132,31 @@ class LoraIT {
         assertThat(adapter(resumed(run, "resumed"), LAST)).isEqualTo(adapter(run, LAST));
     }
 
+    @Test
+    void aRunWhoseBaseWasReplacedIsRefusedUntilTheBaseIsRestored(@TempDir Path own) throws IOException {
+        Path weights = TinyRun.copyTo(own.resolve("base")).checkpoint(7).resolve("policy/model.safetensors");
+        RunFiles trained = new RunFiles(own.resolve("run"));
+        String root = trained.root().toString();
+        train(Waggle.recipe(own, "tiny-lora.yaml", "BASE", String.valueOf(weights.getParent())), trained);
+        Waggle.run("export", root, "--out", own + "/tuned");
+        trained.deleteCheckpoint(LAST);
+        Files.delete(weights);
+        Files.copy(own.resolve("tuned/model.safetensors"), weights);
+
+        assertThat(List.of(
+                        Waggle.spark("local[2]", "train", "--resume", root),
+                        Waggle.run("generate", root, PROMPTS[0]),
+                        Waggle.run("export", root, "--out", own + "/merged")))
+                .allSatisfy(outcome -> {
+                    assertThat(outcome.err()).contains(weights.getParent() + " has other weights than it was trained on");
+                    assertThat(outcome.code()).isEqualTo(2);
+                });
+
+        Files.write(weights, baseBefore);
+        assertThat(Waggle.spark("local[2]", "train", "--resume", root).code()).isZero();
+        assertThat(adapter(trained, LAST)).isEqualTo(adapter(run, LAST));
+    }
+
     /** A copy of a run as it was after its second step, gone on with. */
     private static RunFiles resumed(RunFiles of, String name) throws IOException {
         RunFiles resumed = new RunFiles(folder.resolve(name));

@@ -1,5 +1,6 @@
 package org.waggle.executor.model;
 
+import org.waggle.executor.model.storage.BaseFingerprint;
 import static org.waggle.executor.model.peft.AdapterTensors.A;
 import static org.waggle.executor.model.peft.AdapterTensors.B;
 
@@ -83,7 +84,7 @@ record AdapterFolder(Storage storage, Path folder, String baseRevision) {
                 .with(
                         lora,
                         AdapterConfig.beside(
-                                tokenizer.files(),
+verifiedFingerprint(base).into(tokenizer.files()),
                                 lora,
                                 place.path(),
                                 place.hub(),
@@ -111,6 +112,12 @@ record AdapterFolder(Storage storage, Path folder, String baseRevision) {
                         "%s holds both an adapter and full weights; the adapter is applied to %s, and those weights are not used (to use them, move the adapter's files to another folder)"
                                 .formatted(Storage.shown(folder), adapter.base())))
                 : Optional.empty();
+    }
+
+    private BaseFingerprint verifiedFingerprint(Model base) {
+        BaseFingerprint recorded = BaseFingerprint.read(storage, folder);
+        recorded.require(base.spec(), base.base(), Storage.shown(folder));
+        return recorded;
     }
 
     private Model withSavedPooler(Model base) {

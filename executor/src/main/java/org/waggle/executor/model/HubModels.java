@@ -1,5 +1,6 @@
 package org.waggle.executor.model;
 
+import org.waggle.executor.model.storage.BaseFingerprint;
 import java.nio.file.Files;
 import java.util.List;
 import java.util.Locale;
@@ -34,7 +35,7 @@ public record HubModels(Storage storage, HubEnvironment environment) {
     private static final List<String> METADATA = Stream.concat(
                     ModelFolder.CARRIED.stream(),
                     Stream.of(
-                            AdapterConfig.FILE,
+                            AdapterConfig.FILE, BaseFingerprint.FILE,
                             WeightFiles.MODEL + WeightFiles.INDEX,
                             WeightFiles.ADAPTER + WeightFiles.INDEX,
                             SavedSettings.PROMPTS_FILE,

@@ -1,5 +1,6 @@
 package org.waggle.executor.model;
 
+import org.waggle.executor.model.storage.BaseFingerprint;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import java.io.Serializable;
 import java.util.List;
@@ -56,6 +57,7 @@ public record Model(ModelSpec spec, InitialWeights weights, InitialWeights base,
 
     /** Loads the model and its weights in this process. */
     public OpenPolicy open(ComputeSettings settings) {
+        BaseFingerprint.requireUnchanged(spec, base);
         OpenPolicy opened =
                 OpenPolicy.frozen(spec, settings, new FrozenWeights(base)).with(new ImageTower(spec, base, settings));
         if (!(spec.adapter() instanceof Lora lora)) {
@@ -127,6 +129,11 @@ public record Model(ModelSpec spec, InitialWeights weights, InitialWeights base,
     /** Returns this model with the tokenizer from the given files, and without hints. */
     Model withTokenizer(Map<String, String> files) {
         return new Model(spec.with(spec.adapter(), OwnTokenizer.replaced(spec.files(), files)), weights, base);
+    }
+
+    /** Returns this model, whose adapter, if any, is saved with the fingerprint of its base. */
+    Model withBaseFingerprint() {
+        return new Model(BaseFingerprint.recorded(spec, base), weights, base, hints);
     }
 
     /** This model with a new adapter, which is trained instead of its weights. */

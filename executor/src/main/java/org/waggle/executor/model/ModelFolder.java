@@ -1,5 +1,6 @@
 package org.waggle.executor.model;
 
+import org.waggle.executor.model.storage.BaseFingerprint;
 import java.nio.charset.Charset;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
@@ -58,6 +59,7 @@ public record ModelFolder(Storage storage, Path folder, String baseRevision) {
     private static final long LARGEST_TEXT_BYTES = 1L << 27;
 
     private static final int MAX_TEMPLATES = 100;
+    private static final List<String> OF_AN_ADAPTER = List.of(AdapterConfig.FILE, BaseFingerprint.FILE);
 
     static final List<String> CARRIED = Stream.of(
                     List.of(CONFIG, GENERATION, SENTENCEPIECE, ChatTemplate.FILE, ChatTemplate.PROCESSOR_FILE),
@@ -250,7 +252,7 @@ public record ModelFolder(Storage storage, Path folder, String baseRevision) {
         if (spec.adapter() instanceof Lora) {
             files.keySet()
                     .removeIf(file ->
-                            !file.equals(AdapterConfig.FILE) && !spec.modality().savesWithAdapter(file));
+                            !OF_AN_ADAPTER.contains(file) && !spec.modality().savesWithAdapter(file));
             SavedSettings.quantizationFile(spec).ifPresent(text -> files.put(SavedSettings.QUANTIZATION_FILE, text));
         }
         return encoded(files, spec);
@@ -259,7 +261,7 @@ public record ModelFolder(Storage storage, Path folder, String baseRevision) {
     /** Returns the files to save beside the full weights, into which any adapter is merged. */
     public static Map<String, byte[]> whole(ModelSpec spec) {
         Map<String, String> files = new TreeMap<>(spec.files());
-        files.remove(AdapterConfig.FILE);
+        OF_AN_ADAPTER.forEach(files::remove);
         return encoded(files, spec);
     }
 

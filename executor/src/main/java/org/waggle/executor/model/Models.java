@@ -124,7 +124,7 @@ public final class Models {
         if (model == null) {
             throw new IllegalStateException("Missing value: models." + name);
         }
-        Model opened = open(name, model, recipe, storage);
+        Model opened = open(name, model, recipe, storage).withBaseFingerprint();
         requireFits(recipe, opened.spec().modality());
         requireTrainable(name, model, opened.spec(), recipe);
         if (opened.spec().isEncoder() && trains(name, recipe).anyMatch(Objective::readsHiddenStates)) {

@@ -1,5 +1,6 @@
 package org.waggle.executor.model;
 
+import org.waggle.executor.model.storage.BaseFingerprint;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.MissingNode;
 import java.io.IOException;
@@ -39,7 +40,7 @@ record OptionalHubFiles(HubEnvironment environment, HubId pinned) {
             ModelFolder.GENERATION,
             "special_tokens_map.json",
             "added_tokens.json",
-            SavedSettings.COLUMNS_FILE,
+            BaseFingerprint.FILE, SavedSettings.COLUMNS_FILE,
             SavedSettings.LIMITS_FILE,
             SavedSettings.PRECISION_FILE,
             SavedSettings.QUANTIZATION_FILE);

@@ -1,5 +1,6 @@
 package org.waggle.executor.model;
 
+import org.waggle.executor.model.storage.BaseFingerprint;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.NullNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
@@ -36,7 +37,7 @@ import org.waggle.executor.tokenizer.UntrustedJson;
  */
 record OwnTokenizer(Path folder, Map<String, String> own, Map<String, String> base) {
     private static final Set<String> OF_THE_WEIGHTS =
-            Set.of(ModelFolder.CONFIG, ModelFolder.GENERATION, AdapterConfig.FILE);
+            Set.of(ModelFolder.CONFIG, ModelFolder.GENERATION, AdapterConfig.FILE, BaseFingerprint.FILE);
     private static final String TEMPLATE = "chat_template";
     private static final String END = "eos_token";
     private static final String TEMPLATES = ".jinja";

@@ -1,5 +1,6 @@
 package org.waggle.driver.spark.files;
 
+import org.waggle.executor.model.storage.BaseFingerprint;
 import java.nio.file.Files;
 import java.util.HashMap;
 import java.util.List;
@@ -82,6 +83,7 @@ public record ClusterResources(JavaSparkContext spark, Map<String, PythonCode> s
      * @throws RunException if an executor cannot read the files
      */
     public void prepareWeights(Model model) {
+        BaseFingerprint.requireUnchanged(model.spec(), model.base());
         HubShipping.ship(spark, model);
         HubShipping.weightFiles(model)
                 .filter(file -> HubShipping.snapshotOf(file).isEmpty())

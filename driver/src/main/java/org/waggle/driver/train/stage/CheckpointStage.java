@@ -1,5 +1,6 @@
 package org.waggle.driver.train.stage;
 
+import org.waggle.executor.model.storage.BaseFingerprint;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -81,6 +82,7 @@ public final class CheckpointStage {
      */
     public Policies load(Path folder, long version, long updates) {
         context.describe("load checkpoint");
+        requireSameBases(folder);
         List<InitialWeights> weights = sources(folder, "");
         StoredMoments moments = moments(folder);
         ShardLayout layout = shardLayout();
@@ -92,6 +94,15 @@ public final class CheckpointStage {
                                 shard,
                                 layout.from(shard),
                                 weights.get(layout.node(shard)).read(layout.from(shard), layout.length(shard)))));
+    }
+
+    private void requireSameBases(Path folder) {
+        NodeModels models = context.nodes().value();
+        for (int node = 0; node < models.specs().size(); node++) {
+            ModelSpec spec = models.specs().get(node);
+            Path saved = new Path(folder, spec.name());
+            BaseFingerprint.read(hadoop.open(), saved).require(spec, models.bases().get(node), Storage.shown(saved));
+        }
     }
 
     /** Returns the folder of a model's reference policy, given the model's folder in a checkpoint. */

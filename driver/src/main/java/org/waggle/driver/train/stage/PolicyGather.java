@@ -1,5 +1,6 @@
 package org.waggle.driver.train.stage;
 
+import org.waggle.executor.model.storage.BaseFingerprint;
 import java.io.Serializable;
 import java.util.function.Function;
 import org.apache.spark.broadcast.Broadcast;
@@ -74,8 +75,7 @@ public record PolicyGather(
         return PolicyCache.shared()
                 .use(
                         new PolicyKey(run, "base", first, 0, false, TaskGpus.ofTask()),
-                        () -> OpenPolicy.frozen(spec, settings(), new FrozenWeights(weights))
-                                .with(tower(node)),
+                        () -> { BaseFingerprint.requireUnchanged(spec, weights); return OpenPolicy.frozen(spec, settings(), new FrozenWeights(weights)).with(tower(node)); },
                         work);
     }
 

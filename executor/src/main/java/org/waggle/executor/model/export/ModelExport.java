@@ -1,5 +1,6 @@
 package org.waggle.executor.model.export;
 
+import org.waggle.executor.model.storage.BaseFingerprint;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
@@ -74,6 +75,7 @@ public record ModelExport(Storage storage, Path folder, ExportDtype dtype, Conte
             throw RunException.input(
                     "Cannot write only the adapter: the model has none (write the whole model, or use a run that trained with LoRA)");
         }
+        BaseFingerprint.requireUnchanged(model.spec(), model.base());
         Function<String, TensorDtypes> dtypes = dtype.resolve(storage, model);
         TensorDtypes trained = dtypes.apply(model.spec().weightsFile());
         try {
