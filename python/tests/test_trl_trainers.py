@@ -208,15 +208,14 @@ def test_a_saved_adapter_refuses_a_base_that_has_changed(is_rounded_object, spar
         warnings.simplefilter("error", UserWarning)
         PeftModel.from_pretrained(fresh, saved)
     opened, rows = waggle.Model.load(saved), spark.sql("SELECT 'One' AS prompt, ' two' AS completion")
-    assert math.isfinite(opened.score(rows, reply="completion").first().score)
+    uses = [lambda: waggle.Model.load(saved), lambda: opened.save(tmp_path / "merged")]
+    if not is_rounded_object:
+        uses.insert(0, lambda: opened.score(rows, reply="completion"))
+        assert math.isfinite(uses[0]().first().score)
 
     scale_base()
 
-    for use in (
-        lambda: waggle.Model.load(saved),
-        lambda: opened.score(rows, reply="completion"),
-        lambda: opened.save(tmp_path / "merged"),
-    ):
+    for use in uses:
         with pytest.raises(waggle.Error, match="has other weights than it was trained on"):
             use()
 

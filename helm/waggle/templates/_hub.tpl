@@ -16,6 +16,7 @@
 {{- else if not (include "waggle.cacheVariable" .root) }}
 - name: HF_HOME
   value: /opt/spark/work-dir/.huggingface
+{{- include "waggle.modelCacheLimit" .root }}
 {{- end }}
 {{- if and (eq .role "driver") ($values.hubToken).secret }}
 - name: HF_TOKEN
@@ -31,6 +32,14 @@
 {{- $tmp := .Values.storage.tmp.sizeLimit -}}
 {{- $isLarger := gt (include "waggle.bytes" $tmp | int64) (include "waggle.bytes" "20Gi" | int64) -}}
 {{- (.Values.storage.modelCache).sizeLimit | default (ternary $tmp "20Gi" $isLarger) -}}
+{{- end -}}
+
+{{/* Leaves a tenth of the volume to the application jar and the runs' code. The user's own limit wins. */}}
+{{- define "waggle.modelCacheLimit" -}}
+{{- if not (hasKey (.Values.env | default dict) "WAGGLE_MODEL_CACHE_SIZE") }}
+- name: WAGGLE_MODEL_CACHE_SIZE
+  value: {{ div (include "waggle.bytes" (include "waggle.modelCacheSize" .) | mul 9) 10 | quote }}
+{{- end }}
 {{- end -}}
 
 {{- define "waggle.checkHub" -}}

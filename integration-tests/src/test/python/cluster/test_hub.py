@@ -1,6 +1,7 @@
 """Executors fetch Hub models with the real client from a mirror, or from the driver."""
 
 import json
+import os
 import shutil
 import threading
 import time
@@ -146,3 +147,75 @@ def test_an_executor_that_joins_later_gets_the_model(spark, machines):
     assert set(scored.collect()) == expected
 
     assert now - before <= {folder.parents[4].name for folder in snapshots(machines, "late")}
+
+
+@pytest.fixture
+def limited(requests, tmp_path, monkeypatch):
+    """Gives the driver a cache with room for one model, beside one of the user's. Returns a function that lists the former."""
+
+    def models():
+        entries = list(tmp_path.glob("waggle-hub/models--*"))
+        for entry in entries:
+            os.utime(entry, (0, 0))  # Spares the wait for its lease.
+        return [entry.name.removesuffix(f"@{COMMIT}") for entry in entries if any(entry.rglob(WEIGHTS))]
+
+    own = tmp_path / "models--acme--own/snapshots" / COMMIT
+    own.mkdir(parents=True)
+    for name, content in FILES.items():
+        (own / name).write_bytes(content)
+    with monkeypatch.context() as patch:
+        patch.setenv("HF_HUB_CACHE", str(tmp_path))
+        patch.setenv("WAGGLE_MODEL_CACHE_SIZE", str(sum(map(len, FILES.values())) + len(FILES[WEIGHTS]) // 2))
+        yield models
+    assert {file.name: file.read_bytes() for file in own.iterdir()} == FILES
+
+
+def test_an_evicted_model_is_fetched_again_at_its_commit(spark, limited, shared, monkeypatch):
+    rows = spark.sql("SELECT 'Question' AS prompt, '1' AS completion")
+    first = waggle.Model.load("acme/first")
+    assert limited() == ["models--acme--first"]
+    expected = waggle.Model.load(f"acme/own@{COMMIT}").score(rows, reply="completion").collect()
+    waggle.Model.load("acme/second")
+    assert limited() == ["models--acme--second"]
+    paths, respond = [], Mirror.respond
+    monkeypatch.setattr(Mirror, "respond", lambda self: paths.append(self.path) or respond(self))
+
+    first.save(shared / "saved")
+
+    assert limited() == ["models--acme--first"]
+    assert first.score(rows, reply="completion").collect() == expected
+    assert {COMMIT in path for path in paths if "/acme/" in path} == {True}
+
+
+def test_a_run_whose_models_do_not_fit_together_is_refused(limited, shared):
+    judge = {"type": "judge", "model": "acme/judge", "question": "?", "prompt": "{completion}{question}"}
+    trainer = waggle.Grpo(model="acme/policy", reward="random", max_tokens=2, settings={"rewards.judge": judge})
+
+    with pytest.raises(waggle.Error, match=r"of models in use.*raise WAGGLE_MODEL_CACHE_SIZE"):
+        trainer.fit([{"prompt": f"Question {n}"} for n in range(4)], run=shared / "run")
+
+    assert len(limited()) == 1
+
+
+def test_a_queued_run_fetches_its_evicted_model_at_its_turn(limited, shared):
+    def submit(model, steps, state):
+        trainer = waggle.Grpo(model=model, reward="random", steps=steps, problems=2, num_generations=2, max_tokens=2)
+        run = trainer.submit([{"prompt": f"Question {n}"} for n in range(4)], run=shared / state)
+        while run.state == "preparing":
+            time.sleep(0.1)
+        assert run.state == state
+        return run
+
+    running = submit(f"acme/own@{COMMIT}", 10_000, "running")
+    try:
+        queued = submit("acme/queued", 1, "queued")
+        assert limited() == ["models--acme--queued"]
+        waggle.Model.load("acme/other")
+        assert limited() == ["models--acme--other"]
+    finally:
+        running.cancel()
+
+    queued.wait()
+
+    assert limited() == ["models--acme--queued"]
+    assert f"acme/queued@{COMMIT}" in (shared / "queued/recipe.yaml").read_text()

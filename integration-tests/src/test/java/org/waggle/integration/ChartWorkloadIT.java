@@ -156,6 +156,18 @@ class ChartWorkloadIT {
     }
 
     @Test
+    void theVolumesSizeLimitsTheModelCache() throws IOException {
+        String limit = "WAGGLE_MODEL_CACHE_SIZE";
+        HelmChart sized = chart("storage.modelCache.sizeLimit=100Gi");
+        for (String role : ROLES) {
+            assertThat(variable(sized, role, limit).at("/value").textValue()).isEqualTo(Long.toString(90L << 30));
+        }
+        assertThat(chart("storage.modelCache.claim=models").container("driver").toString())
+                .doesNotContain(limit);
+        assertThat(chart("env." + limit + "=5g").container("driver").toString()).containsOnlyOnce(limit);
+    }
+
+    @Test
     void onlyTheDriverGetsTheTokenAndTheCacheClaim() throws IOException {
         HelmChart chart = chart("hubToken.secret=hub", "storage.modelCache.claim=models");
         assertThat(variable(chart, "driver", "HF_TOKEN").at("/valueFrom/secretKeyRef"))

@@ -148,7 +148,8 @@ class LoraIT {
                         Waggle.run("generate", root, PROMPTS[0]),
                         Waggle.run("export", root, "--out", own + "/merged")))
                 .allSatisfy(outcome -> {
-                    assertThat(outcome.err()).contains(weights.getParent() + " has other weights than it was trained on");
+                    assertThat(outcome.err())
+                            .contains(weights.getParent() + " has other weights than it was trained on");
                     assertThat(outcome.code()).isEqualTo(2);
                 });
 

@@ -6,6 +6,7 @@ import java.util.ArrayList;
 import java.util.List;
 import org.waggle.driver.spark.Release;
 import org.waggle.driver.spark.Versions;
+import org.waggle.executor.hub.CacheUse;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Model.CommandSpec;
@@ -90,11 +91,11 @@ public final class Main implements Runnable {
             Versions.requireSupported();
             String[] expanded = main.loadJars(args);
             CommandLine root = commandLine();
-            return root.setExpandAtFiles(false)
+            return CacheUse.holding(() -> root.setExpandAtFiles(false)
                     .setCaseInsensitiveEnumValuesAllowed(true)
                     .setExecutionExceptionHandler(failures)
                     .setParameterExceptionHandler(failures)
-                    .execute(OptionSpelling.declared(root, expanded));
+                    .execute(OptionSpelling.declared(root, expanded)));
         } catch (ParameterException e) {
             return failures.handleParseException(e, args);
         } catch (RuntimeException | Error e) {

@@ -17,6 +17,7 @@ import org.waggle.driver.spark.HadoopSettings;
 import org.waggle.driver.spark.SparkSessions;
 import org.waggle.driver.train.context.StopSignal;
 import org.waggle.driver.train.rollout.StepMetrics;
+import org.waggle.executor.hub.CacheUse;
 import org.waggle.executor.inference.ModelLoader;
 import org.waggle.executor.model.Model;
 import org.waggle.executor.model.ModelChoice;
@@ -38,14 +39,16 @@ public record TableEvaluation(
      */
     public SortedMap<String, Double> in(SparkSession session, StopSignal stop) {
         JavaSparkContext spark = JavaSparkContext.fromSparkContext(session.sparkContext());
-        return SparkSessions.within(session, () -> {
-            Recipe recipe = training.read(spark, "evaluation", warning -> {}, Evaluation.progress());
-            Evaluation.Subject subject = subject(recipe, HadoopSettings.storage(spark));
-            SortedMap<String, Double> means = new TreeMap<>();
-            Evaluation.run(spark, recipe, subject, Optional.empty(), Optional.empty(), stop)
-                    .forEach((name, measurement) -> means.put(name, measurement.mean()));
-            return means;
-        });
+        return SparkSessions.within(
+                session,
+                () -> CacheUse.holding(() -> {
+                    Recipe recipe = training.read(spark, "evaluation", warning -> {}, Evaluation.progress());
+                    Evaluation.Subject subject = subject(recipe, HadoopSettings.storage(spark));
+                    SortedMap<String, Double> means = new TreeMap<>();
+                    Evaluation.run(spark, recipe, subject, Optional.empty(), Optional.empty(), stop)
+                            .forEach((name, measurement) -> means.put(name, measurement.mean()));
+                    return means;
+                }));
     }
 
     /** Returns the tokens that the model's run has trained on, which TRL logs with each evaluation; 0 without a run. */

@@ -45,6 +45,7 @@ import org.waggle.executor.inference.InferenceModel;
 import org.waggle.executor.inference.ModelLoader;
 import org.waggle.executor.model.ModelChoice;
 import org.waggle.executor.model.export.ModelExport;
+import org.waggle.executor.model.storage.SnapshotPaths;
 import org.waggle.executor.model.storage.StoredWeights;
 import org.waggle.executor.policy.SlotPlanner;
 import org.waggle.executor.policy.TokenizerCache;
@@ -102,6 +103,7 @@ public record TableModel(String key, InferenceModel model, long writtenMillis, i
 
     private static long writtenMillis(Storage storage, InferenceModel model) {
         List<FileStatus> files = model.model().weights() instanceof StoredWeights stored
+                        && !SnapshotPaths.isEvictable(new Path(stored.file()))
                 ? storage.list(new Path(stored.file()).getParent())
                 : List.of();
         return files.stream()

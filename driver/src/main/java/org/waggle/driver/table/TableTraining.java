@@ -45,6 +45,7 @@ import org.waggle.driver.spark.Versions;
 import org.waggle.driver.train.context.StopSignal;
 import org.waggle.driver.train.context.Termination;
 import org.waggle.driver.train.phase.PhasePlugin;
+import org.waggle.executor.hub.CacheUse;
 import org.waggle.executor.model.RunFolders;
 
 /**
@@ -150,7 +151,7 @@ public record TableTraining(String recipe, List<String> overrides, String run) {
         return SparkSessions.within(
                 spark,
                 () -> StageBars.hiddenDuring(
-                        spark.sparkContext(), () -> listener.script().attached(work)));
+                        spark.sparkContext(), () -> listener.script().attached(() -> CacheUse.holding(work))));
     }
 
     private TrainingRun prepared(SparkSession spark, RunConsole console, StopSignal stop) {

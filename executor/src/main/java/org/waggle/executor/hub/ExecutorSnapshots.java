@@ -1,16 +1,16 @@
 package org.waggle.executor.hub;
 
+import java.io.FileNotFoundException;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
-import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
-import java.nio.file.StandardOpenOption;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.function.Predicate;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -23,19 +23,19 @@ import org.waggle.common.failure.RunException;
  * bytes: the driver's cache if that is shared, the executor's own cache, the Hub, or the driver. The snapshot's folder
  * holds a link to the file or, in the last case, a copy. A file appears there only after it has been verified.
  *
- * @param scratch the folder for snapshots, which the executors of one machine may share
+ * @param scratch the {@link ModelCache} for snapshots, which the executors of one machine may share
  * @param environment the executor's variables
  */
 public record ExecutorSnapshots(Path scratch, HubEnvironment environment, Driver driver) {
     private static final Logger LOG = LoggerFactory.getLogger(ExecutorSnapshots.class);
 
-    /** A file lock excludes only other processes. */
-    private static final Object THREADS = new Object();
-
     /** What an executor needs from its Spark application. */
     public interface Driver {
         /** Returns the driver's description of a model; empty if it offers none for this id. */
         Optional<SnapshotOffer> offer(HubId id);
+
+        /** Returns the {@linkplain SnapshotOffer#fingerprint fingerprints} of the models that runs are using. */
+        Set<String> held();
 
         /** Opens an offered file, by its path on the driver. */
         InputStream open(Path file) throws IOException;
@@ -51,9 +51,10 @@ public record ExecutorSnapshots(Path scratch, HubEnvironment environment, Driver
      */
     public Optional<Path> find(HubId id) {
         return driver.offer(id).map(offer -> {
+            CacheUse.note(entry(offer));
             try {
                 if (!missing(offer).isEmpty()) {
-                    fetchAlone(offer);
+                    cache().write(entry(offer), () -> fetch(offer));
                 }
                 return folder(offer);
             } catch (IOException e) {
@@ -67,7 +68,7 @@ public record ExecutorSnapshots(Path scratch, HubEnvironment environment, Driver
     }
 
     private Path folder(SnapshotOffer offer) {
-        return new HubCache(scratch.resolve(offer.fingerprint())).snapshot(offer.id());
+        return new HubCache(entry(offer)).snapshot(offer.id());
     }
 
     /** Returns the largest first: a download is tried on the first file, and stops at one that the Hub lacks. */
@@ -79,13 +80,24 @@ public record ExecutorSnapshots(Path scratch, HubEnvironment environment, Driver
                 .toList();
     }
 
-    private void fetchAlone(SnapshotOffer offer) throws IOException {
-        Path lock = Files.createDirectories(scratch).resolve("lock");
-        synchronized (THREADS) {
-            try (FileChannel channel = FileChannel.open(lock, StandardOpenOption.CREATE, StandardOpenOption.WRITE)) {
-                channel.lock();
-                fetch(offer);
-            }
+    private ModelCache cache() {
+        return new ModelCache(
+                scratch, environment.limitedCache().map(ModelCache::limitBytes).orElse(Long.MAX_VALUE));
+    }
+
+    private Path entry(SnapshotOffer offer) {
+        return scratch.resolve(offer.fingerprint());
+    }
+
+    private void makeRoom(SnapshotOffer offer) {
+        long bytes = missing(offer).stream().mapToLong(SnapshotFile::bytes).sum();
+        if (bytes > 0) {
+            Set<String> held = driver.held();
+            cache().makeRoom(
+                            offer.id(),
+                            entry(offer),
+                            bytes,
+                            other -> held.contains(other.toFile().getName()));
         }
     }
 
@@ -95,10 +107,12 @@ public record ExecutorSnapshots(Path scratch, HubEnvironment environment, Driver
         linkCopies(offer, shared);
         linkCopies(offer, environment.cache().snapshot(offer.id()));
         if (!missing(offer).isEmpty() && !offer.offline() && !environment.isOffline()) {
+            makeRoom(offer);
             HubEnvironment downloading = downloading(offer);
             download(offer, downloading);
             linkCopies(offer, downloading.cache().snapshot(offer.id()));
         }
+        makeRoom(offer);
         for (SnapshotFile file : missing(offer)) {
             copy(offer, file);
         }
@@ -125,17 +139,17 @@ public record ExecutorSnapshots(Path scratch, HubEnvironment environment, Driver
     }
 
     /**
-     * Defaults to the driver's mirror, and replaces a cache that cannot be written, as in a container without a home.
+     * Defaults to the driver's mirror, and avoids the executor's own cache if downloads must be evictable, or if it
+     * cannot be written, as in a container without a home.
      */
     private HubEnvironment downloading(SnapshotOffer offer) {
         HubEnvironment mirrored = offer.endpoint().isEmpty()
                         || environment.first(HubEnvironment.ENDPOINT).isPresent()
                 ? environment
                 : environment.with(HubEnvironment.ENDPOINT, offer.endpoint());
-        return environment.cache().isWritable()
+        return environment.cache().isWritable() && environment.limitedCache().isEmpty()
                 ? mirrored
-                : mirrored.with("HF_HUB_CACHE", scratch.resolve("hub").toString())
-                        .with("HF_XET_CACHE", scratch.resolve("xet").toString());
+                : mirrored.downloadingTo(entry(offer).resolve("hub"));
     }
 
     private void download(SnapshotOffer offer, HubEnvironment downloading) {
@@ -152,7 +166,7 @@ public record ExecutorSnapshots(Path scratch, HubEnvironment environment, Driver
 
     private void copy(SnapshotOffer offer, SnapshotFile file) throws IOException {
         Path original = Path.of(offer.folder(), file.name());
-        Path partial = scratch.resolve("partial");
+        Path partial = entry(offer).resolve("copy.incomplete");
         try {
             try (InputStream in = driver.open(original);
                     OutputStream out = Files.newOutputStream(partial)) {
@@ -164,6 +178,10 @@ public record ExecutorSnapshots(Path scratch, HubEnvironment environment, Driver
                         offer.model(), original);
             }
             Files.move(partial, vacated(offer, file), StandardCopyOption.ATOMIC_MOVE);
+        } catch (FileNotFoundException e) {
+            throw RunException.input(
+                    "Cannot read model %s: it is no longer in the driver's cache (call transform again, or resume the run, which downloads it)",
+                    offer.model());
         } finally {
             Files.deleteIfExists(partial);
         }

@@ -70,13 +70,19 @@ record HubClient(
 
     /** Tries the commands until one has the client. Returns false if none has. */
     boolean runFirst(List<List<String>> commands) {
+        return outputOfFirst(commands).isPresent();
+    }
+
+    /** As {@link #runFirst}, but returns what the command has printed. */
+    Optional<String> outputOfFirst(List<List<String>> commands) {
         try {
             for (List<String> command : commands) {
-                if (run(command)) {
-                    return true;
+                Outcome outcome = run(command);
+                if (outcome.code() != NOT_INSTALLED) {
+                    return Optional.of(outcome.output());
                 }
             }
-            return false;
+            return Optional.empty();
         } catch (IOException e) {
             throw failure.apply(OneLine.of(e));
         } catch (InterruptedException e) {
@@ -85,8 +91,8 @@ record HubClient(
         }
     }
 
-    /** Runs a download command. Returns false if its Python lacks {@code huggingface_hub}. */
-    private boolean run(List<String> command) throws IOException, InterruptedException {
+    /** Runs a download command, which must succeed unless its Python lacks {@code huggingface_hub}. */
+    private Outcome run(List<String> command) throws IOException, InterruptedException {
         Outcome outcome = attempt(command);
         // The client retries requests for files by itself, but not those for a repository's information.
         for (int retry = 0; outcome.code() != 0 && RateLimits.hasFailed(outcome.output()); retry++) {
@@ -101,7 +107,7 @@ record HubClient(
         if (outcome.code() != 0 && outcome.code() != NOT_INSTALLED) {
             throw failure.apply(reason(outcome));
         }
-        return outcome.code() == 0;
+        return outcome;
     }
 
     private Outcome attempt(List<String> command) throws IOException, InterruptedException {

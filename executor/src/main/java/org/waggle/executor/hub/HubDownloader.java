@@ -3,6 +3,7 @@ package org.waggle.executor.hub;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Function;
+import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.waggle.common.architecture.Script;
 import org.waggle.common.failure.RunException;
@@ -17,6 +18,9 @@ public record HubDownloader(HubEnvironment environment) {
             Script.of(HubDownloader.class, "hub_download.py").source();
     private static final String FILES_SCRIPT =
             Script.of(HubDownloader.class, "hub_files.py").source();
+    private static final String SIZE_SCRIPT =
+            Script.of(HubDownloader.class, "hub_size.py").source();
+    private static final Pattern SIZE = Pattern.compile("(?m)^bytes: (\\d+)$");
 
     /**
      * Downloads the given files from a Hub repository, skipping any that the repository lacks.
@@ -60,6 +64,26 @@ public record HubDownloader(HubEnvironment environment) {
         if (!client.runFirst(commands)) {
             throw failure.apply("no Python on this machine has huggingface_hub");
         }
+    }
+
+    /**
+     * Returns the bytes that {@link #download} would add to the cache.
+     *
+     * @throws RunException if no Python has the client, or a request fails
+     */
+    public long missingBytes(HubId pinned, List<String> files) {
+        HubClient client = new HubClient(environment, () -> true, reason -> failed(pinned, reason));
+        String snapshot = environment.cache().snapshot(pinned).toString();
+        List<List<String>> commands = client.pythons()
+                .map(python -> Stream.of(python, "-c", SIZE_SCRIPT, pinned.repository(), pinned.revision(), snapshot))
+                .map(command -> Stream.concat(command, files.stream()).toList())
+                .toList();
+        return client.outputOfFirst(commands)
+                .flatMap(output -> SIZE.matcher(output).results().findFirst())
+                .map(size -> Long.parseLong(size.group(1)))
+                .orElseThrow(() -> RunException.input(
+                        "Cannot find the size of %s, which %s needs (set WAGGLE_PYTHON to a Python with huggingface_hub)",
+                        pinned, ModelCache.LIMIT));
     }
 
     private List<List<String>> commands(HubClient client, HubId id) {

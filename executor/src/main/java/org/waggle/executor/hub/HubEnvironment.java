@@ -4,11 +4,13 @@ import java.io.File;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.HashMap;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
+import org.waggle.common.failure.RunException;
 import org.waggle.common.storage.UserEnvironment;
 
 /**
@@ -20,6 +22,8 @@ public final class HubEnvironment {
     static final String ENDPOINT = "HF_ENDPOINT";
 
     private static final Pattern VARIABLE = Pattern.compile("\\$\\{?(\\w+)}?");
+
+    private static final Pattern SIZE = Pattern.compile("(\\d+(?:\\.\\d+)?)(?:([KMGT])I?B?)?");
 
     private static volatile Map<String, String> sparkSettings = Map.of();
 
@@ -63,6 +67,32 @@ public final class HubEnvironment {
                 .or(() -> first("HF_HOME").map(home -> home + "/hub"))
                 .orElseGet(() -> userCache() + "/huggingface/hub");
         return new HubCache(Path.of(expanded(root)).toAbsolutePath().normalize());
+    }
+
+    /**
+     * Returns the cache that the driver downloads models to instead of {@link #cache}, if their size is limited.
+     *
+     * @throws RunException if the limit is not a size
+     */
+    public Optional<ModelCache> limitedCache() {
+        return first(ModelCache.LIMIT)
+                .map(size -> new ModelCache(cache().root().resolve(ModelCache.FOLDER), bytes(size)));
+    }
+
+    private static long bytes(String size) {
+        Matcher parts = SIZE.matcher(size.toUpperCase(Locale.ROOT));
+        if (!parts.matches()) {
+            throw RunException.input("Invalid %s: %s (must be a size, such as 100g)", ModelCache.LIMIT, size);
+        }
+        int power = parts.group(2) == null ? 0 : "KMGT".indexOf(parts.group(2)) + 1;
+        return (long) Math.scalb(Double.parseDouble(parts.group(1)), 10 * power);
+    }
+
+    /** Returns a copy whose downloads write only to one folder, and keep no second copy in chunks. */
+    public HubEnvironment downloadingTo(Path folder) {
+        return with("HF_HUB_CACHE", folder.toString())
+                .with("HF_XET_CACHE", folder.resolve("xet").toString())
+                .with("HF_XET_CHUNK_CACHE_SIZE_BYTES", "0");
     }
 
     /** Returns the absolute folder that a variable names, or else the folder {@code name} in the user's cache. */

@@ -44,7 +44,7 @@ public record SnapshotOffer(String model, String folder, List<SnapshotFile> file
     }
 
     /** Returns a folder name that changes with the files' contents. */
-    String fingerprint() {
+    public String fingerprint() {
         return Integer.toHexString(files.stream()
                 .map(file -> file.name() + " " + file.bytes() + " " + file.checksum())
                 .toList()

@@ -1,6 +1,5 @@
 package org.waggle.executor.model;
 
-import org.waggle.executor.model.storage.BaseFingerprint;
 import static org.waggle.executor.model.peft.AdapterTensors.A;
 import static org.waggle.executor.model.peft.AdapterTensors.B;
 
@@ -37,6 +36,7 @@ import org.waggle.executor.model.lora.LoraTargets;
 import org.waggle.executor.model.peft.AdapterConfig;
 import org.waggle.executor.model.peft.AdapterModules;
 import org.waggle.executor.model.peft.AdapterTensors;
+import org.waggle.executor.model.storage.BaseFingerprint;
 import org.waggle.executor.model.storage.MultimodalNames;
 import org.waggle.executor.model.storage.StoredWeights;
 import org.waggle.executor.policy.ModelSpec;
@@ -84,7 +84,7 @@ record AdapterFolder(Storage storage, Path folder, String baseRevision) {
                 .with(
                         lora,
                         AdapterConfig.beside(
-verifiedFingerprint(base).into(tokenizer.files()),
+                                verifiedFingerprint(base).into(tokenizer.files()),
                                 lora,
                                 place.path(),
                                 place.hub(),

@@ -1,11 +1,11 @@
 package org.waggle.executor.model;
 
-import org.waggle.executor.model.storage.BaseFingerprint;
 import java.nio.file.Files;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.Consumer;
 import java.util.stream.Stream;
 import org.apache.hadoop.fs.Path;
 import org.slf4j.Logger;
@@ -18,6 +18,7 @@ import org.waggle.executor.hub.HubDownloader;
 import org.waggle.executor.hub.HubEnvironment;
 import org.waggle.executor.hub.HubId;
 import org.waggle.executor.model.peft.AdapterConfig;
+import org.waggle.executor.model.storage.BaseFingerprint;
 import org.waggle.executor.model.storage.SnapshotPaths;
 import org.waggle.executor.prompt.ChatTemplate;
 import org.waggle.executor.tokenizer.TokenizerFiles;
@@ -35,7 +36,8 @@ public record HubModels(Storage storage, HubEnvironment environment) {
     private static final List<String> METADATA = Stream.concat(
                     ModelFolder.CARRIED.stream(),
                     Stream.of(
-                            AdapterConfig.FILE, BaseFingerprint.FILE,
+                            AdapterConfig.FILE,
+                            BaseFingerprint.FILE,
                             WeightFiles.MODEL + WeightFiles.INDEX,
                             WeightFiles.ADAPTER + WeightFiles.INDEX,
                             SavedSettings.PROMPTS_FILE,
@@ -45,11 +47,6 @@ public record HubModels(Storage storage, HubEnvironment environment) {
                             SavedSettings.QUANTIZATION_FILE,
                             ChatTemplate.ADDITIONAL_FOLDER + "*" + ChatTemplate.SUFFIX))
             .toList();
-
-    /** Uses this process's Hub environment. */
-    public HubModels(Storage storage) {
-        this(storage, HubEnvironment.current());
-    }
 
     /**
      * Returns the id pinned to its cached commit; empty unless the cache has all required files. First downloads any
@@ -69,18 +66,12 @@ public record HubModels(Storage storage, HubEnvironment environment) {
     /**
      * Downloads a model and returns its pinned id. The weights come last, so an unsupported model fails early and an
      * interrupted download looks incomplete.
+     *
+     * @param makeRoom is given the names or patterns of weight files before they are downloaded
      */
-    HubId download(HubId id) {
-        if (environment.isOffline()) {
-            throw RunException.input(
-                    "Cannot read %s: there is no such folder, no complete copy in %s, and HF_HUB_OFFLINE disables"
-                            + " downloads (check the path, or unset HF_HUB_OFFLINE)",
-                    id, environment.cache().root());
-        }
+    HubId download(HubId id, Consumer<List<String>> makeRoom) {
         HubDownloader downloader = new HubDownloader(environment);
-        Stream<String> markers = ModelFormat.installed().stream().map(ModelFormat::marker);
-        downloader.download(id, Stream.concat(METADATA.stream(), markers).toList());
-        HubId pinned = environment.cache().pinned(id).orElseThrow(() -> incomplete(id, ModelFolder.CONFIG));
+        HubId pinned = pin(id, METADATA);
         ModelFolder folder = new ModelFolder(storage, folder(pinned));
         Optional<ModelFormat> format = format(pinned);
         if (format.isPresent()) {
@@ -92,16 +83,37 @@ public record HubModels(Storage storage, HubEnvironment environment) {
         }
         require(pinned, required(pinned));
         LOG.info("Downloading {} to {}", pinned, environment.cache().root());
-        downloader.download(
-                pinned,
-                Stream.concat(weights(pinned).stream(), Stream.of(WeightFiles.CRITIC))
-                        .toList());
+        Consumer<List<String>> fetch = makeRoom.andThen(files -> downloader.download(pinned, files));
+        fetch.accept(Stream.concat(weights(pinned).stream(), Stream.of(WeightFiles.CRITIC))
+                .toList());
         format.map(each -> each.alternatives(folder))
                 .filter(patterns -> !patterns.isEmpty())
-                .ifPresent(patterns -> downloader.download(pinned, patterns));
+                .ifPresent(fetch);
         require(pinned, weights(pinned));
         new OptionalHubFiles(environment, pinned).markComplete();
         return pinned;
+    }
+
+    /** Asks the Hub for a revision's commit, which the cache records along with the model's configuration. */
+    HubId pin(HubId id) {
+        return pin(id, List.of(ModelFolder.CONFIG, AdapterConfig.FILE));
+    }
+
+    private HubId pin(HubId id, List<String> files) {
+        requireOnline(id);
+        Stream<String> markers = ModelFormat.installed().stream().map(ModelFormat::marker);
+        new HubDownloader(environment)
+                .download(id, Stream.concat(files.stream(), markers).toList());
+        return environment.cache().pinned(id).orElseThrow(() -> incomplete(id, ModelFolder.CONFIG));
+    }
+
+    void requireOnline(HubId id) {
+        if (environment.isOffline()) {
+            throw RunException.input(
+                    "Cannot read %s: there is no such folder, no complete copy in %s, and HF_HUB_OFFLINE disables"
+                            + " downloads (check the path, or unset HF_HUB_OFFLINE)",
+                    id, environment.cache().root());
+        }
     }
 
     /** Returns the files of a cached model that Waggle reads, relative to its snapshot. */
@@ -117,7 +129,7 @@ public record HubModels(Storage storage, HubEnvironment environment) {
                 .toList();
     }
 
-    Path folder(HubId pinned) {
+    private Path folder(HubId pinned) {
         return SnapshotPaths.local(environment.cache().snapshot(pinned));
     }
 

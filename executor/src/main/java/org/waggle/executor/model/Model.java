@@ -1,6 +1,5 @@
 package org.waggle.executor.model;
 
-import org.waggle.executor.model.storage.BaseFingerprint;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import java.io.Serializable;
 import java.util.List;
@@ -20,6 +19,7 @@ import org.waggle.executor.engine.config.ClassifierConfig;
 import org.waggle.executor.engine.config.PlainLlama;
 import org.waggle.executor.model.lora.LoraCheck;
 import org.waggle.executor.model.peft.AdapterConfig;
+import org.waggle.executor.model.storage.BaseFingerprint;
 import org.waggle.executor.model.storage.FrozenWeights;
 import org.waggle.executor.model.storage.StoredWeights;
 import org.waggle.executor.policy.DummyModel;

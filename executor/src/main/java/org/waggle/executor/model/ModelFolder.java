@@ -1,6 +1,5 @@
 package org.waggle.executor.model;
 
-import org.waggle.executor.model.storage.BaseFingerprint;
 import java.nio.charset.Charset;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
@@ -28,6 +27,7 @@ import org.waggle.executor.engine.config.ModelConfig;
 import org.waggle.executor.engine.config.QuantizationConfig;
 import org.waggle.executor.model.fourbit.PackedTensor;
 import org.waggle.executor.model.peft.AdapterConfig;
+import org.waggle.executor.model.storage.BaseFingerprint;
 import org.waggle.executor.model.storage.MultimodalNames;
 import org.waggle.executor.model.storage.StoredTensors;
 import org.waggle.executor.model.storage.StoredWeights;

@@ -14,6 +14,7 @@ import org.waggle.common.weights.WeightFiles;
 import org.waggle.executor.engine.config.QuantizationConfig;
 import org.waggle.executor.hub.HubEnvironment;
 import org.waggle.executor.hub.HubId;
+import org.waggle.executor.model.DriverSnapshots.Cached;
 import org.waggle.executor.model.peft.AdapterConfig;
 import org.waggle.executor.model.storage.ModelHost;
 import org.waggle.executor.model.storage.SnapshotPaths;
@@ -47,18 +48,17 @@ public record ModelSource(Storage storage, Path path, Optional<HubId> hub, Strin
      *     converted
      */
     public static ModelSource resolve(Storage storage, String name) {
-        HubModels models = new HubModels(storage);
+        DriverSnapshots models = new DriverSnapshots(storage);
         ModelSource source = resolve(
                 storage,
                 name,
                 id -> ModelHost.find()
                         .snapshots()
-                        .map(offered -> offered.find(id).map(SnapshotPaths::local))
-                        .orElseGet(() -> models.cached(id)
-                                .or(() -> LOCAL.matcher(id.toString()).matches()
-                                        ? Optional.empty()
-                                        : Optional.of(models.download(id)))
-                                .map(models::folder)));
+                        .map(offered -> offered.find(id))
+                        .orElseGet(() -> (LOCAL.matcher(id.toString()).matches()
+                                        ? models.cached(id)
+                                        : Optional.of(models.fetch(id)))
+                                .map(Cached::folder)));
         source.findError().ifPresent(reason -> {
             throw RunException.input("Cannot read model %s: %s", Storage.shown(source.path()), reason);
         });
@@ -102,11 +102,14 @@ public record ModelSource(Storage storage, Path path, Optional<HubId> hub, Strin
         return "the %s format is not supported (%s)".formatted(format, QuantizationConfig.REMEDY);
     }
 
-    private static ModelSource resolve(Storage storage, String name, Function<HubId, Optional<Path>> snapshots) {
+    private static ModelSource resolve(
+            Storage storage, String name, Function<HubId, Optional<java.nio.file.Path>> snapshots) {
         String plain = NAME.matcher(name).replaceFirst("$1");
         Path path = storage.qualified(plain);
-        Optional<Path> snapshot =
-                HubId.parse(plain).filter(id -> !storage.exists(path)).flatMap(snapshots);
+        Optional<Path> snapshot = HubId.parse(plain)
+                .filter(id -> !storage.exists(path))
+                .flatMap(snapshots)
+                .map(SnapshotPaths::local);
         return new ModelSource(
                 storage,
                 snapshot.orElse(path),
@@ -119,13 +122,13 @@ public record ModelSource(Storage storage, Path path, Optional<HubId> hub, Strin
      * model that is not in the Hugging Face cache gets no hash.
      */
     public static String pinned(Storage storage, String name) {
-        HubModels models = new HubModels(storage);
-        ModelSource source = resolve(storage, name, id -> models.cached(id).map(models::folder));
+        DriverSnapshots models = new DriverSnapshots(storage);
+        ModelSource source = resolve(storage, name, id -> models.cached(id).map(Cached::folder));
         String base = source.adapter()
                 .flatMap(AdapterFolder::hubBase)
                 .filter(id -> !id.isPinned())
                 .flatMap(models::cached)
-                .map(HubId::revision)
+                .map(cached -> cached.pinned().revision())
                 .orElse(source.baseRevision());
         return source.hub().map(HubId::toString).orElse(NAME.matcher(name).replaceFirst("$1"))
                 + (base.isEmpty() ? "" : BASE + base);

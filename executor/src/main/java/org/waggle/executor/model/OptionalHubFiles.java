@@ -1,6 +1,5 @@
 package org.waggle.executor.model;
 
-import org.waggle.executor.model.storage.BaseFingerprint;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.MissingNode;
 import java.io.IOException;
@@ -21,6 +20,7 @@ import org.waggle.common.warning.Warning;
 import org.waggle.executor.hub.HubDownloader;
 import org.waggle.executor.hub.HubEnvironment;
 import org.waggle.executor.hub.HubId;
+import org.waggle.executor.model.storage.BaseFingerprint;
 import org.waggle.executor.model.storage.MultimodalNames;
 import org.waggle.executor.prompt.ChatTemplate;
 
@@ -40,7 +40,8 @@ record OptionalHubFiles(HubEnvironment environment, HubId pinned) {
             ModelFolder.GENERATION,
             "special_tokens_map.json",
             "added_tokens.json",
-            BaseFingerprint.FILE, SavedSettings.COLUMNS_FILE,
+            BaseFingerprint.FILE,
+            SavedSettings.COLUMNS_FILE,
             SavedSettings.LIMITS_FILE,
             SavedSettings.PRECISION_FILE,
             SavedSettings.QUANTIZATION_FILE);

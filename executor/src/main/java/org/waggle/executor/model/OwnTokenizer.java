@@ -1,6 +1,5 @@
 package org.waggle.executor.model;
 
-import org.waggle.executor.model.storage.BaseFingerprint;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.NullNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
@@ -20,6 +19,7 @@ import org.waggle.common.warning.ModelWarning;
 import org.waggle.common.warning.Warning;
 import org.waggle.executor.engine.ModelShape;
 import org.waggle.executor.model.peft.AdapterConfig;
+import org.waggle.executor.model.storage.BaseFingerprint;
 import org.waggle.executor.model.storage.MultimodalNames;
 import org.waggle.executor.policy.TokenizerCache;
 import org.waggle.executor.prompt.ChatTemplate;

@@ -8,10 +8,14 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.attribute.FileTime;
+import java.time.Duration;
+import java.time.Instant;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
@@ -153,6 +157,47 @@ class ExecutorSnapshotsTest {
         assertThat(sources()).containsExactly("mirror " + WEIGHTS, "mirror " + CONFIG, "mirror " + CONFIG);
     }
 
+    @ParameterizedTest
+    @ValueSource(strings = {"0", "1"})
+    void aDownloadOrCopyEvictsTheOldestModelThatNoRunHolds(String offline) throws IOException {
+        Path cache = root.resolve(ModelCache.FOLDER);
+        List<String> byAge = List.of("a", "c", "b");
+        for (String name : byAge) {
+            write(cache.resolve(name));
+            Files.createSymbolicLink(cache.resolve(name + "/link"), root.resolve("hub/" + CONFIG));
+            Files.setLastModifiedTime(cache.resolve(name), FileTime.fromMillis(1000L * byAge.indexOf(name)));
+        }
+        // A model has 9 bytes.
+        onExecutor.putAll(Map.of(ModelCache.LIMIT, "27", "HF_HUB_OFFLINE", offline));
+        offerUnshared();
+
+        assertThat(fetched().resolve(WEIGHTS)).startsWith(cache);
+        assertThat(cache.toFile().list()).contains("a", "b").doesNotContain("c", "evicted");
+        assertThat(root.resolve("hub/" + CONFIG)).exists();
+    }
+
+    @Test
+    void aModelThatAnotherProcessKeepsRenewingIsNotEvicted() throws IOException {
+        Path other = root.resolve(ModelCache.FOLDER).resolve("b");
+        write(other);
+        Files.setLastModifiedTime(other, FileTime.from(Instant.now().plus(Duration.ofDays(1))));
+        onExecutor.put(ModelCache.LIMIT, "17");
+        offerUnshared();
+
+        assertThatThrownBy(this::fetched).hasMessageContainingAll("of models in use", "raise WAGGLE_MODEL_CACHE_SIZE");
+        assertThat(other.resolve(WEIGHTS)).exists();
+        assertThat(sources()).isEmpty();
+    }
+
+    @Test
+    void aLimitThatIsNoSizeIsRefused() throws IOException {
+        onExecutor.put(ModelCache.LIMIT, "much");
+        offerUnshared();
+
+        assertThatThrownBy(this::fetched)
+                .hasMessage("Invalid WAGGLE_MODEL_CACHE_SIZE: much (must be a size, such as 100g)");
+    }
+
     @Test
     void aFileThatChangesOnTheDriverIsAnError() throws IOException {
         onDriver.put("HF_HUB_OFFLINE", "1");
@@ -196,7 +241,7 @@ class ExecutorSnapshotsTest {
         }
 
         Path fetch() {
-            return new ExecutorSnapshots(root.resolve("scratch"), HubEnvironment.current(), this)
+            return new ExecutorSnapshots(root.resolve(ModelCache.FOLDER), HubEnvironment.current(), this)
                     .find(ID)
                     .orElseThrow();
         }
@@ -208,6 +253,11 @@ class ExecutorSnapshotsTest {
             } catch (IOException e) {
                 throw new AssertionError(e);
             }
+        }
+
+        @Override
+        public Set<String> held() {
+            return Set.of("a");
         }
 
         @Override

@@ -2,10 +2,12 @@ package org.waggle.executor.model;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
 import org.apache.hadoop.conf.Configuration;
 import org.junit.jupiter.api.BeforeEach;
@@ -17,13 +19,12 @@ import org.junit.jupiter.params.provider.ValueSource;
 import org.waggle.common.recipe.PromptRecipe;
 import org.waggle.common.recipe.Quantization;
 import org.waggle.common.storage.Storage;
-import org.waggle.common.weights.WeightFiles;
-import org.waggle.common.weights.WeightFilesWriter;
-import org.waggle.common.weights.TensorSpec;
 import org.waggle.common.weights.Dtype;
 import org.waggle.common.weights.FloatBytes;
+import org.waggle.common.weights.TensorSpec;
+import org.waggle.common.weights.WeightFiles;
+import org.waggle.common.weights.WeightFilesWriter;
 import org.waggle.executor.model.storage.BaseFingerprint;
-import java.util.Arrays;
 
 @Tag("slow")
 class BaseFingerprintTest {
@@ -75,7 +76,8 @@ class BaseFingerprintTest {
     }
 
     private Model open() {
-        return new ModelFolder(storage, storage.qualified(folder + "/lora-qwen3")).model("policy", new PromptRecipe.Plain());
+        return new ModelFolder(storage, storage.qualified(folder + "/lora-qwen3"))
+                .model("policy", new PromptRecipe.Plain());
     }
 
     private void save(Model model) throws IOException {
@@ -97,8 +99,8 @@ class BaseFingerprintTest {
             }
         }
         Files.delete(base.resolve(WeightFiles.MODEL));
-        try (WeightFilesWriter writer =
-                WeightFilesWriter.create(storage, storage.qualified(base.toString()), WeightFiles.MODEL, tensors, 20_000)) {
+        try (WeightFilesWriter writer = WeightFilesWriter.create(
+                storage, storage.qualified(base.toString()), WeightFiles.MODEL, tensors, 20_000)) {
             values.forEach(each -> writer.write(FloatBytes.of(each)));
             writer.finish();
         }

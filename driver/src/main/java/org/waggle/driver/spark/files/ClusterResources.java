@@ -1,6 +1,5 @@
 package org.waggle.driver.spark.files;
 
-import org.waggle.executor.model.storage.BaseFingerprint;
 import java.nio.file.Files;
 import java.util.HashMap;
 import java.util.List;
@@ -25,6 +24,7 @@ import org.waggle.executor.hub.HubId;
 import org.waggle.executor.model.Model;
 import org.waggle.executor.model.ModelSource;
 import org.waggle.executor.model.RunFolders;
+import org.waggle.executor.model.storage.BaseFingerprint;
 import org.waggle.executor.python.PythonCode;
 
 /**

@@ -8,21 +8,28 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.UnaryOperator;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.apache.spark.SparkEnv;
 import org.waggle.common.storage.Json;
 import org.waggle.driver.spark.DriverEndpoint;
 import org.waggle.executor.cuda.Pythons;
+import org.waggle.executor.hub.CacheUse;
 import org.waggle.executor.hub.ExecutorSnapshots;
 import org.waggle.executor.hub.HubEnvironment;
 import org.waggle.executor.hub.HubId;
+import org.waggle.executor.hub.ModelCache;
 import org.waggle.executor.hub.SnapshotOffer;
 
-/** Tells executors which Hub models the driver offers. Replies are JSON, because Spark's RPC has no Waggle classes. */
+/** Tells executors which Hub models the driver offers. Replies are text, because Spark's RPC has no Waggle classes. */
 public final class HubEndpoint implements UnaryOperator<Object> {
     private static final DriverEndpoint<HubEndpoint> ENDPOINT = new DriverEndpoint<>("waggle-hub", 1, HubEndpoint::new);
+
+    /** The request for the fingerprints of the models in use. */
+    private static final String HELD = "held";
 
     private final Map<HubId, SnapshotOffer> offers = new ConcurrentHashMap<>();
 
@@ -49,19 +56,32 @@ public final class HubEndpoint implements UnaryOperator<Object> {
                 : variables.getOrDefault("SPARK_EXECUTOR_DIRS", "").split(File.pathSeparator, -1);
         return Path.of(Stream.of(folders).sorted().findFirst().orElse(""))
                 .toAbsolutePath()
-                .resolve("waggle-hub");
+                .resolve(ModelCache.FOLDER);
+    }
+
+    @Override
+    public Object apply(Object request) {
+        return request.equals(HELD)
+                ? held()
+                : offer(HubId.parse((String) request).orElseThrow());
+    }
+
+    private String held() {
+        return offers.values().stream()
+                .filter(offer -> CacheUse.isHeld(Path.of(offer.folder())))
+                .map(SnapshotOffer::fingerprint)
+                .collect(Collectors.joining("\n"));
     }
 
     /** Returns the offer for an id, or an empty text. An id without a commit hash must match exactly one offer. */
-    @Override
-    public Object apply(Object request) {
-        HubId id = HubId.parse((String) request).orElseThrow();
+    private String offer(HubId id) {
         List<SnapshotOffer> matching = offers.entrySet().stream()
                 .filter(offer -> id.isPinned()
                         ? offer.getKey().equals(id)
                         : offer.getKey().repository().equals(id.repository()))
                 .map(Map.Entry::getValue)
                 .toList();
+        matching.forEach(offer -> CacheUse.note(Path.of(offer.folder())));
         return matching.size() == 1 ? Json.line(matching.get(0)) : "";
     }
 
@@ -73,6 +93,11 @@ public final class HubEndpoint implements UnaryOperator<Object> {
                     .map(String.class::cast)
                     .filter(reply -> !reply.isEmpty())
                     .map(Client::parsed);
+        }
+
+        @Override
+        public Set<String> held() {
+            return ((String) ENDPOINT.connect(executor).apply(HELD)).lines().collect(Collectors.toSet());
         }
 
         private static SnapshotOffer parsed(String reply) {

@@ -17,8 +17,10 @@ import org.waggle.executor.hub.HubEnvironment;
 import org.waggle.executor.hub.HubId;
 import org.waggle.executor.hub.SnapshotFile;
 import org.waggle.executor.hub.SnapshotOffer;
+import org.waggle.executor.model.DriverSnapshots;
 import org.waggle.executor.model.HubModels;
 import org.waggle.executor.model.Model;
+import org.waggle.executor.model.storage.SnapshotPaths;
 import org.waggle.executor.model.storage.StoredWeights;
 
 /**
@@ -47,15 +49,20 @@ public final class HubShipping {
         HubCache cache = HubEnvironment.current().cache();
         return Stream.iterate(file, Objects::nonNull, Path::getParent)
                 .map(folder -> folder.toUri().getPath())
-                .flatMap(folder ->
-                        HubId.ofSnapshot(folder)
-                                .filter(id -> cache.snapshot(id).toString().equals(folder))
-                                .stream())
+                .flatMap(folder -> HubId.ofSnapshot(folder)
+                        .filter(id -> cache.snapshot(id).toString().equals(folder) || SnapshotPaths.isEvictable(file))
+                        .stream())
                 .findFirst();
     }
 
-    static synchronized void ship(JavaSparkContext spark, HubId id) {
-        HubModels models = new HubModels(HadoopSettings.storage(spark));
+    static void ship(JavaSparkContext spark, HubId id) {
+        offer(
+                spark,
+                new DriverSnapshots(HadoopSettings.storage(spark)).fetch(id).models(),
+                id);
+    }
+
+    private static synchronized void offer(JavaSparkContext spark, HubModels models, HubId id) {
         Map<HubId, SnapshotOffer> offers = HubEndpoint.offers(spark.env());
         List<SnapshotFile> known =
                 Optional.ofNullable(offers.get(id)).map(SnapshotOffer::files).orElse(List.of());

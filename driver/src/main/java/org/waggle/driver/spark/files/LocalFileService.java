@@ -11,6 +11,7 @@ import java.util.stream.Stream;
 import org.apache.hadoop.fs.FileStatus;
 import org.apache.hadoop.fs.FileUtil;
 import org.waggle.common.storage.Storage;
+import org.waggle.executor.hub.CacheUse;
 
 /** Performs the file operations on this process's local disk. */
 final class LocalFileService implements FileService {
@@ -47,6 +48,7 @@ final class LocalFileService implements FileService {
 
     @Override
     public byte[] read(String path, long position, int length) throws IOException {
+        CacheUse.note(Path.of(path));
         try (FileInputStream in = new FileInputStream(path)) {
             in.getChannel().position(position);
             return in.readNBytes(length);

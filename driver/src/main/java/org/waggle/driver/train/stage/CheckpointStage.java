@@ -1,6 +1,5 @@
 package org.waggle.driver.train.stage;
 
-import org.waggle.executor.model.storage.BaseFingerprint;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -26,6 +25,7 @@ import org.waggle.driver.spark.state.WeightShard;
 import org.waggle.driver.train.context.RunContext;
 import org.waggle.executor.model.ModelFolder;
 import org.waggle.executor.model.export.FrozenFiles;
+import org.waggle.executor.model.storage.BaseFingerprint;
 import org.waggle.executor.model.storage.FrozenTensors;
 import org.waggle.executor.model.storage.StoredWeights;
 import org.waggle.executor.policy.InitialWeights;
@@ -101,7 +101,8 @@ public final class CheckpointStage {
         for (int node = 0; node < models.specs().size(); node++) {
             ModelSpec spec = models.specs().get(node);
             Path saved = new Path(folder, spec.name());
-            BaseFingerprint.read(hadoop.open(), saved).require(spec, models.bases().get(node), Storage.shown(saved));
+            BaseFingerprint.read(hadoop.open(), saved)
+                    .require(spec, models.bases().get(node), Storage.shown(saved));
         }
     }
 

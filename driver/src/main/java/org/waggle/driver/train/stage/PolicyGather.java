@@ -1,6 +1,5 @@
 package org.waggle.driver.train.stage;
 
-import org.waggle.executor.model.storage.BaseFingerprint;
 import java.io.Serializable;
 import java.util.function.Function;
 import org.apache.spark.broadcast.Broadcast;
@@ -13,6 +12,7 @@ import org.waggle.driver.spark.state.WeightShard;
 import org.waggle.driver.train.context.RunContext;
 import org.waggle.executor.engine.ComputeSettings;
 import org.waggle.executor.engine.WeightSource;
+import org.waggle.executor.model.storage.BaseFingerprint;
 import org.waggle.executor.model.storage.FrozenWeights;
 import org.waggle.executor.policy.ImageTower;
 import org.waggle.executor.policy.InitialWeights;
@@ -75,7 +75,11 @@ public record PolicyGather(
         return PolicyCache.shared()
                 .use(
                         new PolicyKey(run, "base", first, 0, false, TaskGpus.ofTask()),
-                        () -> { BaseFingerprint.requireUnchanged(spec, weights); return OpenPolicy.frozen(spec, settings(), new FrozenWeights(weights)).with(tower(node)); },
+                        () -> {
+                            BaseFingerprint.requireUnchanged(spec, weights);
+                            return OpenPolicy.frozen(spec, settings(), new FrozenWeights(weights))
+                                    .with(tower(node));
+                        },
                         work);
     }
 

@@ -1,6 +1,5 @@
 package org.waggle.executor.model.export;
 
-import org.waggle.executor.model.storage.BaseFingerprint;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
@@ -28,6 +27,7 @@ import org.waggle.executor.model.Model;
 import org.waggle.executor.model.ModelFolder;
 import org.waggle.executor.model.SavedSettings;
 import org.waggle.executor.model.lora.LoraTargets;
+import org.waggle.executor.model.storage.BaseFingerprint;
 import org.waggle.executor.model.storage.FrozenTensors;
 import org.waggle.executor.policy.InitialWeights;
 import org.waggle.executor.policy.ModelSpec;

@@ -13,8 +13,8 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.stream.Collectors;
 import java.util.function.Function;
+import java.util.stream.Collectors;
 import org.apache.hadoop.fs.Path;
 import org.waggle.common.failure.RunException;
 import org.waggle.common.recipe.AdapterRecipe.Lora;
@@ -30,9 +30,9 @@ import org.waggle.executor.policy.InitialWeights;
 import org.waggle.executor.policy.ModelSpec;
 
 /**
- * Identifies the base model of an adapter by hashes of the first values of a few dozen tensors. The values are hashed as
- * float32, so a base's location, sharding and lossless changes of dtype do not matter. The cost does not grow with the
- * model. {@code waggle.trl._base_fingerprint} computes the same hashes.
+ * Identifies the base model of an adapter by hashes of the first values of a few dozen tensors. The values are hashed
+ * as float32, so a base's location, sharding and lossless changes of dtype do not matter. The cost does not grow with
+ * the model. {@code waggle.trl._base_fingerprint} computes the same hashes.
  *
  * @param tensors the hashes by parameter name; none for an adapter that has recorded nothing, which fits any base
  */
@@ -109,7 +109,8 @@ public record BaseFingerprint(Map<String, String> tensors) {
                         "Cannot read %s: it is damaged (restore it, or delete it to leave the base model unchecked)",
                         file));
         return new BaseFingerprint(hashes.properties().stream()
-                .collect(Collectors.toMap(Map.Entry::getKey, hash -> hash.getValue().asText())));
+                .collect(Collectors.toMap(
+                        Map.Entry::getKey, hash -> hash.getValue().asText())));
     }
 
     /**

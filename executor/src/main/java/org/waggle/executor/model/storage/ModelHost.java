@@ -9,6 +9,7 @@ import org.apache.hadoop.conf.Configuration;
 import org.waggle.common.data.Precision;
 import org.waggle.common.storage.Storage;
 import org.waggle.executor.hub.ExecutorSnapshots;
+import org.waggle.executor.hub.HubId;
 import org.waggle.executor.policy.GpuShare;
 import org.waggle.executor.policy.ModelSpec;
 
@@ -37,6 +38,9 @@ public interface ModelHost {
     default Optional<ExecutorSnapshots> snapshots() {
         return Optional.empty();
     }
+
+    /** On a driver, downloads a Hub model that was evicted after it had been opened. */
+    default void restore(HubId pinned) {}
 
     /** Returns the absolute folder of the files that were added to the Spark session; empty without a session. */
     default Optional<Path> sparkFiles() {

@@ -16,6 +16,8 @@ import org.waggle.driver.spark.SessionTag;
 import org.waggle.driver.spark.TaskGpus;
 import org.waggle.driver.spark.files.HubEndpoint;
 import org.waggle.executor.hub.ExecutorSnapshots;
+import org.waggle.executor.hub.HubId;
+import org.waggle.executor.model.DriverSnapshots;
 import org.waggle.executor.model.storage.ModelHost;
 import org.waggle.executor.policy.GpuShare;
 import org.waggle.executor.policy.ModelSpec;
@@ -59,6 +61,11 @@ public final class SparkModelHost implements ModelHost {
         return env == null || env.executorId().equals("driver")
                 ? Optional.empty()
                 : Optional.of(HubEndpoint.snapshots(env));
+    }
+
+    @Override
+    public void restore(HubId pinned) {
+        new DriverSnapshots(storage()).restore(pinned);
     }
 
     @Override

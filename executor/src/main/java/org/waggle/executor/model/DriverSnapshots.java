@@ -1,0 +1,91 @@
+package org.waggle.executor.model;
+
+import java.nio.file.Path;
+import java.util.Optional;
+import org.waggle.common.storage.Storage;
+import org.waggle.executor.hub.CacheUse;
+import org.waggle.executor.hub.HubDownloader;
+import org.waggle.executor.hub.HubEnvironment;
+import org.waggle.executor.hub.HubId;
+import org.waggle.executor.hub.ModelCache;
+
+/**
+ * Gets Hub models on the driver. A model in the Hugging Face cache is read in place. Others are downloaded to that
+ * cache or, if their size is limited, to a {@link ModelCache}. Branches are always resolved in the former.
+ */
+public record DriverSnapshots(Storage storage, HubEnvironment environment) {
+    /** Uses this process's Hub environment. */
+    public DriverSnapshots(Storage storage) {
+        this(storage, HubEnvironment.current());
+    }
+
+    /** A complete model, and the cache that has it. */
+    public record Cached(HubModels models, HubId pinned) {
+        Path folder() {
+            return models.environment().cache().snapshot(pinned);
+        }
+    }
+
+    /** Returns a model, downloading it if necessary. */
+    public Cached fetch(HubId id) {
+        return cached(id)
+                .orElseGet(() -> environment
+                        .limitedCache()
+                        .map(cache -> download(cache, pinned(cache, id)))
+                        .orElseGet(() -> used(shared(), shared().download(id, files -> {}))));
+    }
+
+    /** Downloads an evicted model to where it was. */
+    public void restore(HubId pinned) {
+        environment.limitedCache().ifPresent(cache -> download(cache, pinned));
+    }
+
+    /** Returns a model if a cache has all of it. */
+    Optional<Cached> cached(HubId id) {
+        return shared().cached(id)
+                .map(pinned -> used(shared(), pinned))
+                .or(() -> environment
+                        .limitedCache()
+                        .flatMap(cache -> (id.isPinned()
+                                        ? Optional.of(id)
+                                        : environment.cache().pinned(id))
+                                .map(pinned -> used(cache, pinned))
+                                .filter(model -> ModelCache.isComplete(cache.entry(model.pinned())))));
+    }
+
+    /** An eviction does not move a branch, so a name stands for the same weights as it would without a limit. */
+    private HubId pinned(ModelCache cache, HubId id) {
+        return id.isPinned()
+                ? id
+                : environment.cache().pinned(id).filter(cache::wasComplete).orElseGet(() -> shared().pin(id));
+    }
+
+    private Cached download(ModelCache cache, HubId pinned) {
+        Cached model = used(cache, pinned);
+        Path entry = cache.entry(pinned);
+        HubDownloader downloader = new HubDownloader(model.models().environment());
+        shared().requireOnline(pinned);
+        cache.complete(
+                entry,
+                () -> model.models()
+                        .download(
+                                pinned,
+                                files -> cache.makeRoom(
+                                        pinned, entry, downloader.missingBytes(pinned, files), CacheUse::isHeld)));
+        return model;
+    }
+
+    private HubModels shared() {
+        return new HubModels(storage, environment);
+    }
+
+    private Cached used(ModelCache cache, HubId pinned) {
+        return used(new HubModels(storage, environment.downloadingTo(cache.entry(pinned))), pinned);
+    }
+
+    private static Cached used(HubModels models, HubId pinned) {
+        Cached model = new Cached(models, pinned);
+        CacheUse.note(model.folder());
+        return model;
+    }
+}
