@@ -6,8 +6,6 @@ import java.io.OutputStream;
 import java.io.Serializable;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.Map;
-import java.util.concurrent.ConcurrentHashMap;
 import org.waggle.common.failure.FailureKind;
 import org.waggle.common.failure.RunException;
 import org.waggle.common.message.Term;
@@ -19,7 +17,6 @@ import org.waggle.common.spi.TableReader.Snapshot;
  * @param name of its database
  */
 public record SqliteFile(Snapshot snapshot, String name, String uri) implements Serializable {
-    private static final Map<String, Path> DOWNLOADED = new ConcurrentHashMap<>();
 
     /**
      * Returns the URI with which SQLite opens this file as immutable, so that no locks or journal are needed. Each JVM
@@ -29,7 +26,7 @@ public record SqliteFile(Snapshot snapshot, String name, String uri) implements 
         org.apache.hadoop.fs.Path path = new org.apache.hadoop.fs.Path(uri);
         Path local = "file".equals(path.toUri().getScheme())
                 ? Path.of(path.toUri().getPath())
-                : DOWNLOADED.computeIfAbsent(snapshot.id() + uri, key -> download(path));
+                : TemporaryDatabases.OF_PROCESS.file(snapshot.id() + uri, () -> download(path));
         return local.toUri() + "?mode=ro&immutable=1";
     }
 

@@ -13,8 +13,6 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.Locale;
-import java.util.Map;
-import java.util.concurrent.ConcurrentHashMap;
 import java.util.stream.Collectors;
 import org.sqlite.SQLiteConfig;
 import org.waggle.common.failure.FailureKind;
@@ -27,7 +25,6 @@ import org.waggle.common.spi.TableReader.Snapshot;
  */
 public record SqliteImport(List<Snapshot> tables, SqlLimits limits) implements Database {
     private static final int READER_MEMORY_MIB = 1024;
-    private static final Map<List<String>, Path> IMPORTED = new ConcurrentHashMap<>();
 
     /** A column with its type in DuckDB. */
     private record Column(String name, String type) {
@@ -87,7 +84,8 @@ public record SqliteImport(List<Snapshot> tables, SqlLimits limits) implements D
     }
 
     private Sqlite imported() {
-        Path file = IMPORTED.computeIfAbsent(tables.stream().map(Snapshot::id).toList(), any -> write());
+        Path file = TemporaryDatabases.OF_PROCESS.file(
+                tables.stream().map(Snapshot::id).toList(), () -> write());
         String uri = new org.apache.hadoop.fs.Path(file.toUri()).toString();
         return new Sqlite(List.of(new SqliteFile(tables.get(0), "tables", uri)), limits);
     }
