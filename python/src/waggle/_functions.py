@@ -75,10 +75,11 @@ def reward_entry(function: Callable[..., Any], folder: Path) -> dict[str, str]:
 
 def fingerprints(members: Iterable[Any]) -> list[Fingerprint]:
     """Returns the fingerprints of reward functions, tools and environment factories, by the names that a run gives them."""
-    return [fingerprint(_member_name(member), member) for member in members]
+    return [fingerprint(member_name(member), member) for member in members]
 
 
-def _member_name(member: Any) -> str:
+def member_name(member: Any) -> str:
+    """Returns the name that a run gives a reward function, a tool or an environment factory."""
     return "environments" if isinstance(member, dict) else reward_name(member)
 
 
@@ -90,7 +91,7 @@ class Bundle:
 
     def add(self, member: Any) -> str:
         """Returns the name that a recipe refers to it by."""
-        stem = _member_name(member)
+        stem = member_name(member)
         name = next(name for name in (stem + "_" * count for count in itertools.count()) if name not in self._members)
         self._members[name] = member
         return name
@@ -133,6 +134,10 @@ class Pickle:
         file = folder / f"{stem}-{hashlib.sha256(content).hexdigest()[:12]}.pkl"
         file.write_bytes(content)
         return str(file)
+
+    def script_entry(self, folder: Path, name: str, channel: str) -> dict[str, str]:
+        """Writes the file of a reward function that runs in the script, and returns its recipe entry."""
+        return {"type": "trl", "file": self.write(folder, name, channel), "function": name, "process": "script"}
 
 
 def _written(value: Any, folder: Path, stem: str, shown: str) -> str:

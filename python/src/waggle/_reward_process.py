@@ -61,5 +61,4 @@ class Placement:
                 return None
             print(f"note: the reward function {channel} runs in this script; it cannot be sent, because {pickle.failure}")
         self.in_script[channel] = function
-        name = reward_name(function)
-        return {"type": "trl", "file": pickle.write(self.folder, name, channel), "function": name, "process": "script"}
+        return pickle.script_entry(self.folder, reward_name(function), channel)

@@ -5,7 +5,7 @@ from __future__ import annotations
 import io
 import json
 import zipfile
-from collections.abc import Callable, Iterable
+from collections.abc import Callable, Container, Iterable
 from typing import Any, cast
 
 from pyspark.sql import SparkSession
@@ -34,12 +34,13 @@ class Stored(Fingerprint):
 
 def stored(spark: SparkSession, run: str) -> list[Stored]:
     """Returns the fingerprints of a run's pickled code. Earlier releases recorded none. Nothing is unpickled."""
-    return [one for path in call(spark, "runs.code", run) for one in _recorded(read(spark, path))]
+    return [one for path in call(spark, "runs.code", run) for one in recorded(spark, path)]
 
 
-def _recorded(archive: bytes) -> list[Stored]:
+def recorded(spark: SparkSession, archive: str) -> list[Stored]:
+    """Returns the fingerprints in one of a run's archives."""
     try:
-        manifest = json.loads(zipfile.ZipFile(io.BytesIO(archive)).read("manifest.json"))
+        manifest = json.loads(zipfile.ZipFile(io.BytesIO(read(spark, archive))).read("manifest.json"))
     except (zipfile.BadZipFile, KeyError):
         return []  # The run reports the damage when it reads the archive.
     placement = {"channel": manifest.get("channel", ""), "needs_trainer": manifest.get("needs_trainer", False)}
@@ -78,13 +79,13 @@ def _versions(function: str, part: str, digest: str) -> set[str]:
 
 
 def warn_of_changes(
-    run: str, earlier: list[Stored], now: Iterable[Fingerprint], remedy: str, *, calls_script: bool = True
+    run: str, earlier: list[Stored], now: Iterable[Fingerprint], remedy: str, *, adopted: Container[str] = ()
 ) -> None:
     """Warns of each function that differs from all stored ones of its name.
 
     Args:
         remedy: How to train with new code that resuming ignores.
-        calls_script: Whether resuming calls the script's own functions where the run did.
+        adopted: The names of the functions whose new code is used although they run on the executors.
     """
     for function in now:
         namesakes = [one for one in earlier if one["name"] == function["name"]]
@@ -93,11 +94,18 @@ def warn_of_changes(
             used = [name for name in min(changes, key=len) if name != OWN]
             where = f" (it uses {', '.join(used)}, which changed)" if used else ""
             changed = f"{function['name']} has changed since {run} started{where}"
-            if calls_script and any(one["channel"] for one in namesakes):
+            if any(one["channel"] for one in namesakes):
                 warn(Kind.CHANGED_CODE_USED.of(f"{changed}. It runs in the script, so resuming continues with the new code"))
+            elif function["name"] in adopted:
+                warn(Kind.CHANGED_CODE_USED.of(f"{changed}. Resuming continues with the new code"))
             else:
                 ignored = f"{changed}. Resuming continues with the stored code (to use the new code, {remedy})"
                 warn(Kind.CHANGED_CODE_IGNORED.of(ignored))
+
+
+def differ(earlier: list[Stored], members: Iterable[Any]) -> bool:
+    """Returns whether any function or class differs from all stored ones of its name."""
+    return any(all(_changed_parts(one, now) for one in earlier if one["name"] == now["name"]) for now in fingerprints(members))
 
 
 def _changed_parts(earlier: Fingerprint, now: Fingerprint) -> list[str]:

@@ -3,11 +3,15 @@
 from __future__ import annotations
 
 import functools
+import tempfile
 import threading
-from collections.abc import Callable, Iterator, Sequence
+from collections.abc import Callable, Iterator, Mapping, Sequence
 from contextlib import contextmanager
+from typing import Any
 
-from waggle import _rewards, _stored_code, _warnings
+from waggle import _rewards, _warnings
+from waggle._corrections import Corrections
+from waggle._environments import Environment, Factory, Tools, checked_factory, checked_keys, checked_tools
 from waggle._jobs import Job, Order
 from waggle._keys import common_override
 from waggle._messages import Interface
@@ -50,32 +54,37 @@ def resume(
     strict: bool | None = None,
     allow_warnings: str | Sequence[str] | None = None,
     reward: _rewards.Rewards | None = None,
+    tools: Tools | None = None,
+    environment_factory: Factory | None = None,
+    environment: PathLike | Mapping[str, Any] | None = None,
 ) -> Model:
     """Resumes a run from its latest checkpoint, with the settings, data and code that it stored.
 
     It warns if the run's data files have changed, or if the script now defines one of the run's functions differently.
+    Corrected code is checked as for a new run, and then replaces the stored code, also for later resumes.
 
     Args:
+        run: Its folder, its id, or a Run.
         num_train_epochs, max_steps: A new total length for a run of one phase, which may have finished.
         strict, allow_warnings: Replace the run's own, as for an estimator.
-        reward: The reward functions that ran in the script, in their order. By default they are looked up by name, and the
-            executors call the stored copy of any that is missing.
+        reward: Corrected functions or .py files. Each replaces the run's reward of its name, or else the only one left. A
+            dict names the channels, and may also give keys: {"judge": fixed}, {"judge": {"timeout_seconds": 900}}. Other
+            functions that ran in the script are looked up by name, and the executors call the copy of any that is missing.
+        tools, environment_factory: Corrected code. Pass all of the run's, with the rewards that ran beside them.
+        environment: The corrected .py file of the run's environment, or some of its keys.
     """
     spark = any_session()
     changes = {"num_train_epochs": num_train_epochs, "max_steps": max_steps, "strict": strict, "allow_warnings": allow_warnings}
     overrides = [common_override(spark, keyword, plain(value)) for keyword, value in changes.items() if value is not None]
-    with _warnings.collected(_warnings.current()):
-        folder = absolute(spark, run)
-        stored = _stored_code.stored(spark, folder)
-        given = _rewards.functions(reward)
-        if unknown := given.keys() - {one["channel"] for one in stored}:
-            raise Error(f"Invalid reward: {', '.join(sorted(unknown))} (must be a function that {folder} ran in the script)")
-        now = _stored_code.given(reward, None, None) + _stored_code.redefined(
-            one for one in stored if one["channel"] not in given
-        )
-        _stored_code.warn_of_changes(folder, stored, now, "fit a trainer in another run folder")
-        others = {channel: one for channel, one in _stored_code.in_script(stored).items() if channel not in given}
-        return resumed(run, Script(functions=given | others), overrides)
+    agent = Environment(
+        None if tools is None else checked_tools(tools),
+        None if environment_factory is None else checked_factory(environment_factory),
+        None if environment is None else checked_keys(environment),
+    )
+    with _warnings.collected(_warnings.current()), tempfile.TemporaryDirectory() as scratch:
+        corrections = Corrections(spark, run, scratch)
+        corrections.give(reward, agent)
+        return resumed(corrections.folder, Script(functions=corrections.in_script), overrides + corrections.overrides)
 
 
 def resumed(

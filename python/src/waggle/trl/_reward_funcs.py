@@ -5,9 +5,12 @@ from __future__ import annotations
 from collections.abc import Callable
 from typing import Any
 
+from waggle._corrections import Corrections
+from waggle._environments import Environment
 from waggle._reward_process import CHOICES
-from waggle._rewards import NamedModel, functions
+from waggle._rewards import NamedModel
 from waggle._script import Script
+from waggle._tables import any_session
 from waggle.trl import _models
 from waggle.trl._fields import honored
 from waggle.trl._loading import is_name
@@ -41,8 +44,8 @@ def translate(plan: Plan) -> None:
     plan.keywords["reward_weights"] = plan.args.reward_weights
 
 
-def script(plan: Plan, state: Callable[[], TrainerState], *, resumes: bool = False) -> Script:
-    """Returns the Script of a training or an evaluation. The estimator of a new run chooses its functions."""
+def script(plan: Plan, state: Callable[[], TrainerState]) -> Script:
+    """Returns the Script of a training or an evaluation. Its functions are added later."""
     if not plan.is_online:
         return Script()
     args = plan.args
@@ -51,8 +54,15 @@ def script(plan: Plan, state: Callable[[], TrainerState], *, resumes: bool = Fal
         # Before the first training has begun, the trainer does not know its length.
         state=lambda: state() if state().max_steps else None,
         eval_batch_size=args.per_device_eval_batch_size * args.num_devices,
-        functions=functions(plan.listed("reward_funcs")) if resumes and args.reward_process != "executors" else {},
     )
+
+
+def corrections(plan: Plan, run: str, scratch: str) -> Corrections:
+    """Returns what a resumed run takes of the script's current code."""
+    found = Corrections(any_session(), run, scratch)
+    agent = Environment(plan.given.get("tools"), plan.given.get("environment_factory"))
+    found.follow(plan.listed("reward_funcs"), agent, calls_script=getattr(plan.args, "reward_process", "") != "executors")
+    return found
 
 
 def rewards(plan: Plan, scratch: str) -> list[Any]:

@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import json
 import re
+from collections.abc import Container
 from dataclasses import replace
 from pathlib import Path
 from typing import Any
@@ -76,11 +77,11 @@ def source(run: Folder) -> Source:
     return replace(start, path=str(inputs / name)) if inputs.is_local and name in inputs.names() else start
 
 
-def warn_of_changes(run: Folder, plan: Plan) -> None:
+def warn_of_changes(run: Folder, plan: Plan, adopted: Container[str]) -> None:
     """Warns of what the script passes in place of the run's model, data and code. A checkpoint may stand for the model."""
     name = name_of(plan.given["model"])
     is_checkpoint = re.search(r"checkpoint-\d+/?$", name) or (Path(name).is_dir() and Folder.at(name) == run.parent)
-    _stored_inputs.warn_of_changes(run, run.read(_SETTINGS), plan, "" if is_checkpoint else name)
+    _stored_inputs.warn_of_changes(run, run.read(_SETTINGS), plan, "" if is_checkpoint else name, adopted)
 
 
 def register(export: Folder, run: Folder, step: int) -> None:

@@ -8,7 +8,7 @@ from __future__ import annotations
 import hashlib
 import json
 import os
-from collections.abc import Mapping
+from collections.abc import Container, Mapping
 from typing import Any
 
 from pyspark.sql import DataFrame, functions
@@ -47,12 +47,13 @@ def _inputs(plan: Plan) -> dict[str, Any]:
     return {"data": data, "code": {name: _names(plan.given.get(name)) for name in _CODE}}
 
 
-def warn_of_changes(run: Folder, stored: Mapping[str, Any], plan: Plan, model: str) -> None:
+def warn_of_changes(run: Folder, stored: Mapping[str, Any], plan: Plan, model: str, adopted: Container[str]) -> None:
     """Warns of each input that differs from the run's, and of those that cannot be compared.
 
     Args:
         stored: What `record` returned, and the run's model. Earlier releases stored no code, and no digest of a DataFrame.
         model: The Hub id or folder of the script's model; empty if it need not be compared.
+        adopted: The names of the functions whose current code the run takes.
     """
     now, data, is_recent = _inputs(plan), stored.get("data", {}), "code" in stored
     unknown = [] if is_recent else [name for name in ("formatting_func", *_CODE) if plan.given.get(name)]
@@ -77,14 +78,20 @@ def warn_of_changes(run: Folder, stored: Mapping[str, Any], plan: Plan, model: s
             )
         )
     if is_recent:
-        _warn_of_code(run, stored["code"], now["code"], plan)
+        _warn_of_code(run, stored["code"], now["code"], plan, adopted)
     _warn_of_model(run, stored["model"], model)
     if unknown:
         hint(Kind.RESUMED_WITHOUT_COMPARISON.of(f"cannot tell whether {', '.join(unknown)} changed; {run} uses what it stored"))
 
 
-def _warn_of_code(run: Folder, before: Mapping[str, list[str]], after: Mapping[str, list[str]], plan: Plan) -> None:
-    for name in (name for name in _CODE if before[name] != after[name]):
+def _warn_of_code(
+    run: Folder, before: Mapping[str, list[str]], after: Mapping[str, list[str]], plan: Plan, adopted: Container[str]
+) -> None:
+    for name in _CODE:
+        pairs = zip(before[name], after[name], strict=False)
+        is_kept = all(old == new or (new in adopted and new not in before[name]) for old, new in pairs)
+        if is_kept and len(before[name]) == len(after[name]):
+            continue
         warn(
             Kind.CHANGED_CODE_IGNORED.of(
                 f"{name} was {before[name]} when {run} started, and is now {after[name]}. Resuming continues with the former"
@@ -93,8 +100,8 @@ def _warn_of_code(run: Folder, before: Mapping[str, list[str]], after: Mapping[s
         )
     given = _stored_code.given(*(plan.given.get(name) for name in _CODE))
     stored, process = _stored_code.stored(any_session(), run.uri), getattr(plan.args, "reward_process", "auto")
-    _stored_code.warn_of_changes(str(run), stored, given, _REMEDY, calls_script=process != "executors")
-    if process == "script" and functions_of(plan.given.get("reward_funcs")).keys() - {one["channel"] for one in stored}:
+    _stored_code.warn_of_changes(str(run), stored, given, _REMEDY, adopted=adopted)
+    if process == "script" and len(functions_of(plan.given.get("reward_funcs"))) > sum(bool(one["channel"]) for one in stored):
         message = f'reward_process="script" has no effect on the functions that {run} started with on the executors'
         warn(Kind.SETTING_WITHOUT_EFFECT.of(f"{message} (to move them, {_REMEDY})"))
 

@@ -6,6 +6,7 @@ import copy
 import dataclasses
 import inspect
 import re
+import tempfile
 from abc import ABCMeta
 from collections.abc import Callable, Mapping
 from pathlib import PurePath
@@ -164,13 +165,13 @@ class Trainer(Outputs, metaclass=_TrainerType):
 
         Args:
             resume_from_checkpoint: True for the latest checkpoint in output_dir, or a checkpoint-N folder. The run
-                continues with its stored data, and warns if the script's data or functions differ. Its length may
+                continues with its stored data and the script's functions, and warns if either differ. Its length may
                 change, and settings that do not affect what it learns, such as save_steps.
         """
-        with collected(Collector(self._shown)):
-            return self._train(resume_from_checkpoint)
+        with collected(Collector(self._shown)), tempfile.TemporaryDirectory() as pickles:
+            return self._train(resume_from_checkpoint, pickles)
 
-    def _train(self, resume_from_checkpoint: bool | PathLike | None) -> TrainOutput:
+    def _train(self, resume_from_checkpoint: bool | PathLike | None, pickles: str) -> TrainOutput:
         plan = self._checked_plan(self._dataset("eval_dataset"))
         for callback in self.callback_handler.callbacks:
             _handler.warn_of_limits(callback)
@@ -178,8 +179,8 @@ class Trainer(Outputs, metaclass=_TrainerType):
         if self.args.push_to_hub:
             self._open_repository()
         start = self.args.resume_from_checkpoint if resume_from_checkpoint is None else resume_from_checkpoint
-        script = _reward_funcs.script(plan, lambda: self.state, resumes=bool(start))
-        flow, run = self._resuming(plan, start, script) if start else self._starting(plan, script)
+        script = _reward_funcs.script(plan, lambda: self.state)
+        flow, run = self._resuming(plan, start, script, pickles) if start else self._starting(plan, script)
         try:
             with self._policy.following(script.weights):
                 trained = run()
@@ -222,11 +223,13 @@ class Trainer(Outputs, metaclass=_TrainerType):
         self._policy.source, self._run = source, _runs.create(self._output, plan, source)
         return flow, lambda: estimator._fit(data.train, self._run.uri, data.held_out, flow.follow, self._interface)
 
-    def _resuming(self, plan: Plan, start: bool | PathLike, script: Script) -> tuple[Flow, Callable[[], Model]]:
+    def _resuming(self, plan: Plan, start: bool | PathLike, script: Script, pickles: str) -> tuple[Flow, Callable[[], Model]]:
         _runtime.check_resuming(plan)
         run, step = _runs.find(self._output, start)
         overrides = _runs.overrides(run, step, plan)
-        _runs.warn_of_changes(run, plan)
+        corrections = _reward_funcs.corrections(plan, run.uri, pickles)
+        script.functions, overrides = corrections.in_script, overrides + corrections.overrides
+        _runs.warn_of_changes(run, plan, corrections.adopted)
         self._run = _runs.continued(self._output, run, step)
         self._policy.source = _runs.source(self._run)
         flow = self._flow()

@@ -249,8 +249,13 @@ class BadInputIT {
                 "--set",
                 "phases.warm-up.steps=1");
 
+        String advice = key.startsWith("phases.grpo")
+                ? "Stopped with a checkpoint after step 1 (resume with: waggle train --resume " + run + ")\n"
+                : "";
+        assertThat(outcome.err()).endsWith("\n" + advice);
         assertSaid(
-                outcome, "Cannot continue: " + who + " org.waggle.integration.component.BrokenParts$Defect: planted");
+                new Waggle.Outcome(outcome.code(), outcome.out(), outcome.err().replace(advice, "")),
+                "Cannot continue: " + who + " org.waggle.integration.component.BrokenParts$Defect: planted");
         assertThat(outcome.err()).contains(about);
     }
 

@@ -75,7 +75,7 @@ class ServedEvaluationIT {
 
     /** With staleness, the server holds an older version when an evaluation begins. */
     @Test
-    void evaluationsSampleTheCurrentAdapterFromTheServerAndItsDeathCostsOneStep() throws IOException {
+    void evaluationsSampleTheCurrentAdapterFromTheServerAndItsDeathCostsNoStep() throws IOException {
         List<String> versions = new CopyOnWriteArrayList<>();
         server.before(request -> {
             if (isGreedy(request)) {
@@ -91,7 +91,7 @@ class ServedEvaluationIT {
         String[] options = evaluated(stale(server), EVERY_STEP, OFFLOAD, "--resume=auto");
         Waggle.Outcome stopped = runs.train("offloaded", options);
         assertThat(stopped.code()).as(stopped.err()).isEqualTo(4);
-        assertThat(stopped.err()).contains("no vLLM server is usable", "checkpoint after step 2");
+        assertThat(stopped.err()).contains("no vLLM server is usable", "checkpoint after step 3");
         assertThat(versions).startsWith("0", "0", "0", "0", "1", "1", "2", "2", "3");
 
         server.before(request -> {});

@@ -36,6 +36,7 @@ public record Manifest(
     public static final String RESULT = "result";
 
     private static final String RECOVERY = "recovery";
+    private static final String UNEVALUATED = "awaits_evaluation";
 
     public Manifest {
         files = List.copyOf(files);
@@ -48,6 +49,28 @@ public record Manifest(
     public Manifest forRecovery() {
         ObjectNode marked = state.deepCopy();
         return withState(marked.put(RECOVERY, true));
+    }
+
+    /** Returns a copy that {@link #awaitsEvaluation}. */
+    public Manifest beforeEvaluation() {
+        ObjectNode marked = state.deepCopy();
+        return withState(marked.put(UNEVALUATED, true));
+    }
+
+    /** Returns a copy that is a regular checkpoint of a step that has ended. */
+    public Manifest afterEvaluation() {
+        ObjectNode marked = state.deepCopy();
+        return withState(marked.remove(List.of(UNEVALUATED, RECOVERY)));
+    }
+
+    /** Returns whether the run failed after this step's updates, so that resuming begins with the step's evaluation. */
+    public boolean awaitsEvaluation() {
+        return state.path(UNEVALUATED).asBoolean();
+    }
+
+    /** Returns the last step that has nothing left to do. */
+    public int endedStep() {
+        return awaitsEvaluation() ? step - 1 : step;
     }
 
     /** Returns this manifest with another state. */

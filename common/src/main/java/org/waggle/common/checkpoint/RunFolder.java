@@ -169,6 +169,11 @@ public record RunFolder(Path root) {
         return new Path(root, CODE);
     }
 
+    /** The versions of the Python code that trained the run, each with its first step. Release 0.2.0 wrote none. */
+    public Path codeHistory() {
+        return new Path(code(), "history.json");
+    }
+
     /** The record of how the recipe's relative paths resolved when the run started. */
     public Path paths() {
         return new Path(root, PATHS);

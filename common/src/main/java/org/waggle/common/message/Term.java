@@ -39,6 +39,11 @@ public enum Term {
     RESUME("%s", "waggle.resume"),
     /** The command line's words for resuming a run, and that run's folder. */
     RESUME_RUN("%s", "waggle.resume(\"%2$s\")"),
+    CORRECTED_REWARD("--reward FILE.py", "reward=…"),
+    CORRECTED_FILE("--reward %s", "reward=\"%s\""),
+    /** Corrected code for the reward at a recipe path. */
+    CORRECTED_CODE("--set %s.file=FILE.py", "reward={\"%s\": …}"),
+    CORRECTED_ENVIRONMENT("--set environment.file=FILE.py", "tools=… or environment_factory=…"),
     RUN_FOLDER("--run", "run folder"),
     RUN_OPTION("--run", "output_dir"),
     GPU("--gpu", "gpu"),

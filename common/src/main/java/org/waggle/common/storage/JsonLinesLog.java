@@ -3,6 +3,7 @@ package org.waggle.common.storage;
 import com.fasterxml.jackson.core.JsonProcessingException;
 import java.io.Closeable;
 import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
 import java.util.List;
 import org.apache.hadoop.fs.Path;
 import org.waggle.common.failure.FailureKind;
@@ -16,15 +17,19 @@ import org.waggle.common.message.Term;
 public final class JsonLinesLog implements Closeable {
     private static final String STEP = "step";
 
-    private final GrowingFile file;
+    private final Storage storage;
+    private final Path path;
+    private GrowingFile file;
 
-    private JsonLinesLog(GrowingFile file) {
-        this.file = file;
+    private JsonLinesLog(Storage storage, Path path, List<String> lines) {
+        this.storage = storage;
+        this.path = path;
+        this.file = open(storage, path, lines);
     }
 
     /** Creates an empty log, replacing any existing one. */
     public static JsonLinesLog create(Storage storage, Path path) {
-        return open(storage, path, List.of());
+        return new JsonLinesLog(storage, path, List.of());
     }
 
     /**
@@ -35,7 +40,7 @@ public final class JsonLinesLog implements Closeable {
      */
     public static JsonLinesLog resume(Storage storage, Path path, int step) {
         deleteAfter(storage, path, step);
-        return open(storage, path, lines(storage, path));
+        return new JsonLinesLog(storage, path, lines(storage, path));
     }
 
     /** Drops the lines of later steps and any partial line. Does nothing if the file is missing. */
@@ -79,16 +84,23 @@ public final class JsonLinesLog implements Closeable {
         file.flush();
     }
 
+    /** Replaces the last line, by rewriting the file. */
+    public void replaceLast(String json) {
+        List<String> lines = new ArrayList<>(lines(storage, path));
+        lines.set(lines.size() - 1, json);
+        file.close();
+        file = open(storage, path, lines);
+    }
+
     @Override
     public void close() {
         file.close();
     }
 
-    private static JsonLinesLog open(Storage storage, Path path, List<String> lines) {
+    private static GrowingFile open(Storage storage, Path path, List<String> lines) {
         StringBuilder text = new StringBuilder();
         lines.forEach(line -> text.append(line).append('\n'));
-        return new JsonLinesLog(
-                GrowingFile.inParts(storage, path, text.toString().getBytes(StandardCharsets.UTF_8)));
+        return GrowingFile.inParts(storage, path, text.toString().getBytes(StandardCharsets.UTF_8));
     }
 
     private static int step(String line) {

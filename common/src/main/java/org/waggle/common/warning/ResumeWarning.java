@@ -6,12 +6,12 @@ public enum ResumeWarning implements WarningKind {
             "A dataset now has other rows than when the run started. A resumed run always continues with its"
                     + " snapshot. To train on the new rows, start another run, from this run's model if you like."),
     CHANGED_CODE_IGNORED("A reward, a tool or an environment was edited or replaced after the run stored its code. A "
-            + "resumed run continues with the stored code. To use the new code, start another run; for a `.py`"
-            + " file, you can also delete its archive in `reward-code/`."),
+            + "resumed run continues with the stored code. To use the new code, pass it to `waggle.resume`, or"
+            + " its file to `waggle train --resume RUN --reward`."),
     CHANGED_CODE_USED(
-            "A reward that runs in the script, or the file of one of `type: python`, was edited after the run started."
-                    + " The run continues with the new code. To train on one reward throughout, restore it or start"
-                    + " another run."),
+            "A function of a `waggle.trl` trainer, a reward that runs in the script, or the file of one of `type: python`,"
+                    + " was edited after the run started. The run continues with the new code, and records from which step."
+                    + " To train on one reward throughout, restore it or start another run."),
     CHANGED_MODEL_IGNORED(
             "A script resumes a run that started from another model than the one that it now passes. The run"
                     + " continues from its own checkpoint. To train the other model, do not resume."),

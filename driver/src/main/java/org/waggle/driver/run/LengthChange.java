@@ -1,40 +1,33 @@
 package org.waggle.driver.run;
 
-import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.stream.IntStream;
 import org.waggle.common.checkpoint.CheckpointStore;
 import org.waggle.common.checkpoint.RunFolder;
-import org.waggle.common.data.Records;
 import org.waggle.common.failure.RunException;
 import org.waggle.common.recipe.PhaseRecipe;
 import org.waggle.common.recipe.Recipe;
-import org.waggle.common.recipe.resolve.RecipeReader;
-import org.waggle.common.recipe.yaml.RecipeWriter;
-import org.waggle.common.spi.ComponentRegistry;
 import org.waggle.common.storage.Storage;
 import org.waggle.driver.run.input.RowCounts;
 import org.waggle.driver.train.plan.Lengths;
 
-/** Changes the length of a stored run's last phase. The caller must hold the run's lease. */
-public record LengthChange(Storage storage, RunFolder folder, ComponentRegistry components) {
+/** Checks a change to the length of a stored run's last phase. */
+record LengthChange(Storage storage, RunFolder folder) {
+
     /**
-     * Stores the phases of a resumed recipe if they differ, so that later resumes keep the new length.
+     * Returns whether a resumed recipe has another length.
      *
      * @throws RunException if the finished steps do not fit that length
      */
-    public void store(Recipe resumed) {
-        String yaml = folder.readRecipe(storage);
-        Recipe stored = new RecipeReader(components).read(folder.recipe().toString(), yaml, List.of());
+    boolean isChanged(Recipe stored, Recipe resumed) {
         List<PhaseRecipe> changed = IntStream.range(0, stored.phases().size())
                 .filter(i -> differ(stored.phases().get(i), resumed.phases().get(i)))
                 .mapToObj(stored.phases()::get)
                 .toList();
         if (!changed.isEmpty()) {
             validate(changed.get(0), resumed);
-            String text = new RecipeWriter(components).write(Records.with(stored, "phases", resumed.phases()));
-            storage.replace(folder.recipe(), text.getBytes(StandardCharsets.UTF_8));
         }
+        return !changed.isEmpty();
     }
 
     private static boolean differ(PhaseRecipe before, PhaseRecipe after) {

@@ -1,9 +1,7 @@
 package org.waggle.driver.run;
 
 import java.nio.charset.StandardCharsets;
-import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.function.LongSupplier;
 import org.apache.hadoop.fs.Path;
@@ -12,7 +10,6 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import org.waggle.common.checkpoint.RunFolder;
 import org.waggle.common.recipe.Components;
-import org.waggle.common.recipe.EnvironmentRecipe;
 import org.waggle.common.recipe.PhaseRecipe;
 import org.waggle.common.recipe.Recipe;
 import org.waggle.common.spi.SetupCheck;
@@ -35,24 +32,17 @@ import org.waggle.driver.run.memory.MemoryCheck;
 import org.waggle.driver.run.memory.PlacedRun;
 import org.waggle.driver.run.memory.estimate.ImagePlan;
 import org.waggle.driver.run.memory.estimate.RunMemory;
-import org.waggle.driver.run.preflight.EnvironmentCheck;
-import org.waggle.driver.run.preflight.RewardCheck;
+import org.waggle.driver.run.preflight.CodeCheck;
 import org.waggle.driver.spark.GpuSize;
 import org.waggle.driver.spark.HadoopSettings;
-import org.waggle.driver.spark.OnExecutor;
 import org.waggle.driver.spark.files.ClusterLibraries;
 import org.waggle.driver.spark.files.ClusterResources;
 import org.waggle.driver.spark.files.PlainRewardFiles;
-import org.waggle.driver.train.context.RunCode;
 import org.waggle.driver.train.phase.RunRules;
 import org.waggle.driver.train.plan.Lengths;
-import org.waggle.driver.train.script.ScriptFunctions;
-import org.waggle.executor.inference.EpisodeRunner;
 import org.waggle.executor.model.Models;
 import org.waggle.executor.model.RewardModels;
 import org.waggle.executor.policy.ModelSpec;
-import org.waggle.executor.python.PythonCode;
-import org.waggle.executor.reward.external.PythonFunction;
 
 /**
  * Creates the folder of a new run. The recipe is written last, so a failed start leaves no run behind.
@@ -113,8 +103,8 @@ public record RunSetup(JavaSparkContext spark, Recipe recipe, String yaml, Log l
             }
             Recipe opened = RunData.opened(spark, recipe, folder, log.progressOnly());
             new ImagePlan(opened, storage).require();
-            checkEnvironment(storage, opened);
-            List<Warning> warnings = checkRewards(storage, opened);
+            List<Warning> warnings = new CodeCheck(spark, recipe, StoredCode.originals(recipe))
+                    .run(opened, recipe.phases().get(0).name());
             warnings.forEach(warning -> LOG.warn(warning.line()));
             RunWarnings.begin(storage, folder, warnings);
             StrictWarnings.require(recipe.warnings(), RunWarnings.read(storage, folder));
@@ -149,46 +139,6 @@ public record RunSetup(JavaSparkContext spark, Recipe recipe, String yaml, Log l
                         }
                     });
         }
-    }
-
-    /**
-     * Checks the recipe's RL environment on an executor, so that errors surface early. The check's warnings are
-     * discarded, because the run prints them when it starts.
-     */
-    private void checkEnvironment(Storage storage, Recipe opened) {
-        opened.parts().stream().filter(EnvironmentCheck::appliesTo).findFirst().ifPresent(part -> {
-            try (RunCode code = new RunCode(spark, recipe, StoredCode.originals(recipe))) {
-                EpisodeRunner runner = EpisodeRunner.of(EnvironmentRecipe.of(recipe), code.environment(part));
-                ModelSpec model = Models.ofNodes(part, storage).get(0).spec();
-                OnExecutor.run(spark, new EnvironmentCheck(part, runner.environment(), model)::beforeNewRun);
-            }
-        });
-    }
-
-    /**
-     * Checks the Python rewards where they will run. Only those of the first phase must load, since a later one may
-     * import what the run has yet to write.
-     */
-    private List<Warning> checkRewards(Storage storage, Recipe opened) {
-        if (Components.find(recipe, PythonFunction.class).isEmpty()) {
-            return List.of();
-        }
-        List<Warning> warnings = new ArrayList<>();
-        String first = recipe.phases().get(0).name();
-        Map<String, PythonCode> originals = StoredCode.originals(recipe);
-        RewardCheck.requireCopies(recipe, originals);
-        try (RunCode code = new RunCode(spark, recipe, originals)) {
-            ScriptFunctions script = new ScriptFunctions(code.script());
-            for (Recipe part : opened.parts()) {
-                ModelSpec model = Models.ofNodes(part, storage).get(0).spec();
-                RewardCheck.of(part, model, Map.of(), all -> script.inScript(code.beforeTraining(all)))
-                        .run(any -> true);
-                RewardCheck check =
-                        RewardCheck.of(part, model, Map.of(), all -> script.onExecutors(code.beforeTraining(all)));
-                warnings.addAll(OnExecutor.run(spark, () -> check.run(first::equals)));
-            }
-        }
-        return warnings;
     }
 
     /**

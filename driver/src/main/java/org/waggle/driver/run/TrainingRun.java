@@ -9,14 +9,12 @@ import java.util.Set;
 import java.util.stream.Collectors;
 import org.apache.hadoop.fs.Path;
 import org.apache.spark.api.java.JavaSparkContext;
-import org.jspecify.annotations.Nullable;
 import org.waggle.common.checkpoint.CheckpointStore;
 import org.waggle.common.checkpoint.Lease;
 import org.waggle.common.checkpoint.Manifest;
 import org.waggle.common.checkpoint.RunFolder;
 import org.waggle.common.failure.FailureKind;
 import org.waggle.common.failure.RunException;
-import org.waggle.common.message.Term;
 import org.waggle.common.recipe.Recipe;
 import org.waggle.common.spi.RunEnd;
 import org.waggle.common.storage.JsonLinesLog;
@@ -31,8 +29,8 @@ import org.waggle.driver.observe.progress.MissingUpdates;
 import org.waggle.driver.observe.progress.ProgressDisplay;
 import org.waggle.driver.observe.progress.ProgressDisplay.Progress;
 import org.waggle.driver.observe.progress.RunConsole;
-import org.waggle.driver.observe.progress.StrictWarnings;
 import org.waggle.driver.report.track.Trackers;
+import org.waggle.driver.run.input.CodeHistory;
 import org.waggle.driver.run.input.RowCounts;
 import org.waggle.driver.run.input.RunData;
 import org.waggle.driver.run.input.RunResources;
@@ -48,7 +46,6 @@ import org.waggle.driver.run.preflight.RewardCheck;
 import org.waggle.driver.run.session.RunPart;
 import org.waggle.driver.run.session.Session;
 import org.waggle.driver.spark.HadoopSettings;
-import org.waggle.driver.spark.state.Policies;
 import org.waggle.driver.spark.state.StateStorage;
 import org.waggle.driver.train.context.RunCode;
 import org.waggle.driver.train.context.StopSignal;
@@ -57,7 +54,6 @@ import org.waggle.driver.train.loop.Phases;
 import org.waggle.driver.train.loop.TrainingLoop;
 import org.waggle.driver.train.phase.AdapterDropout;
 import org.waggle.driver.train.phase.PhaseTasks;
-import org.waggle.driver.train.plan.ComponentStates;
 import org.waggle.driver.train.plan.Lengths;
 import org.waggle.driver.train.plan.Schedule;
 import org.waggle.driver.train.plan.Step;
@@ -70,7 +66,6 @@ import org.waggle.driver.train.stage.SampleStore;
 import org.waggle.executor.model.Model;
 import org.waggle.executor.model.Models;
 import org.waggle.executor.python.PythonCode;
-import org.waggle.executor.vllm.NoServerException;
 
 /** Starts or resumes a run, and writes its recipe, metrics, rollouts, checkpoints and report to its folder. */
 public final class TrainingRun {
@@ -80,6 +75,7 @@ public final class TrainingRun {
     private final RunConsole console;
     private final StopSignal stop;
     private final ExecutorLosses losses;
+    private final RunFailure failure;
     private StepListener listener = StepListener.NONE;
     private boolean finishedEarly;
     private boolean isUnbegun;
@@ -103,6 +99,7 @@ public final class TrainingRun {
         this.console = console;
         this.stop = stop;
         this.losses = new ExecutorLosses(spark.getConf(), InstantSource.system());
+        this.failure = new RunFailure(spark, folder, console);
     }
 
     /** Sets the listener, and returns this run. */
@@ -148,7 +145,7 @@ public final class TrainingRun {
         isUnbegun = !storage.exists(folder.placement()) && !storage.exists(folder.metrics());
         try {
             console.open(storage, folder);
-            recipe = new RunResources(spark, folder).prepare(recipe, Lengths.of(store), newest(store));
+            recipe = new RunResources(spark, folder).prepare(recipe, Lengths.of(store), ended(store));
             placement = RunPlacement.of(spark, recipe, console, stop);
 
             Finished finished =
@@ -157,19 +154,12 @@ public final class TrainingRun {
             return finished;
         } catch (Exception e) {
             // Includes checked exceptions, which Scala does not declare.
-            if (stop.isAborting()) {
+            if (stop.isAborting() || RunFailure.is(FailureKind.STOPPED, e)) {
                 end = RunEnd.STOPPED;
                 throw new RunException(FailureKind.STOPPED, resume.stopped(newest(store)), e);
             }
-            NoServerException.in(e).ifPresent(failure -> {
-                throw new RunException(
-                        failure.kind(),
-                        "%s\n%s. To use other servers, add %s"
-                                .formatted(
-                                        failure.getMessage(),
-                                        resume.stopped(newest(store)),
-                                        Term.SET.of("rollouts.urls=[URL]")),
-                        e);
+            failure.withAdvice(e, recipe).ifPresent(advised -> {
+                throw advised;
             });
             throw e;
         } finally {
@@ -181,6 +171,11 @@ public final class TrainingRun {
     /** Returns the step of the latest checkpoint, or 0 if there is none. */
     public static int newest(CheckpointStore store) {
         return store.latest().map(Manifest::step).orElse(0);
+    }
+
+    /** As {@link #newest}, but does not count a step that awaits its evaluation. */
+    public static int ended(CheckpointStore store) {
+        return store.latest().map(Manifest::endedStep).orElse(0);
     }
 
     private int lastStep() {
@@ -218,7 +213,7 @@ public final class TrainingRun {
                 RunPart.of(recipe, store::folder, step -> step >= newest(store) || storage.exists(store.folder(step)));
         Set<Integer> lasting = parts.stream().map(RunPart::to).collect(Collectors.toSet());
         for (RunPart part : parts.subList(0, parts.size() - 1)) {
-            if (newest(store) < part.to()) {
+            if (ended(store) < part.to()) {
                 Finished finished = attempt(part, lasting, lease, store, start, trackers);
                 if (finishedEarly) {
                     return finished;
@@ -246,9 +241,9 @@ public final class TrainingRun {
                     .print(session, finished, (finishedEarly || finished == part.from()) && finished > begunAfter);
             enforceAtStart();
             new VersionHistory(storage, folder, console).begin(finished, recipe.totalSteps());
-            StateProtection protection = new StateProtection(session.context(), losses);
+            new CodeHistory(storage, folder, console).begin(finished, recipe);
             List<MetricsLine> lines = train(
-                    session, checkpoints, protection, startingPoint(part, manifest, session, checkpoints), trackers);
+                    session, checkpoints, lease, StartingPoint.of(part, manifest, session, checkpoints), trackers);
             MissingUpdates.of(part.recipe().phases(), lines).forEach(warning -> console.record(warning, 0));
             Reports.write(storage, folder, lines);
             console.enforce(recipe.warnings());
@@ -262,22 +257,6 @@ public final class TrainingRun {
                             new FinalReport(recipe, folder, console.warnings()).summary(session, model, lines, effort)),
                     lines);
         }
-    }
-
-    /**
-     * Restores a checkpoint taken within the part, or else starts from the recipe's model or an earlier part's result.
-     */
-    private StartingPoint startingPoint(
-            RunPart part, @Nullable Manifest manifest, Session session, RunCheckpoints checkpoints) {
-        if (manifest != null && manifest.step() > part.from()) {
-            return new StartingPoint(
-                    part, checkpoints.restore(manifest), checkpoints.states(manifest), manifest.step());
-        }
-        checkpoints.deleteAfter(part.from());
-        long updates = manifest == null ? 0 : manifest.updates();
-        Policies fresh = session.initial()
-                .fresh(session.models().stream().map(Model::weights).toList(), updates);
-        return new StartingPoint(part, fresh, ComponentStates.NONE, part.from());
     }
 
     private Session session(Recipe own) {
@@ -321,15 +300,8 @@ public final class TrainingRun {
         }
     }
 
-    /** The loop's initial state, after {@code finished} steps. */
-    private record StartingPoint(RunPart part, Policies policies, ComponentStates states, int finished) {}
-
     private List<MetricsLine> train(
-            Session session,
-            RunCheckpoints checkpoints,
-            StateProtection guard,
-            StartingPoint start,
-            Trackers trackers) {
+            Session session, RunCheckpoints checkpoints, Lease lease, StartingPoint start, Trackers trackers) {
         int finished = start.finished();
         Schedule schedule = new Schedule(recipe, lengths);
         SampleStore store = new SampleStore(session.context(), folder.rollouts(), session.storage());
@@ -337,9 +309,9 @@ public final class TrainingRun {
         checkpoints.offer(finished, start.policies());
         try (JsonLinesLog log = JsonLinesLog.resume(storage, folder.metrics(), finished);
                 ResidentMemory memory = ResidentMemory.watched();
-                ProgressDisplay display = console.display(new Progress(finished, schedule.size()))) {
-            List<MetricsLine> before = Reports.lines(storage, folder);
-            trackers.begin(schedule, finished, before);
+                ProgressDisplay display = console.display(new Progress(start.ended(), schedule.size()))) {
+            List<MetricsLine> before = start.endedOf(Reports.lines(storage, folder));
+            trackers.begin(schedule, start.ended(), before);
             RunJournal journal = new RunJournal(
                     session.context().recipe(),
                     recipe,
@@ -352,7 +324,7 @@ public final class TrainingRun {
                             console,
                             trackers,
                             checkpoints,
-                            guard,
+                            new StateProtection(session.context(), losses),
                             memory,
                             stop,
                             listener),
@@ -364,36 +336,27 @@ public final class TrainingRun {
                 tasks.deleteStaleSnapshots(schedule.phasesAfter(finished), lengths);
                 Phases phases = session.phases(tasks, store, exchange, start.states());
                 TrainingLoop loop = new TrainingLoop(phases, new Learner(session.context(), session.update()), journal);
-                run(loop, start, schedule, journal);
+                failure.guard(lease, journal, () -> run(loop, start, schedule, journal));
             }
             return journal.lines();
         }
     }
 
-    /**
-     * Runs the loop. A requested stop, a server outage or a forbidden warning leaves the state intact, so the last
-     * finished step is saved.
-     */
     private void run(TrainingLoop loop, StartingPoint start, Schedule schedule, RunJournal journal) {
+        start.unevaluated().ifPresent(checkpoint -> {
+            List<MetricsLine> lines = Reports.lines(storage, folder);
+            journal.endPostponed(
+                    schedule.at(start.finished()), start.policies(), checkpoint, lines.get(lines.size() - 1));
+        });
         List<Step> steps = schedule.between(start.finished(), start.part().to());
-        try {
-            steps.stream().findFirst().ifPresent(first -> journal.start(first, start.policies()));
-            listener.start(schedule, start.finished());
-            loop.run(
-                    start.policies(),
-                    () -> steps.stream()
-                            .takeWhile(step -> !journal.isFinished())
-                            .peek(step -> console.enforce(recipe.warnings()))
-                            .iterator());
-            finishedEarly = journal.isFinished();
-        } catch (Exception e) {
-            if (stop.isAborting() || NoServerException.in(e).isPresent() || StrictWarnings.caused(e)) {
-                journal.save();
-            }
-            if (StrictWarnings.caused(e)) {
-                Reports.write(storage, folder, journal.lines());
-            }
-            throw e;
-        }
+        steps.stream().findFirst().ifPresent(first -> journal.start(first, start.policies()));
+        listener.start(schedule, start.finished());
+        loop.run(
+                start.policies(),
+                () -> steps.stream()
+                        .takeWhile(step -> !journal.isFinished())
+                        .peek(step -> console.enforce(recipe.warnings()))
+                        .iterator());
+        finishedEarly = journal.isFinished();
     }
 }

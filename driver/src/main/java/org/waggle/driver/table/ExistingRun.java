@@ -5,30 +5,20 @@ import java.util.List;
 import org.apache.spark.api.java.JavaSparkContext;
 import org.waggle.common.checkpoint.RunFolder;
 import org.waggle.common.recipe.Recipe;
-import org.waggle.common.recipe.resolve.RecipeReader;
 import org.waggle.common.storage.Storage;
 import org.waggle.common.warning.Log;
 import org.waggle.common.warning.ResumeWarning;
 import org.waggle.common.warning.Warning;
 import org.waggle.driver.dataset.ChangedData;
+import org.waggle.driver.run.Resumption;
 import org.waggle.driver.spark.HadoopSettings;
-import org.waggle.driver.train.phase.PhasePlugin;
-import org.waggle.executor.model.RunFolders;
 
-/** A run that a program resumes, or whose folder it names for a new training. */
+/** A run whose folder a program names for a new training. */
 record ExistingRun(JavaSparkContext spark, RunFolder folder) {
-    /** Returns the stored recipe, with overrides of the keys that may change. */
-    Recipe recipe(List<String> overrides) {
-        String stored = new RunFolders(HadoopSettings.storage(spark))
-                .recipe(folder.root().toString());
-        return new RecipeReader(PhasePlugin.components())
-                .resumed(folder.recipe().toString(), stored, overrides);
-    }
-
     /** Returns what resuming would ignore of another training's data and rewards. Python compares its own code. */
     List<Warning> ignoredOf(Recipe wanted, Log progress) {
         List<Warning> ignored = new ArrayList<>(new ChangedData(spark, folder, progress).warnings(wanted));
-        Recipe stored = recipe(List.of());
+        Recipe stored = new Resumption(HadoopSettings.storage(spark), folder, List.of()).recipe();
         if (!stored.rewards().keySet().equals(wanted.rewards().keySet())) {
             ignored.add(ResumeWarning.CHANGED_CODE_IGNORED.of(
                     ("the rewards were %s when %s started, and are now %s. Resuming continues with the former (to use"

@@ -26,7 +26,7 @@ import org.waggle.driver.dataset.scan.Scans;
 import org.waggle.driver.observe.metrics.MetricsLine;
 import org.waggle.driver.observe.progress.ProgressDisplay.Surface;
 import org.waggle.driver.observe.progress.RunConsole;
-import org.waggle.driver.run.LengthChange;
+import org.waggle.driver.run.Resumption;
 import org.waggle.driver.run.RunSetup;
 import org.waggle.driver.run.TrainingRun;
 import org.waggle.driver.run.input.ChangedInputs;
@@ -185,8 +185,8 @@ public record TableTraining(String recipe, List<String> overrides, String run) {
     }
 
     /**
-     * Resumes a run with another length or other inference servers, given as overrides such as
-     * {@code rollouts.urls=[URL]}. The listener sees each step.
+     * Resumes a run with another length, corrected code or other inference servers, given as overrides such as
+     * {@code rewards=fixed.py} or {@code rollouts.urls=[URL]}. The listener sees each step.
      */
     public static String resume(
             SparkSession spark,
@@ -209,10 +209,11 @@ public record TableTraining(String recipe, List<String> overrides, String run) {
         JavaSparkContext context = JavaSparkContext.fromSparkContext(spark.sparkContext());
         Storage storage = HadoopSettings.storage(context);
         RunFolder folder = RunFolder.open(storage, storage.qualified(run));
-        Recipe stored = new ExistingRun(context, folder).recipe(overrides);
+        Resumption resumption = new Resumption(storage, folder, overrides);
+        Recipe stored = resumption.recipe();
         new RunningCluster(context, console, stop::check).awaitAny();
         try (Lease lease = Lease.acquire(storage, folder.lease())) {
-            new LengthChange(storage, folder, PhasePlugin.components()).store(stored);
+            resumption.store(context, console);
             new ChangedInputs(context, folder).report(stored, console);
             TrainingRun training = new TrainingRun(context, stored, folder, console, stop).steeredBy(listener);
             return Termination.delayedFor(stop, () -> training.run(lease)).summary();

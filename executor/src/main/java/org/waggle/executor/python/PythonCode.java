@@ -174,7 +174,9 @@ public record PythonCode(byte[] archive) implements Serializable {
     /** Returns the SHA-256 of the sources and the pickle, in hexadecimal, wherever they were read from. */
     public String digest() {
         MessageDigest digest = Sha256.digest();
-        entries().forEach((name, content) -> digest.update(name.equals(MANIFEST) ? new byte[0] : content));
+        // Of a function that could not be pickled, there is only the fingerprint in the manifest.
+        boolean hasCode = whyNotStored().isEmpty();
+        entries().forEach((name, content) -> digest.update(hasCode && name.equals(MANIFEST) ? new byte[0] : content));
         return HexFormat.of().formatHex(digest.digest());
     }
 

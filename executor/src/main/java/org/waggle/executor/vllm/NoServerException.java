@@ -5,10 +5,7 @@ import java.util.Optional;
 import org.waggle.common.failure.FailureKind;
 import org.waggle.common.failure.RunException;
 
-/**
- * Attached as the cause of a failure to signal that no inference server is usable. The training state is intact and can
- * be saved.
- */
+/** Attached as the cause of a failure to signal that no inference server is usable. */
 public final class NoServerException extends RuntimeException {
     private static final long serialVersionUID = 1L;
 

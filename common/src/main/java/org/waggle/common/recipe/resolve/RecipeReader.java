@@ -131,7 +131,8 @@ public final class RecipeReader {
      * Reads a run's stored recipe in order to resume it.
      *
      * @param overrides may change only the connection to inference servers, the length of phases, and settings that do
-     *     not affect what is learned, except by rounding
+     *     not affect what is learned, except by rounding. The caller must have checked any {@linkplain #isCorrection
+     *     corrections}
      * @throws RunException of kind {@link FailureKind#INPUT} if they change anything else
      */
     public Recipe resumed(String source, String yamlText, List<String> overrides) {
@@ -144,7 +145,8 @@ public final class RecipeReader {
                     "Cannot resume with these settings: only urls, api-key, folder, concurrency, timeout-seconds and"
                             + " probe-tolerance of rollouts may change, and steps, passes, evaluate-every, warnings,"
                             + " checkpoints.every and .keep-last, and engine.state-replicas, .gradient-checkpointing,"
-                            + " .slots, .micro-batch-tokens, .head-chunk-tokens, .offload and .deterministic");
+                            + " .slots, .micro-batch-tokens, .head-chunk-tokens, .offload and .deterministic, and the keys of"
+                            + " Python rewards and environments");
         }
         return resumed;
     }
@@ -154,9 +156,16 @@ public final class RecipeReader {
         return override.startsWith("rollouts.") || isFree(override);
     }
 
+    /** Returns whether an override is about rewards or the environment, whose Python code a resume may correct. */
+    public static boolean isCorrection(String override) {
+        String path = String.join(".", SetOption.parse(override).path().steps());
+        return path.matches("(((phases|nodes)\\.[^.]+\\.)?rewards|environment)(\\..*)?");
+    }
+
     private static boolean isFree(String override) {
         String path = String.join(".", SetOption.parse(override).path().steps());
         return AttemptKeys.contains(path)
+                || isCorrection(override)
                 || path.matches("phases\\.[^.]+\\.(steps|passes|evaluate-every)|@steps|@num-train-epochs"
                         + "|@strict|@allow-warnings");
     }

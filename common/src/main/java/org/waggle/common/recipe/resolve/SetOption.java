@@ -19,7 +19,7 @@ import org.waggle.common.recipe.yaml.YamlPath;
  * @param path the key to set
  * @param value the new value
  */
-record SetOption(String said, YamlPath path, YamlNode value) {
+public record SetOption(String said, YamlPath path, YamlNode value) {
     /** Precedes a Python keyword in place of an option's name. */
     private static final String KEYWORD = "--keyword:";
 
@@ -31,7 +31,7 @@ record SetOption(String said, YamlPath path, YamlNode value) {
      *
      * @param text {@code path=value}, preceded by the option's name unless that is {@code --set}
      */
-    static SetOption parse(String text) {
+    public static SetOption parse(String text) {
         int space = text.startsWith("--") ? text.indexOf(' ') : -1;
         String setting = text.substring(space + 1);
         int equals = setting.indexOf('=');

@@ -66,12 +66,6 @@ public final class RecipeOptions {
         return complete(file.toString(), new String(storage.read(file), StandardCharsets.UTF_8), changes);
     }
 
-    /** Returns a run's recipe with the changes that {@link RecipeReader#resumed} allows. */
-    public Recipe resumed(Storage storage, org.apache.hadoop.fs.Path file, List<String> changes) {
-        return new RecipeReader(PhasePlugin.components())
-                .resumed(file.toString(), new String(storage.read(file), StandardCharsets.UTF_8), changes);
-    }
-
     /** Formats a recipe as it is stored in a run folder. */
     public String write(Recipe recipe) {
         return writer().write(recipe);

@@ -53,7 +53,7 @@ public sealed interface Launcher<R> permits TrainingLauncher, JobLauncher {
     /**
      * Saves the recipe changes that {@link #stored} applied to the run folder. The caller must hold the run's lease.
      */
-    default void storeChanges(R recipe, RunFolder folder) {}
+    default void storeChanges(JavaSparkContext context, RunFolder folder, List<String> changes) {}
 
     /** Returns whether the run in a folder was started with this recipe. */
     boolean matches(R recipe, RunFolder folder);

@@ -34,7 +34,8 @@ final class PartOptions {
     @Option(
             names = "--reward",
             paramLabel = "SPEC",
-            description = "Reward function: a built-in name such as math, a Python file, or inline YAML in braces.")
+            description = "Reward function: a built-in name such as math, a Python file, or inline YAML in braces."
+                    + " With train --resume RUN, the corrected Python file.")
     private @Nullable String reward;
 
     @Option(
@@ -51,17 +52,24 @@ final class PartOptions {
         settings.register();
     }
 
-    /** Returns the recipe overrides for {@code --method} and for setting flags such as {@code --steps}. */
+    /**
+     * Returns the recipe overrides for {@code --reward}, {@code --method} and setting flags such as {@code --steps}.
+     */
     List<String> settings() {
-        List<String> overrides = new ArrayList<>(settings == null ? List.of() : settings.overrides());
+        List<String> overrides = new ArrayList<>();
+        if (reward != null) {
+            overrides.add("--reward rewards=" + (reward.startsWith("{") ? "{reward: %s}".formatted(reward) : reward));
+        }
+        overrides.addAll(settings == null ? List.of() : settings.overrides());
         if (method != null) {
             overrides.add("--method phases=" + method);
         }
         return overrides;
     }
 
+    /** Returns whether the options describe a new run. A reward alone may correct that of a resumed one. */
     boolean areGiven() {
-        return model != null || data != null || reward != null;
+        return model != null || data != null;
     }
 
     /** Reads a recipe file. Without one, returns an empty recipe named after the model. */
@@ -90,9 +98,6 @@ final class PartOptions {
         }
         if (data != null) {
             overrides.add("--data task.path=" + quoted(dataPath.apply(data)));
-        }
-        if (reward != null) {
-            overrides.add("--reward rewards=" + (reward.startsWith("{") ? "{reward: %s}".formatted(reward) : reward));
         }
         overrides.addAll(settings());
         overrides.addAll(others);

@@ -70,7 +70,7 @@ record RunLifecycle<R>(Launcher<R> launcher, SparkOptions spark, Duration grace)
     void resume(RunFolder folder, List<String> changes) {
         R recipe = launcher.stored(folder, changes);
         try (LazySpark cluster = spark.lazily(launcher.name(recipe))) {
-            launch(cluster, recipe, folder, Lease::acquire, context -> launcher.storeChanges(recipe, folder));
+            launch(cluster, recipe, folder, Lease::acquire, context -> launcher.storeChanges(context, folder, changes));
         }
     }
 

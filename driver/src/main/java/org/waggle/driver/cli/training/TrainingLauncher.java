@@ -18,7 +18,7 @@ import org.waggle.driver.cli.option.RecipeText;
 import org.waggle.driver.cli.option.SparkOptions;
 import org.waggle.driver.observe.progress.RunConsole;
 import org.waggle.driver.report.compare.ArmRunner;
-import org.waggle.driver.run.LengthChange;
+import org.waggle.driver.run.Resumption;
 import org.waggle.driver.run.RunSetup;
 import org.waggle.driver.run.TrainingRun;
 import org.waggle.driver.run.arms.ArmRuns;
@@ -29,7 +29,6 @@ import org.waggle.driver.run.resolve.RunResolutionContext;
 import org.waggle.driver.run.resolve.TrainingRecipes;
 import org.waggle.driver.spark.HadoopSettings;
 import org.waggle.driver.train.context.StopSignal;
-import org.waggle.driver.train.phase.PhasePlugin;
 
 /** Launches recipes that train models. */
 final class TrainingLauncher implements Launcher<Recipe> {
@@ -52,12 +51,12 @@ final class TrainingLauncher implements Launcher<Recipe> {
 
     @Override
     public Recipe stored(RunFolder folder, List<String> changes) {
-        return recipes.resumed(storage, folder.recipe(), changes);
+        return new Resumption(storage, folder, changes).recipe();
     }
 
     @Override
-    public void storeChanges(Recipe recipe, RunFolder folder) {
-        new LengthChange(storage, folder, PhasePlugin.components()).store(recipe);
+    public void storeChanges(JavaSparkContext context, RunFolder folder, List<String> changes) {
+        new Resumption(storage, folder, changes).store(context, console);
     }
 
     @Override

@@ -179,7 +179,7 @@ public final class ArmRuns implements ArmRunner {
             }
             CheckpointStore store = new CheckpointStore(storage, shared.checkpoints());
             Recipe resolved = Lengths.of(store).resolve(first);
-            if (!resolved.hasAllSteps() || TrainingRun.newest(store) < resolved.totalSteps()) {
+            if (!resolved.hasAllSteps() || TrainingRun.ended(store) < resolved.totalSteps()) {
                 train(first, shared);
             }
             copyRun(first, shared, folder);

@@ -1,6 +1,7 @@
 package org.waggle.driver.run.input;
 
 import java.util.List;
+import java.util.Map;
 import org.apache.spark.api.java.JavaSparkContext;
 import org.waggle.common.checkpoint.RunFolder;
 import org.waggle.common.message.Term;
@@ -10,12 +11,12 @@ import org.waggle.common.recipe.Recipe;
 import org.waggle.common.recipe.RolloutsRecipe;
 import org.waggle.common.spi.Resource;
 import org.waggle.common.spi.Resources.Declared;
-import org.waggle.common.storage.Storage;
 import org.waggle.driver.spark.HadoopSettings;
 import org.waggle.driver.spark.files.ClusterLibraries;
 import org.waggle.driver.spark.files.ClusterResources;
 import org.waggle.driver.spark.files.SharedPaths;
 import org.waggle.driver.train.plan.Lengths;
+import org.waggle.executor.python.PythonCode;
 import org.waggle.executor.vllm.Publications;
 
 /** Prepares the executors for a run: its folders, and the files and models that its recipe declares. */
@@ -28,15 +29,19 @@ public record RunResources(JavaSparkContext spark, RunFolder folder) {
      * @throws org.waggle.common.failure.RunException if an executor cannot read something that the remaining steps need
      */
     public Recipe prepare(Recipe stored, Lengths lengths, int finished) {
-        Storage storage = HadoopSettings.storage(spark);
-        Recipe recipe = new StoredPaths(storage, folder).resolve(stored);
+        return prepare(stored, new StoredCode(HadoopSettings.storage(spark), folder).read(stored), lengths, finished);
+    }
+
+    /** As {@link #prepare(Recipe, Lengths, int)}, with code that the run has not stored yet. */
+    public Recipe prepare(Recipe stored, Map<String, PythonCode> code, Lengths lengths, int finished) {
+        Recipe recipe = new StoredPaths(HadoopSettings.storage(spark), folder).resolve(stored);
         requireFolders(recipe);
         List<PhaseRecipe> remaining = remaining(recipe.phases(), lengths, finished);
         if (finished > 0 && !remaining.isEmpty()) {
             // The run may be resuming on other machines than those that it began on.
             new ClusterLibraries(spark).require(List.of(recipe.rewards(), recipe.environment(), remaining));
         }
-        return new ClusterResources(spark, new StoredCode(storage, folder).read(recipe)).prepare(recipe, declared -> {
+        return new ClusterResources(spark, code).prepare(recipe, declared -> {
             if (declared.owner() instanceof ModelRecipe) {
                 // A resumed run reads its trained weights from a checkpoint.
                 return finished == 0;
@@ -47,7 +52,8 @@ public record RunResources(JavaSparkContext spark, RunFolder folder) {
         });
     }
 
-    private static List<PhaseRecipe> remaining(List<PhaseRecipe> phases, Lengths lengths, int finished) {
+    /** Returns the phases that have steps after {@code finished}. */
+    public static List<PhaseRecipe> remaining(List<PhaseRecipe> phases, Lengths lengths, int finished) {
         long end = 0;
         for (int i = 0; i < phases.size(); i++) {
             long steps = lengths.steps(phases.get(i));

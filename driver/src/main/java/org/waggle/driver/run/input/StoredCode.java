@@ -3,17 +3,20 @@ package org.waggle.driver.run.input;
 import java.io.File;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.apache.hadoop.fs.Path;
 import org.waggle.common.checkpoint.RunFolder;
+import org.waggle.common.message.Term;
+import org.waggle.common.recipe.Recipe;
 import org.waggle.common.spi.Resource;
 import org.waggle.common.spi.Resources;
 import org.waggle.common.storage.Storage;
 import org.waggle.driver.dataset.format.Fingerprint;
 import org.waggle.executor.python.PythonCode;
 
-/** The Python code in a run's folder. Like the data, it is copied once, and the run never reads the original again. */
+/** The Python code in a run's folder. Like the data, it is copied once, and only a correction replaces it. */
 public record StoredCode(Storage storage, RunFolder folder) {
     /**
      * Reads a recipe's code from the original files, keyed by the file names in the recipe.
@@ -26,11 +29,43 @@ public record StoredCode(Storage storage, RunFolder folder) {
 
     /** Copies the recipe's Python code into the run folder, skipping files that are already stored there. */
     public void store(Record recipe) {
-        files(recipe).filter(file -> !storage.exists(path(file))).forEach(file -> {
-            byte[] archive = PythonCode.read(original(file)).archive();
-            storage.makeFolder(folder.code());
-            storage.replace(path(file), archive);
-        });
+        files(recipe).filter(file -> !storage.exists(path(file))).forEach(file -> write(path(file), current(file)));
+    }
+
+    /** Returns a recipe's code as {@link #read(Record)} does, but some of the files as they are now. */
+    public Map<String, PythonCode> readCorrected(Record recipe, Set<String> corrected) {
+        // A pickle is never edited, and is gone once its script has ended.
+        return files(recipe)
+                .collect(Collectors.toMap(
+                        file -> file,
+                        file -> corrected.contains(file) && !file.endsWith(".pkl") ? current(file) : read(file)));
+    }
+
+    /**
+     * Makes this the run's code. What it replaces is moved to the folder {@code replaced}, under its digest.
+     *
+     * @param storeRecipe is called when the code of both the old and the new recipe is there
+     */
+    public void replace(Record before, Map<String, PythonCode> code, Runnable storeRecipe) {
+        List<String> former =
+                files(before).filter(file -> storage.exists(path(file))).toList();
+        Set<String> kept = code.values().stream().map(PythonCode::digest).collect(Collectors.toSet());
+        former.stream()
+                .map(this::read)
+                .filter(old -> !kept.contains(old.digest()))
+                .forEach(old -> write(new Path(folder.code(), "replaced/%s.zip".formatted(old.digest())), old));
+        code.forEach((file, corrected) -> write(path(file), corrected));
+        storeRecipe.run();
+        former.stream().filter(file -> !code.containsKey(file)).map(this::path).forEach(storage::delete);
+    }
+
+    private void write(Path path, PythonCode code) {
+        storage.makeFolder(path.getParent());
+        storage.replace(path, code.archive());
+    }
+
+    private PythonCode current(String file) {
+        return PythonCode.read(original(file));
     }
 
     /** Returns a recipe's code: the stored copy of each file if there is one, else the original. */
@@ -41,20 +76,25 @@ public record StoredCode(Storage storage, RunFolder folder) {
     /** Returns the stored copy of a file if there is one, else the original. */
     public PythonCode read(String file) {
         Path path = path(file);
-        return storage.exists(path)
-                ? PythonCode.checked(storage.read(path), Storage.shown(path))
-                : PythonCode.read(original(file));
+        return storage.exists(path) ? PythonCode.checked(storage.read(path), Storage.shown(path)) : current(file);
     }
 
     /** Returns a warning for each source file that was edited after it was stored. */
     public List<String> hints(Record recipe) {
         return files(recipe)
                 .filter(file -> file.endsWith(".py") && new File(original(file)).canRead())
-                .filter(file -> !read(file).hasSameCode(PythonCode.read(original(file))))
+                .filter(file -> !read(file).hasSameCode(current(file)))
                 .map(file ->
-                        "%s or a module that it imports has changed, but the run uses its stored copy (delete %s to resume with the new code)"
-                                .formatted(file, Storage.shown(path(file))))
+                        "%s or a module that it imports has changed, but the run uses its stored copy (to use the new code, %s)"
+                                .formatted(file, remedy(recipe, file)))
                 .toList();
+    }
+
+    /** A job takes no overrides when it resumes. */
+    private String remedy(Record recipe, String file) {
+        return recipe instanceof Recipe
+                ? "resume with " + Term.CORRECTED_FILE.of(original(file))
+                : "delete " + Storage.shown(path(file));
     }
 
     private String original(String file) {
@@ -70,7 +110,7 @@ public record StoredCode(Storage storage, RunFolder folder) {
     /**
      * Returns the path of a file's stored copy. A hash in the name distinguishes same-named files in different folders.
      */
-    private Path path(String file) {
+    public Path path(String file) {
         String stem = file.substring(file.lastIndexOf('/') + 1).replaceFirst("(?s)\\W.*", "");
         return new Path(
                 folder.code(),

@@ -9,13 +9,12 @@ import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.function.Consumer;
 import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 import org.waggle.common.checkpoint.LedgerEntry;
 import org.waggle.common.checkpoint.Manifest;
-import org.waggle.common.data.GroupSummary;
 import org.waggle.common.data.WeightedSums;
-import org.waggle.common.recipe.AuxiliaryGeneration;
 import org.waggle.common.recipe.NodeRecipe;
 import org.waggle.common.recipe.Recipe;
 import org.waggle.common.storage.JsonLinesLog;
@@ -39,13 +38,13 @@ import org.waggle.driver.train.plan.Schedule;
 import org.waggle.driver.train.plan.Step;
 import org.waggle.driver.train.recovery.StateProtection;
 import org.waggle.driver.train.rollout.StepMetrics;
-import org.waggle.driver.train.script.ScriptChannel;
 import org.waggle.driver.train.stage.GradientStage;
 
 /** Records a run as it trains: metrics, hints, progress, evaluations and checkpoints. */
 public final class RunJournal implements Journal {
 
     private static final double NANOS = 1e9;
+    private static final String SECONDS = "time/step";
 
     private final Recipe recipe;
     private final Recipe run;
@@ -64,6 +63,7 @@ public final class RunJournal implements Journal {
     private final StepListener listener;
     private final List<MetricsLine> lines;
     private @Nullable Unsaved unsaved;
+    private @Nullable Ending ending; // Until it begins to write, which must not be tried twice.
     private WeightedSums sums = new WeightedSums();
     private List<Long> versions = new ArrayList<>();
     private long started;
@@ -114,22 +114,41 @@ public final class RunJournal implements Journal {
             StepListener listener) {}
 
     /** A finished step that has no checkpoint. */
-    private record Unsaved(Step step, Policies policies, ComponentStates states, OptionalInt best) {}
+    private record Unsaved(Step step, Policies policies, ComponentStates states) {}
 
-    /** Saves the last finished step if it has no checkpoint yet. That step's training state must still be intact. */
-    public void save() {
-        save(UnaryOperator.identity());
+    /**
+     * Saves the last step that has made all its updates, after the loop has thrown. Does nothing if that step has a
+     * checkpoint, or if the next one has begun to replace its state.
+     */
+    public void saveIfIntact() {
+        Ending open = ending;
+        if (open != null) {
+            open.postpone();
+        } else if (unsaved != null && !stop.isCommitted()) {
+            save(unsaved, UnaryOperator.identity());
+        }
     }
 
-    private void save(UnaryOperator<Manifest> mark) {
-        Unsaved last = unsaved;
-        if (last != null) {
-            stop.finish();
-            checkpoints.publish(
-                    mark.apply(checkpoints.draft(last.step(), last.policies(), last.states())), last.best(), lengths);
-            unsaved = null;
+    private void save(Unsaved last, UnaryOperator<Manifest> mark) {
+        stop.finish();
+        try {
+            Manifest draft = mark.apply(checkpoints.draft(last.step(), last.policies(), last.states()));
+            // The weights may be why the run fails, so their checkpoint must not displace an earlier one.
+            checkpoints.publish(stop.isRequested() ? draft : draft.forRecovery(), selection.best(), lengths);
+        } finally {
             stop.release();
         }
+    }
+
+    /**
+     * Ends a step whose checkpoint {@linkplain Manifest#awaitsEvaluation awaits its evaluation}.
+     *
+     * @param line the log's last line, which this journal was created without
+     */
+    public void endPostponed(Step step, Policies policies, Manifest checkpoint, MetricsLine line) {
+        started = System.nanoTime() - (long) (line.number(SECONDS).orElse(0) * NANOS);
+        Unsaved state = new Unsaved(step, policies, checkpoints.states(checkpoint));
+        new Ending(state, Experience.Findings.NONE, new TreeMap<>(line.numbers()), checkpoint).complete();
     }
 
     /** Returns whether the listener or early stopping ended training at the latest step. */
@@ -152,11 +171,6 @@ public final class RunJournal implements Journal {
 
     @Override
     public void begin(Step step) {
-        if (step.isEvaluated() && new AuxiliaryGeneration(recipe).evaluatesOnServers()) {
-            // If the servers fail during the evaluation, this step is unfinished and its update has replaced the last
-            // state.
-            save(Manifest::forRecovery);
-        }
         clock.read(step.number() - 1);
         protection.beginStep().ifPresent(display::printLine);
         started = System.nanoTime();
@@ -177,16 +191,18 @@ public final class RunJournal implements Journal {
         numbers.putAll(experience.numbers());
         sums.means().forEach(numbers::putIfAbsent);
         sums.maxima().forEach(numbers::putIfAbsent);
-        timing(step, numbers, experience);
-        numbers.put("completions/count", completions(experience));
+        double seconds = secondsSince(started);
+        Throughput.addTo(numbers, experience, clock.read(step.number()), seconds);
         numbers.put(GradientStage.TOKENS, StepMetrics.tokensSoFar(lines, sums));
         numbers.putAll(memory.resident());
         StepMetrics.addLogged(experience.batch(), numbers);
         consumed(step, experience);
-        Ending ending = new Ending(step, policies, experience, numbers);
+        Ending open =
+                new Ending(new Unsaved(step, policies, experience.states()), experience.findings(), numbers, null);
+        ending = open;
         checkpoints.offer(step.number(), policies);
-        listener.after(ending);
-        ending.complete();
+        listener.after(open);
+        open.complete();
         stop.release();
         stop.check();
     }
@@ -201,16 +217,18 @@ public final class RunJournal implements Journal {
         private final ComponentStates states;
         private final Experience.Findings findings;
         private final Map<String, Double> numbers;
+        private final @Nullable Manifest postponed;
         private boolean evaluated;
         private boolean mustSave;
         private boolean written;
 
-        Ending(Step step, Policies policies, Experience experience, Map<String, Double> numbers) {
-            this.step = step;
-            this.policies = policies;
-            this.states = experience.states();
-            this.findings = experience.findings();
+        Ending(Unsaved state, Experience.Findings findings, Map<String, Double> numbers, @Nullable Manifest postponed) {
+            this.step = state.step();
+            this.policies = state.policies();
+            this.states = state.states();
+            this.findings = findings;
             this.numbers = numbers;
+            this.postponed = postponed;
         }
 
         @Override
@@ -226,9 +244,7 @@ public final class RunJournal implements Journal {
         @Override
         public void evaluate() {
             if (!evaluated) {
-                // A script that was interrupted calls no more rewards, but its step must still be saved.
-                ScriptChannel script = evaluation.context().code().script();
-                script.unlessClosed(() -> evaluation.after(step, policies)).ifPresent(numbers::putAll);
+                numbers.putAll(evaluation.after(step, policies));
                 evaluated = true;
             }
         }
@@ -252,23 +268,33 @@ public final class RunJournal implements Journal {
             if (step.isEvaluated()) {
                 evaluate();
             }
-            protection.endStep(secondsSince(started), versions.size());
+            if (postponed == null) {
+                protection.endStep(secondsSince(started), versions.size());
+            }
             selection.add(line());
             selection.requireMetrics();
             Optional<String> earlyStop = step.isLastOfPhase() ? Optional.empty() : selection.earlyStop();
             if (earlyStop.isPresent()) {
                 endPhase();
             }
+            ending = null;
             OptionalInt best = selection.best();
             Optional<Manifest> checkpoint = draft(best);
-            numbers.put("time/step", secondsSince(started));
-            write(line(), findings);
+            numbers.put(SECONDS, secondsSince(started));
+            write(line(), findings, postponed == null ? log::append : log::replaceLast);
             earlyStop.ifPresent(display::printLine);
             checkpoint.ifPresent(draft -> checkpoints.publish(draft, best, lengths));
-            unsaved = checkpoint.isPresent()
-                    ? null
-                    : new Unsaved(step, withoutExpiringReference(step, policies), states, best);
+            unsaved =
+                    checkpoint.isPresent() ? null : new Unsaved(step, withoutExpiringReference(step, policies), states);
             written = true;
+        }
+
+        /** Saves the step, and leaves the rest to {@link RunJournal#endPostponed}. */
+        void postpone() {
+            numbers.put(SECONDS, secondsSince(started));
+            log.append(line().toJson());
+            findings.warnings().forEach(warning -> console.record(warning, step.number()));
+            RunJournal.this.save(new Unsaved(step, policies, states), Manifest::beforeEvaluation);
         }
 
         private MetricsLine line() {
@@ -280,8 +306,9 @@ public final class RunJournal implements Journal {
          * driver.
          */
         private void endPhase() {
-            lengths = lengths.stoppedAt(step);
-            evaluation.previews().after(new Schedule(run, lengths).at(step.number()), policies);
+            Lengths shortened = lengths.stoppedAt(step);
+            evaluation.previews().after(new Schedule(run, shortened).at(step.number()), policies);
+            lengths = shortened;
             finish();
         }
 
@@ -290,11 +317,12 @@ public final class RunJournal implements Journal {
             boolean isBest = best.isPresent() && best.getAsInt() == step.number();
             boolean isDue = step.isSaved(recipe.checkpoints().every());
             boolean isRegular = mustSave || isDue || isBest || stop.isRequested();
-            if (!isRegular && !protection.needsCheckpoint()) {
+            if (!isRegular && postponed == null && !protection.needsCheckpoint()) {
                 return Optional.empty();
             }
             long start = System.nanoTime();
-            Manifest draft = checkpoints.draft(step, policies, states);
+            Manifest draft =
+                    postponed == null ? checkpoints.draft(step, policies, states) : postponed.afterEvaluation();
             numbers.put("time/checkpoint", secondsSince(start));
             protection.saved();
             return Optional.of(isRegular ? draft : draft.forRecovery());
@@ -316,48 +344,6 @@ public final class RunJournal implements Journal {
         return nodes.size() == 1 ? nodes.firstKey() : MetricsLine.MEAN;
     }
 
-    /** Adds the step's timing and throughput metrics, excluding evaluation and checkpointing. */
-    private void timing(Step step, SortedMap<String, Double> numbers, Experience experience) {
-        double seconds = secondsSince(started);
-        StageClock.Reading reading = clock.read(step.number());
-        reading.secondsByStage().forEach((stage, time) -> numbers.put("time/" + stage, time));
-        numbers.put("time/driver", Math.max(0, seconds - reading.busySeconds()));
-        numbers.put("driver/result_bytes", (double) reading.resultBytes());
-        numbers.put("tokens_per_second", tokens(experience) / seconds);
-        if (!experience.batch().isEmpty()) {
-            numbers.put("selected_ratio", selected(experience));
-        }
-    }
-
-    /** Returns the number of newly sampled completions, which is 0 when replaying recorded ones. */
-    private static double completions(Experience experience) {
-        return !experience.fresh()
-                ? 0
-                : experience.batch().stream()
-                        .mapToInt(group -> group.samples().size())
-                        .sum();
-    }
-
-    private static double tokens(Experience experience) {
-        long trained = experience.plan().totals().stream()
-                .mapToLong(total -> total.tokens())
-                .sum();
-        return experience.batch().isEmpty() ? trained : StepMetrics.tokens(experience.batch());
-    }
-
-    private static double selected(Experience experience) {
-        double all = 0;
-        double picked = 0;
-        for (GroupSummary group : experience.batch()) {
-            for (var sample : group.samples()) {
-                all++;
-                picked +=
-                        experience.plan().updatesOf(group.id(), sample.sample()).isEmpty() ? 0 : 1;
-            }
-        }
-        return picked / all;
-    }
-
     private void consumed(Step step, Experience experience) {
         experience
                 .plan()
@@ -374,13 +360,13 @@ public final class RunJournal implements Journal {
                         .forEach(checkpoints.ledger()::add));
     }
 
-    private void write(MetricsLine line, Experience.Findings findings) {
+    private void write(MetricsLine line, Experience.Findings findings, Consumer<String> logging) {
         List<Warning> begun = new ArrayList<>(hints.next(line));
         begun.addAll(findings.warnings());
         begun.addAll(trackers.drainWarnings());
         MetricsLine complete = line.withHints(begun.stream().map(Warning::text).toList());
         lines.add(complete);
-        log.append(complete.toJson());
+        logging.accept(complete.toJson());
         trackers.show(complete);
         LatestMetrics.ofThisProcess().show(complete);
         display.show(complete);

@@ -187,7 +187,6 @@ public final class Series {
             if (e.kind() != FailureKind.STOPPED || stopped || !clock.isOver()) {
                 throw e;
             }
-            Reports.write(storage, run, lines(run));
         }
     }
 

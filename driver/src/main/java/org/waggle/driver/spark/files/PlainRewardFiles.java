@@ -3,6 +3,7 @@ package org.waggle.driver.spark.files;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Predicate;
 import java.util.stream.Stream;
 import org.apache.hadoop.fs.Path;
 import org.waggle.common.checkpoint.RunFolder;
@@ -23,8 +24,14 @@ import org.waggle.executor.reward.external.PythonReward;
 public record PlainRewardFiles(Storage storage, RunFolder run) {
     /** Records the digests for a new run. */
     public void store(Recipe recipe) {
+        store(recipe, any -> true);
+    }
+
+    /** Records the digests of the files whose names pass a test. */
+    public void store(Recipe recipe, Predicate<String> isCurrent) {
         files(recipe)
-                .forEach(file -> digest(file).ifPresent(digest -> {
+                .filter(file -> isCurrent.test(file.value()))
+                .forEach(file -> digest(file.value()).ifPresent(digest -> {
                     storage.makeFolder(run.code());
                     storage.replace(path(file), digest.getBytes(StandardCharsets.UTF_8));
                 }));
@@ -44,7 +51,7 @@ public record PlainRewardFiles(Storage storage, RunFolder run) {
 
     private boolean isEdited(Declared file) {
         return storage.exists(path(file))
-                && digest(file)
+                && digest(file.value())
                         .filter(now -> !now.equals(new String(storage.read(path(file)), StandardCharsets.UTF_8)))
                         .isPresent();
     }
@@ -53,10 +60,10 @@ public record PlainRewardFiles(Storage storage, RunFolder run) {
         return Resources.of(recipe).stream().filter(declared -> declared.owner() instanceof PythonReward);
     }
 
-    /** Returns empty if the driver cannot read the file, which only the executors need. */
-    private static Optional<String> digest(Declared file) {
+    /** Returns a file's digest; empty if the driver cannot read the file, which only the executors need. */
+    public static Optional<String> digest(String file) {
         try {
-            return Optional.of(PythonCode.read(file.value()).digest());
+            return Optional.of(PythonCode.read(file).digest());
         } catch (RunException e) {
             return Optional.empty();
         }

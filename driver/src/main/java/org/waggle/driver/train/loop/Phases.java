@@ -73,8 +73,6 @@ public final class Phases {
     }
 
     private Policies withNewReference(Policies policies) {
-        // Defer stop requests: freeing the old reference destroys part of the pre-step state.
-        context.stop().commit();
         Policies bare = withoutReference(policies);
         return bare.withReference(Optional.of(initialStage.reference(bare)));
     }

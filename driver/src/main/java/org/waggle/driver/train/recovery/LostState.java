@@ -7,7 +7,7 @@ import org.waggle.common.failure.FailureKind;
 import org.waggle.common.failure.RunException;
 
 /** Detects that Spark has lost state permanently: all replicas of a block, or a shuffle that cannot be recomputed. */
-final class LostState {
+public final class LostState {
     /** Substrings of Spark's error messages. Error condition names are stable across Spark versions. */
     private static final List<String> SIGNS = List.of(
             "CHECKPOINT_RDD_BLOCK_ID_NOT_FOUND",
@@ -33,7 +33,7 @@ final class LostState {
     }
 
     /** Returns the part of Spark's message that indicates lost state, or empty for any other failure. */
-    static Optional<String> sign(Throwable failure) {
+    public static Optional<String> sign(Throwable failure) {
         return Optional.ofNullable(found(failure));
     }
 

@@ -3,7 +3,6 @@ package org.waggle.driver.train.script;
 import com.fasterxml.jackson.databind.JsonNode;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
@@ -86,18 +85,6 @@ public final class ScriptChannel {
     /** Returns the answers that a rollback may need again. */
     public AnsweredBatches answered() {
         return answered;
-    }
-
-    /** Returns the result of work that may call the script; empty if the script has stopped answering meanwhile. */
-    public <R> Optional<R> unlessClosed(Supplier<R> work) {
-        try {
-            return Optional.of(work.get());
-        } catch (RunException e) {
-            if (closed && e.kind() == FailureKind.STOPPED) {
-                return Optional.empty();
-            }
-            throw e;
-        }
     }
 
     /** Returns whether this script calls a channel's function. */

@@ -4,12 +4,18 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.function.Predicate;
+import org.apache.hadoop.fs.Path;
+import org.apache.spark.SparkContext;
 import org.jspecify.annotations.Nullable;
+import org.waggle.common.checkpoint.RunFolder;
 import org.waggle.common.recipe.catalog.MethodKeywords;
 import org.waggle.common.recipe.resolve.Setting;
+import org.waggle.driver.table.ResumableRun;
 import org.waggle.driver.table.TableTraining;
 import org.waggle.executor.engine.config.ConfigCheck;
 import org.waggle.executor.model.ModelSource;
+import org.waggle.service.run.RunDirectory;
 
 /** What Python needs to know to turn keywords into a recipe's overrides. */
 record RecipeCalls(Caller caller) {
@@ -37,6 +43,15 @@ record RecipeCalls(Caller caller) {
         return Setting.named(name)
                 .map(setting -> setting.override(label, value))
                 .orElse(null);
+    }
+
+    /** Returns the run at a path, or else the one with an id. */
+    ResumableRun resumable(String path, String id) {
+        SparkContext context = caller.spark().sparkContext();
+        String listed = RunDirectory.plain(context, new Path(RunDirectory.home(context), "runs")) + "/" + id;
+        Predicate<String> holdsRun = folder -> caller.storage().exists(new RunFolder(caller.path(folder)).recipe());
+        boolean isId = id.matches("[^/]+") && !holdsRun.test(path) && holdsRun.test(listed);
+        return ResumableRun.of(caller.storage(), isId ? listed : path);
     }
 
     String model(String source) {

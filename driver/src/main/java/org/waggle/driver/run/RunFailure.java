@@ -1,0 +1,146 @@
+package org.waggle.driver.run;
+
+import java.util.List;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.apache.spark.api.java.JavaSparkContext;
+import org.waggle.common.checkpoint.CheckpointStore;
+import org.waggle.common.checkpoint.Lease;
+import org.waggle.common.checkpoint.RunFolder;
+import org.waggle.common.failure.FailureKind;
+import org.waggle.common.failure.OneLine;
+import org.waggle.common.failure.RunException;
+import org.waggle.common.message.Term;
+import org.waggle.common.recipe.Recipe;
+import org.waggle.common.storage.Storage;
+import org.waggle.common.warning.Log;
+import org.waggle.driver.observe.metrics.MetricsLine;
+import org.waggle.driver.observe.progress.StrictWarnings;
+import org.waggle.driver.run.input.CodeUse;
+import org.waggle.driver.run.journal.Reports;
+import org.waggle.driver.run.journal.RunJournal;
+import org.waggle.driver.spark.HadoopSettings;
+import org.waggle.driver.train.recovery.LostState;
+import org.waggle.driver.train.recovery.ResumeHint;
+import org.waggle.executor.vllm.NoServerException;
+
+/** What a run does when it fails or is stopped: it saves what it can, and says how to continue. */
+final class RunFailure {
+
+    private final Storage storage;
+    private final RunFolder folder;
+    private final Log log;
+    private final ResumeHint resume;
+    private boolean wasTraining;
+
+    RunFailure(JavaSparkContext spark, RunFolder folder, Log log) {
+        this.storage = HadoopSettings.storage(spark);
+        this.folder = folder;
+        this.log = log;
+        this.resume = ResumeHint.of(folder, spark);
+    }
+
+    /** Runs the training loop. If it throws, saves a checkpoint and the report, and passes the exception on. */
+    void guard(Lease lease, RunJournal journal, Runnable loop) {
+        try {
+            loop.run();
+        } catch (Exception e) {
+            // Includes checked exceptions, which Scala does not declare.
+            wasTraining = true;
+            if (!is(FailureKind.FENCED, e)) {
+                if (LostState.sign(e).isEmpty()) {
+                    save("last finished step", lease, journal::saveIfIntact, e);
+                }
+                save("report", lease, this::writeReport, e);
+            }
+            throw e;
+        }
+    }
+
+    private void writeReport() {
+        List<MetricsLine> lines = Reports.lines(storage, folder);
+        if (!lines.isEmpty()) {
+            Reports.write(storage, folder, lines);
+        }
+    }
+
+    /** A replaced driver must not write, and a second failure must not hide the first. */
+    private void save(String what, Lease lease, Runnable saving, Exception first) {
+        try {
+            lease.check();
+            saving.run();
+        } catch (Exception second) {
+            first.addSuppressed(second);
+            log.accept("The %s could not be saved: %s"
+                    .formatted(
+                            what,
+                            OneLine.of(known(second)
+                                    .map(RunException::getMessage)
+                                    .orElseGet(() -> OneLine.ofRoot(second)))));
+        }
+    }
+
+    /** Returns whether a failure is of a kind, however Spark has wrapped it. */
+    static boolean is(FailureKind kind, Exception failure) {
+        return known(failure).filter(own -> own.kind() == kind).isPresent();
+    }
+
+    /**
+     * Adds a last line on how to continue to a failure of the training loop. For a failure that is not Waggle's own,
+     * which each interface explains in its way, the line is printed instead.
+     *
+     * @return empty if the failure stays as it is
+     */
+    Optional<RunException> withAdvice(Exception failure, Recipe recipe) {
+        Optional<RunException> own = known(failure);
+        if (!wasTraining
+                || is(FailureKind.FENCED, failure)
+                || own.filter(known -> Term.RESUME_RUN.isIn(known.marked())).isPresent()) {
+            return Optional.empty();
+        }
+        Optional<String> advice = advice(failure, recipe);
+        if (own.isEmpty()) {
+            advice.ifPresent(log);
+        }
+        return own.flatMap(known -> advice.map(
+                line -> new RunException(known.kind(), known.marked().stripTrailing() + "\n" + line, failure)));
+    }
+
+    private Optional<String> advice(Exception failure, Recipe recipe) {
+        try {
+            int checkpoint = TrainingRun.newest(new CheckpointStore(storage, folder.checkpoints()));
+            String remedy = remedy(failure, recipe);
+            return checkpoint == 0 && remedy.isEmpty()
+                    ? Optional.empty()
+                    : Optional.of(resume.stopped(checkpoint) + remedy);
+        } catch (RunException unreadable) {
+            failure.addSuppressed(unreadable);
+            return Optional.empty();
+        }
+    }
+
+    private static String remedy(Exception failure, Recipe recipe) {
+        if (NoServerException.in(failure).isPresent()) {
+            return ". To use other servers, add " + Term.SET.of("rollouts.urls=[URL]");
+        }
+        if (!is(FailureKind.INPUT, failure) || StrictWarnings.caused(failure)) {
+            return "";
+        }
+        return CodeUse.in(recipe).stream()
+                .map(use -> use.isReward()
+                        ? ". To correct a Python reward, add " + Term.CORRECTED_REWARD.of()
+                        : ". To correct the environment, add " + Term.CORRECTED_ENVIRONMENT.of())
+                .distinct()
+                .collect(Collectors.joining());
+    }
+
+    private static Optional<RunException> known(Exception failure) {
+        return NoServerException.in(failure)
+                .or(() -> Stream.<Throwable>iterate(failure, Objects::nonNull, Throwable::getCause)
+                        .filter(RunException.class::isInstance)
+                        .map(RunException.class::cast)
+                        .findFirst());
+    }
+}

@@ -1,0 +1,71 @@
+package org.waggle.driver.run.input;
+
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import org.apache.hadoop.fs.Path;
+import org.waggle.common.checkpoint.RunFolder;
+import org.waggle.common.failure.FailureKind;
+import org.waggle.common.failure.RunException;
+import org.waggle.common.recipe.Recipe;
+import org.waggle.common.storage.Json;
+import org.waggle.common.storage.Storage;
+import org.waggle.common.warning.Log;
+import org.waggle.driver.spark.files.PlainRewardFiles;
+
+/** Which version of each Python reward and environment trained which steps of a run. */
+public record CodeHistory(Storage storage, RunFolder folder, Log log) {
+
+    /** Code that was used from {@code step} until the next entry with its recipe key. */
+    record Entry(int step, String key, String file, List<String> functions, String sha256) {
+
+        boolean hasCodeOf(Entry other) {
+            return functions.equals(other.functions) && sha256.equals(other.sha256);
+        }
+    }
+
+    /** Records that a recipe's code trains the steps after {@code finished}. The caller holds the lease. */
+    public void begin(int finished, Recipe recipe) {
+        List<Entry> stored = entries();
+        List<Entry> entries = new ArrayList<>(stored);
+        entries.removeIf(entry -> entry.step() > finished);
+        for (CodeUse use : CodeUse.in(recipe)) {
+            digest(use)
+                    .ifPresent(digest ->
+                            add(new Entry(finished + 1, use.key(), use.file(), use.functions(), digest), entries));
+        }
+        if (!entries.equals(stored)) {
+            storage.makeFolder(folder.code());
+            storage.replace(folder.codeHistory(), Json.page(entries));
+        }
+    }
+
+    private void add(Entry now, List<Entry> entries) {
+        Optional<Entry> before =
+                entries.stream().filter(entry -> entry.key().equals(now.key())).reduce((earlier, later) -> later);
+        if (before.filter(now::hasCodeOf).isEmpty()) {
+            entries.add(now);
+            before.ifPresent(any -> log.note("%s uses other code from step %d on".formatted(now.key(), now.step())));
+        }
+    }
+
+    private Optional<String> digest(CodeUse use) {
+        return use.isStored()
+                ? Optional.of(new StoredCode(storage, folder).read(use.file()).digest())
+                : PlainRewardFiles.digest(use.file());
+    }
+
+    private List<Entry> entries() {
+        Path file = folder.codeHistory();
+        try {
+            return storage.exists(file) ? List.of(Json.as(Json.parse(storage.read(file)), Entry[].class)) : List.of();
+        } catch (IOException e) {
+            throw new RunException(
+                    FailureKind.INPUT,
+                    "Cannot read %s: it is corrupt (delete it to continue without the record of earlier code)"
+                            .formatted(Storage.shown(file)),
+                    e);
+        }
+    }
+}
