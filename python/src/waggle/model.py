@@ -254,6 +254,8 @@ class Model(ml.Model, AssignableParams, JavaMLWritable, MLReadable["Model"]):
     ) -> DataFrame:
         """Adds the log-probability of each row's completion, and a column ending in _reason that explains a missing one.
 
+        A reward model adds its score instead.
+
         Args:
             table, question, precision, quantization: As for `transform`.
             reply: The column of completions; by default "answer", else the one that SFT would train on. Of a column of

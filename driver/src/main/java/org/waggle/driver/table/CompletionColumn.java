@@ -25,12 +25,13 @@ record CompletionColumn(TableInputs inputs, String path) {
      */
     static CompletionColumn of(TableColumns table, InferenceModel model, String input, String reply) {
         Resolved column = table.reply(reply);
-        TableInputs inputs = TableInputs.of(table, model, input);
+        TableInputs inputs = TableInputs.forScoring(table, model, input);
         if (column.below().isEmpty() && isInPrompt(inputs, input, column.path())) {
             StructField[] rest = Stream.of(table.schema().fields())
                     .filter(field -> !field.equals(column.field()))
                     .toArray(StructField[]::new);
-            TableInputs others = TableInputs.of(new TableColumns(new StructType(rest), table.conf()), model, input);
+            TableInputs others =
+                    TableInputs.forScoring(new TableColumns(new StructType(rest), table.conf()), model, input);
             inputs = new TableInputs(table, model, others.roles(), others.others());
         }
         String path = inputs.roles().values().stream()

@@ -59,6 +59,19 @@ record TableInputs(TableColumns table, InferenceModel model, Map<String, String>
      */
     static TableInputs of(TableColumns table, InferenceModel model, String input) {
         model.requireLanguageModel();
+        return inferred(table, model, input);
+    }
+
+    /** As {@link #of}, but also for a reward model. */
+    static TableInputs forScoring(TableColumns table, InferenceModel model, String input) {
+        if (model.spec().isClassifier() && !model.hasSingleScore()) {
+            throw RunException.input(
+                    "Cannot score a table with this model: it has several labels (choose one with: waggle reward '{type: model, model: …, label: …}')");
+        }
+        return model.spec().isClassifier() ? inferred(table, model, input) : of(table, model, input);
+    }
+
+    private static TableInputs inferred(TableColumns table, InferenceModel model, String input) {
         SortedMap<String, String> roles = new TableRoles(table).of(input, model.columns(), hasTemplate(model));
         if (readsImages(model)) {
             imageColumn(table, roles).ifPresent(column -> roles.put(RowTask.IMAGES, column));

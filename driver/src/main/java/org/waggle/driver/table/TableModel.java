@@ -28,6 +28,7 @@ import org.waggle.common.recipe.Quantization;
 import org.waggle.common.spi.DeterministicSampler;
 import org.waggle.common.spi.Sampler;
 import org.waggle.common.storage.Storage;
+import org.waggle.driver.dataset.format.InferenceRows;
 import org.waggle.driver.dataset.scan.InferenceProgress;
 import org.waggle.driver.dataset.source.Source;
 import org.waggle.driver.dataset.validation.RequiredColumns;
@@ -325,12 +326,12 @@ public record TableModel(String key, InferenceModel model, long writtenMillis, i
      * @throws RunException if there is none
      */
     public String reply(Dataset<Row> table, String input) {
-        return CompletionColumn.usual(TableInputs.of(TableColumns.of(table), model, input));
+        return CompletionColumn.usual(TableInputs.forScoring(TableColumns.of(table), model, input));
     }
 
     /**
      * Appends the log-probability at temperature 1 of each row's completion, including its end token, or the reason why
-     * it has none.
+     * it has none. A reward model appends its score instead.
      *
      * @param reply column of completions, as texts or messages; name the conversation column to score its final turns
      * @throws RunException if a column is missing or of another type, or the output's name is taken
@@ -338,21 +339,21 @@ public record TableModel(String key, InferenceModel model, long writtenMillis, i
     public Dataset<Row> scored(Dataset<Row> table, String input, String reply, String output) {
         TableColumns columns = TableColumns.of(table);
         CompletionColumn column = CompletionColumn.of(columns, model, input, reply);
+        InferenceRows rows = column.inputs().rows(RequiredColumns.NONE);
         return mapped(
                 table,
                 column.inputs(),
                 Source.Selection.WITH_ROLE,
                 RowSampling.one(0),
                 columns.withOutput(output, DataTypes.DoubleType).schema(),
-                new CompletionLogProbs(column.inputs().rows(RequiredColumns.NONE), column.path(), column.isDocument()));
+                model.spec().isClassifier()
+                        ? new CompletionRewards(rows, column.path())
+                        : new CompletionLogProbs(rows, column.path(), column.isDocument()));
     }
 
     /** Writes the model and its inference settings, and prints any hint about the export. */
     public void save(ModelExport export) {
-        export.write(model.model(), settings -> {
-                    settings.save(model.precision());
-                    model.saveTraining(settings);
-                })
+        export.write(model.model(), settings -> settings.saveFiles(model.settingsFiles()))
                 .ifPresent(InferenceHints::print);
     }
 

@@ -1,6 +1,7 @@
 package org.waggle.executor.inference;
 
 import java.io.Serializable;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalInt;
@@ -11,8 +12,10 @@ import org.waggle.common.failure.RunException;
 import org.waggle.common.recipe.PromptRecipe;
 import org.waggle.common.recipe.Quantization;
 import org.waggle.common.recipe.resolve.CompletionLimits;
+import org.waggle.common.recipe.resolve.StoredPrompts;
 import org.waggle.executor.engine.Activations;
 import org.waggle.executor.engine.ComputeSettings;
+import org.waggle.executor.engine.config.ClassifierConfig;
 import org.waggle.executor.model.Model;
 import org.waggle.executor.model.QuantizedModels;
 import org.waggle.executor.model.SavedSettings;
@@ -42,8 +45,32 @@ public record InferenceModel(
 
     /** Saves the columns and the limits of training with an export. */
     public void saveTraining(SavedSettings settings) {
-        settings.saveColumns(columns);
-        Optional.ofNullable(limits).ifPresent(new SavedLimits(settings.storage(), settings.folder())::write);
+        settings.saveFiles(trainingFiles());
+    }
+
+    /**
+     * Returns the files, by name, of the settings that a checkpoint takes from its run: columns, limits and precision.
+     */
+    public Map<String, String> settingsFiles() {
+        Map<String, String> files = trainingFiles();
+        files.put(SavedSettings.PRECISION_FILE, precision.name().toLowerCase(Locale.ROOT));
+        return files;
+    }
+
+    private Map<String, String> trainingFiles() {
+        Map<String, String> files = new TreeMap<>();
+        if (!columns.isEmpty()) {
+            files.put(SavedSettings.COLUMNS_FILE, StoredPrompts.writeColumns(columns));
+        }
+        Optional.ofNullable(limits).ifPresent(known -> files.put(SavedSettings.LIMITS_FILE, known.write()));
+        return files;
+    }
+
+    /** Returns whether this is a reward model with one output, or with an ensemble of heads. */
+    public boolean hasSingleScore() {
+        return spec().isClassifier()
+                && (spec().text().values() == 1
+                        || ClassifierConfig.of(spec().files()).isEnsemble());
     }
 
     /** Returns the model's shape, files and prompt settings. */

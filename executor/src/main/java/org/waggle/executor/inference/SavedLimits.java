@@ -24,10 +24,6 @@ record SavedLimits(Storage storage, Path folder) {
                 .flatMap(recipe -> CompletionLimits.ofRun(Storage.shown(recipe), text(recipe), folder.getName()));
     }
 
-    void write(CompletionLimits limits) {
-        storage.replace(file(), limits.write().getBytes(StandardCharsets.UTF_8));
-    }
-
     private Path file() {
         return new Path(folder, SavedSettings.LIMITS_FILE);
     }

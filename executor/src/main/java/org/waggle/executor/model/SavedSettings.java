@@ -1,7 +1,6 @@
 package org.waggle.executor.model;
 
 import java.nio.charset.StandardCharsets;
-import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Stream;
@@ -32,8 +31,11 @@ public record SavedSettings(Storage storage, Path folder) {
     /** File name of the length limit and the stop strings of training. */
     public static final String LIMITS_FILE = "waggle_limits.yaml";
 
-    static final String COLUMNS_FILE = "waggle_columns.yaml";
-    static final String PRECISION_FILE = "waggle_precision.txt";
+    /** File name of the columns of training. */
+    public static final String COLUMNS_FILE = "waggle_columns.yaml";
+
+    /** File name of the precision for inference. */
+    public static final String PRECISION_FILE = "waggle_precision.txt";
 
     /**
      * Name of the file which records that an adapter was trained on a quantized base. It is separate because PEFT warns
@@ -106,7 +108,7 @@ public record SavedSettings(Storage storage, Path folder) {
                 : new PromptRecipe.Chat("", Map.of());
     }
 
-    /** Returns the precision that {@link #save} recorded. */
+    /** Returns the precision that was saved with the model. */
     public Optional<Precision> precision() {
         return text(PRECISION_FILE)
                 .map(name -> Stream.of(Precision.values())
@@ -115,13 +117,6 @@ public record SavedSettings(Storage storage, Path folder) {
                         .orElseThrow(() -> RunException.input(
                                 "Cannot read %s: unknown precision (must be float32 or bfloat16)",
                                 shown(PRECISION_FILE))));
-    }
-
-    /** Records the precision for inference. */
-    public void save(Precision precision) {
-        storage.replace(
-                new Path(folder, PRECISION_FILE),
-                precision.name().toLowerCase(Locale.ROOT).getBytes(StandardCharsets.UTF_8));
     }
 
     /**
@@ -137,13 +132,9 @@ public record SavedSettings(Storage storage, Path folder) {
                 .orElse(Map.of());
     }
 
-    /** Records the columns that training read, if it read a dataset. */
-    public void saveColumns(Map<String, String> columns) {
-        if (!columns.isEmpty()) {
-            storage.replace(
-                    new Path(folder, COLUMNS_FILE),
-                    StoredPrompts.writeColumns(columns).getBytes(StandardCharsets.UTF_8));
-        }
+    /** Writes files of settings, given as texts by name. */
+    public void saveFiles(Map<String, String> files) {
+        files.forEach((name, text) -> storage.replace(new Path(folder, name), text.getBytes(StandardCharsets.UTF_8)));
     }
 
     private Optional<String> text(String name) {

@@ -26,6 +26,7 @@ import org.waggle.executor.inference.JudgeModel;
 import org.waggle.executor.inference.ModelJudge;
 import org.waggle.executor.inference.Prompting;
 import org.waggle.executor.policy.ModelSpec;
+import org.waggle.executor.policy.OpenPolicy;
 import org.waggle.executor.task.PromptTemplate;
 import org.waggle.executor.task.Rephrased;
 
@@ -247,6 +248,27 @@ public record ModelReward(
     @Override
     public Scores score(Group group, StepContext context) {
         return opened().use(open -> new RewardScorer(this, open).score(templated(group.problem()), texts(group)));
+    }
+
+    /** Scores a completion with a model that is already open, as this reward does by default. */
+    public static double logit(OpenPolicy model, Problem problem, String completion) {
+        ModelReward defaults = new ModelReward(
+                model.spec().name(),
+                Prompting.AUTO,
+                "{prompt}",
+                Precision.FLOAT32,
+                1,
+                "",
+                Output.LOGIT,
+                Heads.AUTO,
+                "",
+                OfSteps.LEAST,
+                EncoderInput.AUTO,
+                false,
+                Quantization.AUTO);
+        return new RewardScorer(defaults, model)
+                .score(problem, List.of(completion))
+                .values()[0];
     }
 
     /** A completion's score as log-odds, and the final hidden state that it was read from, [hidden]. */
