@@ -19,6 +19,7 @@ def spark() -> Iterator[SparkSession]:
         spark_ui_enabled="false",
         spark_driver_extraJavaOptions=options,
         spark_python_daemon_module="unzipped_daemon",
+        spark_executorEnv_MLFLOW_DISABLE_TELEMETRY="true",
         spark_executorEnv_PYTHONPATH=Path(__file__).parent / "workers",
     )
     yield session

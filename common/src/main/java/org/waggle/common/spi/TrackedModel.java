@@ -2,20 +2,46 @@ package org.waggle.common.spi;
 
 import java.io.InputStream;
 import java.util.List;
+import java.util.Map;
 
 /**
  * A model in Hugging Face layout, or in a swarm the models of all nodes.
  *
  * @param step the step after which it was saved
+ * @param signatures by model name; a model that batch inference cannot run has none
  */
-public record TrackedModel(int step, List<File> files) {
+public record TrackedModel(int step, List<File> files, Map<String, Signature> signatures) {
     public TrackedModel {
         files = List.copyOf(files);
+        signatures = Map.copyOf(signatures);
+    }
+
+    /** Creates a model without signatures. */
+    public TrackedModel(int step, List<File> files) {
+        this(step, files, Map.of());
     }
 
     /** Returns the total size of the files. */
     public long bytes() {
         return files.stream().mapToLong(File::bytes).sum();
+    }
+
+    /**
+     * How batch inference calls a model.
+     *
+     * @param required the columns that every row needs, those of the prompt first
+     * @param optional the other columns that it reads
+     * @param scores whether it scores the column {@code completion} instead of generating
+     * @param stop its default stop strings
+     * @param release the version of Waggle to run it with
+     */
+    public record Signature(
+            List<String> required, List<String> optional, boolean scores, List<String> stop, String release) {
+        public Signature {
+            required = List.copyOf(required);
+            optional = List.copyOf(optional);
+            stop = List.copyOf(stop);
+        }
     }
 
     /** A file of a model. */

@@ -53,7 +53,7 @@ public final class Trackers {
     private static final Duration PATIENCE = Duration.ofSeconds(60);
     private static final long MIN_BYTES_PER_SECOND = 1_000_000;
 
-    private final Storage storage;
+    private final FinalModel finalModel;
     private final Queue<String> drainMessages = new ConcurrentLinkedQueue<>();
 
     private final List<TrackerQueue> queues;
@@ -64,7 +64,7 @@ public final class Trackers {
 
     /** Starts the recipe's trackers for the run in a folder. */
     public Trackers(Recipe recipe, RunFolder folder, Storage storage) {
-        this.storage = storage;
+        finalModel = new FinalModel(storage, recipe.engine().precision());
 
         if (recipe.trackers().isEmpty()) {
             queues = List.of();
@@ -155,11 +155,7 @@ public final class Trackers {
             return;
         }
         try {
-            TrackedModel model = new TrackedModel(
-                    step,
-                    folders.stream()
-                            .flatMap(folder -> ModelFile.of(storage, folder).stream())
-                            .toList());
+            TrackedModel model = finalModel.of(step, folders);
             modelBytes = model.bytes();
             add(new TrackerEvent.Model(model));
         } catch (RunException e) {

@@ -7,6 +7,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
+import org.waggle.common.failure.RunException;
 import org.waggle.common.spi.RunEnd;
 import org.waggle.common.spi.TrackedModel;
 import org.waggle.common.spi.TrackedSample;
@@ -22,7 +23,6 @@ final class MlflowSession implements TrackingSession {
     private static final int MAX_METRICS = 1000;
     private static final String TABLE = "samples.json";
     private static final String TABLES = "mlflow.loggedArtifacts";
-    private static final String MODEL = "waggle.model";
 
     private final Mlflow settings;
     private final Server server;
@@ -44,14 +44,40 @@ final class MlflowSession implements TrackingSession {
         List<ObjectNode> metrics = new ArrayList<>();
         for (TrackedStep step : steps) {
             step.numbers().forEach((name, number) -> {
-                String key = MetricNames.allowed(name);
-                if (newest.getOrDefault(key, 0L) < step.number()) {
+                String usual = MetricNames.allowed(name);
+                String key = newest.containsKey(MetricNames.flat(usual)) ? MetricNames.flat(usual) : usual;
+                if (!newest.containsKey(key) && MetricNames.nests(key, newest.keySet())) {
+                    flush(metrics);
+                    newest.put(logNested(step, key, number), (long) step.number());
+                } else if (newest.getOrDefault(key, 0L) < step.number()) {
                     newest.put(key, (long) step.number());
                     metrics.add(metric(step, key, number));
                 }
             });
         }
+        flush(metrics);
+    }
+
+    private void flush(List<ObjectNode> metrics) {
         server.log(run.id(), "metrics", metrics, MAX_METRICS);
+        metrics.clear();
+    }
+
+    /**
+     * Logs the first value of a metric, and returns the name that the server took. A file store, the default of MLflow
+     * 2, cannot hold both {@code a} and {@code a/b}, and says so only by quoting ENOTDIR or EISDIR.
+     */
+    private String logNested(TrackedStep step, String key, double number) {
+        try {
+            server.log(run.id(), "metrics", List.of(metric(step, key, number)), 1);
+            return key;
+        } catch (RunException e) {
+            if (!String.valueOf(e.getMessage()).matches(".*\\[Errno 2[01]].*")) {
+                throw e;
+            }
+            server.log(run.id(), "metrics", List.of(metric(step, MetricNames.flat(key), number)), 1);
+            return MetricNames.flat(key);
+        }
     }
 
     private static ObjectNode metric(TrackedStep step, String key, double number) {
@@ -76,16 +102,14 @@ final class MlflowSession implements TrackingSession {
         if (!rows.has(step)) {
             rows.add(step, samples);
             artifacts().write(TABLE, rows.toJson());
-            tag(TABLES, tables());
+            server.tag(run.id(), TABLES, tables());
         }
     }
 
     @Override
     public void model(TrackedModel model) {
-        String step = "after step " + model.step();
-        if (settings.model() && !step.equals(run.tags().get(MODEL))) {
-            model.files().forEach(artifacts()::write);
-            tag(MODEL, step);
+        if (settings.model()) {
+            new ModelUpload(server, run, artifacts()).send(model);
         }
     }
 
@@ -99,10 +123,6 @@ final class MlflowSession implements TrackingSession {
         server.post(
                 "runs/update",
                 named().put("status", status).put("end_time", Instant.now().toEpochMilli()));
-    }
-
-    private void tag(String key, String value) {
-        server.post("runs/set-tag", named().put("key", key).put("value", value));
     }
 
     private ObjectNode named() {

@@ -92,6 +92,12 @@ final class Server {
         }
     }
 
+    void tag(String run, String key, String value) {
+        post(
+                "runs/set-tag",
+                JSON.createObjectNode().put("run_id", run).put("key", key).put("value", value));
+    }
+
     String artifact(String path) {
         return accepted(sent(request(ARTIFACTS + encoded(path), PATIENCE).GET()));
     }

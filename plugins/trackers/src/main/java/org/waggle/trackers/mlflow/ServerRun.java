@@ -98,9 +98,7 @@ record ServerRun(String id, String artifacts, Map<String, Long> newest, Map<Stri
             return created(
                     server, found.path("info").path(EXPERIMENT_ID).asText(), run, Map.of("mlflow.parentRunId", id));
         }
-        server.post(
-                "runs/set-tag",
-                Server.JSON.createObjectNode().put(RUN_ID, id).put("key", OWNER).put("value", run.name()));
+        server.tag(id, OWNER, run.name());
         return found;
     }
 

@@ -33,6 +33,8 @@ final class FakeServer implements AutoCloseable {
     String authorization = "";
     String workspace = "";
     String artifactUri = "mlflow-artifacts:/7/r1/artifacts";
+    String versions = "{}";
+    boolean isFileStore;
     int refusal;
 
     private final HttpServer server;
@@ -59,7 +61,7 @@ final class FakeServer implements AutoCloseable {
                         ? artifact(exchange.getRequestMethod(), path.substring(ARTIFACTS.length()), body)
                         : call(path.replace("/api/2.0/mlflow/", ""), body.isEmpty() ? "{}" : body);
         int status = refusal > 0 ? refusal : answer.contains("RESOURCE_DOES_NOT_EXIST") ? 404 : 200;
-        exchange.sendResponseHeaders(status, 0);
+        exchange.sendResponseHeaders(answer.contains("[Errno") ? 500 : status, 0);
         exchange.getResponseBody().write(answer.getBytes(UTF_8));
         exchange.close();
     }
@@ -93,6 +95,7 @@ final class FakeServer implements AutoCloseable {
                 tags.put(value.path("key").asText(), value.path("value").asText());
                 yield "{}";
             }
+            case "model-versions/search" -> versions;
             case "runs/log-batch" -> log(value);
             default -> throw new IllegalStateException(name);
         };
@@ -104,6 +107,11 @@ final class FakeServer implements AutoCloseable {
     }
 
     private String log(JsonNode value) {
+        if (isFileStore
+                && value.path("metrics").findValuesAsText("key").stream()
+                        .anyMatch(key -> newest.keySet().stream().anyMatch(file -> key.startsWith(file + "/")))) {
+            return "{\"message\": \"[Errno 20] Not a directory\"}";
+        }
         value.path("params")
                 .forEach(one -> parameters.put(
                         one.path("key").asText(), one.path("value").asText()));

@@ -133,6 +133,39 @@ class MlflowTest {
     }
 
     @Test
+    void aLaterModelReplacesTheEarlierOneUnlessThatIsRegistered() {
+        opened().model(model(1));
+        opened().model(model(2));
+        assertThat(server.tags).containsEntry("waggle.model.uri", "runs:/r1/policy");
+
+        server.versions = "{\"model_versions\": [{}]}";
+        server.artifacts.clear();
+        opened().model(model(3));
+        assertThat(server.artifacts).containsOnlyKeys("policy-step-3/config.json");
+        assertThat(server.tags).containsEntry("waggle.model.uri", "runs:/r1/policy-step-3");
+    }
+
+    @Test
+    void aModelThatAnEarlierReleaseUploadedIsSentAgain() {
+        server.tags.put("waggle.model", "after step 9");
+
+        opened().model(model(9));
+
+        assertThat(server.artifacts).containsOnlyKeys("policy/config.json");
+    }
+
+    @ParameterizedTest
+    @CsvSource({"false, std/exact", "true, std.exact"})
+    void aMetricBelowAnotherIsRenamedOnlyForAFileStore(boolean isFileStore, String name) {
+        server.isFileStore = isFileStore;
+
+        opened().steps(List.of(step(1, "std", 1), step(1, "std/exact", 2)));
+        opened().steps(List.of(step(1, "std/exact", 2), step(2, "std/exact", 3)));
+
+        assertThat(server.metrics).containsExactly("1 std 1.0", "1 " + name + " 2.0", "2 " + name + " 3.0");
+    }
+
+    @Test
     void whatIsSwitchedOffIsNotSent() {
         TrackingSession session = new Mlflow(server.uri(), "hive", false, false)
                 .open(files.run(0), new MlflowEnvironment(Map.of("MLFLOW_EXPERIMENT_NAME", "other")));

@@ -1,0 +1,63 @@
+package org.waggle.driver.report.track;
+
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+import org.waggle.common.recipe.resolve.CompletionLimits;
+import org.waggle.common.spi.TrackedModel.Signature;
+import org.waggle.driver.dataset.format.InferenceRows;
+import org.waggle.driver.dataset.schema.ColumnTemplate;
+import org.waggle.driver.spark.Release;
+import org.waggle.executor.engine.TextShape;
+import org.waggle.executor.inference.InferenceModel;
+import org.waggle.executor.task.RowTask;
+
+/** Derives the columns that batch inference reads from those that a model was trained on. */
+final class ModelSignatures {
+    private ModelSignatures() {}
+
+    /** Returns a model's signature; empty unless it gives a row a completion or a single score. */
+    static Optional<Signature> of(InferenceModel model) {
+        boolean scores = model.spec().isClassifier();
+        if (!(model.spec().shape() instanceof TextShape) || (scores && !model.hasSingleScore())) {
+            return Optional.empty();
+        }
+        List<String> stop = Optional.ofNullable(model.limits())
+                .filter(limits -> !limits.ofEpisodes())
+                .map(CompletionLimits::stop)
+                .orElse(List.of());
+        return Optional.of(of(model.columns(), scores, stop));
+    }
+
+    static Signature of(Map<String, String> roles, boolean scores, List<String> stop) {
+        List<String> prompt = ColumnTemplate.paths(
+                roles.getOrDefault(RowTask.PROMPT, roles.getOrDefault(RowTask.MESSAGES, RowTask.PROMPT)));
+        List<String> required = new ArrayList<>(prompt);
+        required.removeIf(path -> path.contains("."));
+        Map<String, String> parts = new TreeMap<>(InferenceRows.STANDARD_PARTS);
+        parts.putAll(InferenceRows.promptInputs(roles));
+        if (scores) {
+            required.add(RowTask.COMPLETION);
+        }
+        List<String> optional = Stream.concat(
+                        Stream.of(prompt), parts.values().stream().map(ColumnTemplate::paths))
+                .flatMap(Collection::stream)
+                .flatMap(ModelSignatures::holders)
+                .distinct()
+                .filter(column -> !required.contains(column))
+                .toList();
+        return new Signature(required, optional, scores, stop, Release.CURRENT.version());
+    }
+
+    /** Returns the columns that may hold a path: a dot either selects a field or is part of a name. */
+    private static Stream<String> holders(String path) {
+        return IntStream.rangeClosed(1, path.length())
+                .filter(end -> end == path.length() || path.charAt(end) == '.')
+                .mapToObj(end -> path.substring(0, end));
+    }
+}

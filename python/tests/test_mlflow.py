@@ -1,0 +1,213 @@
+"""Runs log to a real MLflow server, and MLflow's own client loads, registers and serves their models."""
+
+import json
+import os
+import shutil
+import signal
+import socket
+import subprocess
+import sys
+import time
+from contextlib import contextmanager, suppress
+
+import pandas as pd
+import psutil
+import pytest
+import requests
+import waggle
+from test_manual import TINY_MODEL, example
+
+QUESTIONS = [f"What is {number} + 1?" for number in range(8)]
+ROWS = [{"ask": question} for question in QUESTIONS[:3]]
+CHAT = [{"role": "system", "content": "Be brief."}, {"role": "user", "content": "Hello"}]
+SAMPLING = {"temperature": 1.0, "seed": 7, "max_tokens": 12}
+
+
+@contextmanager
+def serving(*arguments, folder):
+    """Runs a server of MLflow's command line, and yields its URL."""
+    with socket.create_server(("127.0.0.1", 0)) as free:
+        port = free.getsockname()[1]
+    url, deadline = f"http://127.0.0.1:{port}", time.monotonic() + 600
+    command = [sys.executable, "-m", "mlflow", *arguments, "--host", "127.0.0.1", "--port", str(port), "--workers", "1"]
+    with subprocess.Popen(command, cwd=folder, start_new_session=True) as server:
+        try:
+            while not is_healthy(url):
+                assert server.poll() is None and time.monotonic() < deadline
+                time.sleep(0.5)
+            yield url
+        finally:
+            with suppress(ProcessLookupError):
+                os.killpg(server.pid, signal.SIGKILL)
+
+
+def is_healthy(url):
+    with suppress(requests.ConnectionError):
+        return requests.get(f"{url}/health").ok
+
+
+@pytest.fixture(scope="module")
+def mlflow(spark, tmp_path_factory):
+    with pytest.MonkeyPatch.context() as patch:
+        for name in [name for name in os.environ if name.startswith("MLFLOW_")]:
+            patch.delenv(name)
+        patch.setenv("MLFLOW_DISABLE_TELEMETRY", "true")
+        patch.setenv("MLFLOW_MODEL_CATALOG_URI", "")
+        patch.setenv("MLFLOW_SERVER_ENABLE_JOB_EXECUTION", "false")
+        patch.setenv("PATH", os.path.dirname(sys.executable), prepend=os.pathsep)
+        with serving("server", "--backend-store-uri", "sqlite:///mlflow.db", folder=tmp_path_factory.mktemp("mlflow")) as url:
+            patch.setenv("MLFLOW_TRACKING_URI", url)
+            import mlflow
+
+            yield mlflow
+
+
+def run_id(folder):
+    (only,) = json.loads((folder / "mlflow.json").read_text()).values()
+    return only
+
+
+def answers(model, rows, **params):
+    return [row.answer for row in model.transform(rows, **params).collect()]
+
+
+@pytest.fixture(scope="module")
+def trained(mlflow, tmp_path_factory):
+    """A model and its MLflow run. Its column, precision and limits are not the defaults, and its run folder has moved."""
+    folder = tmp_path_factory.mktemp("trained")
+    waggle.Grpo(
+        TINY_MODEL,
+        reward=lambda completions, **_: [float(len(str(each))) for each in completions],
+        max_steps=1,
+        num_generations=2,
+        max_completion_length=5,
+        bf16=True,
+        settings={"task.columns": {"prompt": "ask"}, "phases.grpo.sampler.settings.stop": ["e"]},
+        report_to="mlflow",
+        output_dir=folder / "run",
+    ).fit([{"ask": question} for question in QUESTIONS])
+    moved = (folder / "run").rename(folder / "moved")
+    return waggle.Model.load(moved), run_id(moved)
+
+
+@pytest.fixture(scope="module")
+def loaded(mlflow, trained):
+    return mlflow.pyfunc.load_model(f"runs:/{trained[1]}/policy")
+
+
+@pytest.mark.parametrize("params", [{}, SAMPLING, SAMPLING | {"stop": [], "top_k": 5, "top_p": 0.9, "min_p": 0.01}])
+def test_predict_answers_as_transform_does(trained, loaded, params):
+    table = pd.DataFrame({"ask": QUESTIONS[:3], "system": ["Be brief.", None, "Count."]}, index=[7, 3, 5])
+
+    result = loaded.predict(table, params=params)
+
+    assert result.answer.tolist() == answers(trained[0], table, **params)
+    assert result.answer_reason.isna().all()
+    assert result.index.tolist() == [7, 3, 5]
+
+
+def test_the_downloaded_model_keeps_the_precision_of_training(mlflow, trained):
+    copy = waggle.Model.load(mlflow.artifacts.download_artifacts(f"runs:/{trained[1]}/policy"))
+    rows = [{"ask": QUESTIONS[0], "answer": "1"}]
+
+    assert copy.score(rows).first() == trained[0].score(rows).first() != copy.score(rows, precision="float32").first()
+
+
+@pytest.mark.parametrize(
+    ("given", "prompts"),
+    [("Hello", ["Hello"]), (QUESTIONS[:2], QUESTIONS[:2]), (CHAT, [CHAT]), ([CHAT, CHAT[1:]], [CHAT, CHAT[1:]])],
+)
+def test_a_dict_holds_one_or_several_texts_or_conversations(trained, loaded, given, prompts):
+    expected = answers(trained[0], [{"ask": prompt} for prompt in prompts], **SAMPLING)
+
+    assert loaded.predict({"ask": given}, params=SAMPLING).answer.tolist() == expected
+
+
+def test_bad_input_is_explained_and_leaves_the_model_usable(loaded):
+    with pytest.raises(waggle.Error, match="Invalid max"):
+        loaded.predict(ROWS, params={"max_tokens": 10**6})
+    with pytest.raises(waggle.Error, match="its lists differ in length"):
+        loaded.predict({"ask": ["a", "b"], "system": ["c"]})
+
+    assert loaded.predict([{"ask": None}, *ROWS]).answer_reason.dropna().to_dict() == {0: "no text"}
+    assert loaded.predict(pd.DataFrame({"ask": []})).shape == (0, 2)
+
+
+def test_a_killed_model_process_is_replaced(loaded):
+    before = loaded.predict(ROWS)
+    (child,) = [each for each in psutil.Process().children() if "_local_inference" in " ".join(each.cmdline())]
+    child.kill()
+
+    with pytest.raises(waggle.Error, match="the model's process ended"):
+        loaded.predict(ROWS)
+    assert loaded.predict(ROWS).equals(before)
+
+
+def test_the_manual_registers_a_model_and_loads_it_by_alias(trained):
+    names = {"run_id": trained[1]}
+
+    exec(example("docs/deploy/monitoring.md", "register_model").replace('"question"', '"ask"'), names)
+
+    assert names["result"].answer.tolist() == answers(trained[0], [{"ask": "2+2="}, {"ask": "3+4="}], max_tokens=8)
+
+
+def test_mlflow_serves_the_model_over_http(trained, tmp_path):
+    with serving("models", "serve", "-m", f"runs:/{trained[1]}/policy", "--env-manager", "local", folder=tmp_path) as url:
+        for key, rows in [("dataframe_records", ROWS), ("inputs", [{"ask": CHAT}])]:
+            reply = requests.post(f"{url}/invocations", json={key: rows, "params": SAMPLING}).json()
+
+            expected = [{"answer": text, "answer_reason": None} for text in answers(trained[0], rows, **SAMPLING)]
+            assert reply == {"predictions": expected}
+
+
+def test_a_spark_udf_answers_as_transform_does(mlflow, spark, trained):
+    udf = mlflow.pyfunc.spark_udf(spark, f"runs:/{trained[1]}/policy", params=SAMPLING)
+
+    rows = spark.createDataFrame(ROWS).coalesce(1).select(udf("ask").alias("result")).collect()
+
+    assert [tuple(row.result) for row in rows] == [(text, None) for text in answers(trained[0], ROWS, **SAMPLING)]
+
+
+def test_a_registered_adapter_outlives_its_base_its_run_and_further_training(mlflow, tmp_path):
+    base, run = shutil.copytree(TINY_MODEL, tmp_path / "base"), tmp_path / "run"
+    (base / "private.json").write_text("{}")
+    prompts = [{"prompt": question} for question in QUESTIONS]
+    trainer = waggle.Sft(
+        base, lora=2, quantization="nf4", learning_rate=0.1, max_steps=1, batch_size=4, report_to="mlflow", output_dir=run
+    )
+    first = answers(trainer.fit([row | {"completion": "yes"} for row in prompts]), prompts, **SAMPLING)
+    logged = run_id(run)
+    mlflow.register_model(f"runs:/{logged}/policy", "adapter")
+    second = answers(waggle.resume(run, max_steps=3), prompts, **SAMPLING)
+    shutil.rmtree(base)
+    shutil.rmtree(run)
+
+    assert first != second
+    for uri, expected in [("models:/adapter/1", first), (mlflow.get_run(logged).data.tags["waggle.model.uri"], second)]:
+        assert mlflow.pyfunc.load_model(uri).predict(prompts, params=SAMPLING).answer.tolist() == expected
+    assert "policy/base/private.json" not in [file.path for file in mlflow.MlflowClient().list_artifacts(logged, "policy/base")]
+
+
+def test_a_reward_model_predicts_the_logits_of_transformers(mlflow, tmp_path):
+    from transformers import AutoModelForSequenceClassification, AutoTokenizer
+
+    trainer = waggle.RewardModel(
+        TINY_MODEL, learning_rate=0.01, max_steps=2, batch_size=4, bf16=False, report_to="mlflow", output_dir=tmp_path / "run"
+    )
+    model = trainer.fit([{"prompt": question, "chosen": "yes", "rejected": "no"} for question in QUESTIONS])
+    folder = mlflow.artifacts.download_artifacts(mlflow.get_run(run_id(tmp_path / "run")).data.tags["waggle.model.uri"])
+    rows = [{"prompt": CHAT, "completion": text} for text in ("yes", "no", "long " * 20000)]
+
+    result = mlflow.pyfunc.load_model(folder).predict(rows)
+
+    assert result.score.tolist()[:2] == [row.score for row in model.score(rows).collect()[:2]]
+    assert "context length" in result.score_reason[2]
+    tokenizer, reference = AutoTokenizer.from_pretrained(folder), AutoModelForSequenceClassification.from_pretrained(folder)
+    for text, score in zip(("yes", "no"), result.score, strict=False):
+        tokens = tokenizer.apply_chat_template([*CHAT, {"role": "assistant", "content": text}], return_tensors="pt")
+        assert score == pytest.approx(reference(**tokens).logits.item(), abs=1e-5)
+    assert result.score[0] != result.score[1]
+    with pytest.raises(waggle.Error, match="it is a reward model"):
+        model.transform(rows)
+    with pytest.raises(waggle.Error, match="it has several labels"):
+        waggle.Model.load(TINY_MODEL.parent / "two-labels").score(rows)
