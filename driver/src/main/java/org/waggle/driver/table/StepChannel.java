@@ -78,7 +78,7 @@ public final class StepChannel implements StepListener {
             nextRequest();
             replies.add(plan(schedule, finished));
             nextRequest();
-        } else if (owesReply && finished >= announced) {
+        } else if (owesReply && !closed && finished >= announced) {
             throw new RunException(
                     FailureKind.LOST,
                     "Cannot evaluate step %d: executors were lost after its checkpoint (resume the run)"
