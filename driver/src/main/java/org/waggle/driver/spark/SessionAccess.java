@@ -22,6 +22,7 @@ final class SessionAccess implements AutoCloseable {
         SessionAccess access = new SessionAccess(context);
         if (!context.isStopped()) {
             startEndpoints(context);
+            SecretSettings.protect(session);
             context.setLocalProperty(SessionTag.PROPERTY, SessionTag.of(session).id());
         }
         return access;
@@ -29,6 +30,7 @@ final class SessionAccess implements AutoCloseable {
 
     /** This suffices for a context with only one session. The endpoints stop with the context. */
     static void startEndpoints(SparkContext context) {
+        SecretSettings.protect(context);
         SettingsEndpoint.offer(context.env());
         SessionVariables.offer(context.env());
         SparkPythons.offer(context.env());

@@ -77,6 +77,7 @@ public final class SparkDefaults {
         settings.forEach(conf::set);
         Map<String, String> defaults = new TreeMap<>(SHARED);
         defaults.putAll(forExecutors(conf));
+        defaults.putAll(SecretSettings.settings(conf));
         defaults.keySet().removeIf(conf::contains);
         return defaults;
     }

@@ -43,7 +43,8 @@ public final class SparkSessions {
         SparkDefaults.addForTraining(conf);
         KryoTypes.addTo(conf);
         return started(conf, () -> {
-            JavaSparkContext context = new JavaSparkContext(conf);
+            JavaSparkContext context =
+                    new JavaSparkContext(conf.contains(UiAddress.SETTING) ? new UiAddress(conf) : conf);
             requireAnswer(context.sc());
             SessionAccess.startEndpoints(context.sc());
             return context;
@@ -220,6 +221,7 @@ public final class SparkSessions {
             conf.remove(TaskGpus.AMOUNT).remove(TaskGpus.TASK_AMOUNT);
         }
         SparkDefaults.forExecutors(conf).forEach(conf::setIfMissing);
+        SecretSettings.settings(conf).forEach(conf::set);
         if (conf.get("spark.master").startsWith("local-cluster")) {
             conf.setIfMissing("spark.executor.extraClassPath", System.getProperty("java.class.path"));
         }

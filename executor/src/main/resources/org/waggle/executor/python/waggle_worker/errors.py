@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import os
+import re
 import sys
 import traceback
 from types import FrameType
@@ -12,6 +13,9 @@ from waggle_worker.spark_files import is_not_added
 
 MACHINERY = ("waggle_worker", "asyncio", "concurrent", "importlib", "threading")
 MESSAGE_CHARACTERS = 20_000
+SECRET_NAME = re.compile(r"(?i)(key|token|password|secret|credentials?|authorization)$")
+# As in the JVM's Secrets. A shorter value occurs too often in other text.
+SHORTEST_SECRET = 5
 
 
 class UsageError(Exception):
@@ -24,6 +28,14 @@ def is_machinery(frame: FrameType) -> bool:
     return is_launcher or str(frame.f_globals.get("__name__")).partition(".")[0] in MACHINERY
 
 
+def masked(text: str) -> str:
+    """Hides the values of secret variables. Client libraries quote keys in their exceptions, which runs store."""
+    secrets = (value for name, value in os.environ.items() if SECRET_NAME.search(name) and len(value) >= SHORTEST_SECRET)
+    for secret in sorted(secrets, key=len, reverse=True):
+        text = text.replace(secret, "***")
+    return text
+
+
 def error_response(failure: BaseException) -> dict[str, Any]:
     """Returns a one-line summary, and the traceback from the user's first frame on."""
     if isinstance(failure, UsageError):
@@ -33,7 +45,7 @@ def error_response(failure: BaseException) -> dict[str, Any]:
         start = start.tb_next
     frames = traceback.extract_tb(start)
     summary = next(line for line in traceback.format_exception_only(type(failure), failure) if not line.startswith(" ")).strip()
-    summary = summary[:MESSAGE_CHARACTERS]
+    summary = masked(summary)[:MESSAGE_CHARACTERS]
     if frames:
         summary += f" ({os.path.basename(frames[-1].filename)} line {frames[-1].lineno})"
     if isinstance(failure, ModuleNotFoundError):
@@ -43,4 +55,4 @@ def error_response(failure: BaseException) -> dict[str, Any]:
     if not frames and not isinstance(failure, SyntaxError):
         return {"error": summary}
     parts = traceback.format_exception(type(failure), failure, start)
-    return {"error": summary, "traceback": "".join(part[:MESSAGE_CHARACTERS] for part in parts).rstrip()}
+    return {"error": summary, "traceback": "".join(masked(part)[:MESSAGE_CHARACTERS] for part in parts).rstrip()}

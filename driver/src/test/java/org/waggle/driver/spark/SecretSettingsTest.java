@@ -1,0 +1,69 @@
+package org.waggle.driver.spark;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import java.io.IOException;
+import java.net.ConnectException;
+import java.net.InetAddress;
+import java.net.Socket;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.Stream;
+import org.apache.spark.api.java.JavaSparkContext;
+import org.apache.spark.sql.SparkSession;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+@Tag("slow")
+class SecretSettingsTest {
+    @TempDir
+    private Path events;
+
+    @Test
+    void aSessionThatItsUserHasStartedLogsEveryJobButNoVariable() throws IOException {
+        try (SparkSession spark = SparkSession.builder()
+                .master("local[1]")
+                .config("spark.ui.enabled", false)
+                .config("spark.eventLog.enabled", true)
+                .config("spark.eventLog.compress", false)
+                .config("spark.eventLog.rolling.enabled", false)
+                .config("spark.eventLog.dir", events.toString())
+                .getOrCreate()) {
+            spark.conf().set("spark.waggle.env.JUDGE", "planted");
+            spark.conf().set("fs.azure.account.key.team", "planted");
+
+            SparkSessions.within(spark, () -> spark.range(1).collectAsList());
+            spark.range(2).collectAsList();
+        }
+
+        try (Stream<Path> files = Files.list(events)) {
+            List<String> log =
+                    Files.readAllLines(files.filter(file -> !file.toString().endsWith(".crc"))
+                            .findFirst()
+                            .orElseThrow());
+            assertThat(log).noneMatch(line -> line.contains("planted"));
+            assertThat(log)
+                    .filteredOn(line -> line.contains("SparkListenerJobStart"))
+                    .hasSize(2)
+                    .allMatch(line -> line.contains("JUDGE"));
+        }
+    }
+
+    @Test
+    void theUiListensOnItsOwnAddressAlone() throws IOException {
+        try (JavaSparkContext spark = SparkSessions.open(
+                "ui",
+                "local[1]",
+                Map.of(UiAddress.SETTING, "127.0.0.2", "spark.ui.port", "0", "spark.ui.enabled", "true"))) {
+            int port = spark.sc().ui().get().boundPort();
+
+            new Socket("127.0.0.2", port).close();
+            assertThatThrownBy(() -> new Socket(InetAddress.getLoopbackAddress(), port).close())
+                    .isInstanceOf(ConnectException.class);
+        }
+    }
+}
