@@ -2,7 +2,9 @@ package org.waggle.driver.spark;
 
 import java.util.ArrayList;
 import java.util.Comparator;
+import java.util.HashSet;
 import java.util.List;
+import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.regex.Matcher;
@@ -10,8 +12,10 @@ import java.util.regex.Pattern;
 import org.apache.spark.SparkContext;
 import org.apache.spark.scheduler.SparkListener;
 import org.apache.spark.scheduler.SparkListenerStageCompleted;
+import org.apache.spark.scheduler.SparkListenerStageSubmitted;
 import org.apache.spark.scheduler.SparkListenerTaskEnd;
 import org.apache.spark.scheduler.StageInfo;
+import org.jspecify.annotations.Nullable;
 
 /** A Spark listener that measures a step's stage durations, by name, and the size of its task results. */
 public final class StageClock extends SparkListener implements AutoCloseable {
@@ -20,6 +24,8 @@ public final class StageClock extends SparkListener implements AutoCloseable {
     private static final long PATIENCE_MILLIS = 10_000;
 
     private final SparkContext spark;
+    private final @Nullable String session;
+    private final Set<Integer> running = new HashSet<>();
     private final List<Span> spans = new ArrayList<>();
     private List<Span> early = List.of();
     private long resultBytes;
@@ -34,6 +40,7 @@ public final class StageClock extends SparkListener implements AutoCloseable {
 
     private StageClock(SparkContext spark) {
         this.spark = spark;
+        this.session = spark.getLocalProperty(SessionTag.PROPERTY);
     }
 
     /** Creates a clock and registers it with Spark. */
@@ -49,10 +56,20 @@ public final class StageClock extends SparkListener implements AutoCloseable {
         spark.removeSparkListener(this);
     }
 
+    /** Only the stages of the run's own session count, since a server's other clients share the context. */
+    @Override
+    public synchronized void onStageSubmitted(SparkListenerStageSubmitted event) {
+        if (session == null || session.equals(event.properties().getProperty(SessionTag.PROPERTY))) {
+            running.add(event.stageInfo().stageId());
+        }
+    }
+
     @Override
     public synchronized void onStageCompleted(SparkListenerStageCompleted event) {
         StageInfo stage = event.stageInfo();
-        if (stage.submissionTime().isDefined() && stage.completionTime().isDefined()) {
+        if (running.remove(stage.stageId())
+                && stage.submissionTime().isDefined()
+                && stage.completionTime().isDefined()) {
             spans.add(new Span(stage.name(), (Long) stage.submissionTime().get(), (Long)
                     stage.completionTime().get()));
         }
@@ -60,7 +77,7 @@ public final class StageClock extends SparkListener implements AutoCloseable {
 
     @Override
     public synchronized void onTaskEnd(SparkListenerTaskEnd event) {
-        if (event.taskMetrics() != null) {
+        if (running.contains(event.stageId()) && event.taskMetrics() != null) {
             resultBytes += event.taskMetrics().resultSize();
         }
     }
