@@ -48,6 +48,7 @@
     <slf4j.version>2.0.17</slf4j.version>
     <snakeyaml.version>2.4</snakeyaml.version>
     <metrics.version>4.2.37</metrics.version>
+    <servlet.version>5.0.0</servlet.version>
     <log4j.version>2.24.3</log4j.version>
 
     <djl.version>0.35.1</djl.version>
@@ -487,6 +488,7 @@
         <slf4j.version>2.0.7</slf4j.version>
         <snakeyaml.version>2.0</snakeyaml.version>
         <metrics.version>4.2.19</metrics.version>
+        <servlet.version>4.0.3</servlet.version>
       </properties>
       <!-- Keeps the classes of the two builds apart. -->
       <build><directory>${project.basedir}/target/spark-3.5</directory></build>

@@ -80,6 +80,7 @@ fi
   unsupported "Java $java_found with Spark $spark: set JAVA_HOME to Java ${java_versions/|/ or }"
 
 [[ $1 != *.yaml && $1 != *.yml ]] || set -- train "$@"
+[[ $1 != serve ]] || java=" -XX:+ExitOnOutOfMemoryError$java"
 arguments=("$@")
 if [[ -n $cluster ]]; then
   # A remote driver cannot read the file, so pass the recipe inline.

@@ -47,7 +47,7 @@ def train(code, root, client):
         classic = code.replace("session()", f"session(**{machines.settings()})") + "spark.stop()"
         subprocess.run([sys.executable, "-c", classic], cwd=machines.shared, env=os.environ | machines.environment(), check=True)
         return machines.shared / "runs/grpo"
-    server = Server(machines)
+    server = Server(machines, {"spark.eventLog.enabled": "false"})
     server.start()
     try:
         subprocess.run([client, "-c", code], cwd=server.clients, env={"SPARK_REMOTE": server.url, "PATH": ""}, check=True)

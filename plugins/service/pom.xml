@@ -19,5 +19,16 @@
     <dependency><groupId>org.apache.spark</groupId><artifactId>spark-sql_${scala.binary.version}</artifactId><scope>provided</scope></dependency>
     <dependency><groupId>org.apache.spark</groupId><artifactId>spark-mllib_${scala.binary.version}</artifactId><scope>provided</scope></dependency>
     <dependency><groupId>org.slf4j</groupId><artifactId>slf4j-api</artifactId></dependency>
+    <dependency><groupId>jakarta.servlet</groupId><artifactId>jakarta.servlet-api</artifactId><version>${servlet.version}</version><scope>provided</scope></dependency>
   </dependencies>
+  <profiles>
+    <!-- Only Spark 4 can serve, and Spark 3.5 has another servlet API. -->
+    <profile>
+      <id>spark-3.5</id>
+      <build><plugins>
+        <plugin><groupId>org.apache.maven.plugins</groupId><artifactId>maven-compiler-plugin</artifactId>
+          <configuration><excludes><exclude>**/AccessFilter.java</exclude><exclude>**/RunsServlet.java</exclude></excludes></configuration></plugin>
+      </plugins></build>
+    </profile>
+  </profiles>
 </project>

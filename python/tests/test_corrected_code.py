@@ -58,20 +58,23 @@ def test_a_function_of_another_name_replaces_one_of_several_rewards(tmp_path):
 
 
 @pytest.mark.parametrize(("process", "error"), [("script", ZeroDivisionError), ("executors", waggle.Error)])
-def test_a_trl_script_repeats_a_failed_evaluation_with_its_corrected_reward(tmp_path, process, error):
+def test_a_trl_script_repeats_a_failed_evaluation_with_its_corrected_reward(tmp_path, process, error, monkeypatch):
     def trainer(reward):
         args = GRPOConfig(str(tmp_path), reward_process=process, eval_strategy="steps", eval_steps=1, **SIZES)
         return GRPOTrainer(BASE, reward, args, ROWS, ROWS[:1])
 
     with pytest.raises(error, match="division by zero"):
         trainer(ratio).train()
-    with pytest.warns(UserWarning, match="fixed replaces ratio"):
+    # In the script, a function is found by its name.
+    name, warning = ("ratio", "ratio has changed") if process == "script" else ("fixed", "fixed replaces ratio")
+    monkeypatch.setattr(fixed, "__name__", name)
+    with pytest.warns(UserWarning, match=warning):
         (again := trainer(fixed)).train(resume_from_checkpoint=True)
 
     assert [(log["step"], log["eval_reward"]) for log in again.state.log_history if "eval_reward" in log] == [(1, 5), (2, 5)]
     assert "changed-code-ignored" not in [one.name for one in again.warnings]
     assert means(waggle.resume(tmp_path / "run", max_steps=3)) == [1, 5, 5]
-    assert history(tmp_path / "run") == [(1, "ratio"), (2, "fixed")]
+    assert history(tmp_path / "run") == [(1, "ratio"), (2, name)]
 
 
 def test_an_environment_is_corrected_together_with_the_rewards_in_its_process(tmp_path):

@@ -134,7 +134,7 @@ def test_a_trl_script_hears_exactly_what_changed(spark, tmp_path, monkeypatch, c
     assert "(it uses WEIGHT, which changed). It runs in the script, so resuming continues with the new code" in code
     assert [f"{one.name}: {one}" for one in again.warnings if one.name.startswith("changed")] == [data, code]
 
-    (rewards, model), _ = resumed(PROMPTS, [length, lambda completions, **others: []], shutil.copytree(BASE, tmp_path / "other"))
+    (rewards, model), _ = resumed(PROMPTS, [lambda completions, **others: []], shutil.copytree(BASE, tmp_path / "other"))
     assert "reward_funcs was ['length'] when" in rewards
     assert model.startswith(f"changed-model-ignored: model is {tmp_path / 'other'}, but")
     assert "hint: cannot tell whether train_dataset changed" in capsys.readouterr().out

@@ -14,13 +14,18 @@ _OWN = r"org\.waggle\.common\.failure\.(?:Run|InvalidValue)Exception"
 # A failure whose words differ in Python has those as JSON, in a suppressed exception of this class.
 _IN_PYTHON = "org.waggle.common.failure.RunException$InPython"
 _TRACE = re.compile(rf'{_OWN}: ((?s:.*?))(?:\n\tat .*)+(?:\n\t\.\.\. .*)?(?:\n\tSuppressed: {re.escape(_IN_PYTHON)}: (".*")\n)?')
+_SESSION_ENDED = "SESSION_CHANGED|SESSION_CLOSED|SESSION_NOT_FOUND|NO_ACTIVE_SESSION|incorrect server side session"
 _UNANSWERED = {
     "DATA_SOURCE_NOT_FOUND": "it lacks the jars of this version of Waggle (start it with `waggle serve`)",
     "UNAUTHENTICATED": "it refuses the token (set SPARK_CONNECT_AUTHENTICATE_TOKEN to the server's)",
-    "SESSION_CHANGED|SESSION_CLOSED|SESSION_NOT_FOUND|NO_ACTIVE_SESSION|incorrect server side session": (
-        "the session has ended, or the server was restarted (create a new session; waggle.runs() lists the runs to attach to)"
-    ),
+    _SESSION_ENDED: "the session has ended, or the server was restarted (see waggle.runs() before you start a run again)",
+    "UNAVAILABLE|RETRIES_EXCEEDED": "it does not answer (check its address, and that `waggle serve` is running)",
 }
+
+
+def has_session_ended(failure: Exception) -> bool:
+    """Returns whether Spark Connect has refused a request because its session no longer exists."""
+    return re.search(_SESSION_ENDED, str(failure)) is not None
 
 
 def unanswered(failure: Exception) -> Error:

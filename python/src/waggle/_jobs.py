@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import getpass
 from collections.abc import Callable, Iterable, Mapping, Sequence
 from contextlib import suppress
 from dataclasses import dataclass, field
@@ -26,6 +27,9 @@ class Order:
     is_numbered: bool = False
     table: DataFrame | None = None
     views: Mapping[str, DataFrame] = field(default_factory=dict)
+    tags: Sequence[str] | None = None
+    priority: int | None = None
+    recipe: Mapping[str, str] | None = None
 
 
 class Job:
@@ -41,6 +45,7 @@ class Job:
         self._handle = Handle()
         self._is_owner = False
         self._offset = 0
+        self._session = ""
         self.has_ended = False
 
     def start(
@@ -52,14 +57,22 @@ class Job:
         warnings: Iterable[RunWarning] = (),
     ) -> None:
         """Returns at once."""
-        fields = {name: getattr(order, name) for name in ("kind", "folder", "overrides", "table", "views")}
+        fields = {
+            name: getattr(order, name) for name in ("kind", "folder", "overrides", "table", "views", "recipe", "tags", "priority")
+        }
+        fields["owner"] = _user(order.spark)
         script = {"channels": [*channels], "wording": interface and interface.wording(), "warnings": [*map(_sent, warnings)]}
         self._is_owner = True
         self.folder = self.call("start", fields | script | {"isNumbered": order.is_numbered, "attendance": attendance})
+        self._session = self._session_now()
 
     def attach(self, run_id: str) -> None:
         """Makes this the job of a run that any client has started."""
         self.folder = self.call("attach", run_id)
+        self._session, self._offset = self._session_now(), 0
+
+    def _session_now(self) -> str:
+        return str(getattr(self.connection.spark, "_session_id", ""))
 
     def call(self, name: str, *arguments: Any) -> Any:
         return self.connection.call(f"jobs.{name}", self._handle, *arguments)
@@ -69,6 +82,10 @@ class Job:
         try:
             portion = self.call("poll", self._offset, self._is_owner)
         except Error:
+            if self._session != self._session_now() and "/" in self.folder:
+                # The session was renewed, and does not know the handle. An evaluation has no folder to attach to.
+                self.attach(self.folder)
+                return ""
             # The connection was lost. The run goes on, even if a later call would get through.
             self._is_owner = False
             raise
@@ -94,6 +111,13 @@ class Job:
     def report(self) -> str:
         """Returns the report as HTML; empty before the first step."""
         return str(self.connection.call("runs.report", self.folder))
+
+
+def _user(spark: SparkSession) -> str:
+    """Returns the user_id of the server's URL, or else the login name. A container's user may have none."""
+    with suppress(KeyError, OSError):
+        return str(getattr(vars(spark).get("_client"), "_user_id", None) or getpass.getuser())
+    return ""
 
 
 def _sent(warning: RunWarning) -> dict[str, str]:

@@ -33,10 +33,10 @@ def is_remote(spark: SparkSession) -> bool:
 
 
 def remote_session() -> SparkSession | None:
-    """Returns the open Spark Connect session, if there is one."""
+    """Returns the Spark Connect session that the user has not stopped, if there is one. Its server may have ended it."""
     sessions = getattr(sys.modules.get("pyspark.sql.connect.session"), "SparkSession", None)
     known = [] if sessions is None else [sessions.getActiveSession(), sessions._default_session]
-    return next((spark for spark in known if spark is not None and not spark.is_stopped), None)
+    return next((spark for spark in known if spark is not None), None)
 
 
 def classic_context() -> Any:

@@ -53,6 +53,7 @@ def session(*, gpu: int | str | Sequence[int] | None = None, **conf: object) -> 
     if is_new and str(spark.sparkContext.master).startswith("local") and "PYSPARK_PYTHON" not in os.environ:
         # PySpark's default, python3 on the PATH, is another interpreter in a virtual environment that isn't activated.
         spark.sparkContext.pythonExec = sys.executable
+    call(spark, "files.isLocalByDefault")  # The first call keeps the session's secrets out of Spark's event log.
     if gpu is not None:
         _select_gpus(spark, gpu)
     return spark
@@ -64,7 +65,7 @@ def _connected(settings: dict[str, str]) -> SparkSession:
         try:
             call(spark, "files.home")
         except Error:
-            # A session learns only by a call that its server was restarted.
+            # Its server may have moved, or have another token now.
             if not url:
                 raise
             spark.stop()

@@ -79,13 +79,13 @@ def _versions(function: str, part: str, digest: str) -> set[str]:
 
 
 def warn_of_changes(
-    run: str, earlier: list[Stored], now: Iterable[Fingerprint], remedy: str, *, adopted: Container[str] = ()
+    run: str, earlier: list[Stored], now: Iterable[Fingerprint], remedy: str, *, adopted: Container[str] | None = None
 ) -> None:
     """Warns of each function that differs from all stored ones of its name.
 
     Args:
         remedy: How to train with new code that resuming ignores.
-        adopted: The names of the functions whose new code is used although they run on the executors.
+        adopted: The names of the functions whose new code is used; by default those that ran in the script.
     """
     for function in now:
         namesakes = [one for one in earlier if one["name"] == function["name"]]
@@ -94,9 +94,11 @@ def warn_of_changes(
             used = [name for name in min(changes, key=len) if name != OWN]
             where = f" (it uses {', '.join(used)}, which changed)" if used else ""
             changed = f"{function['name']} has changed since {run} started{where}"
-            if any(one["channel"] for one in namesakes):
+            is_in_script = any(one["channel"] for one in namesakes)
+            is_used = is_in_script if adopted is None else function["name"] in adopted
+            if is_used and is_in_script:
                 warn(Kind.CHANGED_CODE_USED.of(f"{changed}. It runs in the script, so resuming continues with the new code"))
-            elif function["name"] in adopted:
+            elif is_used:
                 warn(Kind.CHANGED_CODE_USED.of(f"{changed}. Resuming continues with the new code"))
             else:
                 ignored = f"{changed}. Resuming continues with the stored code (to use the new code, {remedy})"

@@ -11,8 +11,9 @@ from pyspark.sql import DataFrame, SparkSession
 from pyspark.sql.types import ArrayType, DataType, DoubleType, StringType, StructField, StructType, _infer_type
 
 from waggle._images import encoded, with_encoded_images
-from waggle._jvm import active, is_running
+from waggle._jvm import active, is_remote, is_running
 from waggle._params import ArgumentError, plain
+from waggle._remote_tables import remote_frame
 from waggle._session import session
 from waggle._transport import call
 from waggle._values import fit_doubles, json_text, needs_json, require_size
@@ -64,7 +65,8 @@ def data_frame(table: Any, *, exact: bool = False) -> DataFrame:
         columns.append(stored)
     if not fields:
         raise Error("Invalid table: it has no columns")
-    return any_session().createDataFrame(list(zip(*columns, strict=True)), StructType(fields))
+    spark, tuples, schema = any_session(), list(zip(*columns, strict=True)), StructType(fields)
+    return remote_frame(spark, tuples, schema) if is_remote(spark) else spark.createDataFrame(tuples, schema)
 
 
 def splits(table: Any, *, hold_out: bool) -> tuple[Any, Any]:

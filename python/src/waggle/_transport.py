@@ -15,12 +15,18 @@ from typing import Any, cast
 from pyspark.errors import AnalysisException, PySparkException
 from pyspark.sql import DataFrame, SparkSession
 
-from waggle._failures import translate_remote_actions, unanswered
-from waggle._jvm import GATEWAY, is_remote, java, translated
+from waggle._failures import has_session_ended, translate_remote_actions, unanswered
+from waggle._jvm import GATEWAY, is_remote, java, remote_session, translated
+from waggle._reconnection import ended_sessions, renew
 from waggle._version import __version__
 from waggle.errors import Error
 
 _SOURCE = "org.waggle.service.call.ConnectSource"
+# A server may have carried these out just before it ended, so a new session does not repeat them.
+_ONLY_ONCE = {"jobs.start", "files.append"}
+
+# The sessions whose messages have the command line's words.
+COMMANDS: weakref.WeakSet[SparkSession] = weakref.WeakSet()
 
 # What the JVM can forget, which the next request tells it. A finalizer must not make a call itself.
 _RELEASED_IN_CLASSIC: deque[str] = deque()
@@ -72,7 +78,9 @@ class Connection:
 
         request = {"version": __version__, "call": name, "released": _drained(self._released), "arguments": arguments}
         text = json.dumps(request, default=encoded)
-        return self._by_connect(text, attachments) if self._gateway is None else self._by_py4j(text, attachments)
+        if self._gateway is not None:
+            return self._by_py4j(text, attachments)
+        return self._by_connect(text, attachments, repeats=name not in _ONLY_ONCE)
 
     def _by_py4j(self, request: str, attachments: list[Any]) -> Any:
         gateway: Any = self._gateway
@@ -83,26 +91,42 @@ class Connection:
             return json.loads(result)
         return DataFrame(result, self.spark) if result.getClass().getSimpleName() == "Dataset" else result
 
-    def _by_connect(self, request: str, tables: list[DataFrame]) -> Any:
+    def _by_connect(self, request: str, tables: list[DataFrame], *, repeats: bool) -> Any:
         if any(table.sparkSession is not self.spark for table in tables):
             raise Error("Cannot use DataFrames of different Spark Connect sessions together (create all in one)")
-        call_id, views = uuid.uuid4().hex, [f"waggle_table_{uuid.uuid4().hex}" for _ in tables]
         try:
-            for view, table in zip(views, tables, strict=True):
-                table.createOrReplaceTempView(view)
-            schema = self.spark.read.load(format=_SOURCE, id=call_id, request=request, views=json.dumps(views)).schema
+            reply = self._reconnecting(request, tables, repeats)
         except PySparkException as failure:
             if isinstance(failure, AnalysisException) and _SOURCE not in str(failure):
                 raise  # The user's own table is invalid.
             raise unanswered(failure) from None
-        finally:
-            self._released.append(call_id)
-        reply = json.loads(schema[0].metadata["json"])
         for hint in reply["hints"]:
             print(hint, file=sys.stderr)
         if "error" in reply:
             raise Error(reply["error"])
         return self.spark.table(reply["view"]) if "view" in reply else json.loads(reply["json"])
+
+    def _reconnecting(self, request: str, tables: list[DataFrame], repeats: bool) -> Any:
+        session_id = cast(Any, self.spark).session_id
+        try:
+            return self._exchange(request, tables)
+        except PySparkException as failure:
+            if not (repeats and has_session_ended(failure) and self.spark is remote_session()):
+                raise
+        renew(self.spark, session_id)
+        return self._exchange(request, tables)
+
+    def _exchange(self, request: str, tables: list[DataFrame]) -> Any:
+        call_id, views = uuid.uuid4().hex, [f"waggle_table_{uuid.uuid4().hex}" for _ in tables]
+        options = {"id": call_id, "request": request, "views": json.dumps(views)} | (
+            {"command": "true"} if self.spark in COMMANDS else {}
+        )
+        try:
+            for view, table in zip(views, tables, strict=True):
+                table.createOrReplaceTempView(view)
+            return json.loads(self.spark.read.options(**options).load(format=_SOURCE).schema[0].metadata["json"])
+        finally:
+            self._released.append(call_id)
 
 
 def call(spark: SparkSession, name: str, *arguments: Any) -> Any:
@@ -113,7 +137,7 @@ def call(spark: SparkSession, name: str, *arguments: Any) -> Any:
 @atexit.register
 def _close_channels() -> None:
     """PySpark would close them once Python has ended gRPC's threads, and may then wait for those for ever."""
-    for spark in list(_RELEASED):
+    for spark in [*_RELEASED, *ended_sessions()]:
         cast(Any, spark).client.close()
 
 

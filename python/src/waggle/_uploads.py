@@ -38,10 +38,11 @@ def with_uploads(spark: SparkSession, value: Any, path: str) -> Any:
     if isinstance(value, list):
         return [with_uploads(spark, item, path) for item in value]
     is_code = isinstance(value, str) and value.endswith((".py", ".pkl")) and not _CODE_KEYS.isdisjoint(path.split("."))
-    return _sent(spark, Path(os.path.abspath(value))) if is_code and os.path.isfile(value) else value
+    return sent_code(spark, Path(os.path.abspath(value))) if is_code and os.path.isfile(value) else value
 
 
-def _sent(spark: SparkSession, file: Path) -> str:
+def sent_code(spark: SparkSession, file: Path) -> str:
+    """Uploads the code at an absolute path, unless the server has it, and returns its path there."""
     destination = call(spark, "code.destination")
     header, _, pickled = file.read_bytes().partition(b"\n")
     manifest = json.loads(header) if file.suffix == ".pkl" and header.startswith(b"{") else None
@@ -50,7 +51,7 @@ def _sent(spark: SparkSession, file: Path) -> str:
     # A pickle's name has the hash of its content.
     version = (file.name if manifest else file, Path.cwd(), *((one, one.stat().st_mtime_ns) for one in files))
     sent = _SENT.setdefault(spark, {})
-    if version not in sent:
+    if version not in sent or not call(spark, "files.renew", sent[version]):
         root, folders = destination["folder"], [*map(str, used.roots), os.getcwd()]
         for one in files:
             upload(spark, one, f"file:{root}{one}")
@@ -109,9 +110,9 @@ class _UsedFiles:
         for base in {folder, Path.cwd()}:
             self.named.update(Path(os.path.abspath(base / path)) for path in found["paths"] if os.path.exists(base / path))
             for glob in found["globs"]:
-                self.named.update(file for file in _files(base, glob["depth"]) if file.match(glob["pattern"]))
+                self.named.update(file for file in visible_files(base, glob["depth"]) if file.match(glob["pattern"]))
         if found["listsOwnFolder"]:
-            self.named.update(_files(folder, 1))
+            self.named.update(visible_files(folder, 1))
         return list(found["modules"])
 
     def within(self, max_bytes: int, max_files: int) -> list[Path]:
@@ -119,7 +120,7 @@ class _UsedFiles:
         files, omitted = set(self.sources), []
         size = _size(files)
         for path in sorted(self.named, key=lambda path: (path.is_dir(), path.stat().st_size, path)):
-            more = set(islice(_files(path, max_files), max_files + 1)) - files
+            more = set(islice(visible_files(path, max_files), max_files + 1)) - files
             if len(files) + len(more) <= max_files and size + _size(more) <= max_bytes:
                 files, size = files | more, size + _size(more)
             else:
@@ -137,7 +138,7 @@ def _is_visible(path: Path, root: Path) -> bool:
     return path.is_relative_to(root) and "/." not in f"/{path.relative_to(root)}" and not is_installed(path)
 
 
-def _files(entry: Path, depth: int) -> Iterator[Path]:
+def visible_files(entry: Path, depth: int) -> Iterator[Path]:
     """Yields the readable files at or below a path, without hidden ones."""
     if not os.access(entry, os.R_OK):
         return
@@ -145,7 +146,7 @@ def _files(entry: Path, depth: int) -> Iterator[Path]:
         yield entry
     elif entry.is_dir() and depth > 0:
         for child in sorted(entry.glob("[!.]*")):
-            yield from _files(child, depth - 1)
+            yield from visible_files(child, depth - 1)
 
 
 def _size(files: Iterable[Path]) -> int:

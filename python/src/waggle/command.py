@@ -21,19 +21,29 @@ def use_huge_pages() -> None:
 
 
 def main() -> None:
-    """Replaces this process with the spark-submit of SPARK_HOME, or else of PySpark."""
+    """Replaces this process with the spark-submit of SPARK_HOME, or else of PySpark, unless the command is for a server."""
+    arguments = sys.argv[1:]
+    if _is_for_server(arguments):
+        from waggle import _remote_commands  # It imports this module.
+
+        sys.exit(_remote_commands.main(arguments))
     home = spark_home()
     try:
         *natives, application = jars_for(installed(home))
     except Error as error:
         print(f"waggle: {error}", file=sys.stderr)
         sys.exit(_EXIT_RESOURCE)
-    arguments = sys.argv[1:]
     jars = distinct_jars([*spark_defaults().get("spark.jars", "").split(","), *natives])
     submit = [str(home / "bin" / "spark-submit"), "--driver-memory", memory(), "--jars", ",".join(jars)]
     command = [*submit, "--class", "org.waggle.driver.cli.Main", application, *arguments]
     use_huge_pages()
     os.execve(command[0], command, _environment(home, arguments))
+
+
+def _is_for_server(arguments: list[str]) -> bool:
+    """The light client, which has no jars, has no other commands."""
+    is_implied = "SPARK_REMOTE" in os.environ and arguments[:1] in (["train"], ["runs"])
+    return is_implied or any(argument.partition("=")[0] == "--remote" for argument in arguments) or not (HERE / "jars").is_dir()
 
 
 def _environment(home: Path, arguments: list[str]) -> dict[str, str]:
@@ -42,6 +52,9 @@ def _environment(home: Path, arguments: list[str]) -> dict[str, str]:
         defaults |= {"SPARK_LOCAL_IP": "127.0.0.1", "PYSPARK_PYTHON": sys.executable}
     # --driver-java-options would replace those of the cluster's spark-defaults.conf.
     options = f'"-Dlog4j2.configurationFile={HERE / "log4j2.properties"}"'
+    if "serve" in arguments:
+        # Any thread may be the one that dies, so a server that lived on could hang for good.
+        options += " -XX:+ExitOnOutOfMemoryError"
     return {
         **defaults,
         **os.environ,

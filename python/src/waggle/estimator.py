@@ -4,6 +4,7 @@
 from __future__ import annotations
 
 import atexit
+import dataclasses
 import functools
 import glob
 import inspect
@@ -282,11 +283,29 @@ class Method(Estimator[Model], CommonSettings, AssignableParams, MLReadable["Met
             return [trainer._fit_copy(one, table, None, eval_dataset) for one in params]
         return self._fit_copy(params, table, run, eval_dataset)
 
-    def submit(self, table: object = None, run: PathLike | None = None, *, eval_dataset: object = None) -> Run:
+    def submit(
+        self,
+        table: object = None,
+        run: PathLike | None = None,
+        *,
+        eval_dataset: object = None,
+        tags: str | Sequence[str] | Mapping[str, object] = (),
+        priority: int = 0,
+    ) -> Run:
         """As `fit`, but returns at once. The run waits for its turn, and through Spark Connect it outlives this program.
 
         Its reward functions run on the executors. Invalid data or settings are reported by `Run.wait` and `waggle.runs`.
+
+        Args:
+            tags: Shown in lists of runs; those of a dict as key=value.
+            priority: A run of lower priority saves a checkpoint and waits for this one.
         """
+        if not isinstance(run, str | os.PathLike | None):
+            raise ArgumentError(
+                f"Invalid run: a {type(run).__name__} (must be a folder; for Params, submit trainer.copy(params))"
+            )
+        if not isinstance(priority := plain(priority), int) or abs(priority) >= 2**31:
+            raise ArgumentError(f"Invalid priority: {priority!r} (must be an integer of 32 bits)")
         if self._values().get("reward_process") == "script":
             raise ArgumentError('Invalid reward_process: "script" (a submitted run does not wait for its script; use fit)')
         # A classic session's JVM reads the code later.
@@ -295,6 +314,7 @@ class Method(Estimator[Model], CommonSettings, AssignableParams, MLReadable["Met
         with _warnings.collected(_warnings.Collector()) as collector:
             order, _, fitted = self.copy({self.reward_process: "executors"})._training(table, run, eval_dataset, scratch)
         job = Job(order.spark)
+        order = dataclasses.replace(order, tags=_tags(tags), priority=int(priority))
         job.start(order, "NONE", interface=self._interface(), warnings=collector.raised + self._keyword_warnings())
         return Run(job.folder, fitted)
 
@@ -398,6 +418,13 @@ def keywords(init: _Init) -> _Init:
 
     vars(construct)["keywords"] = list(inspect.signature(init).parameters)[1:]
     return cast(_Init, construct)
+
+
+def _tags(tags: object) -> list[str]:
+    given = plain(tags)
+    if isinstance(given, dict):
+        return [f"{key}={value}" for key, value in given.items()]
+    return [str(tag) for tag in (given if isinstance(given, list) else [given]) if tag is not None]
 
 
 def _with_splits(dataset: Any, held_out: object, values: Mapping[str, Any]) -> tuple[object, object]:

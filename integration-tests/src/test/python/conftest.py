@@ -7,6 +7,7 @@ from pathlib import Path
 import kernels
 import pytest
 
+from support.browser import chromium
 from support.cli import SharedJvm, shared_jvm
 from support.lookups import cache_lookups
 from support.published import SMOLLM2, SST2, download
@@ -65,3 +66,9 @@ def smollm2() -> Path:
 def sst2() -> Path:
     """Downloads the sentiment recipes' reward model (270 MB) into the Hugging Face cache."""
     return download(SST2)
+
+
+@pytest.fixture
+def browser(tmp_path):
+    with chromium(tmp_path / "profile") as started:
+        yield started

@@ -16,6 +16,7 @@ from pyspark.sql.types import ArrayType, IntegerType, StructField, StructType
 
 from waggle._held_out import each
 from waggle._jvm import is_remote
+from waggle._remote_tables import remote_frame
 from waggle._tables import any_session
 from waggle._warnings import Kind, warn
 from waggle.errors import Error
@@ -90,7 +91,7 @@ class _Collated:
     def table(self) -> DataFrame:
         spark, rows = any_session(), [(tokens.ids, tokens.labels) for tokens in self.rows if tokens.ids]
         if is_remote(spark):
-            return spark.createDataFrame([(list(ids), list(labels)) for ids, labels in rows], _SCHEMA)
+            return remote_frame(spark, [(list(ids), list(labels)) for ids, labels in rows], _SCHEMA)
         partitions = 1 + sum(len(ids) for ids, _ in rows) // _PARTITION_TOKENS
         return spark.createDataFrame(spark.sparkContext.parallelize(rows, partitions), _SCHEMA, verifySchema=False)
 

@@ -165,8 +165,9 @@ class Trainer(Outputs, metaclass=_TrainerType):
 
         Args:
             resume_from_checkpoint: True for the latest checkpoint in output_dir, or a checkpoint-N folder. The run
-                continues with its stored data and the script's functions, and warns if either differ. Its length may
-                change, and settings that do not affect what it learns, such as save_steps.
+                continues with its stored data, and warns if the script's data or functions differ. After a failure, it takes
+                the corrected functions. Its length may change, and settings that do not affect what it learns, such as
+                save_steps.
         """
         with collected(Collector(self._shown)), tempfile.TemporaryDirectory() as pickles:
             return self._train(resume_from_checkpoint, pickles)

@@ -17,7 +17,7 @@ done
 
 unset SPARK_EXECUTOR_DIRS
 exec unshare -rm sh -ec '
-  mount --bind "$CLUSTER_ROOT/shared" "$1/shared"
+  mount --rbind "$CLUSTER_ROOT/shared" "$1/shared"
   mount --rbind "$1" "$CLUSTER_ROOT"
   cd "$CLUSTER_ROOT/work/$2"
   shift 2

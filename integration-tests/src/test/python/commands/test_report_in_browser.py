@@ -1,33 +1,14 @@
 """What a person sees on opening the report of a scheduled run."""
 
 import json
-import os
-import shutil
 from pathlib import Path
 
 import pytest
-from selenium import webdriver
 from selenium.webdriver.common.by import By
 
 from support.cli import LAUNCHER, SPARK, run, to_jsonl
 
 RECIPE = Path(__file__).with_name("sums.yaml")
-OFFLINE = "--disable-quic --no-first-run --disable-background-networking --disable-component-update --disable-sync"
-
-
-@pytest.fixture
-def browser(tmp_path):
-    options = webdriver.ChromeOptions()
-    options.binary_location = shutil.which("chromium") or ""
-    for flag in ["--headless", "--disable-gpu", f"--user-data-dir={tmp_path / 'profile'}", *OFFLINE.split()]:
-        options.add_argument(flag)
-    if os.geteuid() == 0:
-        options.add_argument("--no-sandbox")  # Chromium does not start as root without it.
-    driver = shutil.which("chromedriver")
-    assert driver, "Install chromium and chromium-driver, as .ci/run does"
-    with webdriver.Chrome(options, webdriver.ChromeService(driver)) as chromium:
-        chromium.set_window_size(1280, 720)
-        yield chromium
 
 
 @pytest.mark.slice

@@ -1,6 +1,5 @@
 """One server for all tests. This process is a client, and starts others that have neither Java nor Spark's jars."""
 
-import shutil
 import subprocess
 import sys
 from pathlib import Path
@@ -8,21 +7,14 @@ from pathlib import Path
 import pytest
 from waggle._jvm import remote_session
 
-from cluster.machines import Machines
-from service.server import Server
+from service.server import OF_EXECUTORS, serving
 from support.cli import ROOT, run
 
 
 @pytest.fixture(scope="package")
 def server(tmp_path_factory):
-    machines = Machines(tmp_path_factory.mktemp("cluster"))
-    machines.create()
-    started = Server(machines)
-    shutil.copytree(ROOT / "driver/src/test/resources/reward-models/base", started.folder / "tiny")
-    started.start()
-    yield started
-    started.kill()
-    machines.remove_copies()
+    with serving(tmp_path_factory.mktemp("cluster"), {"spark.executorEnv.OF_EXECUTORS": OF_EXECUTORS}) as started:
+        yield started
 
 
 @pytest.fixture
@@ -33,6 +25,13 @@ def project(server, tmp_path, monkeypatch):
     monkeypatch.chdir(folder)
     monkeypatch.syspath_prepend(folder)
     return folder
+
+
+@pytest.fixture
+def gate(server, project):
+    file = server.folder / f"gate-{project.name}"
+    yield file
+    file.touch()
 
 
 @pytest.fixture
@@ -69,3 +68,16 @@ def client(server, project, light_python):
     for process in started:
         process.kill()
         process.wait()
+
+
+@pytest.fixture
+def shell(server, project, light_python):
+    """Runs the light client's command on the server, checks its exit code, and returns its output or its error."""
+
+    def command(*arguments, code=0, url=None):
+        line = [light_python.with_name("waggle"), *arguments, "--remote", url or server.url]
+        done = subprocess.run(line, env={"PATH": "", "USER": "ada"}, capture_output=True, encoding="utf-8")
+        assert (done.returncode, "Traceback" in done.stderr) == (code, False), done.stdout + done.stderr
+        return done.stderr if code else done.stdout
+
+    return command

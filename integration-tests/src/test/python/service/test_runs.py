@@ -1,6 +1,5 @@
 """Runs belong to the server: they wait in its queue, stay apart, and survive their clients and the server itself."""
 
-import inspect
 import os
 import shutil
 from concurrent.futures import ThreadPoolExecutor
@@ -11,32 +10,12 @@ import waggle
 from waggle._transport import Connection
 
 from cluster.machines import EXECUTORS
-from service import training
-from service.server import PATIENCE_SECONDS, QUEUE, wait_for
+from service.server import PATIENCE_SECONDS, QUEUE, listed, script, wait_for
 from service.training import ROWS, gated, rewards, trainer, weights
 
 REATTACHING = """
-try:
-    waggle.attach("NAME").wait()
-except waggle.Error:
-    waggle.session()
-    assert waggle.attach("NAME").wait().rollouts.count() == 20
+assert waggle.attach("NAME").wait().rollouts.count() == 20
 """
-
-
-@pytest.fixture
-def gate(server, project):
-    file = server.folder / f"gate-{project.name}"
-    yield file
-    file.touch()
-
-
-def listed():
-    return {row.id: row for row in waggle.runs().collect()}
-
-
-def script(code):
-    return f"{inspect.getsource(training)}\n{code}"
 
 
 def test_the_queue_is_bounded_and_a_cancelled_run_resumes(spark, gate):
@@ -144,7 +123,7 @@ def test_two_runs_end_with_undisturbed_weights_after_a_client_and_then_the_serve
     shutil.rmtree(server.uploads)
     server.uploads.mkdir()
     gate.touch()
-    server.start(server.address.rpartition(":")[2])
+    server.start_again()
     server.connect()
 
     resumed = [weights(waggle.attach(name).wait().path) for name in names]

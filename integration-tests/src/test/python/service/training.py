@@ -11,8 +11,8 @@ KEYWORDS = {"steps": 1, "problems": 1, "num_generations": 4, "max_tokens": 3, "l
 SETTINGS = {"task.held-out": 0, "evaluators": {}}
 
 
-def trainer(reward="random", **keywords):
-    return waggle.Grpo("tiny", reward, SETTINGS, **KEYWORDS | keywords)
+def trainer(reward="random", model="tiny", **keywords):
+    return waggle.Grpo(model, reward, SETTINGS, **KEYWORDS | keywords)
 
 
 def gated(gate, step=0):
@@ -26,6 +26,15 @@ def gated(gate, step=0):
         return [float(len(completion)) for completion in completions]
 
     return length
+
+
+def failing(step):
+    """Returns a reward that raises an exception once some steps have ended."""
+
+    def ratio(completions, trainer_state, **columns):
+        return [len(completion) / (step - trainer_state.global_step) for completion in completions]
+
+    return ratio
 
 
 def rewards(model):

@@ -5,7 +5,9 @@ import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Optional;
+import java.util.Set;
 import java.util.UUID;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.ScheduledFuture;
@@ -35,6 +37,9 @@ public final class Lease implements AutoCloseable {
     private static final Duration BEAT = Duration.ofSeconds(5);
     private static final String EPOCH = "epoch-";
     private static final Logger LOG = LoggerFactory.getLogger(Lease.class);
+
+    /** The leases that this process has closed, but could not mark as released, as on a full disk. */
+    private static final Set<Path> UNMARKED = ConcurrentHashMap.newKeySet();
 
     private final Storage storage;
     private final Path folder;
@@ -72,6 +77,7 @@ public final class Lease implements AutoCloseable {
             throw fenced("Cannot start in %s: another driver has just started in it"
                     .formatted(Term.path(folder.getParent())));
         }
+        UNMARKED.removeIf(mark -> mark.getParent().equals(folder));
         Lease lease = new Lease(storage, folder, epoch);
         lease.removeEarlier();
         return lease;
@@ -145,7 +151,10 @@ public final class Lease implements AutoCloseable {
         beats.cancel(false);
         heart.shutdown();
         awaitLastBeat();
-        storage.replace(path(folder, "released-", epoch), new byte[0]);
+        Path mark = path(folder, "released-", epoch);
+        UNMARKED.add(mark);
+        storage.replace(mark, new byte[0]);
+        UNMARKED.remove(mark);
     }
 
     private void awaitLastBeat() {
@@ -174,9 +183,26 @@ public final class Lease implements AutoCloseable {
                 .forEach(storage::delete);
     }
 
+    /** Returns whether a live driver seems to hold a lease. It writes nothing, and so trusts this machine's clock. */
+    public static boolean isHeld(Storage storage, Path folder) {
+        int epoch = newest(storage, folder);
+        if (isReleased(storage, folder, epoch)) {
+            return false;
+        }
+        LeaseHolder holder = holder(storage, path(folder, EPOCH, epoch));
+        return holder.isOnThisMachine()
+                ? holder.isRunning()
+                : System.currentTimeMillis() - lastHeartbeat(storage, folder, epoch) < SILENCE.toMillis();
+    }
+
+    private static boolean isReleased(Storage storage, Path folder, int epoch) {
+        Path mark = path(folder, "released-", epoch);
+        return epoch == 0 || UNMARKED.contains(mark) || storage.exists(mark);
+    }
+
     /** Returns why an epoch's holder is considered alive, or empty if it is not. */
     private static Optional<String> living(Storage storage, Path folder, int epoch) {
-        if (epoch == 0 || storage.exists(path(folder, "released-", epoch))) {
+        if (isReleased(storage, folder, epoch)) {
             return Optional.empty();
         }
         Path file = path(folder, EPOCH, epoch);

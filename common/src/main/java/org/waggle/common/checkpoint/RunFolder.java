@@ -22,6 +22,7 @@ public record RunFolder(Path root) {
     private static final String CODE = "reward-code";
     private static final String PATHS = "paths.json";
     private static final String WARNINGS = "warnings.jsonl";
+    private static final String LOG = "console.log";
     private static final String SCORED_TOKEN = "scored-token.txt";
 
     /**
@@ -232,6 +233,11 @@ public record RunFolder(Path root) {
         return new Path(root, "versions.json");
     }
 
+    /** What the run has printed. Only submitted runs and those of a server have it. */
+    public Path log() {
+        return new Path(root, LOG);
+    }
+
     /** The HTML report. */
     public Path report() {
         return new Path(root, "report.html");
@@ -243,6 +249,7 @@ public record RunFolder(Path root) {
                 && !path.getName().equals(CODE)
                 && !path.getName().equals(PATHS)
                 && !path.getName().equals(WARNINGS)
+                && !path.getName().equals(LOG)
                 && !path.getName().equals(SCORED_TOKEN)
                 && !path.getName().startsWith(DATA + "-")
                 && !path.getName().startsWith(".");

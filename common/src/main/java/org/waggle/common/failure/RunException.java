@@ -2,7 +2,10 @@ package org.waggle.common.failure;
 
 import com.fasterxml.jackson.databind.node.TextNode;
 import java.util.Arrays;
+import java.util.Objects;
+import java.util.Optional;
 import java.util.regex.Matcher;
+import java.util.stream.Stream;
 import org.waggle.common.message.PythonWording;
 import org.waggle.common.message.Term;
 
@@ -57,6 +60,14 @@ public final class RunException extends RuntimeException {
     public static RunException interrupted(FailureKind kind, String message, InterruptedException cause) {
         Thread.currentThread().interrupt();
         return new RunException(kind, message, cause);
+    }
+
+    /** Returns the outermost failure of this class among an exception and its causes, as Spark wraps those of tasks. */
+    public static Optional<RunException> in(Throwable failure) {
+        return Stream.iterate(failure, Objects::nonNull, Throwable::getCause)
+                .filter(RunException.class::isInstance)
+                .map(RunException.class::cast)
+                .findFirst();
     }
 
     /** Returns the message with the settings that it names as data, for use in another failure's message. */

@@ -48,6 +48,7 @@ public enum Term {
     RUN_OPTION("--run", "output_dir"),
     GPU("--gpu", "gpu"),
     JARS("--jars", "spark.jars"),
+    LIST_RUNS("waggle runs", "waggle.runs()"),
     PACKAGES("--packages %s", "spark.jars.packages=%s"),
     CONF("--conf %s", "%s"),
     HEAP("WAGGLE_JAVA_OPTS=-Xmx…", "spark.driver.memory=…"),
@@ -106,6 +107,15 @@ public enum Term {
     /** Returns marked text in the command line's words. */
     public static String plain(String marked) {
         return print(marked, Term::inCommand);
+    }
+
+    /** As {@link #plain}, for a command that has sent its run to a server. */
+    public static String remote(String marked) {
+        return print(marked, (term, arguments) -> switch (term) {
+            case RESUME_RUN -> "waggle train --resume '%s' --remote URL".formatted(arguments.get(arguments.size() - 1));
+            case ON_SERVER, LOCAL -> term.inPython(arguments);
+            default -> term.inCommand(arguments);
+        });
     }
 
     /** Edits marked text, as to redact it. An edit that reaches across a term's boundary makes the result plain. */

@@ -47,7 +47,7 @@ public final class GrowingFile extends OutputStream {
     }
 
     /** Creates or replaces a file of any length. Until it is closed, only {@link #read} is sure to see its end. */
-    static GrowingFile inParts(Storage storage, Path path, byte[] prefix) {
+    public static GrowingFile inParts(Storage storage, Path path, byte[] prefix) {
         return new GrowingFile(storage, path, prefix, PART_RATIO);
     }
 

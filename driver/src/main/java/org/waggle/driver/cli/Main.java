@@ -4,6 +4,7 @@ import java.io.PrintWriter;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
+import org.waggle.common.failure.RunException;
 import org.waggle.driver.spark.Release;
 import org.waggle.driver.spark.Versions;
 import org.waggle.executor.hub.CacheUse;
@@ -101,6 +102,21 @@ public final class Main implements Runnable {
         } catch (RuntimeException | Error e) {
             // Picocli handles only a command's exceptions, but an OutOfMemoryError needs a message too.
             return failures.report(e, new PrintWriter(System.err, true, StandardCharsets.UTF_8));
+        }
+    }
+
+    /**
+     * Returns the command that some arguments describe, without running it.
+     *
+     * @throws RunException if the arguments are invalid
+     */
+    public static Object parse(List<String> arguments) {
+        CommandLine root = commandLine().setExpandAtFiles(false).setCaseInsensitiveEnumValuesAllowed(true);
+        String[] spelled = OptionSpelling.declared(root, arguments.toArray(String[]::new));
+        try {
+            return root.parseArgs(spelled).subcommand().commandSpec().userObject();
+        } catch (ParameterException e) {
+            throw RunException.input("%s (see --help)", String.valueOf(e.getMessage()));
         }
     }
 

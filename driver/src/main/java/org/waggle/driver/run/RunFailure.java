@@ -1,10 +1,8 @@
 package org.waggle.driver.run;
 
 import java.util.List;
-import java.util.Objects;
 import java.util.Optional;
 import java.util.stream.Collectors;
-import java.util.stream.Stream;
 import org.apache.spark.api.java.JavaSparkContext;
 import org.waggle.common.checkpoint.CheckpointStore;
 import org.waggle.common.checkpoint.Lease;
@@ -137,10 +135,6 @@ final class RunFailure {
     }
 
     private static Optional<RunException> known(Exception failure) {
-        return NoServerException.in(failure)
-                .or(() -> Stream.<Throwable>iterate(failure, Objects::nonNull, Throwable::getCause)
-                        .filter(RunException.class::isInstance)
-                        .map(RunException.class::cast)
-                        .findFirst());
+        return NoServerException.in(failure).or(() -> RunException.in(failure));
     }
 }

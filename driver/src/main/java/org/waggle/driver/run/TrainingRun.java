@@ -29,6 +29,8 @@ import org.waggle.driver.observe.progress.MissingUpdates;
 import org.waggle.driver.observe.progress.ProgressDisplay;
 import org.waggle.driver.observe.progress.ProgressDisplay.Progress;
 import org.waggle.driver.observe.progress.RunConsole;
+import org.waggle.driver.observe.status.LatestAttempt;
+import org.waggle.driver.observe.status.RunState;
 import org.waggle.driver.report.track.Trackers;
 import org.waggle.driver.run.input.CodeHistory;
 import org.waggle.driver.run.input.RowCounts;
@@ -135,6 +137,10 @@ public final class TrainingRun {
      * @throws RunException of kind LOST after too many rollbacks, or of kind STOPPED if a stop was requested
      */
     public Finished run(Lease lease) {
+        return LatestAttempt.during(storage, folder, () -> recipe.totalSteps(), () -> runToEnd(lease));
+    }
+
+    private Finished runToEnd(Lease lease) {
         Instant start = Instant.now();
         LatestMetrics.ofThisProcess().clear();
         CheckpointStore store = new CheckpointStore(storage, folder.checkpoints());
@@ -202,6 +208,7 @@ public final class TrainingRun {
         Recipe given = placement.recipe();
         lengths = RowCounts.of(spark, given, folder, Lengths.ofIntact(store), console);
         recipe = lengths.resolve(given);
+        LatestAttempt.record(storage, folder, RunState.RUNNING, recipe.totalSteps(), "");
         if (begunAfter < 0) {
             given.phases().forEach(phase -> RowCounts.line(phase, lengths).ifPresent(console::info));
         }

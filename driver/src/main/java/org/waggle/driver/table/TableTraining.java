@@ -54,11 +54,17 @@ import org.waggle.executor.model.RunFolders;
  * @param recipe YAML, without a task; may be {@code {}}
  * @param overrides values that replace the recipe's, as for {@code --set}
  * @param run the run folder, which executors must be able to write
+ * @param source the recipe's file, for messages and the default name; empty for the run folder's name
  */
-public record TableTraining(String recipe, List<String> overrides, String run) {
+public record TableTraining(String recipe, List<String> overrides, String run, String source) {
     public TableTraining {
         Versions.requireSupported();
         overrides = List.copyOf(overrides);
+    }
+
+    /** Creates a training whose recipe has no file. */
+    public TableTraining(String recipe, List<String> overrides, String run) {
+        this(recipe, overrides, run, "");
     }
 
     /**
@@ -109,7 +115,7 @@ public record TableTraining(String recipe, List<String> overrides, String run) {
         views.add(view, table);
         List<String> all = new ArrayList<>(List.of("--implied task.type=table", "--implied task.name=" + view));
         all.addAll(overrides);
-        return new TableTraining(recipe, all, run);
+        return new TableTraining(recipe, all, run, source);
     }
 
     /** Rejects a table with duplicate column names, as a join can produce. Spark cannot select such columns. */
@@ -160,7 +166,8 @@ public record TableTraining(String recipe, List<String> overrides, String run) {
         Path root = storage.qualified(run);
         ComponentRegistry components = PhasePlugin.components();
         new RunningCluster(context, console, stop::check).awaitAny();
-        Recipe read = read(context, root.getName(), warning -> console.record(warning, 0), console);
+        Recipe read = read(
+                context, source.isEmpty() ? root.getName() : source, warning -> console.record(warning, 0), console);
         if (storage.exists(new RunFolder(root).recipe())) {
             // The refusal advises resuming, so first say what that would ignore.
             new ExistingRun(context, new RunFolder(root))

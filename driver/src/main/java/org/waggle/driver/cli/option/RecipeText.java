@@ -41,7 +41,7 @@ public record RecipeText(String name, String text) {
             if (!storage.exists(path)) {
                 throw RunException.input("Cannot read %s: there is no such file", source);
             }
-            return new RecipeText(source, text(source, storage.read(path)));
+            return of(source, storage.read(path));
         }
         return new RecipeText(source, RecipeOptions.text(Path.of(source)));
     }
@@ -51,9 +51,10 @@ public record RecipeText(String name, String text) {
         return new RecipeText(run.recipe().toString(), run.readRecipe(storage));
     }
 
-    private static String text(String source, byte[] bytes) {
+    /** Decodes the content of a recipe's file, or throws a {@link RunException}. */
+    public static RecipeText of(String source, byte[] bytes) {
         try {
-            return RecipeEncoding.decode(bytes);
+            return new RecipeText(source, RecipeEncoding.decode(bytes));
         } catch (IOException e) {
             throw RunException.input("Cannot read %s: %s", source, LocalFiles.NO_TEXT);
         }

@@ -3,6 +3,7 @@ package org.waggle.driver.cli.training;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Set;
 import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -83,18 +84,26 @@ final class PartOptions {
 
     /** Returns these options as recipe overrides, followed by {@code others}. Downloads a Hub dataset if necessary. */
     List<String> with(List<String> others, Storage storage) {
-        return with(others, storage, name -> located(name, storage));
+        return with(others, new RunFolders(storage)::forRecipe, name -> located(name, storage));
+    }
+
+    /**
+     * As {@link #with}, but leaves a client's files, and a run that may not have its final model yet, as they were
+     * typed.
+     */
+    List<String> forServer(List<String> others, Storage storage, Set<String> local) {
+        return with(others, UnaryOperator.identity(), name -> local.contains(name) ? name : located(name, storage));
     }
 
     /** As {@link #with}, but with the dataset as it was typed, so that a run is recognized without its source data. */
     List<String> asGiven(List<String> others, Storage storage) {
-        return with(others, storage, UnaryOperator.identity());
+        return with(others, new RunFolders(storage)::forRecipe, UnaryOperator.identity());
     }
 
-    private List<String> with(List<String> others, Storage storage, UnaryOperator<String> dataPath) {
+    private List<String> with(List<String> others, UnaryOperator<String> modelPath, UnaryOperator<String> dataPath) {
         List<String> overrides = new ArrayList<>();
         if (model != null) {
-            overrides.add("--model models.policy.path=" + quoted(new RunFolders(storage).forRecipe(model)));
+            overrides.add("--model models.policy.path=" + quoted(modelPath.apply(model)));
         }
         if (data != null) {
             overrides.add("--data task.path=" + quoted(dataPath.apply(data)));

@@ -2,6 +2,8 @@ package org.waggle.driver.cli.training;
 
 import java.time.Duration;
 import java.util.List;
+import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.Callable;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -35,6 +37,8 @@ import picocli.CommandLine.Parameters;
             "  waggle train recipes/arithmetic-grpo.yaml --seed 2 --run runs/second",
             "  waggle train recipes/arithmetic-grpo.yaml --set phases.grpo.steps=10",
             "  waggle train --resume runs/second",
+            "  waggle train --resume runs/second --reward fixed.py",
+            "  waggle train my.yaml --remote sc://localhost:15002",
             "  waggle train recipes/arithmetic-grpo.yaml --resume auto"
         })
 public final class TrainCommand implements Callable<Integer> {
@@ -79,19 +83,36 @@ public final class TrainCommand implements Callable<Integer> {
 
     @Override
     public Integer call() {
-        String file = recipe;
-        String folder = resume;
-        boolean isNew = file != null || parts.areGiven();
-        if (isNew && (folder == null || folder.equals(AUTO))) {
-            start(file);
-        } else if (!isNew && folder != null && !folder.equals(AUTO)) {
-            resume(folder);
-        } else {
+        resumed().ifPresentOrElse(this::resume, () -> start(recipe));
+        return 0;
+    }
+
+    /**
+     * Returns what the command asks of a server, which calls this in place of running it.
+     *
+     * @param local the arguments that name files of the client
+     */
+    public TrainRequest request(Storage storage, Set<String> local) {
+        if (resumed().isPresent()) {
+            return new TrainRequest(null, "", changes(), resume, true);
+        }
+        if (resume != null) {
+            throw RunException.input(
+                    "Invalid --resume: auto (a server resumes its runs by itself; omit it, or name a run)");
+        }
+        String name = recipe == null ? parts.recipe(null, storage).name() : recipe;
+        return new TrainRequest(recipe, name, parts.forServer(recipes.overrides(), storage, local), run, false);
+    }
+
+    /** Returns the run of {@code --resume RUN}; empty if the command describes a new run. */
+    private Optional<String> resumed() {
+        Optional<String> folder = Optional.ofNullable(resume).filter(given -> !given.equals(AUTO));
+        if (folder.isPresent() == (recipe != null || parts.areGiven())) {
             throw RunException.input(
                     "Invalid command: train takes a RECIPE, or --model, --data and --reward, or --resume RUN"
                             + " (exactly one); --resume auto can be combined with a RECIPE");
         }
-        return 0;
+        return folder;
     }
 
     private void start(@Nullable String file) {
@@ -103,13 +124,18 @@ public final class TrainCommand implements Callable<Integer> {
         }
     }
 
-    private void resume(String root) {
+    private List<String> changes() {
         List<String> changes = Stream.concat(recipes.overrides().stream(), parts.settings().stream())
                 .toList();
         if (run != null || !changes.stream().allMatch(RecipeReader::appliesOnResume)) {
             throw RunException.input(
-                    "Invalid command: --resume uses the run's stored recipe (omit --run, --seed and settings other than --steps, --num-train-epochs, --strict and --allow-warnings; --set may change only its length, checkpoints, evaluation interval, warnings, servers and memory use, as in --set engine.slots=8)");
+                    "Invalid command: --resume uses the run's stored recipe (omit --run, --seed and settings other than --reward, --steps, --num-train-epochs, --strict and --allow-warnings; --set may change only its Python rewards and environment, length, checkpoints, evaluation interval, warnings, servers and memory use, as in --set engine.slots=8)");
         }
+        return changes;
+    }
+
+    private void resume(String root) {
+        List<String> changes = changes();
         Storage storage = spark.storage();
         RunFolder folder = RunFolder.open(storage, storage.qualified(root));
         lifecycle(RecipeText.of(folder, storage)).resume(folder, changes);

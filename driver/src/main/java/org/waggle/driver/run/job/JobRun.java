@@ -26,6 +26,7 @@ import org.waggle.driver.observe.metrics.MetricsLine;
 import org.waggle.driver.observe.metrics.NumberText;
 import org.waggle.driver.observe.progress.RunConsole;
 import org.waggle.driver.observe.progress.StepPace;
+import org.waggle.driver.observe.status.LatestAttempt;
 import org.waggle.driver.run.input.StoredCode;
 import org.waggle.driver.run.input.StoredPaths;
 import org.waggle.driver.run.journal.Reports;
@@ -89,6 +90,10 @@ public final class JobRun {
 
     /** Runs the remaining steps in a folder that has the recipe, and returns the metrics of all steps. */
     public List<MetricsLine> run(Lease lease) {
+        return LatestAttempt.during(storage, folder, recipe.job()::steps, () -> runToEnd(lease));
+    }
+
+    private List<MetricsLine> runToEnd(Lease lease) {
         StoredCode stored = new StoredCode(storage, folder);
         stored.store(recipe);
         console.open(storage, folder);

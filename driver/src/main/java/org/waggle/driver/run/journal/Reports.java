@@ -3,18 +3,23 @@ package org.waggle.driver.run.journal;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import org.apache.hadoop.fs.Path;
 import org.waggle.common.checkpoint.CheckpointStore;
 import org.waggle.common.checkpoint.RunFolder;
+import org.waggle.common.failure.RunException;
 import org.waggle.common.recipe.resolve.RecipeReader;
+import org.waggle.common.recipe.yaml.RecipeKeys;
 import org.waggle.common.recipe.yaml.RecipeSecrets;
 import org.waggle.common.storage.GrowingFile;
 import org.waggle.common.storage.Storage;
 import org.waggle.driver.observe.metrics.MetricsFile;
 import org.waggle.driver.observe.metrics.MetricsLine;
 import org.waggle.driver.observe.progress.RunWarnings;
+import org.waggle.driver.observe.status.RunStatus;
 import org.waggle.driver.report.ReportData;
 import org.waggle.driver.report.ReportPage;
+import org.waggle.driver.report.RunComparison;
 import org.waggle.driver.report.SampleGroup;
 import org.waggle.driver.train.store.RolloutTable;
 
@@ -46,6 +51,30 @@ public final class Reports {
                 ? MetricsFile.parse(
                         file.toString(), new String(GrowingFile.read(storage, file), StandardCharsets.UTF_8))
                 : List.of();
+    }
+
+    /**
+     * Reads the runs with the given ids, to compare them.
+     *
+     * @throws RunException if an id is not among the runs, or there are too many
+     */
+    public static RunComparison comparison(Storage storage, List<RunStatus> runs, List<String> ids) {
+        if (ids.size() > RunComparison.MAX_RUNS) {
+            throw RunException.input("Cannot compare %d runs (choose at most %d)", ids.size(), RunComparison.MAX_RUNS);
+        }
+        List<RunComparison.Run> chosen = new ArrayList<>();
+        for (String id : ids) {
+            RunFolder folder = runs.stream()
+                    .filter(run -> run.id().equals(id))
+                    .findFirst()
+                    .map(run -> new RunFolder(storage.qualified(run.folder())))
+                    .orElseThrow(() -> RunException.input("Unknown run: %s (waggle runs lists the ids)", id));
+            Map<String, String> keys = storage.exists(folder.recipe())
+                    ? RecipeKeys.of(folder.recipe().toString(), folder.readRecipe(storage))
+                    : Map.of();
+            chosen.add(new RunComparison.Run(id, keys, withInitial(storage, folder, lines(storage, folder))));
+        }
+        return new RunComparison(chosen);
     }
 
     /** Writes {@code report.html}. */

@@ -11,9 +11,10 @@ import org.waggle.common.message.Term;
  * Detects a full disk, Spark's or another, from exception messages. Spark sometimes keeps only the text of a task's
  * exception.
  */
-final class FullDisk {
-    /** The system's messages for {@code ENOSPC} and {@code EDQUOT}. */
-    private static final List<String> SIGNS = List.of("No space left on device", "Disk quota exceeded");
+public final class FullDisk {
+    /** The system's messages for {@code ENOSPC} and {@code EDQUOT}, and that of HDFS for its quota. */
+    private static final List<String> SIGNS =
+            List.of("No space left on device", "Disk quota exceeded", "The DiskSpace quota of");
 
     private FullDisk() {}
 
@@ -21,7 +22,7 @@ final class FullDisk {
      * Returns an error if a full disk caused the failure: Waggle's own, which names the file, or one about Spark's
      * disk.
      */
-    static Optional<RunException> explain(Throwable failure) {
+    public static Optional<RunException> explain(Throwable failure) {
         return causes(failure)
                 .filter(cause -> cause instanceof RunException && hasSign(String.valueOf(cause.getMessage())))
                 .map(RunException.class::cast)

@@ -48,6 +48,11 @@ public final class StopSignal {
         }
     }
 
+    /** Withdraws the request, so that work that has stopped can start again. */
+    public synchronized void withdraw() {
+        requested = false;
+    }
+
     /** Returns whether a stop was requested. */
     public synchronized boolean isRequested() {
         return requested;

@@ -26,6 +26,14 @@ def configure_on_import() -> None:
 def configure(module: ModuleType) -> None:
     module.SparkFiles._root_directory = str(ROOT)
     module.SparkFiles._is_running_on_worker = True
+    module.SparkFiles.get = lambda filename: str(
+        next((own / filename for own in folders() if (own / filename).exists()), ROOT / filename)
+    )
+
+
+def folders() -> list[Path]:
+    """Returns where the added files are. A server's run has its own, since other sessions may use the same names."""
+    return [ROOT / own, ROOT] if (own := os.environ.get("WAGGLE_ARTIFACTS")) else [ROOT]
 
 
 class Finder(MetaPathFinder):
@@ -51,7 +59,8 @@ def extend_path(includes: Sequence[str]) -> None:
     Args:
         includes: Names of the archives of addPyFile, which take precedence over installed packages. Only a pickle lists them.
     """
-    last = [ROOT, *sorted(ROOT.glob("*.zip")), *sorted(ROOT.glob("*.egg"))] if "WAGGLE_SPARK_FILES" in os.environ else []
+    added = folders() if "WAGGLE_SPARK_FILES" in os.environ else []
+    last = [entry for folder in added for entry in (folder, *sorted(folder.glob("*.zip")), *sorted(folder.glob("*.egg")))]
     if "SPARK_HOME" in os.environ:
         last += sorted(Path(os.environ["SPARK_HOME"]).glob("python/lib/*.zip"))
     first = [str(ROOT / name) for name in reversed(includes)]

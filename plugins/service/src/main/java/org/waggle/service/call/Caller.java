@@ -4,6 +4,7 @@ import org.apache.hadoop.fs.Path;
 import org.apache.spark.sql.SparkSession;
 import org.waggle.common.storage.Storage;
 import org.waggle.driver.spark.HadoopSettings;
+import org.waggle.service.run.RunQueries;
 import org.waggle.service.run.RunService;
 
 /**
@@ -18,6 +19,10 @@ record Caller(SparkSession spark, Handles handles, boolean isRemote) {
 
     Path path(String path) {
         return storage().qualified(path);
+    }
+
+    RunQueries runs() {
+        return service().queries(storage());
     }
 
     RunService service() {

@@ -4,7 +4,6 @@ import org.waggle.common.storage.FileBundle;
 import org.waggle.executor.python.FileReferences;
 import org.waggle.executor.python.PythonCode;
 import org.waggle.executor.python.PythonProcess;
-import org.waggle.service.run.Uploads;
 
 /** Python code: Waggle's worker, and the user's own, which a Spark Connect client uploads. */
 record CodeCalls(Caller caller) {
@@ -21,6 +20,7 @@ record CodeCalls(Caller caller) {
     }
 
     Destination destination() {
-        return new Destination(Uploads.create(), PythonCode.ownPython(), FileBundle.MAX_BYTES, FileBundle.MAX_FILES);
+        return new Destination(
+                caller.service().reserveUpload(0), PythonCode.ownPython(), FileBundle.MAX_BYTES, FileBundle.MAX_FILES);
     }
 }

@@ -12,6 +12,7 @@ import java.util.concurrent.CompletionException;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.FutureTask;
 import java.util.function.Consumer;
+import java.util.function.UnaryOperator;
 import org.apache.spark.sql.Dataset;
 import org.apache.spark.sql.Row;
 import org.apache.spark.sql.SQLContext;
@@ -27,6 +28,7 @@ import org.waggle.common.warning.Warning;
 import org.waggle.driver.table.InferenceHints;
 import org.waggle.driver.table.TableViews;
 import org.waggle.service.run.FailureMessages;
+import org.waggle.service.run.Order;
 
 /**
  * Carries {@link Gateway}'s calls over Spark Connect, as a data source: the request is an option, and the reply is
@@ -40,8 +42,9 @@ public final class ConnectSource implements RelationProvider {
     public BaseRelation createRelation(SQLContext context, scala.collection.immutable.Map<String, String> options) {
         SparkSession spark = context.sparkSession();
         Caller caller = new Caller(spark, CLIENTS.computeIfAbsent(spark, any -> new Handles()), true);
+        UnaryOperator<String> words = options.contains("command") ? Order::inCommand : PythonWording.DEFAULT::of;
         // Spark's client repeats a request whose reply was lost, perhaps while the first is still being answered.
-        Callable<String> answer = () -> reply(caller, options.apply("request"), options.apply("views"));
+        Callable<String> answer = () -> reply(caller, options.apply("request"), options.apply("views"), words);
         FutureTask<?> once =
                 caller.handles().open(options.apply("id"), FutureTask.class, () -> new FutureTask<>(answer));
         once.run();
@@ -56,11 +59,10 @@ public final class ConnectSource implements RelationProvider {
     }
 
     /** Returns JSON with any {@code hints}, and one of {@code json}, {@code view} and {@code error}. */
-    private static String reply(Caller caller, String text, String attached) {
+    private static String reply(Caller caller, String text, String attached, UnaryOperator<String> words) {
         ObjectNode reply = Gateway.JSON.createObjectNode();
         ArrayNode hints = reply.putArray("hints");
-        Consumer<Warning> receiver =
-                hint -> hints.add(new Warning(hint.name(), PythonWording.DEFAULT.of(hint.message())).line());
+        Consumer<Warning> receiver = hint -> hints.add(new Warning(hint.name(), words.apply(hint.message())).line());
         InferenceHints.sentTo(receiver, () -> {
             try {
                 JsonNode request = Gateway.JSON.readTree(text);
@@ -77,7 +79,7 @@ public final class ConnectSource implements RelationProvider {
                     reply.put("json", result instanceof String json ? json : "null");
                 }
             } catch (Throwable e) {
-                reply.put("error", FailureMessages.of(e));
+                reply.put("error", FailureMessages.of(e, words));
             }
         });
         return reply.toString();

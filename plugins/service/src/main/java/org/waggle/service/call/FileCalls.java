@@ -17,7 +17,8 @@ import org.waggle.common.storage.UserEnvironment;
 import org.waggle.driver.spark.HadoopSettings;
 import org.waggle.driver.spark.files.DriverFiles;
 import org.waggle.driver.spark.files.SharedPaths;
-import org.waggle.service.run.RunDirectory;
+import org.waggle.service.store.RunDirectory;
+import org.waggle.service.store.UploadRoom;
 
 /** Files on any of Hadoop's file systems, as the driver sees them with the session's settings. */
 record FileCalls(Caller caller) {
@@ -73,11 +74,23 @@ record FileCalls(Caller caller) {
         caller.storage().replace(caller.path(path), content);
     }
 
+    /** Returns a new folder on the driver's own disk, for an upload of about this size. */
+    String reserve(long bytes) {
+        return caller.service().reserveUpload(bytes);
+    }
+
+    /** Keeps an uploaded file for a while longer, and returns false if it is gone. */
+    boolean renew(String path) {
+        return UploadRoom.of(caller.spark().sparkContext().getConf()).renew(path);
+    }
+
     /** Adds to a file on the driver's own disk. */
-    void append(String path, byte[] content) throws IOException {
+    void append(String path, byte[] content) {
         File file = new File(caller.path(path).toUri());
-        Files.createDirectories(file.getParentFile().toPath());
-        Files.write(file.toPath(), content, StandardOpenOption.CREATE, StandardOpenOption.APPEND);
+        Storage.writing(caller.path(path), () -> {
+            Files.createDirectories(file.getParentFile().toPath());
+            return Files.write(file.toPath(), content, StandardOpenOption.CREATE, StandardOpenOption.APPEND);
+        });
     }
 
     /** Returns a new folder on the driver's own disk, which the caller creates and deletes. */

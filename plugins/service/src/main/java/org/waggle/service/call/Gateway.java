@@ -47,6 +47,7 @@ public final class Gateway {
 
     private static final Map<String, Function<Caller, Object>> GROUPS = Map.of(
             "code", CodeCalls::new,
+            "commands", CommandCalls::new,
             "files", FileCalls::new,
             "jobs", JobCalls::new,
             "models", ModelCalls::new,

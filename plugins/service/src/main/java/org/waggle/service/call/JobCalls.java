@@ -6,7 +6,7 @@ import org.waggle.driver.train.script.ScriptChannel;
 import org.waggle.service.run.Job;
 import org.waggle.service.run.JobOutput;
 import org.waggle.service.run.Order;
-import org.waggle.service.run.RunDirectory;
+import org.waggle.service.store.RunDirectory;
 
 /** Starts trainings and evaluations, and follows them by their handles. */
 record JobCalls(Caller caller) {

@@ -2,20 +2,20 @@ package org.waggle.service.call;
 
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
-import java.util.function.Predicate;
 import org.apache.hadoop.fs.Path;
-import org.apache.spark.SparkContext;
 import org.jspecify.annotations.Nullable;
 import org.waggle.common.checkpoint.RunFolder;
 import org.waggle.common.recipe.catalog.MethodKeywords;
 import org.waggle.common.recipe.resolve.Setting;
+import org.waggle.driver.observe.status.Submission;
 import org.waggle.driver.table.ResumableRun;
 import org.waggle.driver.table.TableTraining;
 import org.waggle.executor.engine.config.ConfigCheck;
 import org.waggle.executor.model.ModelSource;
-import org.waggle.service.run.RunDirectory;
+import org.waggle.service.store.RunDirectory;
 
 /** What Python needs to know to turn keywords into a recipe's overrides. */
 record RecipeCalls(Caller caller) {
@@ -47,19 +47,25 @@ record RecipeCalls(Caller caller) {
 
     /** Returns the run at a path, or else the one with an id. */
     ResumableRun resumable(String path, String id) {
-        SparkContext context = caller.spark().sparkContext();
-        String listed = RunDirectory.plain(context, new Path(RunDirectory.home(context), "runs")) + "/" + id;
-        Predicate<String> holdsRun = folder -> caller.storage().exists(new RunFolder(caller.path(folder)).recipe());
-        boolean isId = id.matches("[^/]+") && !holdsRun.test(path) && holdsRun.test(listed);
-        return ResumableRun.of(caller.storage(), isId ? listed : path);
+        boolean isPath = caller.storage().exists(new RunFolder(caller.path(path)).recipe());
+        Optional<Path> byId = isPath
+                ? Optional.empty()
+                : new RunDirectory(caller.spark().sparkContext()).search(caller.storage(), id);
+        return ResumableRun.of(
+                caller.storage(),
+                byId.map(folder -> RunDirectory.plain(caller.spark().sparkContext(), folder))
+                        .orElse(path));
     }
 
+    /** A recorded run stays as it is, since the job that names it waits for its final model. */
     String model(String source) {
-        return TableTraining.model(caller.spark(), source);
+        return Submission.isIn(caller.storage(), caller.path(source))
+                ? source
+                : TableTraining.model(caller.spark(), source);
     }
 
     String config(String source) {
-        return ModelSource.resolve(caller.storage(), model(source))
+        return ModelSource.resolve(caller.storage(), TableTraining.model(caller.spark(), source))
                 .folder()
                 .spec()
                 .files()

@@ -7,11 +7,13 @@ import java.util.List;
 import org.apache.spark.sql.Dataset;
 import org.apache.spark.sql.Row;
 import org.apache.spark.util.ShutdownHookManager;
+import org.jspecify.annotations.Nullable;
 import org.waggle.common.checkpoint.CheckpointStore;
 import org.waggle.common.checkpoint.Manifest;
 import org.waggle.common.checkpoint.RunFolder;
 import org.waggle.common.storage.Storage;
 import org.waggle.common.warning.RunWarning;
+import org.waggle.driver.observe.status.RunStatus;
 import org.waggle.driver.run.resolve.EnvironmentSpec;
 import org.waggle.driver.table.ModelWarnings;
 import org.waggle.driver.table.RunTables;
@@ -19,16 +21,36 @@ import org.waggle.driver.table.TableTraining;
 import org.waggle.driver.train.store.RolloutReader;
 import org.waggle.driver.train.store.RolloutTable;
 import org.waggle.executor.model.RunFolders;
-import org.waggle.service.run.RunStatus;
+import org.waggle.service.page.ServerPage;
+import org.waggle.service.run.JobOutput;
+import org.waggle.service.run.RunQueries;
 
 /** What run folders hold. */
 record RunCalls(Caller caller) {
     List<RunStatus> list() {
-        return caller.service().list(caller.storage());
+        return caller.runs().list();
     }
 
     RunStatus status(String id) {
-        return caller.service().status(caller.storage(), id);
+        RunQueries runs = caller.runs();
+        return runs.status(runs.find(id));
+    }
+
+    JobOutput.Portion log(String id, int offset) {
+        RunQueries runs = caller.runs();
+        return runs.log(runs.find(id), offset);
+    }
+
+    void delete(String id) {
+        caller.service().delete(caller.storage(), id);
+    }
+
+    /** Returns the URL of a run's report, for a client that knows the server by a host name; null without a page. */
+    @Nullable
+    String page(String host, String id) {
+        return ServerPage.url(caller.spark().sparkContext(), host)
+                .map(list -> list + ServerPage.link(ServerPage.REPORT, id))
+                .orElse(null);
     }
 
     Dataset<Row> metrics(String run) {

@@ -3,10 +3,15 @@ package org.waggle.service.call;
 import com.fasterxml.jackson.databind.JsonNode;
 import java.util.List;
 import java.util.Map;
+import org.apache.hadoop.fs.Path;
 import org.apache.spark.sql.Dataset;
 import org.apache.spark.sql.Row;
+import org.apache.spark.sql.types.DataType;
+import org.apache.spark.sql.types.StructType;
 import org.jspecify.annotations.Nullable;
+import org.waggle.common.storage.LiteralPaths;
 import org.waggle.driver.dataset.layout.NamedSplits;
+import org.waggle.driver.spark.files.DriverFiles;
 import org.waggle.driver.table.ExampleTokens;
 import org.waggle.driver.table.FileRows;
 import org.waggle.driver.table.ImageTables;
@@ -33,6 +38,15 @@ record TableCalls(Caller caller) {
     Dataset<Row> typed(String path) {
         FileRows files = new FileRows(caller.spark(), path);
         return files.isTable() ? files.withImageFolder(files.table()) : null;
+    }
+
+    /** Returns the rows of one Parquet file on the driver's disk, which Spark reads in their order. */
+    Dataset<Row> uploaded(String file, String schema) {
+        Path readable = DriverFiles.of(caller.spark()).readable(caller.path(file));
+        return caller.spark()
+                .read()
+                .schema((StructType) DataType.fromJson(schema))
+                .parquet(LiteralPaths.glob(readable));
     }
 
     Dataset<Row> json(String path, String prompts) {

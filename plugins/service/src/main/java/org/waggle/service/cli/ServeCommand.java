@@ -1,6 +1,7 @@
 package org.waggle.service.cli;
 
 import java.io.IOException;
+import java.lang.management.ManagementFactory;
 import java.net.InetAddress;
 import java.net.UnknownHostException;
 import java.util.Map;
@@ -12,6 +13,7 @@ import org.apache.hadoop.conf.Configuration;
 import org.apache.hadoop.fs.Path;
 import org.apache.spark.SparkConf;
 import org.apache.spark.SparkContext;
+import org.apache.spark.sql.SparkSession;
 import org.jspecify.annotations.Nullable;
 import org.waggle.common.failure.Check;
 import org.waggle.common.failure.FailureKind;
@@ -19,10 +21,12 @@ import org.waggle.common.failure.RunException;
 import org.waggle.common.storage.Storage;
 import org.waggle.common.storage.UserEnvironment;
 import org.waggle.driver.cli.option.SparkOptions;
-import org.waggle.driver.spark.SparkDefaults;
 import org.waggle.driver.spark.SparkSessions;
-import org.waggle.service.run.RunDirectory;
+import org.waggle.service.page.ServerPage;
+import org.waggle.service.page.ServerToken;
 import org.waggle.service.run.RunService;
+import org.waggle.service.store.RunDirectory;
+import org.waggle.service.store.UploadRoom;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -33,13 +37,11 @@ import picocli.CommandLine.Option;
         description = {
             "Starts a Spark Connect server, on which Python clients train and run models.",
             "It resumes the runs that were interrupted when it last ended. Clients run code",
-            "as the server's user. If " + ServeCommand.TOKEN_VARIABLE + " is set, they must",
+            "as the server's user. If " + ServerToken.VARIABLE + " is set, they must",
             "present that token."
         })
 final class ServeCommand implements Callable<Integer> {
-    static final String TOKEN_VARIABLE = "SPARK_CONNECT_AUTHENTICATE_TOKEN";
-
-    private static final String TOKEN = "spark.connect.authenticate.token";
+    private static final String EXIT_WITHOUT_HEAP = "-XX:+ExitOnOutOfMemoryError";
     private static final String ADDRESS = "spark.connect.grpc.binding.address";
     private static final String PORT = "spark.connect.grpc.binding.port";
     private static final int DEFAULT_PORT = 15002;
@@ -48,13 +50,14 @@ final class ServeCommand implements Callable<Integer> {
             // As in Spark's own launcher of the server.
             "spark.sql.artifact.isolation.enabled", "true",
             "spark.sql.artifact.isolation.alwaysApplyClassloader", "true",
-            // Spark 4.1's default, without the unit that clients of later versions cannot parse.
-            "spark.sql.session.localRelationSizeLimit", Long.toString(3L << 30),
+            // Tables from createDataFrame are copied several times on the heap. Later clients cannot parse a unit.
+            "spark.sql.session.localRelationSizeLimit",
+                    Long.toString(Math.min(3L << 30, Runtime.getRuntime().maxMemory() / 16)),
             // Cached plans include Waggle's replies, which may be parts of files.
             "spark.connect.session.planCache.maxSize", "5",
-            "spark.ui.retainedJobs", "200",
-            "spark.ui.retainedStages", "400",
-            "spark.ui.retainedTasks", "2000",
+            // Otherwise all tasks fail once two sessions have added different artifacts of one name.
+            "spark.files.overwrite", "true",
+            "spark.ui.killEnabled", "false",
             "spark.sql.ui.retainedExecutions", "50");
 
     @Option(
@@ -83,17 +86,27 @@ final class ServeCommand implements Callable<Integer> {
     private SparkOptions spark = new SparkOptions();
 
     @Override
-    public Integer call() throws InterruptedException, IOException {
+    public Integer call() throws InterruptedException, IOException, ReflectiveOperationException {
         Map<String, String> settings = settings(spark.conf());
         ConnectServer server = ConnectServer.find();
-        SparkContext context = SparkSessions.sql("serve", "", settings).sparkContext();
+        SparkContext context = SparkSessions.open("serve", "", settings).sc();
+        SparkSession.builder().getOrCreate();
         Path home = RunDirectory.home(context);
         enter(home, context.hadoopConfiguration());
         RunService service = RunService.of(context);
+        ServerPage.attach(context);
         // A second server on the same port must fail before it touches the first one's runs.
         int bound = server.start(context, settings.get(ADDRESS) + ":" + settings.get(PORT));
         service.recover();
-        String name = "127.0.0.1".equals(settings.get(ADDRESS)) ? "localhost" : settings.get(ADDRESS);
+        String name = "127.0.0.1".equals(settings.get(ADDRESS)) ? "localhost" : String.valueOf(settings.get(ADDRESS));
+        // Reading the runs that have ended now spares the first visitor the wait.
+        service.queries(new Storage(context.hadoopConfiguration())).list();
+        if (!ManagementFactory.getRuntimeMXBean().getInputArguments().contains(EXIT_WITHOUT_HEAP)) {
+            System.err.printf(
+                    "note: add %s to the driver's Java options, so that a server without heap exits%n",
+                    EXIT_WITHOUT_HEAP);
+        }
+        ServerPage.url(context, name).ifPresent(url -> System.out.println("The page of runs is at " + url));
         System.out.printf("Serving sc://%s:%d, with runs in %s/runs%n", name, bound, RunDirectory.plain(context, home));
         while (!context.isStopped()) {
             TimeUnit.SECONDS.sleep(1);
@@ -123,10 +136,11 @@ final class ServeCommand implements Callable<Integer> {
                 "--port",
                 number,
                 "must be from 1024 to 65535, or 0 for any");
-        requireProtected(address, conf.get(TOKEN, System.getenv(TOKEN_VARIABLE)));
+        requireProtected(address, ServerToken.of(conf));
+        UploadRoom.of(conf);
         Map<String, String> settings = new TreeMap<>(DEFAULTS);
         Stream.of(conf.getAll()).forEach(setting -> settings.put(setting._1(), setting._2()));
-        settings.putAll(SparkDefaults.forSharedSession(settings));
+        settings.putAll(ServerPage.settings(conf, address));
         settings.put(ADDRESS, address);
         settings.put(PORT, Integer.toString(number));
         settings.put("spark.app.name", "waggle serve");
@@ -145,14 +159,15 @@ final class ServeCommand implements Callable<Integer> {
     static void requireProtected(String address, @Nullable String token) {
         if (token != null && !token.matches("[!-~]+")) {
             throw RunException.input(
-                    "Invalid %s: it must be ASCII text without spaces or a line break, and not empty", TOKEN_VARIABLE);
+                    "Invalid %s: it must be ASCII text without spaces or a line break, and not empty",
+                    ServerToken.VARIABLE);
         }
         try {
             if (token == null
                     && !Stream.of(InetAddress.getAllByName(address)).allMatch(InetAddress::isLoopbackAddress)) {
                 throw RunException.input(
                         "Cannot listen on %s without a token: anyone who reaches it could run code as this user (set %s)",
-                        address, TOKEN_VARIABLE);
+                        address, ServerToken.VARIABLE);
             }
         } catch (UnknownHostException e) {
             throw RunException.input("Invalid --host: %s (must be a name or an address of this machine)", address);

@@ -1,4 +1,4 @@
-/** The command {@code waggle serve}. */
+/** The commands {@code waggle serve} and {@code waggle runs}. */
 @NullMarked
 package org.waggle.service.cli;
 

@@ -2,6 +2,7 @@ package org.waggle.service.run;
 
 import java.util.Objects;
 import java.util.Optional;
+import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
 import org.slf4j.LoggerFactory;
 import org.waggle.common.failure.InvalidValueException;
@@ -17,10 +18,10 @@ public final class FailureMessages {
 
     /** Returns the message for a failure whose cause the user can fix. */
     public static Optional<String> known(Throwable failure) {
-        return known(failure, PythonWording.DEFAULT);
+        return known(failure, PythonWording.DEFAULT::of);
     }
 
-    static Optional<String> known(Throwable failure, PythonWording wording) {
+    static Optional<String> known(Throwable failure, UnaryOperator<String> wording) {
         return NoExec.explain(failure)
                 .map(RunException::marked)
                 .or(() -> causes(failure)
@@ -37,12 +38,12 @@ public final class FailureMessages {
                                         any ->
                                                 "The JVM ran out of memory (restart with more spark.driver.memory or spark.executor.memory)"))
                 .or(() -> ClusterFailures.explain(failure).map(RunException::marked))
-                .map(wording::of);
+                .map(wording);
     }
 
     /** Returns a message for any failure, and logs the stack trace of an unexpected one. */
-    public static String of(Throwable failure) {
-        return known(failure).orElseGet(() -> {
+    public static String of(Throwable failure, UnaryOperator<String> wording) {
+        return known(failure, wording).orElseGet(() -> {
             LoggerFactory.getLogger(FailureMessages.class).error("Unexpected failure", failure);
             Throwable root = causes(failure).reduce(failure, (outer, inner) -> inner);
             return "Cannot continue: %s (the driver's log has the stack trace)".formatted(OneLine.of(root));

@@ -4,6 +4,8 @@ import java.util.Optional;
 import org.apache.hadoop.fs.Path;
 import org.waggle.common.checkpoint.RunFolder;
 import org.waggle.common.storage.Storage;
+import org.waggle.driver.observe.status.RunState;
+import org.waggle.driver.observe.status.Submission;
 
 /** A run as it was before a job resumed it. Unless the job has made it longer, it stays finished however that ends. */
 record FinishedRun(Path folder, Submission submission, String recipe) {
@@ -20,9 +22,5 @@ record FinishedRun(Path folder, Submission submission, String recipe) {
 
     boolean isUnchanged(Storage storage) {
         return recipe.equals(new RunFolder(folder).readRecipe(storage));
-    }
-
-    void restore(Storage storage) {
-        submission.write(storage, folder);
     }
 }

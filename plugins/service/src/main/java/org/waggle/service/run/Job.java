@@ -9,10 +9,12 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.LockSupport;
 import org.apache.hadoop.fs.Path;
 import org.jspecify.annotations.Nullable;
 import org.waggle.driver.observe.progress.ProgressDisplay.Surface;
 import org.waggle.driver.observe.progress.RunConsole;
+import org.waggle.driver.observe.status.RunState;
 import org.waggle.driver.table.StepChannel;
 import org.waggle.driver.train.context.StopSignal;
 import org.waggle.driver.train.script.ScriptChannel;
@@ -29,6 +31,7 @@ public final class Job {
     private volatile long contactNanos = System.nanoTime();
     private @Nullable RunState stoppedAs;
     private boolean isReleased;
+    private boolean isPreempted;
 
     Job(Path folder, StopSignal stop, List<String> channels) {
         this.folder = folder;
@@ -105,6 +108,31 @@ public final class Job {
         }
         closeChannels();
         release();
+    }
+
+    /** Stops the training with a checkpoint, so that another job can have its turn. */
+    synchronized void preempt() {
+        if (!stop.isRequested()) {
+            isPreempted = true;
+            stop.request();
+        }
+    }
+
+    /** Returns whether the job was stopped only to give way to another, and if so, lets it run again. */
+    synchronized boolean clearPreemption() {
+        boolean givesWay = isPreempted && stoppedAs == null;
+        isPreempted = false;
+        if (givesWay) {
+            stop.withdraw();
+        }
+        return givesWay;
+    }
+
+    /** Waits, unless the job is stopped. */
+    void pause(Duration time) {
+        stop.check();
+        LockSupport.parkNanos(time.toNanos());
+        stop.check();
     }
 
     StopSignal stop() {

@@ -4,6 +4,7 @@ import java.io.ByteArrayOutputStream;
 import java.io.OutputStream;
 import java.nio.charset.StandardCharsets;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
 
 /** The latest lines that a job has printed, which any number of clients read at their own pace. */
 public final class JobOutput extends OutputStream {
@@ -12,11 +13,17 @@ public final class JobOutput extends OutputStream {
 
     private final ByteArrayOutputStream line = new ByteArrayOutputStream();
     private final StringBuilder lines = new StringBuilder();
+    private Consumer<String> copy = text -> {};
     private long dropped;
     private boolean isClosed;
 
     /** Whole lines, the offset after them in characters, and whether they are the last. */
     public record Portion(String text, long offset, boolean isLast) {}
+
+    /** Also gives the later lines to a receiver, in place of any earlier one. */
+    synchronized void copyTo(Consumer<String> receiver) {
+        copy = receiver;
+    }
 
     @Override
     public synchronized void write(int octet) {
@@ -32,7 +39,9 @@ public final class JobOutput extends OutputStream {
             lines.delete(0, end);
             dropped += end;
         }
-        lines.append(line.toString(StandardCharsets.UTF_8));
+        String text = line.toString(StandardCharsets.UTF_8);
+        lines.append(text);
+        copy.accept(text);
         line.reset();
         notifyAll();
     }

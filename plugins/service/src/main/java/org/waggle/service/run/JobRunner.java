@@ -1,88 +1,196 @@
 package org.waggle.service.run;
 
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.concurrent.locks.LockSupport;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
+import org.apache.hadoop.fs.Path;
 import org.apache.hadoop.util.ShutdownHookManager;
 import org.apache.spark.sql.SparkSession;
-import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 import org.waggle.common.checkpoint.Lease;
 import org.waggle.common.checkpoint.RunFolder;
 import org.waggle.common.failure.FailureKind;
 import org.waggle.common.failure.RunException;
 import org.waggle.common.storage.Json;
 import org.waggle.common.storage.Storage;
+import org.waggle.driver.cli.option.RecipeText;
+import org.waggle.driver.observe.metrics.NumberText;
+import org.waggle.driver.observe.status.RunState;
 import org.waggle.driver.spark.HadoopSettings;
 import org.waggle.driver.spark.SparkSessions;
 import org.waggle.driver.table.TableEvaluation;
 import org.waggle.driver.table.TableTraining;
 import org.waggle.driver.table.TableViews;
+import org.waggle.service.store.Artifacts;
+import org.waggle.service.store.Uploads;
 
 /**
- * Takes a job through its states, on the job's own thread. A new run is prepared while others train, so that by the
- * time it is queued, its folder has all that a restarted server needs.
- *
- * @param submission null for a job that is not recorded
- * @param finished the run that the job resumes, if that had finished
+ * Does a job's work, on the job's own thread. A new run is prepared while others train, so that by the time it is
+ * queued, its folder has all that a restarted server needs.
  */
-record JobRunner(
-        RunService service,
-        SparkSession spark,
-        Order order,
-        Job job,
-        @Nullable Submission submission,
-        Optional<FinishedRun> finished) {
-    private static final Logger LOG = LoggerFactory.getLogger(JobRunner.class);
+final class JobRunner {
+    private final RunService service;
+    private final SparkSession spark;
+    private final Storage storage;
+    private final Order order;
+    private final Turns.Place place;
+    private final Job job;
+    private final JobState state;
+    private final DiskPause disk;
+    private final boolean isNew;
+    private volatile List<Path> models = List.of();
+
+    /** Takes the job's place in line at once, so that the order of jobs does not depend on their threads. */
+    JobRunner(RunService service, SparkSession spark, Order order, Turns.Place place, JobState state) {
+        this.service = service;
+        this.spark = spark;
+        this.storage = HadoopSettings.storage(spark);
+        this.order = order;
+        this.place = place;
+        this.job = place.job();
+        this.state = state;
+        this.disk = new DiskPause(storage, job);
+        this.isNew = order.kind() == Order.Kind.TRAIN || (order.kind() == Order.Kind.RECOVER && !isPrepared());
+        (isNew ? service.preparing() : service.training()).join(place);
+    }
+
+    Turns.Place place() {
+        return place;
+    }
+
+    /** Returns why the job holds up the queue; empty if it does not. */
+    String pause() {
+        return disk.reason();
+    }
+
+    /** Returns the folders of the models that a new run names. */
+    List<Path> models() {
+        return models;
+    }
+
+    Stream<String> uploads() {
+        return Stream.concat(
+                order.uploads(), state.isRecorded() ? Uploads.ofRun(storage, job.folder()) : Stream.empty());
+    }
 
     void run() {
         try {
-            String result = SparkSessions.within(spark, this::work);
-            end(RunState.FINISHED, result);
-            job.succeed(result);
+            state.succeed(SparkSessions.within(spark, this::work));
         } catch (Throwable e) {
-            job.fail(failed(e));
+            // A stop cancels Spark's jobs, which fail with exceptions of their own.
+            Throwable cause = job.stop().isAborting() && !(e instanceof RunException)
+                    ? new RunException(FailureKind.STOPPED, "Stopped", e)
+                    : e;
+            job.clearPreemption();
+            // Apart from clients, only SIGTERM requests a stop.
+            if (job.stoppedAs().isEmpty() && (job.stop().isRequested() || isDriverEnding())) {
+                state.abandon(cause);
+            } else {
+                state.fail(cause, order.errorWords());
+            }
         }
     }
 
+    private boolean isDriverEnding() {
+        return spark.sparkContext().isStopped() || ShutdownHookManager.get().isShutdownInProgress();
+    }
+
+    /** A recorded run goes on after it has given way to another, or met a full disk. */
     private String work() {
-        String folder = job.folder().toString();
-        TableTraining training = new TableTraining("{}", order.overrides(), folder);
-        try (TableViews views = new TableViews(spark)) {
-            order.views().forEach(views::add);
-            TableTraining complete = order.table() == null ? training : training.on(order.table(), views);
-            return switch (order.kind()) {
-                case TRAIN -> train(complete);
-                case RESUME, RECOVER -> resume(folder);
-                case EVALUATE -> evaluate(complete);
-            };
+        boolean hasPrepared = !isNew;
+        while (true) {
+            try (TableViews views = new TableViews(spark)) {
+                if (order.kind() == Order.Kind.EVALUATE) {
+                    return evaluate(training(order, views));
+                }
+                if (!disk.reason().isEmpty()) {
+                    state.queue(disk.reason());
+                    disk.await();
+                }
+                keepClientFiles();
+                order.views().forEach(views::add);
+                Supplier<String> training = hasPrepared ? this::resume : prepare(views);
+                hasPrepared = true;
+                awaitTurn();
+                return training.get();
+            } catch (Exception e) {
+                // Includes checked exceptions, which Scala does not declare.
+                if (!state.isRecorded() || isDriverEnding() || !goesOnAfter(e)) {
+                    throw e;
+                }
+            }
         }
     }
 
-    private String train(TableTraining training) {
-        service.preparing().await(job);
-        if (submission != null) {
-            Uploads.store(storage(), job.folder(), order.overrides());
+    private boolean goesOnAfter(Exception failure) {
+        job.stop().release();
+        if (service.training().giveWay(place)) {
+            job.console().info("gave way to a run of higher priority");
+            return true;
         }
-        Supplier<String> prepared = training.prepare(spark, job.console(), job.stop(), job.steps());
-        awaitTurn();
-        return prepared.get();
+        return !job.stop().isRequested() && disk.beginsWith(failure);
     }
 
-    private String resume(String folder) {
-        awaitTurn();
-        Uploads.restore(storage(), job.folder());
+    private void keepClientFiles() {
+        if (state.isRecorded()) {
+            Uploads.store(storage, job.folder(), order.overrides());
+            Uploads.restore(storage, job.folder());
+            Artifacts artifacts = new Artifacts(spark, job.folder());
+            artifacts.store();
+            artifacts.offer();
+        }
+    }
+
+    /** Returns the training of a new run, once the runs that train its models have finished. */
+    private Supplier<String> prepare(TableViews views) {
+        StoredOrder stored = new StoredOrder(spark, job.folder());
+        Order own = order.kind() == Order.Kind.RECOVER ? stored.read() : order;
+        own.warnings().forEach(warning -> job.console().record(warning, 0));
+        TableTraining training = training(own, views);
+        models = RecipeValues.modelFolders(
+                storage, new RecipeValues(spark, own.recipeIn(job.folder()), training.overrides()).all());
+        ModelRuns sources = new ModelRuns(service.queries(storage), job, models);
+        Optional<String> awaited = sources.unfinished();
+        // Other runs take their snapshot of a table now, so a second copy would only slow them down.
+        if (state.isRecorded() && order.kind() == Order.Kind.TRAIN && (awaited.isPresent() || own.table() == null)) {
+            stored.write(own);
+            training = training(stored.read(), views);
+        }
+        if (awaited.isPresent()) {
+            service.preparing().leave(place);
+            state.queue("Waiting for the final model of the run " + awaited.get());
+            sources.await();
+        }
+        service.preparing().await(place);
+        state.enter(RunState.PREPARING, "");
+        return training.prepare(spark, job.console(), job.stop(), job.steps());
+    }
+
+    private TableTraining training(Order own, TableViews views) {
+        RecipeText recipe = own.recipeIn(job.folder());
+        TableTraining training =
+                new TableTraining(recipe.text(), own.overrides(), job.folder().toString(), recipe.name());
+        own.views().forEach(views::add);
+        return own.table() == null ? training : training.on(own.table(), views);
+    }
+
+    private boolean isPrepared() {
+        return storage.exists(new RunFolder(job.folder()).recipe());
+    }
+
+    private String resume() {
         if (order.kind() == Order.Kind.RECOVER) {
-            Lease.Pause pause = time -> {
-                job.stop().check();
-                LockSupport.parkNanos(time.toNanos());
-            };
-            Lease.inherit(storage(), new RunFolder(job.folder()).lease(), job.console(), pause)
+            Lease.inherit(storage, new RunFolder(job.folder()).lease(), job.console(), job::pause)
                     .close();
         }
-        return TableTraining.resume(spark, folder, order.overrides(), job.console(), job.stop(), job.steps());
+        return TableTraining.resume(
+                spark,
+                job.folder().toString(),
+                isNew ? List.of() : order.overrides(),
+                job.console(),
+                job.stop(),
+                job.steps());
     }
 
     private String evaluate(TableTraining training) {
@@ -96,73 +204,14 @@ record JobRunner(
 
     /** A run plans with all of the cluster's memory, so runs take turns. */
     private void awaitTurn() {
-        int ahead = service.training().join(job);
-        service.preparing().leave(job);
+        int ahead = service.training().join(place);
+        service.preparing().leave(place);
         if (ahead > 0) {
-            record(RunState.QUEUED, "");
-            job.console().info("queued behind %d %s".formatted(ahead, ahead == 1 ? "run" : "runs"));
+            state.enter(RunState.QUEUED, "");
+            job.console().info("queued behind " + NumberText.counted(ahead, "run"));
+            service.training().preempt();
         }
-        service.training().await(job);
-        record(RunState.RUNNING, "");
-    }
-
-    /** Records a failure, and returns it in the form that callers get. */
-    private Throwable failed(Throwable failure) {
-        // A stop cancels Spark's jobs, which fail with exceptions of their own.
-        Throwable cause = job.stop().isAborting() && !(failure instanceof RunException)
-                ? new RunException(FailureKind.STOPPED, "Stopped", failure)
-                : failure;
-        if (job.stoppedAs().isEmpty() && isDriverEnding()) {
-            // The record stays as it is for the next server, and so does the turn, so that no other run starts.
-            return submission == null
-                    ? cause
-                    : RunException.input("The server is stopping. %s", submission.afterRestart(job.folder()));
-        }
-        Optional<String> worded =
-                FailureMessages.known(cause, order.words(false).withoutKeywords());
-        if (submission == null) {
-            service.remove(job);
-            return worded.<Throwable>map(text -> new RunException(FailureKind.INPUT, text))
-                    .orElse(cause);
-        }
-        RunState state = job.stoppedAs().orElse(RunState.FAILED);
-        String message = (state == RunState.STOPPED ? "The run's client has gone away. " : "")
-                + worded.orElseGet(() -> FailureMessages.of(cause));
-        if (cause instanceof RunException known && known.kind() == FailureKind.FENCED) {
-            service.remove(job); // The folder is another driver's.
-        } else {
-            end(state, message);
-        }
-        return RunException.input("%s", message);
-    }
-
-    /** Apart from clients, only SIGTERM requests a stop. */
-    private boolean isDriverEnding() {
-        return job.stop().isRequested()
-                || spark.sparkContext().isStopped()
-                || ShutdownHookManager.get().isShutdownInProgress();
-    }
-
-    private void end(RunState state, String message) {
-        // A client that sees the new state may resume the run at once.
-        synchronized (service) {
-            try {
-                finished.filter(run -> run.isUnchanged(storage()))
-                        .ifPresentOrElse(run -> run.restore(storage()), () -> record(state, message));
-            } catch (RuntimeException e) {
-                LOG.warn("Cannot record that {} is {}: {}", job.folder(), state, e.getMessage());
-            }
-            service.remove(job);
-        }
-    }
-
-    private void record(RunState state, String message) {
-        if (submission != null) {
-            submission.in(state, message).write(storage(), job.folder());
-        }
-    }
-
-    private Storage storage() {
-        return HadoopSettings.storage(spark);
+        service.training().await(place);
+        state.enter(RunState.RUNNING, "");
     }
 }

@@ -1,23 +1,34 @@
 package org.waggle.service.run;
 
 import java.time.Duration;
-import java.util.ArrayList;
-import java.util.Comparator;
-import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.UUID;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Predicate;
+import java.util.stream.Collectors;
 import org.apache.hadoop.fs.Path;
 import org.apache.spark.SparkContext;
 import org.apache.spark.api.java.JavaSparkContext;
 import org.apache.spark.sql.SparkSession;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.LoggerFactory;
 import org.waggle.common.checkpoint.RunFolder;
+import org.waggle.common.failure.FailureKind;
 import org.waggle.common.failure.RunException;
 import org.waggle.common.storage.Storage;
+import org.waggle.driver.observe.status.Labels;
+import org.waggle.driver.observe.status.RunCatalog;
+import org.waggle.driver.observe.status.RunState;
+import org.waggle.driver.observe.status.RunStatus;
+import org.waggle.driver.observe.status.Submission;
 import org.waggle.driver.spark.HadoopSettings;
 import org.waggle.driver.train.context.StopSignal;
+import org.waggle.service.store.RunDirectory;
+import org.waggle.service.store.RunRecords;
+import org.waggle.service.store.UploadRoom;
+import org.waggle.service.store.Uploads;
 
 /**
  * The jobs of one Spark context. Memory holds only those that have not ended; all else is in the run folders. A run is
@@ -38,8 +49,11 @@ public final class RunService {
 
     private final Turns preparing = new Turns();
     private final Turns training = new Turns();
-    private final Map<Path, Job> active = new HashMap<>();
-    private boolean hasRecovered;
+    private final RunRecords records = new RunRecords();
+    private final Map<Path, JobRunner> active = new ConcurrentHashMap<>();
+    private final Map<Path, RunQueries.Ended> ended = new ConcurrentHashMap<>();
+    private long started;
+    private volatile boolean hasRecovered;
 
     private RunService(SparkContext context, ClassLoader loader) {
         this.context = context;
@@ -61,26 +75,28 @@ public final class RunService {
     /** Returns the service of a Spark Connect server, which need not have been started by Waggle. */
     public static RunService ofServer(SparkContext context) {
         RunService service = of(context, RunService.class.getClassLoader());
-        service.recover();
+        if (!service.hasRecovered) {
+            service.recover();
+        }
         return service;
     }
 
     /** Resumes the runs that an earlier server left unfinished. Later calls do nothing. */
     public synchronized void recover() {
         if (!hasRecovered) {
-            new InterruptedRuns(new Storage(context.hadoopConfiguration()))
-                    .resumable(directory().folders())
-                    .forEach((folder, submission) -> {
-                        SparkSession spark =
-                                SparkSession.getDefaultSession().get().newSession();
-                        launch(
-                                spark,
-                                Order.toRecover(folder.toString(), submission.overrides()),
-                                folder,
-                                submission,
-                                Optional.empty(),
-                                true);
-                    });
+            RunCatalog catalog = directory().catalog();
+            List<Path> folders = catalog.folders();
+            directory().markEarlier(folders);
+            new InterruptedRuns(catalog.storage(), records).resumable(folders).forEach((folder, submission) -> {
+                SparkSession spark = SparkSession.getDefaultSession().get().newSession();
+                launch(
+                        spark,
+                        Order.toRecover(folder.toString(), submission.overrides()),
+                        folder,
+                        submission,
+                        Optional.empty(),
+                        true);
+            });
             hasRecovered = true;
         }
     }
@@ -100,13 +116,14 @@ public final class RunService {
         }
         Duration timeout = Duration.ofSeconds(context.getConf().getTimeAsSeconds(CLIENT_TIMEOUT, "60s"));
         Storage storage = HadoopSettings.storage(spark);
-        Path folder = folder(storage, order);
+        Path folder = folder(storage, order, isRemote);
         Job job;
         if (isRecorded(storage, order, folder, isRemote)) {
-            Submission submission = Submission.of(spark, order);
+            Submission submission = submission(spark, order, folder);
             Optional<FinishedRun> finished = FinishedRun.in(storage, folder);
-            directory().add(folder);
-            submission.write(storage, folder);
+            StoredOrder.delete(storage, folder);
+            directory().add(folder, submission.generation());
+            records.begin(storage, folder, submission);
             job = launch(copy(spark), order, folder, submission, finished, isRemote);
         } else {
             job = launch(spark, order, folder, null, Optional.empty(), isRemote);
@@ -117,15 +134,33 @@ public final class RunService {
         return job;
     }
 
-    private Path folder(Storage storage, Order order) {
+    /** A resumed run keeps its id, and so does one that is submitted again because it could not be prepared. */
+    private Submission submission(SparkSession spark, Order order, Path folder) {
+        Optional<Submission> before = records.find(HadoopSettings.storage(spark), folder);
+        Labels labels = order.labels(before.map(Submission::labels));
+        long now = System.currentTimeMillis();
+        return new Submission(
+                RunState.PREPARING,
+                now,
+                now,
+                "",
+                order.needs(spark),
+                order.kind() == Order.Kind.TRAIN ? List.of() : order.overrides(),
+                List.of(),
+                labels,
+                before.map(Submission::generation).orElseGet(() -> directory().nextGeneration(folder)));
+    }
+
+    private Path folder(Storage storage, Order order, boolean isRemote) {
         if (order.kind() == Order.Kind.EVALUATE) {
             return new Path("evaluation-" + UUID.randomUUID()); // Nothing is written there.
         }
         Path wanted = storage.qualified(order.folder());
         if (order.isNumbered()) {
-            return new RunFolder(wanted)
-                    .free(storage, root -> active.containsKey(root) || Submission.isIn(storage, root))
-                    .root();
+            Predicate<Path> isReserved = root -> active.containsKey(root) || Submission.isIn(storage, root);
+            return isRemote || order.attendance() == Order.Attendance.NONE
+                    ? directory().unused(wanted, isReserved.or(root -> storage.exists(new RunFolder(root).recipe())))
+                    : new RunFolder(wanted).free(storage, isReserved).root();
         }
         if (active.containsKey(wanted)) {
             throw RunException.input(
@@ -141,7 +176,11 @@ public final class RunService {
             return false;
         }
         if (order.attendance() == Order.Attendance.NONE) {
-            RunFolder.requireUnused(storage, folder);
+            if (order.kind() == Order.Kind.RESUME) {
+                RunFolder.open(storage, folder);
+            } else {
+                RunFolder.requireUnused(storage, folder);
+            }
             return true;
         }
         boolean fitsFolder = storage.exists(new RunFolder(folder).recipe()) == (order.kind() == Order.Kind.RESUME);
@@ -167,16 +206,25 @@ public final class RunService {
             boolean isRemote) {
         String tag = "waggle-" + UUID.randomUUID();
         Job job = new Job(folder, StopSignal.of(JavaSparkContext.fromSparkContext(context), tag), order.channels());
-        job.console().withWording(order.words(isRemote)::of);
+        job.console().withWording(order.words(isRemote));
         order.warnings().forEach(warning -> job.console().record(warning, 0));
         if (order.attendance() != Order.Attendance.STEERS) {
             job.release();
         }
-        active.put(folder, job);
-        (order.kind() == Order.Kind.TRAIN ? preparing : training).join(job);
+        Turns.Place place = new Turns.Place(
+                job, submission == null ? 0 : submission.labels().priority(), started++, submission != null);
+        JobRunner runner = new JobRunner(
+                this,
+                spark,
+                order,
+                place,
+                new JobState(this, HadoopSettings.storage(spark), job, submission, finished));
+        active.put(folder, runner);
         Runnable work = () -> {
             context.addJobTag(tag);
-            new JobRunner(this, spark, order, job, submission, finished).run();
+            // Spark's UI shows a job's group beside its number.
+            context.setLocalProperty("spark.jobGroup.id", folder.getName());
+            runner.run();
         };
         // It inherits nothing, such as the job tags by which Spark cancels a client's work.
         Thread thread = new Thread(null, work, "waggle-run-" + folder.getName(), 0, false);
@@ -189,76 +237,72 @@ public final class RunService {
     /** Returns the job of a recorded run, which may have ended long ago. */
     public synchronized Job attach(Storage storage, String id) {
         Path folder = directory().find(storage, id);
-        Job running = active.get(folder);
+        JobRunner running = active.get(folder);
         if (running != null) {
-            return running;
+            return running.place().job();
         }
-        Submission submission = submission(storage, folder);
-        Job ended = new Job(folder, StopSignal.never(), List.of());
-        if (submission.state() == RunState.FINISHED) {
+        RunStatus status = queries(storage).status(folder);
+        Job past = new Job(folder, StopSignal.never(), List.of());
+        if (status.state() == RunState.FINISHED) {
             Uploads.restore(storage, folder); // Its model may use its tools.
-            ended.succeed(submission.message());
+            past.succeed(records.find(storage, folder)
+                    .filter(run -> run.state() == RunState.FINISHED)
+                    .map(Submission::message)
+                    .orElse(""));
         } else {
-            ended.fail(RunException.input("%s", submission.message()));
+            past.fail(new RunException(
+                    FailureKind.INPUT,
+                    status.message().isEmpty()
+                            ? "Another driver started the run, which is now " + status.state()
+                            : status.message()));
         }
-        return ended;
+        return past;
     }
 
-    /** Returns the recorded runs, oldest first. */
-    public List<RunStatus> list(Storage storage) {
-        List<RunStatus> runs = new ArrayList<>();
-        for (Path folder : directory().folders()) {
-            try {
-                if (Submission.isIn(storage, folder)) {
-                    runs.add(status(storage, folder));
-                }
-            } catch (RunException e) {
-                runs.add(new RunStatus(
-                        directory().id(folder),
-                        null,
-                        0,
-                        null,
-                        0,
-                        RunDirectory.plain(context, folder),
-                        FailureMessages.of(e)));
-            }
-        }
-        runs.sort(Comparator.comparingLong(RunStatus::submitted));
-        return runs;
+    /** Returns the recorded runs, as far as some credentials can read them. */
+    public RunQueries queries(Storage storage) {
+        return new RunQueries(this, storage, ended);
     }
 
-    /** Returns the status of a recorded run. */
-    public RunStatus status(Storage storage, String id) {
-        return status(storage, directory().find(storage, id));
+    /**
+     * Deletes a recorded run with its folder. Its id stays used up.
+     *
+     * @throws RunException if it has not ended, or another run needs it
+     */
+    public synchronized void delete(Storage storage, String id) {
+        Path folder = directory().find(storage, id);
+        new RunDeletion(this, storage, folder).run();
+        LoggerFactory.getLogger(RunService.class).info("{} was deleted", Storage.shown(folder));
     }
 
-    private RunStatus status(Storage storage, Path folder) {
-        Submission submission = submission(storage, folder);
-        LatestStep latest = LatestStep.of(storage, folder);
-        String message = submission.state() == RunState.FINISHED ? "" : submission.message();
-        return new RunStatus(
-                directory().id(folder),
-                submission.state(),
-                latest.step(),
-                latest.reward(),
-                submission.submitted(),
-                RunDirectory.plain(context, folder),
-                message);
+    /** Returns the folder for an upload of some size, or throws a {@code RunException} if that does not fit. */
+    public String reserveUpload(long bytes) {
+        return UploadRoom.of(context.getConf())
+                .reserve(
+                        bytes,
+                        active.values().stream().flatMap(JobRunner::uploads).collect(Collectors.toSet()));
     }
 
-    private synchronized Submission submission(Storage storage, Path folder) {
-        Submission stored = Submission.read(storage, folder);
-        return stored.state().hasEnded() || active.containsKey(folder)
-                ? stored
-                : stored.in(
-                        RunState.STOPPED,
-                        "Another driver started the run. If that has ended, continue with waggle.resume(\"%s\")"
-                                .formatted(Storage.shown(folder)));
+    /** Returns why the queue is paused; empty if it is not. */
+    String pause() {
+        return active.values().stream()
+                .map(JobRunner::pause)
+                .filter(reason -> !reason.isEmpty())
+                .findFirst()
+                .orElse("");
     }
 
     /** It follows the working folder of a classic program. */
-    private RunDirectory directory() {
+    RunDirectory directory() {
         return new RunDirectory(context);
+    }
+
+    RunRecords records() {
+        return records;
+    }
+
+    Map<Path, JobRunner> active() {
+        return active;
     }
 
     Turns preparing() {
@@ -270,8 +314,10 @@ public final class RunService {
     }
 
     synchronized void remove(Job job) {
-        active.remove(job.folder());
-        preparing.leave(job);
-        training.leave(job);
+        JobRunner runner = active.remove(job.folder());
+        if (runner != null) {
+            preparing.leave(runner.place());
+            training.leave(runner.place());
+        }
     }
 }

@@ -3,6 +3,7 @@ package org.waggle.service.run;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.io.File;
+import java.nio.charset.StandardCharsets;
 import java.util.List;
 import org.apache.hadoop.conf.Configuration;
 import org.apache.hadoop.fs.Path;
@@ -10,17 +11,22 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.waggle.common.checkpoint.RunFolder;
 import org.waggle.common.storage.Storage;
+import org.waggle.driver.observe.status.Labels;
+import org.waggle.driver.observe.status.RunState;
+import org.waggle.driver.observe.status.Submission;
+import org.waggle.service.store.RunRecords;
 
 class InterruptedRunsTest {
     private final Storage storage = new Storage(new Configuration());
-    private final InterruptedRuns runs = new InterruptedRuns(storage);
+    private final InterruptedRuns runs = new InterruptedRuns(storage, new RunRecords());
 
     @TempDir
     private File root;
 
     private Path run(RunState state, long submitted, String... needs) {
         Path folder = storage.qualified(root + "/run-" + submitted);
-        new Submission(state, submitted, "", List.of(needs), List.of(), List.of()).write(storage, folder);
+        new Submission(state, submitted, submitted, "", List.of(needs), List.of(), List.of(), Labels.NONE, 1)
+                .write(storage, folder);
         if (state != RunState.PREPARING) {
             storage.replace(new RunFolder(folder).recipe(), new byte[0]);
         }
@@ -40,6 +46,19 @@ class InterruptedRunsTest {
         assertThat(all.stream()
                         .map(folder -> Submission.read(storage, folder).state().toString()))
                 .containsExactly("queued", "queued", "cancelled", "failed", "stopped");
+    }
+
+    @Test
+    void aRunThatRelease020QueuedIsResumed() {
+        Path folder = run(RunState.QUEUED, 1);
+        String stored = """
+                {"state": "queued", "submitted": 5, "message": "", "needs": [], "overrides": ["@steps=3"], "restarts": []}""";
+        storage.replace(new Path(folder, Submission.FILE), stored.getBytes(StandardCharsets.UTF_8));
+
+        assertThat(runs.resumable(List.of(folder)).values())
+                .singleElement()
+                .extracting(Submission::submitted, Submission::overrides, Submission::labels)
+                .containsExactly(5L, List.of("@steps=3"), Labels.NONE);
     }
 
     @Test

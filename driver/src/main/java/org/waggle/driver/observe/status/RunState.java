@@ -1,9 +1,9 @@
-package org.waggle.service.run;
+package org.waggle.driver.observe.status;
 
 import com.fasterxml.jackson.annotation.JsonValue;
 import java.util.Locale;
 
-/** How far a submitted run has come. */
+/** How far a run has come. */
 public enum RunState {
     /** Its recipe is being checked, and its data copied into its folder. */
     PREPARING,
@@ -12,10 +12,11 @@ public enum RunState {
     FINISHED,
     FAILED,
     CANCELLED,
-    /** It lost its client or its server, and only a client can resume it. */
+    /** It was interrupted, or lost its client or its driver. It goes on only if someone resumes it. */
     STOPPED;
 
-    boolean hasEnded() {
+    /** Returns whether the run stays in this state unless it is resumed. */
+    public boolean hasEnded() {
         return this != PREPARING && this != QUEUED && this != RUNNING;
     }
 

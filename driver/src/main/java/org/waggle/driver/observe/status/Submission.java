@@ -1,0 +1,85 @@
+package org.waggle.driver.observe.status;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import java.util.List;
+import java.util.stream.Stream;
+import org.apache.hadoop.fs.Path;
+import org.waggle.common.storage.Json;
+import org.waggle.common.storage.Storage;
+
+/**
+ * What a server keeps about a run, in the run's folder. It has no values of a session's settings, which may be secrets.
+ *
+ * @param submitted in epoch milliseconds
+ * @param changed when it entered its state, in epoch milliseconds
+ * @param message what the run waits for, or the closing summary or the error of one that has ended
+ * @param needs what only a client can give the run, in words; without any, a restarted server resumes it
+ * @param overrides those that it is resumed with
+ * @param restarts the step that it had reached at each restart of the server
+ * @param generation 1 for the first run in its folder, 2 for the one that started after that was deleted, and so on
+ */
+public record Submission(
+        RunState state,
+        long submitted,
+        long changed,
+        String message,
+        List<String> needs,
+        List<String> overrides,
+        List<Integer> restarts,
+        Labels labels,
+        int generation) {
+    /** A folder may hold only hidden files before its run starts. */
+    public static final String FILE = ".submission.json";
+
+    /** Marks a cancellation on a full disk, which still takes an empty file. */
+    private static final String CANCELLED = ".waggle-cancelled";
+
+    /** Returns whether a folder has a record. */
+    public static boolean isIn(Storage storage, Path folder) {
+        return storage.exists(new Path(folder, FILE));
+    }
+
+    /** Reads a folder's record, or throws a {@code RunException}. */
+    public static Submission read(Storage storage, Path folder) {
+        Path file = new Path(folder, FILE);
+        Submission stored =
+                Storage.reading(file, () -> Json.as(completed(Json.parse(storage.read(file))), Submission.class));
+        return !stored.state.hasEnded() && storage.exists(new Path(folder, CANCELLED))
+                ? stored.in(RunState.CANCELLED, "Cancelled while the disk was full")
+                : stored;
+    }
+
+    /** Adds the fields that release 0.2.0 did not write. */
+    private static JsonNode completed(JsonNode stored) {
+        if (stored instanceof ObjectNode fields && !fields.has("labels")) {
+            fields.put("changed", 0).put("generation", 1).set("labels", Json.tree(Labels.NONE));
+        }
+        return stored;
+    }
+
+    /** Replaces a folder's record, or throws a {@code RunException}. */
+    public void write(Storage storage, Path folder) {
+        storage.makeFolder(folder);
+        if (state == RunState.CANCELLED) {
+            storage.replace(new Path(folder, CANCELLED), new byte[0]);
+        }
+        storage.replace(new Path(folder, FILE), Json.page(this));
+        storage.delete(new Path(folder, CANCELLED));
+    }
+
+    /** Returns a copy that has entered a state just now. */
+    public Submission in(RunState next, String text) {
+        return new Submission(
+                next, submitted, System.currentTimeMillis(), text, needs, overrides, restarts, labels, generation);
+    }
+
+    /** Returns a queued copy. The restart counts unless the run was waiting, and so cannot have caused it. */
+    public Submission restartedAt(int step) {
+        List<Integer> all = state == RunState.QUEUED
+                ? restarts
+                : Stream.concat(restarts.stream(), Stream.of(step)).toList();
+        return new Submission(
+                RunState.QUEUED, submitted, System.currentTimeMillis(), "", needs, overrides, all, labels, generation);
+    }
+}

@@ -1,0 +1,136 @@
+package org.waggle.service.store;
+
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.OutputStream;
+import java.security.DigestInputStream;
+import java.security.MessageDigest;
+import java.util.HexFormat;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.zip.ZipEntry;
+import java.util.zip.ZipOutputStream;
+import org.apache.hadoop.fs.FileStatus;
+import org.apache.hadoop.fs.Path;
+import org.apache.spark.sql.SparkSession;
+import org.apache.spark.util.Utils;
+import org.slf4j.LoggerFactory;
+import org.waggle.common.storage.Sha256;
+import org.waggle.common.storage.Storage;
+import org.waggle.driver.spark.HadoopSettings;
+import org.waggle.driver.spark.SessionVariables;
+import scala.Tuple3;
+
+/**
+ * A run's copy of the modules, files and archives of {@code spark.addArtifact}, which Spark drops with their session.
+ * Executors put all sessions' files into one folder, so a run's own go to a folder that is named after their content.
+ */
+public record Artifacts(SparkSession spark, Path run) {
+    /** Tells Python workers that folder's name. */
+    private static final String VARIABLE = SessionVariables.PREFIX + "WAGGLE_ARTIFACTS";
+
+    private static final String FILES = ".waggle-artifacts/files";
+    private static final String ARCHIVES = ".waggle-artifacts/archives";
+
+    /** Copies the session's artifacts into the run's folder, in place of earlier ones with their names. */
+    public void store() {
+        Storage storage = HadoopSettings.storage(spark);
+        ofSession().forEach((target, source) -> {
+            storage.makeFolder(target.getParent());
+            storage.replaceBy(target, draft -> storage.copy(source, draft));
+        });
+    }
+
+    /** Returns the session's files by their paths in the run. An archive is in a folder that has its unpacked name. */
+    private Map<Path, Path> ofSession() {
+        Map<Path, Path> files = new TreeMap<>();
+        try {
+            Object manager = property(spark, "artifactManager");
+            for (Object added : (List<?>) property(manager, "sparkContextRelativePaths")) {
+                Tuple3<?, ?, ?> artifact = (Tuple3<?, ?, ?>) added;
+                Path file = new Path("file:%s/%s".formatted(property(manager, "artifactPath"), artifact._2()));
+                Object name = artifact._3() instanceof scala.Some<?> fragment ? fragment.get() : file.getName();
+                String kind = artifact._1().toString();
+                // Only the reading of a table uses a session's jars, and a run has a copy of the rows.
+                if (!kind.equals("JAR")) {
+                    files.put(
+                            new Path(run, (kind.equals("FILE") ? FILES : ARCHIVES + "/" + name) + "/" + file.getName()),
+                            file);
+                }
+            }
+        } catch (ReflectiveOperationException e) {
+            if (!spark.version().startsWith("3.")) {
+                LoggerFactory.getLogger(Artifacts.class).warn("Runs keep no artifacts on this Spark: {}", e.toString());
+            }
+        }
+        return files;
+    }
+
+    /** The sessions of Spark 3.5 have no artifacts, so this cannot be compiled against them. */
+    private static Object property(Object owner, String name) throws ReflectiveOperationException {
+        return owner.getClass().getMethod(name).invoke(owner);
+    }
+
+    /** Sends the run's copies to the executors, and points the session's Python workers to them. */
+    public void offer() {
+        Storage storage = HadoopSettings.storage(spark);
+        List<Path> files = list(storage, new Path(run, FILES));
+        if (!files.isEmpty()) {
+            String name = "waggle-artifacts-" + hash(storage, files);
+            add(storage, name + ".zip", name, target -> zip(storage, files, target));
+            spark.conf().set(VARIABLE, name);
+        }
+        Set<Path> present = ofSession().keySet();
+        storage.list(new Path(run, ARCHIVES)).stream()
+                .flatMap(folder -> list(storage, folder.getPath()).stream())
+                .filter(archive -> !present.contains(archive))
+                .forEach(archive -> add(
+                        storage,
+                        hash(storage, List.of(archive)) + archive.getName(),
+                        archive.getParent().getName(),
+                        target -> storage.copy(archive, target)));
+    }
+
+    /** Spark serves an archive for as long as it runs, so that must not be a file of the run, which can be deleted. */
+    private void add(Storage storage, String file, String unpacked, Storage.FileWriter writer) {
+        Path local = new Path(
+                "file:%s/%s".formatted(Utils.getLocalDir(spark.sparkContext().conf()), file));
+        synchronized (Artifacts.class) {
+            if (!storage.exists(local)) {
+                storage.replaceBy(local, writer);
+                spark.sparkContext().addArchive(local.toUri() + "#" + new Path(unpacked).toUri());
+            }
+        }
+    }
+
+    private static List<Path> list(Storage storage, Path folder) {
+        return storage.list(folder).stream().map(FileStatus::getPath).toList();
+    }
+
+    private static String hash(Storage storage, List<Path> files) {
+        MessageDigest digest = Sha256.digest();
+        for (Path file : files) {
+            digest.update(Sha256.of(file.getName()));
+            Storage.reading(file, () -> {
+                try (InputStream in =
+                        new DigestInputStream(storage.fileSystem(file).open(file), digest)) {
+                    return in.transferTo(OutputStream.nullOutputStream());
+                }
+            });
+        }
+        return HexFormat.of().formatHex(digest.digest(), 0, 8);
+    }
+
+    private static void zip(Storage storage, List<Path> files, Path target) throws IOException {
+        try (ZipOutputStream out = new ZipOutputStream(storage.create(target))) {
+            for (Path file : files) {
+                out.putNextEntry(new ZipEntry(file.getName()));
+                try (InputStream in = storage.fileSystem(file).open(file)) {
+                    in.transferTo(out);
+                }
+            }
+        }
+    }
+}
