@@ -127,7 +127,7 @@ storage:
     sizeLimit: 4Gi
   # Hub models: the driver's downloads and each executor's copies, in the pod's working folder.
   modelCache:
-    # For each pod. Empty: 20Gi, or tmp.sizeLimit if that is larger.
+    # For each pod. Empty: 20Gi, for a server 60Gi, or tmp.sizeLimit if that is larger.
     sizeLimit: ""
     # A PersistentVolumeClaim that keeps the driver's downloads between starts, as its HF_HOME.
     claim: ""

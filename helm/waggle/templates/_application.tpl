@@ -71,5 +71,8 @@ coreLimit: {{ . | quote }}
 {{ $key }}: {{ get $conf (printf "spark.%s.%s" $.role $key) | default (get $.pod $key) | default (include "waggle.executorMemory" $.root) | lower | trimSuffix "i" | quote }}
 {{- end }}
 {{- $options := get $conf (printf "spark.%s.extraJavaOptions" .role) }}
+{{- if and (eq .role "driver") (eq (include "waggle.command" .root) "serve") }}
+{{- $options = print "-XX:+ExitOnOutOfMemoryError " $options }}
+{{- end }}
 javaOptions: {{ print "-Dlog4j2.configurationFile=/etc/waggle/logging/log4j2.properties " $options | trim | quote }}
 {{- end -}}

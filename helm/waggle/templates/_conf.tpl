@@ -51,6 +51,10 @@ spark.kubernetes.executor.terminationGracePeriodSeconds: {{ printf "%ds" (int .V
 spark.files.useFetchCache: "false"
 # A pod sees the free space of its node's disk, but is evicted at the volume's limit.
 spark.waggle.localDiskLimit: {{ include "waggle.bytes" (include "waggle.localDirSize" .) | quote }}
+{{- if eq (include "waggle.command" .) "serve" }}
+# Uploads share the volume of the models, unless the server's folder is on a claim.
+spark.waggle.uploadLimit: {{ div (include "waggle.bytes" (include "waggle.modelCacheSize" .)) 15 | quote }}
+{{- end }}
 {{- end -}}
 
 {{- define "waggle.conf" -}}

@@ -30,11 +30,13 @@
 {{/* The default respects values that raise storage.tmp.sizeLimit to make room for a model. */}}
 {{- define "waggle.modelCacheSize" -}}
 {{- $tmp := .Values.storage.tmp.sizeLimit -}}
-{{- $isLarger := gt (include "waggle.bytes" $tmp | int64) (include "waggle.bytes" "20Gi" | int64) -}}
-{{- (.Values.storage.modelCache).sizeLimit | default (ternary $tmp "20Gi" $isLarger) -}}
+{{- /* A server checks one run's models while it trains another's. */ -}}
+{{- $usual := ternary "60Gi" "20Gi" (eq (include "waggle.command" .) "serve") -}}
+{{- $isLarger := gt (include "waggle.bytes" $tmp | int64) (include "waggle.bytes" $usual | int64) -}}
+{{- (.Values.storage.modelCache).sizeLimit | default (ternary $tmp $usual $isLarger) -}}
 {{- end -}}
 
-{{/* Leaves a tenth of the volume to the application jar and the runs' code. The user's own limit wins. */}}
+{{/* Leaves a tenth of the volume to the application jar, the runs' code and a server's uploads. The user's own limit wins. */}}
 {{- define "waggle.modelCacheLimit" -}}
 {{- if not (hasKey (.Values.env | default dict) "WAGGLE_MODEL_CACHE_SIZE") }}
 - name: WAGGLE_MODEL_CACHE_SIZE

@@ -60,11 +60,29 @@ spec:
             secretKeyRef:
               name: {{ $values.connectToken.secret | quote }}
               key: {{ $values.connectToken.key | default "token" | quote }}
+      {{- include "waggle.probes" $root | nindent 6 }}
       {{- end }}
       volumeMounts:
         {{- include "waggle.mounts" . | nindent 8 }}
   volumes:
     {{- include "waggle.volumes" . | nindent 4 }}
+{{- end -}}
+
+{{/* A server listens once it has executors, and a long garbage collection must not end it. */}}
+{{- define "waggle.probes" -}}
+{{- $conf := .Values.sparkConf -}}
+startupProbe: {tcpSocket: {port: 15002}, periodSeconds: 10, failureThreshold: 180}
+readinessProbe: {tcpSocket: {port: 15002}, periodSeconds: 10}
+livenessProbe:
+  {{- /* A probe cannot pass the user's own protection of the UI. */}}
+  {{- if or (eq (toString (get $conf "spark.ui.enabled") | lower) "false") (hasKey $conf "spark.ui.filters") }}
+  tcpSocket: {port: 15002}
+  {{- else }}
+  httpGet: {path: /runs/health, port: 4040}
+  {{- end }}
+  periodSeconds: 30
+  timeoutSeconds: 20
+  failureThreshold: 6
 {{- end -}}
 
 {{- define "waggle.env" -}}

@@ -34,6 +34,7 @@ spec:
         {{- toYaml $.Values.networkPolicy.clients | nindent 8 }}
       ports:
         - {port: 15002, protocol: TCP}
+        - {port: 4040, protocol: TCP}
     {{- end }}
   egress:
     - to:

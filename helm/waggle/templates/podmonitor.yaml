@@ -15,10 +15,15 @@ spec:
       app.kubernetes.io/component: driver
   podTargetLabels: [app.kubernetes.io/instance]
   podMetricsEndpoints:
+    {{- range list "/metrics/prometheus/" "/metrics/executors/prometheus/" }}
     - port: spark-ui
-      path: /metrics/prometheus/
-      interval: {{ .Values.metrics.podMonitor.interval }}
-    - port: spark-ui
-      path: /metrics/executors/prometheus/
-      interval: {{ .Values.metrics.podMonitor.interval }}
+      path: {{ . }}
+      interval: {{ $.Values.metrics.podMonitor.interval }}
+      {{- if eq (include "waggle.command" $) "serve" }}
+      authorization:
+        credentials:
+          name: {{ $.Values.connectToken.secret | quote }}
+          key: {{ $.Values.connectToken.key | default "token" | quote }}
+      {{- end }}
+    {{- end }}
 {{- end }}

@@ -11,4 +11,5 @@ spec:
     app.kubernetes.io/component: driver
   ports:
     - {name: grpc, port: 15002, appProtocol: kubernetes.io/h2c}
+    - {name: http, port: 4040}
 {{- end }}

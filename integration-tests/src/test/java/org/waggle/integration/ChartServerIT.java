@@ -63,6 +63,38 @@ class ChartServerIT {
                 .contains("proxy", "15002");
     }
 
+    @Test
+    void aServerThatHangsOrHasNoHeapIsRestarted() throws IOException {
+        HelmChart chart = HelmChart.of(folder, SERVER);
+
+        assertThat(chart.container("driver").at("/livenessProbe/httpGet/path").asText())
+                .isEqualTo("/runs/health");
+        assertThat(chart.container("driver")
+                        .at("/readinessProbe/tcpSocket/port")
+                        .asInt())
+                .isEqualTo(15002);
+        assertThat(chart.application().at("/driver/javaOptions").asText()).contains("-XX:+ExitOnOutOfMemoryError");
+        assertThat(chart.application().get("executor").toString()).doesNotContain("Probe", "ExitOn");
+    }
+
+    @Test
+    void aServerWithoutAUiIsProbedOnItsOwnPort() throws IOException {
+        HelmChart chart = HelmChart.of(folder, SERVER + "sparkConf: {spark.ui.enabled: 'false'}");
+
+        assertThat(chart.container("driver").at("/livenessProbe/tcpSocket/port").asInt())
+                .isEqualTo(15002);
+    }
+
+    @Test
+    void prometheusPresentsTheToken() throws IOException {
+        JsonNode monitor =
+                HelmChart.of(folder, SERVER, "metrics.podMonitor.enabled=true").object("PodMonitor", "first");
+
+        assertThat(monitor.findValues("credentials"))
+                .hasSize(2)
+                .allMatch(secret -> secret.get("name").asText().equals("connect"));
+    }
+
     @ParameterizedTest
     @CsvSource({
         "connectToken.secret=, Missing value: connectToken.secret",
