@@ -56,7 +56,7 @@ def sent_code(spark: SparkSession, file: Path) -> str:
         for one in files:
             upload(spark, one, f"file:{root}{one}")
         call(spark, "files.replace", f"file:{root}/{_MARKER}", os.getcwd().encode())
-        for folder in set(folders):
+        for folder in filter(os.path.isdir, set(folders)):  # addArtifact makes an archive an import root.
             call(spark, "files.replace", f"file:{root}{folder}/.keep", b"")  # Executors get no empty folders.
         if manifest is not None:
             roots = [f"{root}{folder}" for folder in used.roots] or [root]

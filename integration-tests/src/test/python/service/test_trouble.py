@@ -88,6 +88,19 @@ def test_a_table_of_300_megabytes_trains_and_one_more_than_fits_is_refused(spark
     assert [run.wait().metrics.count() for run in runs] == [1, 1]
 
 
+def test_a_reward_imports_an_archive_that_its_script_has_added(spark):
+    def scored(completions, **columns):
+        import added
+
+        return [added.VALUE] * len(completions)
+
+    with zipfile.ZipFile("added.zip", "w") as library:
+        library.writestr("added.py", "VALUE = 7")
+    spark.addArtifact("added.zip", pyfile=True)
+
+    assert rewards(trainer(scored).fit(ROWS)) == {7}
+
+
 def test_runs_keep_their_own_artifacts_when_a_server_without_heap_exits_and_is_restarted(server, gate):
     wait = gated(str(gate), step=1)
 
@@ -107,7 +120,8 @@ def test_runs_keep_their_own_artifacts_when_a_server_without_heap_exits_and_is_r
         spark = server.connect()
         for name, kind in {"library.zip": "pyfile", "tens": "file", "data.zip#big": "archive"}.items():
             spark.addArtifact(name, **{kind: True})
-        Path("tens").unlink()
+        # Otherwise they would be uploaded with the code.
+        Path("tens").unlink(), Path("library.zip").unlink()
         runs.append(trainer(scored, steps=2).submit(ROWS))
         wait_for(lambda: runs[0].step == 1 and runs[-1].state != "preparing")
         spark.stop()

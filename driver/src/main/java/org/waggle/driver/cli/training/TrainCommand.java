@@ -129,7 +129,7 @@ public final class TrainCommand implements Callable<Integer> {
                 .toList();
         if (run != null || !changes.stream().allMatch(RecipeReader::appliesOnResume)) {
             throw RunException.input(
-                    "Invalid command: --resume uses the run's stored recipe (omit --run, --seed and settings other than --reward, --steps, --num-train-epochs, --strict and --allow-warnings; --set may change only its Python rewards and environment, length, checkpoints, evaluation interval, warnings, servers and memory use, as in --set engine.slots=8)");
+                    "Invalid command: --resume uses the run's stored recipe (omit --run, --seed and settings other than --steps, --num-train-epochs, --reward, --strict and --allow-warnings; --set may change only its Python rewards and environment, length, checkpoints, evaluation interval, warnings, servers and memory use, as in --set engine.slots=8)");
         }
         return changes;
     }
