@@ -42,8 +42,7 @@ def main() -> None:
 
 def _is_for_server(arguments: list[str]) -> bool:
     """The light client, which has no jars, has no other commands."""
-    is_implied = "SPARK_REMOTE" in os.environ and arguments[:1] in (["train"], ["runs"])
-    return is_implied or any(argument.partition("=")[0] == "--remote" for argument in arguments) or not (HERE / "jars").is_dir()
+    return any(argument.partition("=")[0] == "--remote" for argument in arguments) or not (HERE / "jars").is_dir()
 
 
 def _environment(home: Path, arguments: list[str]) -> dict[str, str]:

@@ -15,7 +15,7 @@ from support.cli import from_jsonl, run, to_jsonl
 
 pytestmark = pytest.mark.usefixtures("inputs")
 
-WITHOUT_SPARK = {"audit", "export", "install-gpu", "logprobs", "methods", "report", "swarm-key", "tokenize"}
+WITHOUT_SPARK = {"audit", "export", "install-gpu", "logprobs", "methods", "report", "runs", "swarm-key", "tokenize"}
 # The suite `service` starts it on such a cluster.
 WITH_OWN_SUITE = {"serve"}
 REWARD = "{type: sql-result, tables: [../shared/sales]}"

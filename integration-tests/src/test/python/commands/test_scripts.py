@@ -38,6 +38,7 @@ NOT_RUN_HERE = {
     "integration-tests/benchmarks/generation.py": "a timing that needs an idle machine",
     "integration-tests/benchmarks/pairwise_judge.py": "needs GSM8K, which is not in the repository",
     "integration-tests/benchmarks/python_reward.py": "a timing that needs an idle machine",
+    "integration-tests/benchmarks/runs_page.py": "a timing that needs an idle machine",
     "integration-tests/benchmarks/sandbox.py": "a timing that needs an idle machine",
     "integration-tests/benchmarks/tool_step.py": "a timing that needs an idle machine",
     "integration-tests/benchmarks/verified_examples.py": "needs Banking77, which is not in the repository",

@@ -47,6 +47,7 @@ def test_train(trained):
 def test_serve(tmp_path):
     with served(cwd=tmp_path) as url:
         run(sys.executable, "-c", SCRIPT, cwd=tmp_path.parent, SPARK_REMOTE=url)
+        assert "sft  finished" in run(LAUNCHER, "runs", "--remote", url, cwd=tmp_path, WAGGLE_PYTHON=sys.executable)
 
     assert url.startswith("sc://localhost:")
     assert (tmp_path / "runs/sft/report.html").is_file()
@@ -150,6 +151,10 @@ def test_report(launch, trained, tmp_path_factory):
     launch("report", copy)
 
     assert "<svg" in (copy / "report.html").read_text(encoding="utf-8")
+
+
+def test_runs(launch, trained):
+    assert re.search(rf"(?m)^{trained.name} +finished .* 2/2 ", launch("runs", trained.parent))
 
 
 def test_audit(launch, trained):

@@ -40,7 +40,7 @@ public record UploadRoom(File root, long limitBytes) {
         if (bytes > limitBytes) {
             throw refusal(bytes, "that is more than the server's limit");
         }
-        synchronized (Uploads.class) {
+        synchronized (Uploads.LOCK) {
             List<File> oldestFirst = Stream.ofNullable(root.listFiles())
                     .flatMap(Stream::of)
                     .sorted(Comparator.comparingLong(File::lastModified))
@@ -64,7 +64,7 @@ public record UploadRoom(File root, long limitBytes) {
 
     /** Counts the upload that has a file as new. Returns false if it has been deleted. */
     public boolean renew(String file) {
-        synchronized (Uploads.class) {
+        synchronized (Uploads.LOCK) {
             return Uploads.namedIn(List.of(file))
                     .allMatch(name -> new File(root, name).setLastModified(System.currentTimeMillis()));
         }

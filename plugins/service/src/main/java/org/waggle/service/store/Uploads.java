@@ -15,6 +15,9 @@ import org.waggle.common.storage.UserEnvironment;
  * may not last, and since {@link UploadRoom} deletes old uploads.
  */
 public final class Uploads {
+    /** Held while uploads are deleted or put back. */
+    static final Object LOCK = new Object();
+
     private static final String FOLDER = ".waggle-uploads";
     private static final String ORIGIN = ".origin";
     private static final Pattern NAME = Pattern.compile(Pattern.quote(FOLDER) + "/([0-9a-f-]{36})/");
@@ -54,19 +57,24 @@ public final class Uploads {
     }
 
     /** Puts a run's uploads back where its recipe names them, if they are gone. Several runs may share one. */
-    public static synchronized void restore(Storage storage, Path run) {
+    public static void restore(Storage storage, Path run) {
         for (FileStatus copy : storage.list(new Path(run, FOLDER))) {
             Path note = new Path(copy.getPath(), ORIGIN);
             if (storage.exists(note)) {
-                Path origin = new Path(new String(storage.read(note), StandardCharsets.UTF_8));
-                if (!storage.exists(origin)) {
-                    // A full disk must not leave half an upload under its name.
-                    Path draft = origin.suffix(".draft");
-                    storage.delete(draft);
-                    storage.copy(copy.getPath(), draft);
-                    storage.delete(new Path(draft, ORIGIN));
-                    Storage.writing(origin, () -> storage.fileSystem(origin).rename(draft, origin));
-                }
+                putBack(storage, copy.getPath(), new Path(new String(storage.read(note), StandardCharsets.UTF_8)));
+            }
+        }
+    }
+
+    /** It copies to a draft, since a full disk must not leave half an upload under its name. */
+    private static void putBack(Storage storage, Path copy, Path origin) {
+        synchronized (LOCK) {
+            if (!storage.exists(origin)) {
+                Path draft = origin.suffix(".draft");
+                storage.delete(draft);
+                storage.copy(copy, draft);
+                storage.delete(new Path(draft, ORIGIN));
+                Storage.writing(origin, () -> storage.fileSystem(origin).rename(draft, origin));
             }
         }
     }
