@@ -56,7 +56,7 @@ def test_no_planted_value_reaches_the_event_log_the_ui_the_logs_or_the_run_folde
         return [sum(os.environ[name].startswith("planted") for name in [*VARIABLES, "OF_EXECUTORS"])] * len(completions)
 
     def quoting(completions, **columns):
-        raise ValueError(f"Incorrect key provided: {os.environ['OPENAI_API_KEY']}")
+        raise ValueError(f"Incorrect key provided: {' '.join(os.environ[name] for name in VARIABLES)}")
 
     planted = {
         key: f"planted{os.urandom(6).hex()}" for key in [*SETTING_NAMES, *(f"spark.waggle.env.{name}" for name in VARIABLES)]

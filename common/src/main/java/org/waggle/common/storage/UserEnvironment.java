@@ -7,6 +7,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.ServiceLoader;
 import java.util.TreeMap;
+import java.util.stream.Collectors;
 
 /**
  * The environment variables and the working folder of the user's program. A notebook changes both after its JVM has
@@ -71,6 +72,13 @@ public final class UserEnvironment {
                 inherited.put(name, value);
             }
         });
+        // Any variable of a session may be a secret, which Python workers keep out of their errors.
+        inherited.put(
+                "WAGGLE_SESSION_VARIABLES",
+                SOURCES.stream()
+                        .flatMap(source -> source.variables().keySet().stream())
+                        .sorted()
+                        .collect(Collectors.joining(" ")));
         return builder;
     }
 

@@ -29,8 +29,10 @@ def is_machinery(frame: FrameType) -> bool:
 
 
 def masked(text: str) -> str:
-    """Hides the values of secret variables. Client libraries quote keys in their exceptions, which runs store."""
-    secrets = (value for name, value in os.environ.items() if SECRET_NAME.search(name) and len(value) >= SHORTEST_SECRET)
+    """Hides the values of the session's variables and of secret ones, since client libraries quote keys in their exceptions."""
+    of_session = os.environ.get("WAGGLE_SESSION_VARIABLES", "").split()
+    values = (value for name, value in os.environ.items() if name in of_session or SECRET_NAME.search(name))
+    secrets = (value for value in values if len(value) >= SHORTEST_SECRET)
     for secret in sorted(secrets, key=len, reverse=True):
         text = text.replace(secret, "***")
     return text
