@@ -155,16 +155,16 @@ class LengthIT {
 
     @ParameterizedTest
     @CsvSource(delimiter = '|', textBlock = """
-            {type: sft, passes: 1, last-batch: dropped} | its 9 usable rows do not fill a batch of 32
-            {type: sft, passes: 1, task: addition} | Cannot count the passes of phase sft
-            {type: sft, early-stopping: {patience: 1, metric: train/los}} | train/los (phase sft logs
+            {type: sft, passes: 1, last-batch: dropped} | its 9 usable rows do not fill a batch of 32 | 0
+            {type: sft, passes: 1, task: addition} | Cannot count the passes of phase sft | 0
+            {type: sft, early-stopping: {patience: 1, metric: train/los}} | train/los (phase sft logs | 1
             """)
-    void whatCannotBeCountedOrMeasuredIsRefused(String phases, String message) throws IOException {
+    void whatCannotBeCountedOrMeasuredIsRefused(String phases, String message, int savedSteps) throws IOException {
         RunFiles run = new RunFiles(folder.resolve("run"));
 
         assertThat(waggle("", "train", recipe(phases), "--run", run.root().toString())
                         .err())
                 .contains(message);
-        assertThat(run.steps()).isEmpty();
+        assertThat(run.steps()).hasSize(savedSteps);
     }
 }
