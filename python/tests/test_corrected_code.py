@@ -63,8 +63,9 @@ def test_a_trl_script_repeats_a_failed_evaluation_with_its_corrected_reward(tmp_
         args = GRPOConfig(str(tmp_path), reward_process=process, eval_strategy="steps", eval_steps=1, **SIZES)
         return GRPOTrainer(BASE, reward, args, ROWS, ROWS[:1])
 
-    with pytest.raises(error, match="division by zero"):
+    with pytest.raises(error, match="division by zero") as failure:
         trainer(ratio).train()
+    assert process == "script" or "resume_from_checkpoint=True" in str(failure.value)
     # In the script, a function is found by its name.
     name, warning = ("ratio", "ratio has changed") if process == "script" else ("fixed", "fixed replaces ratio")
     monkeypatch.setattr(fixed, "__name__", name)

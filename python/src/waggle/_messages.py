@@ -17,11 +17,13 @@ class Interface:
     Attributes:
         keywords: The keywords of its estimator, or the fields of its config.
         settings: The keyword that takes any other recipe key.
+        resuming: The call that resumes a run, unless that is waggle.resume.
     """
 
     keywords: Collection[str]
     settings: str = "settings"
+    resuming: str | None = None
 
     def wording(self) -> dict[str, Any]:
         """Returns the JVM's KeywordNames."""
-        return {"keywords": list(self.keywords), "settings": self.settings}
+        return {"keywords": list(self.keywords), "settings": self.settings, "resuming": self.resuming}

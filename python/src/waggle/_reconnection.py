@@ -24,6 +24,8 @@ def renew(spark: Any, ended_id: str) -> None:
         other.client.set_retry_policies(spark.client.get_retry_policies())
         spark._client, other._client = other._client, spark._client
         spark._session_id = other._session_id
+        # At exit, PySpark sends each client's server a request, and would repeat it for ten minutes if that is gone.
+        other.client.set_retry_policies([])
         _ENDED.append(other)
     print(
         "note: the server had ended this session, so it has reconnected, without its settings, temporary views and artifacts",

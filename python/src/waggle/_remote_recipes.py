@@ -31,7 +31,13 @@ def order(spark: SparkSession, arguments: list[str], tags: Sequence[str] | None,
     run, overrides = request["run"], request["overrides"]
     if request["resumes"]:
         reading = call(spark, "commands.changes", overrides)
-        folder = call(spark, "recipes.resumable", absolute(spark, run), run)["folder"]
+        stored = call(spark, "recipes.resumable", absolute(spark, run), run)
+        folder = stored["folder"]
+        if stored["code"] and not any(value["text"].endswith(".py") for value in reading["values"]):
+            print(
+                "note: the run keeps the code that was uploaded with it; to send your edits, add --reward FILE.py",
+                file=sys.stderr,
+            )
     else:
         reading = call(spark, "commands.read", request["name"], _content(spark, request["file"]), overrides)
         folder = absolute(spark, run or f"runs/{reading['name']}")

@@ -130,7 +130,7 @@ class Run:
     def _status(self) -> dict[str, Any]:
         status: dict[str, Any] = call(any_session(), "runs.status", self.folder)
         if status["generation"] != self._generation:
-            raise Error(f"Unknown run: {self.id} (it was deleted, and its folder now has the run {status['id']})")
+            raise Error(f"Unknown run: {self.id} (it is gone, and its folder now has the run {status['id']})")
         return status
 
     def _job(self) -> Job:

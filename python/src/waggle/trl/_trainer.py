@@ -238,7 +238,8 @@ class Trainer(Outputs, metaclass=_TrainerType):
 
     @property
     def _interface(self) -> Interface:
-        return Interface([field.name for field in dataclasses.fields(CONFIGS[self._kind])], "recipe_settings")
+        names = [field.name for field in dataclasses.fields(CONFIGS[self._kind])]
+        return Interface(names, "recipe_settings", "trainer.train(resume_from_checkpoint=True)")
 
     def evaluate(self, eval_dataset: Any = None, ignore_keys: object = None, metric_key_prefix: str = "eval") -> dict[str, float]:
         """Evaluates the model as it is now, logs the metrics and returns them by TRL's names.

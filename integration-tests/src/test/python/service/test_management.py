@@ -34,7 +34,11 @@ def test_a_run_fails_if_the_run_of_its_model_does_not_finish(spark, gate):
     for run in (waiting, trainer(model=first.folder).submit(ROWS)):
         with pytest.raises(waggle.Error, match=f"the run {first.id} as a model: it was cancelled"):
             run.wait()
-    assert trainer(model=f"{first.folder}/checkpoints/step-000001/policy").fit(ROWS).metrics.count() == 1
+    with pytest.raises(waggle.Error, match="submit it again"):
+        waggle.resume(waiting)
+    again = trainer(model=f"{first.folder}/checkpoints/step-000001/policy").submit(ROWS, waiting.folder)
+    assert (again.id, again.wait().metrics.count()) == (f"{waiting.id}@2", 1)
+    assert "cancelled" not in again.log()
 
 
 @pytest.mark.slice

@@ -53,6 +53,7 @@ def test_a_visitor_sees_all_runs_compares_two_and_opens_a_live_report_and_a_log(
     assert all(row[done.id] != row[live.id] for row in settings if row["Setting"])
     assert browser.find_element(By.CLASS_NAME, "legend").text.splitlines() == [live.id, done.id]
 
+    assert "reward_mean" in server.get("/metrics/prometheus/")[1]
     browser.get(live.url)
     assert "running · step 2/3" in text(browser)
     assert MARKUP in text(browser)

@@ -62,7 +62,9 @@ def test_every_run_ends_in_its_true_state_and_with_undisturbed_weights(spark, se
     gates = {owner: server.machines.shared / owner for owner in OWNERS}
     clients = [client(script(SUBMITTING), owner, gate) for owner, gate in gates.items()]
     assert [one.wait(PATIENCE_SECONDS) for one in clients] == [0] * 3
-    wait_for(lambda: states() == {"running": 1, "queued": 26, "failed": 3})
+    for run in map(waggle.attach, listed()):
+        wait_for(lambda run=run: run.state != "preparing")
+    assert states() == {"running": 1, "queued": 26, "failed": 3}
 
     first = wait_until_held()
     filler = server.seen(server.folder / "filler")

@@ -17,10 +17,12 @@ import java.util.regex.Pattern;
  * @param keywords finds the script's keyword for a recipe key
  * @param settings the keyword that takes any other recipe key
  * @param isRemote whether the script is a Spark Connect client
+ * @param resuming how a script that is run again resumes, with its current code; empty if it calls waggle.resume
  */
-public record PythonWording(Function<String, Optional<String>> keywords, String settings, boolean isRemote) {
+public record PythonWording(
+        Function<String, Optional<String>> keywords, String settings, boolean isRemote, String resuming) {
     /** The wording where nothing is known about the script. */
-    public static final PythonWording DEFAULT = new PythonWording(key -> Optional.empty(), "settings", false);
+    public static final PythonWording DEFAULT = new PythonWording(key -> Optional.empty(), "settings", false, "");
 
     private static final Map<String, String> CONSTANTS = Map.of("true", "True", "false", "False", "null", "None");
     private static final Pattern JSON_TOKEN = Pattern.compile("\"(?:[^\"\\\\]++|\\\\.)*+\"|\\b(?:true|false|null)\\b");
@@ -35,7 +37,7 @@ public record PythonWording(Function<String, Optional<String>> keywords, String 
 
     /** Returns the wording of errors, which name recipe keys as the user may have set them. */
     public PythonWording withoutKeywords() {
-        return new PythonWording(DEFAULT.keywords, settings, isRemote);
+        return new PythonWording(DEFAULT.keywords, settings, isRemote, resuming);
     }
 
     private String words(Term term, List<String> arguments) {
@@ -47,6 +49,8 @@ public record PythonWording(Function<String, Optional<String>> keywords, String 
                         .map(keyword -> keyword + "=" + arguments.get(arguments.size() - 1))
                         .orElse(text);
             case SET, SET_ADVICE, GIVEN -> term.inPython(List.of(asArguments(arguments)));
+            case RESUME, RESUME_RUN -> resuming.isEmpty() ? text : resuming;
+            case CORRECTED_REWARD, CORRECTED_ENVIRONMENT -> resuming.isEmpty() ? text : "the fix to the script";
             case ON_SERVER -> isRemote ? text : "";
             default -> text;
         };

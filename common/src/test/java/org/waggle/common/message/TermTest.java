@@ -87,7 +87,7 @@ class TermTest {
 
     @Test
     void onlyARemoteScriptIsToldOfTheServer() {
-        PythonWording remote = new PythonWording(PythonWording.DEFAULT.keywords(), "settings", true);
+        PythonWording remote = new PythonWording(PythonWording.DEFAULT.keywords(), "settings", true, "");
 
         assertThat(remote.of(Term.ON_SERVER.of())).isEqualTo(", in the server's folder");
         assertThat(PythonWording.DEFAULT.of(Term.ON_SERVER.of())).isEmpty();

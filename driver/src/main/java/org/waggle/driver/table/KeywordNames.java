@@ -5,6 +5,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
 import org.waggle.common.recipe.Interval;
 import org.waggle.common.recipe.resolve.Setting;
 
@@ -13,8 +14,11 @@ import org.waggle.common.recipe.resolve.Setting;
  *
  * @param keywords those that the caller has, with underscores
  * @param settings the keyword that takes any other recipe key
+ * @param resuming the call that resumes a run, unless that is waggle.resume
  */
-public record KeywordNames(Set<String> keywords, String settings) implements Function<String, Optional<String>> {
+public record KeywordNames(
+        Set<String> keywords, String settings, @Nullable String resuming)
+        implements Function<String, Optional<String>> {
     // Other settings translate their values, so advice about a key's value would be wrong for the keyword.
     private static final Set<Class<?>> NUMBERS = Set.of(int.class, long.class, double.class, Interval.class);
 

@@ -8,6 +8,7 @@ import java.util.TreeMap;
 import org.apache.hadoop.fs.Path;
 import org.jspecify.annotations.Nullable;
 import org.waggle.common.checkpoint.RunFolder;
+import org.waggle.common.failure.RunException;
 import org.waggle.common.recipe.catalog.MethodKeywords;
 import org.waggle.common.recipe.resolve.Setting;
 import org.waggle.driver.observe.status.Submission;
@@ -51,6 +52,11 @@ record RecipeCalls(Caller caller) {
         Optional<Path> byId = isPath
                 ? Optional.empty()
                 : new RunDirectory(caller.spark().sparkContext()).search(caller.storage(), id);
+        if (byId.filter(folder -> !caller.storage().exists(new RunFolder(folder).recipe()))
+                .isPresent()) {
+            throw RunException.input(
+                    "Cannot resume %s: it has not begun to train (if it has ended, submit it again)", id);
+        }
         return ResumableRun.of(
                 caller.storage(),
                 byId.map(folder -> RunDirectory.plain(caller.spark().sparkContext(), folder))

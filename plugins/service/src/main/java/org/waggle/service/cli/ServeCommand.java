@@ -21,6 +21,7 @@ import org.waggle.common.failure.RunException;
 import org.waggle.common.storage.Storage;
 import org.waggle.common.storage.UserEnvironment;
 import org.waggle.driver.cli.option.SparkOptions;
+import org.waggle.driver.observe.ObservedRun;
 import org.waggle.driver.spark.SparkSessions;
 import org.waggle.service.page.ServerPage;
 import org.waggle.service.page.ServerToken;
@@ -59,6 +60,12 @@ final class ServeCommand implements Callable<Integer> {
             "spark.files.overwrite", "true",
             "spark.ui.killEnabled", "false",
             "spark.sql.ui.retainedExecutions", "50");
+
+    private static final Map<String, String> PROMETHEUS = Map.of(
+            "spark.plugins", ObservedRun.class.getName(),
+            "spark.metrics.namespace", "waggle",
+            "spark.metrics.conf.driver.sink.prometheusServlet.class", "org.apache.spark.metrics.sink.PrometheusServlet",
+            "spark.metrics.conf.driver.sink.prometheusServlet.path", "/metrics/prometheus");
 
     @Option(
             names = "--host",
@@ -139,6 +146,9 @@ final class ServeCommand implements Callable<Integer> {
         requireProtected(address, ServerToken.of(conf));
         UploadRoom.of(conf);
         Map<String, String> settings = new TreeMap<>(DEFAULTS);
+        if (conf.getBoolean("spark.ui.prometheus.enabled", true)) {
+            settings.putAll(PROMETHEUS);
+        }
         Stream.of(conf.getAll()).forEach(setting -> settings.put(setting._1(), setting._2()));
         settings.putAll(ServerPage.settings(conf, address));
         settings.put(ADDRESS, address);

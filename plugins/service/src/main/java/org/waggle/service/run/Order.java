@@ -92,10 +92,9 @@ public record Order(
                 null);
     }
 
-    /** Returns the run's labels, given those of the run that its folder has had. Resuming does not change its owner. */
+    /** Returns the run's labels, given those that a resumed run has had. Resuming does not change its owner. */
     Labels labels(Optional<Labels> before) {
-        Labels kept =
-                before.filter(any -> kind != Kind.TRAIN).orElse(new Labels(Objects.toString(owner, ""), List.of(), 0));
+        Labels kept = before.orElse(new Labels(Objects.toString(owner, ""), List.of(), 0));
         return new Labels(
                 kept.owner(), tags == null ? kept.tags() : tags, priority == null ? kept.priority() : priority);
     }
@@ -120,8 +119,8 @@ public record Order(
     }
 
     private PythonWording python(boolean isRemote) {
-        KeywordNames names = wording == null ? new KeywordNames(Set.of(), "settings") : wording;
-        return new PythonWording(names, names.settings(), isRemote);
+        KeywordNames names = wording == null ? new KeywordNames(Set.of(), "settings", null) : wording;
+        return new PythonWording(names, names.settings(), isRemote, Objects.toString(names.resuming(), ""));
     }
 
     /** Returns what only this client can give the run, in words. */

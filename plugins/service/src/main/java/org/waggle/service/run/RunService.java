@@ -121,7 +121,9 @@ public final class RunService {
         if (isRecorded(storage, order, folder, isRemote)) {
             Submission submission = submission(spark, order, folder);
             Optional<FinishedRun> finished = FinishedRun.in(storage, folder);
-            StoredOrder.delete(storage, folder);
+            if (order.kind() == Order.Kind.TRAIN && Submission.isIn(storage, folder)) {
+                new RunDeletion(this, storage, folder).run();
+            }
             directory().add(folder, submission.generation());
             records.begin(storage, folder, submission);
             job = launch(copy(spark), order, folder, submission, finished, isRemote);
@@ -134,9 +136,11 @@ public final class RunService {
         return job;
     }
 
-    /** A resumed run keeps its id, and so does one that is submitted again because it could not be prepared. */
+    /** A new run does not take over the record of one that could not be prepared in its folder. */
     private Submission submission(SparkSession spark, Order order, Path folder) {
-        Optional<Submission> before = records.find(HadoopSettings.storage(spark), folder);
+        Optional<Submission> before = order.kind() == Order.Kind.TRAIN
+                ? Optional.empty()
+                : records.find(HadoopSettings.storage(spark), folder);
         Labels labels = order.labels(before.map(Submission::labels));
         long now = System.currentTimeMillis();
         return new Submission(

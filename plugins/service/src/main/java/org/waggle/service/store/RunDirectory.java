@@ -97,7 +97,7 @@ public final class RunDirectory {
                     catalog.id(folder, Submission.read(ofCaller, folder).generation());
             if (!present.equals(id)) {
                 throw RunException.input(
-                        "Unknown run: %s (it was deleted, and its folder now has the run %s)", id, present);
+                        "Unknown run: %s (it is gone, and its folder now has the run %s)", id, present);
             }
         }
     }
