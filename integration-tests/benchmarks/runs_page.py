@@ -30,10 +30,14 @@ def seconds_to_open(browser, url, runs):
     browser.get("about:blank")
     start = time.monotonic()
     browser.get(url)
-    # Asking for a position waits for the layout.
-    rows = browser.execute_script("return [...document.querySelectorAll('.runs tbody tr')].filter(row => row.offsetTop).length")
+    # The second frame begins once the first has been drawn.
+    browser.execute_async_script("requestAnimationFrame(() => requestAnimationFrame(arguments[0]))")
+    rows = browser.execute_script("return document.querySelectorAll('.runs tbody tr').length")
     assert rows == runs
-    return time.monotonic() - start
+    seconds = time.monotonic() - start
+    served = browser.execute_script("return performance.getEntriesByType('navigation')[0].responseStart") / 1000
+    print(f"{seconds:.2f} s, of which the server took {served:.2f} s")
+    return seconds
 
 
 def main():
@@ -43,8 +47,9 @@ def main():
     options = parser.parse_args()
     settings = {"spark.master": "local[2]", "spark.driver.memory": "2g", "spark.driver.extraJavaOptions": ""}
     with tempfile.TemporaryDirectory() as root, serving(Path(root), settings, token=None) as server:
-        with server.connect():
-            multiply(Path(trainer().submit(ROWS, tags=["sweep", "lr=0.001"]).wait().path), options.runs, options.steps)
+        spark = server.connect()
+        multiply(Path(trainer().submit(ROWS, tags=["sweep", "lr=0.001"]).wait().path), options.runs, options.steps)
+        spark.stop()
         server.kill()
         start = time.monotonic()
         server.start()

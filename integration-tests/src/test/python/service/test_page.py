@@ -18,7 +18,10 @@ def row_of(browser, run_id):
 
 
 def cells(row):
-    return {cell.get_attribute("data-name"): cell.text.strip() for cell in row.find_elements(By.TAG_NAME, "td")}
+    return {
+        cell.get_attribute("data-name"): cell.get_attribute("textContent").strip()
+        for cell in row.find_elements(By.TAG_NAME, "td")
+    }
 
 
 def text(browser):
@@ -50,7 +53,7 @@ def test_a_visitor_sees_all_runs_compares_two_and_opens_a_live_report_and_a_log(
     browser.find_element(By.TAG_NAME, "button").click()
     settings = [cells(row) for row in wait_for(lambda: browser.find_elements(By.CSS_SELECTOR, ".settings tbody tr"))]
     assert {"Setting": "phases.grpo.steps", done.id: "1", live.id: "3"} in settings
-    assert all(row[done.id] != row[live.id] for row in settings if row["Setting"])
+    assert all(row[done.id] != row[live.id] for row in settings)
     assert browser.find_element(By.CLASS_NAME, "legend").text.splitlines() == [live.id, done.id]
 
     assert "reward_mean" in server.get("/metrics/prometheus/")[1]

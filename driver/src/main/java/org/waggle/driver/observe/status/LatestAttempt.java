@@ -22,7 +22,8 @@ import org.waggle.common.storage.Storage;
  * @param changed when this was written, in epoch milliseconds
  */
 public record LatestAttempt(RunState state, int steps, String message, String user, long changed) {
-    private static final String FILE = ".waggle-attempt.json";
+    /** The name of its file in the run's folder. */
+    public static final String FILE = ".waggle-attempt.json";
 
     /** Does a run's work, and records how it ends. {@code steps} gives the planned number as far as it is known. */
     public static <R> R during(Storage storage, RunFolder folder, IntSupplier steps, Supplier<R> work) {

@@ -4,13 +4,14 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.Set;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Future;
-import org.apache.hadoop.fs.FileStatus;
 import org.apache.hadoop.fs.Path;
 import org.waggle.common.failure.RunException;
 import org.waggle.common.storage.Storage;
+import org.waggle.driver.observe.status.LatestAttempt;
 import org.waggle.driver.observe.status.RunCatalog;
 import org.waggle.driver.observe.status.RunState;
 import org.waggle.driver.observe.status.RunStatus;
@@ -32,8 +33,8 @@ public final class RunQueries {
     private final RunCatalog catalog;
     private final Map<Path, Ended> ended;
 
-    /** The status of a run that has ended, for as long as the names, sizes and times of its files have this hash. */
-    record Ended(int files, RunStatus status) {}
+    /** The status of a run that has ended, with the times at which its server and its driver last wrote. */
+    record Ended(List<OptionalLong> times, RunStatus status) {}
 
     RunQueries(RunService service, Storage storage, Map<Path, Ended> ended) {
         this.service = service;
@@ -61,19 +62,15 @@ public final class RunQueries {
             if (service.records().live(folder).isPresent()) {
                 return Optional.of(status(folder));
             }
-            List<FileStatus> entries = storage.list(folder);
-            if (entries.stream().noneMatch(file -> file.getPath().getName().equals(Submission.FILE))) {
+            OptionalLong recorded = storage.writtenMillis(new Path(folder, Submission.FILE));
+            if (recorded.isEmpty()) {
                 return Optional.empty();
             }
-            int files = entries.stream()
-                    .filter(FileStatus::isFile)
-                    .map(file -> List.of(file.getPath().getName(), file.getLen(), file.getModificationTime()))
-                    .toList()
-                    .hashCode();
+            List<OptionalLong> times = List.of(recorded, storage.writtenMillis(new Path(folder, LatestAttempt.FILE)));
             Ended known = ended.get(folder);
-            RunStatus status = known != null && known.files() == files ? known.status() : status(folder);
+            RunStatus status = known != null && known.times().equals(times) ? known.status() : status(folder);
             if (!status.goesOn()) {
-                ended.put(folder, new Ended(files, status));
+                ended.put(folder, new Ended(times, status));
             }
             return Optional.of(status);
         } catch (RunException e) {
