@@ -24,7 +24,7 @@ print("result:", model.metrics.first().loss, model.transform(rows[:1], max_token
 def served(*options: str, cwd: Path, **variables: str) -> Iterator[str]:
     """Yields the server's URL. The launcher's embedded Spark has no Connect server, so it uses PySpark's."""
     command = [LAUNCHER, "serve", "--port=0", "--master=local[2]", *options]
-    inherited = environment(SPARK_HOME=pyspark.__path__[0], **variables)
+    inherited = environment(**{"SPARK_HOME": pyspark.__path__[0]} | variables)
     with subprocess.Popen(command, cwd=cwd, env=inherited, stdout=subprocess.PIPE, text=True) as process:
         try:
             yield next(found[1] for line in process.stdout if (found := re.match(r"Serving (\S+),", line)))

@@ -15,6 +15,7 @@ from safetensors.torch import load_file
 
 from support.chat_models import CHATML_PAD_EOS
 from support.cli import ROOT, SPARK, run
+from support.serving import MODEL, served
 
 HERE = Path(__file__).parent
 OLDEST = "3.5.10"
@@ -117,6 +118,13 @@ def test_the_command_follows_spark_home_and_trains_the_same_weights(venvs, tmp_p
     assert old == new
     # A Parquet file names its writer, and this one is Spark 3.5's.
     assert b"parquet-mr version 1.13" in next((tmp_path / "old").rglob("*.parquet")).read_bytes()
+
+
+def test_a_server_on_the_newest_spark_has_its_page_and_keeps_secrets(venvs, tmp_path):
+    settings = ["ui.port=0", "eventLog.enabled=true", "eventLog.compress=false", f"eventLog.dir={tmp_path}"]
+
+    with served(*(f"--conf=spark.{one}" for one in settings), cwd=tmp_path, SPARK_HOME=spark_home(venvs[1])) as url:
+        run(sys.executable, HERE / "served.py", cwd=tmp_path, SPARK_REMOTE=url, MODEL=str(MODEL))
 
 
 def failure(*command, **variables):

@@ -28,7 +28,7 @@ class InterruptedRunsTest {
         new Submission(state, submitted, submitted, "", List.of(needs), List.of(), List.of(), Labels.NONE, 1)
                 .write(storage, folder);
         if (state != RunState.PREPARING) {
-            storage.replace(new RunFolder(folder).recipe(), new byte[0]);
+            storage.replace(new RunFolder(folder).recipe(), "name: run".getBytes(StandardCharsets.UTF_8));
         }
         return folder;
     }

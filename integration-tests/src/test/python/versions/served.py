@@ -1,0 +1,28 @@
+"""A client of what `waggle serve` takes from Spark's internals: the UI and its filters, the event log and artifacts."""
+
+import os
+import urllib.error
+import urllib.request
+from pathlib import Path
+
+import pytest
+import waggle
+
+spark = waggle.session()
+spark.conf.set("spark.waggle.env.JUDGE", "planted")
+Path("notes.txt").write_text("kept")
+spark.addArtifact("notes.txt", file=True)
+rows = [{"prompt": f"Question {n}", "completion": str(n), "unused": bytes(2 << 20)} for n in range(4)]
+trainer = waggle.Sft(os.environ["MODEL"], steps=1, batch_size=4, bf16=False)
+first = trainer.submit(rows)
+second = trainer.setParams(model=first).submit(rows)
+second.wait()
+
+assert Path(first.folder, ".waggle-artifacts/files/notes.txt").read_text() == "kept"
+assert b"<svg" in urllib.request.urlopen(second.url).read()
+assert b'href="/runs/"' in urllib.request.urlopen(second.url.partition("/runs")[0]).read()
+with pytest.raises(urllib.error.HTTPError, match="403"):
+    urllib.request.urlopen(urllib.request.Request(second.url, headers={"Host": "site.example"}))
+events = b"".join(file.read_bytes() for file in Path().rglob("events_*"))
+assert b"JUDGE" in events
+assert b"planted" not in events
