@@ -32,8 +32,9 @@ def reward(completions, **columns):
 
 @pytest.mark.slice
 def test_the_readme_example_gives_a_client_without_java_the_weights_of_a_classic_session(
-    server, client, project, tmp_path, capfd
+    server, client, project, tmp_path, capfd, monkeypatch
 ):
+    monkeypatch.delenv("SPARK_CONNECT_MODE_ENABLED", raising=False)  # PySpark leaves it after an earlier test's session.
     code = re.search(r"```python\n(import waggle.*?)```", (ROOT / "README.md").read_text(), re.DOTALL)[1]
     engine = {"engine.lanes": 2, "engine.threads-per-lane": 1}
     code = re.sub(r'model="[^"]+"', f'model="{server.folder}/tiny", settings={engine}', code)
