@@ -19,7 +19,7 @@ from gpu.recipes import LORA, QLORA, SHORT, SUMS, dataset, reward_model, rl, sup
 from support.cli import LAUNCHER, QUICK_START, ROOT, from_jsonl, run
 from support.serving import SCRIPT, served
 
-WITHOUT_A_MODEL = {"audit", "install-gpu", "methods", "play", "report", "rollouts", "swarm-key", "tokenize"}
+WITHOUT_A_MODEL = {"audit", "install-gpu", "methods", "play", "report", "rollouts", "runs", "swarm-key", "tokenize"}
 DEMONSTRATIONS = [{"prompt": f"{n}+1=", "completion": str(n + 1)} for n in range(400)]
 PAIRS = [{"prompt": f"{n}+1=", "chosen": str(n + 1), "rejected": f"It is {n}."} for n in range(10)]
 
