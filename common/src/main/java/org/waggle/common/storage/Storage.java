@@ -171,10 +171,7 @@ public final class Storage {
         });
     }
 
-    /**
-     * Lists up to {@code max} entries of a folder, sorted by name; empty if it does not exist. This bounds memory for
-     * folders that others can fill. The file system determines which entries are omitted.
-     */
+    /** As {@link #list}, but any {@code max} entries at most, which bounds memory for folders that others can fill. */
     public List<FileStatus> listSome(Path folder, int max) {
         return reading(folder, () -> FolderEntries.some(fileSystem(folder), folder, max));
     }
@@ -356,9 +353,12 @@ public final class Storage {
     }
 
     static void write(FSDataOutputStream out, byte[] bytes) throws IOException {
-        try (out) {
+        // HDFS throws a failed write's exception again on closing, and an exception cannot suppress itself.
+        try {
             out.write(bytes);
             out.hsync();
+        } finally {
+            out.close();
         }
     }
 
