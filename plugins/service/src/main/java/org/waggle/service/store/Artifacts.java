@@ -14,8 +14,8 @@ import java.util.zip.ZipEntry;
 import java.util.zip.ZipOutputStream;
 import org.apache.hadoop.fs.FileStatus;
 import org.apache.hadoop.fs.Path;
+import org.apache.spark.SparkFiles;
 import org.apache.spark.sql.SparkSession;
-import org.apache.spark.util.Utils;
 import org.slf4j.LoggerFactory;
 import org.waggle.common.storage.Sha256;
 import org.waggle.common.storage.Storage;
@@ -95,8 +95,7 @@ public record Artifacts(SparkSession spark, Path run) {
 
     /** Spark serves an archive for as long as it runs, so that must not be a file of the run, which can be deleted. */
     private void add(Storage storage, String file, String unpacked, Storage.FileWriter writer) {
-        Path local = new Path(
-                "file:%s/%s".formatted(Utils.getLocalDir(spark.sparkContext().conf()), file));
+        Path local = new Path("file:%s/waggle-archives/%s".formatted(SparkFiles.getRootDirectory(), file));
         synchronized (Artifacts.class) {
             if (!storage.exists(local)) {
                 storage.replaceBy(local, writer);
