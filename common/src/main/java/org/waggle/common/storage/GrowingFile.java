@@ -3,6 +3,7 @@ package org.waggle.common.storage;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.OutputStream;
+import java.nio.charset.StandardCharsets;
 import org.apache.hadoop.fs.CommonPathCapabilities;
 import org.apache.hadoop.fs.FSDataOutputStream;
 import org.apache.hadoop.fs.FileSystem;
@@ -54,6 +55,12 @@ public final class GrowingFile extends OutputStream {
     /** Returns the flushed bytes of a file that exists. Its writer may be active, or have been killed. */
     public static byte[] read(Storage storage, Path path) {
         return FileParts.read(storage, path);
+    }
+
+    /** Returns a text file up to its last line break, since its writer may be active; empty if it is missing. */
+    public static String wholeLines(Storage storage, Path path) {
+        String text = storage.exists(path) ? new String(read(storage, path), StandardCharsets.UTF_8) : "";
+        return text.substring(0, text.lastIndexOf('\n') + 1);
     }
 
     /** Opens a file for appending, or returns null. Even a file system that supports it may refuse some files. */

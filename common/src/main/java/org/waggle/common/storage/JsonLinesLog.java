@@ -61,12 +61,7 @@ public final class JsonLinesLog implements Closeable {
      * @throws RunException with the line number, if a complete line is not a JSON object
      */
     public static List<String> lines(Storage storage, Path path) {
-        if (!storage.exists(path)) {
-            return List.of();
-        }
-        String text = new String(GrowingFile.read(storage, path), StandardCharsets.UTF_8);
-        List<String> lines =
-                text.substring(0, text.lastIndexOf('\n') + 1).lines().toList();
+        List<String> lines = GrowingFile.wholeLines(storage, path).lines().toList();
         for (int number = 1; number <= lines.size(); number++) {
             requireObject(path, number, lines.get(number - 1));
         }

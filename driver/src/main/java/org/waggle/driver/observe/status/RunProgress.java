@@ -1,6 +1,5 @@
 package org.waggle.driver.observe.status;
 
-import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -70,8 +69,7 @@ public record RunProgress(
 
     /** Returns the complete lines without parsing them, since a list needs only two of a long run's. */
     private static List<String> lines(Storage storage, Path file) {
-        String text = storage.exists(file) ? new String(GrowingFile.read(storage, file), StandardCharsets.UTF_8) : "";
-        return List.of(text.substring(0, text.lastIndexOf('\n') + 1).split("\n"));
+        return List.of(GrowingFile.wholeLines(storage, file).split("\n"));
     }
 
     private static Stream<String> newestFirst(List<String> lines) {

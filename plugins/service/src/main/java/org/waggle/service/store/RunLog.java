@@ -31,9 +31,7 @@ public final class RunLog implements AutoCloseable {
 
     /** Returns the whole lines of a run's log; none if it has no log. */
     public static String read(Storage storage, Path folder) {
-        Path path = new RunFolder(folder).log();
-        String text = storage.exists(path) ? new String(GrowingFile.read(storage, path), StandardCharsets.UTF_8) : "";
-        return text.substring(0, text.lastIndexOf('\n') + 1);
+        return GrowingFile.wholeLines(storage, new RunFolder(folder).log());
     }
 
     /** Adds lines. It never fails. */
