@@ -10,11 +10,14 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 /**
  * The files {@code methods/NAME.yaml} and {@code papers/NAME.yaml} beside a class, in a jar or a folder of classes.
- * Either folder may be missing, but not both.
+ * Either folder may be missing, but not both. A line {@code {{NAME.sql}}} stands for that file of the same folder, so
+ * that methods can share SQL.
  *
  * @param beside a class of the same package
  */
@@ -22,6 +25,7 @@ record MethodFiles(Class<?> beside) {
     private static final String METHODS = "methods";
     private static final String PAPERS = "papers";
     private static final String ENDING = ".yaml";
+    private static final Pattern INCLUDE = Pattern.compile("(?m)^( *)\\{\\{([\\w-]+\\.sql)}}\\R");
 
     /** Returns the contents of the {@code methods/NAME.yaml} files, by name. */
     SortedMap<String, String> methods() {
@@ -64,9 +68,20 @@ record MethodFiles(Class<?> beside) {
         for (Path file : files) {
             String name = file.getFileName().toString();
             if (name.endsWith(ENDING)) {
-                texts.put(name.substring(0, name.length() - ENDING.length()), Files.readString(file));
+                texts.put(name.substring(0, name.length() - ENDING.length()), expanded(file));
             }
         }
         return texts;
+    }
+
+    private static String expanded(Path file) throws IOException {
+        Matcher include = INCLUDE.matcher(Files.readString(file));
+        StringBuilder text = new StringBuilder();
+        while (include.find()) {
+            String sql = Files.readString(file.resolveSibling(include.group(2)));
+            include.appendReplacement(
+                    text, Matcher.quoteReplacement(sql.indent(include.group(1).length())));
+        }
+        return include.appendTail(text).toString();
     }
 }

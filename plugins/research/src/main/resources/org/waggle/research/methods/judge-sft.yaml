@@ -13,9 +13,7 @@ keys:
     # A judge gets one message: the images of the judged conversation, if it sees them, and then its prompt.
     sql: |-
       SELECT critique.prompt, critique.completion,
-        if(critique.images, concat('{"messages":[{"role":"user","content":[',
-          array_join(regexp_extract_all(chat, r'\{"type":"image","image":"(?:[^"\\]++|\\.)*"\}', 0), ','), ',',
-          to_json(named_struct('type', 'text', 'text', critique.prompt)), ']}]}'), '') AS chat
+        {{judge-chat.sql}}
       FROM rollouts
       LATERAL VIEW inline(from_json(extra['critiques'],
         'array<struct<prompt: string, completion: string, kept: boolean, images: boolean>>')) critique

@@ -12,9 +12,7 @@ keys:
     # The chat is that of judge-sft.
     sql: |-
       SELECT critique.prompt, critique.completion, critique.correct AS label,
-        if(critique.images, concat('{"messages":[{"role":"user","content":[',
-          array_join(regexp_extract_all(chat, r'\{"type":"image","image":"(?:[^"\\]++|\\.)*"\}', 0), ','), ',',
-          to_json(named_struct('type', 'text', 'text', critique.prompt)), ']}]}'), '') AS chat
+        {{judge-chat.sql}}
       FROM rollouts
       LATERAL VIEW inline(from_json(extra['critiques'],
         'array<struct<prompt: string, completion: string, correct: boolean, hinted: boolean, images: boolean>>')) critique
