@@ -85,6 +85,7 @@ def test_doctor_reports_an_invalid_choice_of_kernels_without_a_trace(tmp_path):
 
     assert result.returncode != 0
     assert "Invalid WAGGLE_CPU_KERNELS: avx3" in result.stdout
+    assert "set it to none" in result.stdout
     assert "waggle_cpu" not in result.stderr
 
 

@@ -3,6 +3,7 @@ package org.waggle.common.spi;
 import java.io.Serializable;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.stream.Stream;
 import org.waggle.common.data.Problem;
@@ -78,6 +79,25 @@ public interface TableReader extends Component {
          * @param spark returns the first rows of a query on Spark, or throws a {@code RunException}
          */
         List<String> check(List<Problem> problems, Function<Request, List<List<Object>>> spark);
+
+        /**
+         * As {@link #check}, with the warnings apart from the other lines. By default, they are the lines that begin
+         * with {@code "hint: "}.
+         */
+        default void report(
+                List<Problem> problems,
+                Function<Request, List<List<Object>>> spark,
+                Consumer<String> lines,
+                Consumer<String> warnings) {
+            String prefix = "hint: ";
+            for (String line : check(problems, spark)) {
+                if (line.startsWith(prefix)) {
+                    warnings.accept(line.substring(prefix.length()));
+                } else {
+                    lines.accept(line);
+                }
+            }
+        }
 
         /**
          * Runs as many of the problems' reference queries as time allows at the start of a run.

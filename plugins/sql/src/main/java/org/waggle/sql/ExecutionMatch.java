@@ -1,9 +1,11 @@
 package org.waggle.sql;
 
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.function.Consumer;
 import java.util.function.Function;
 import org.waggle.common.data.Completion;
 import org.waggle.common.data.Group;
@@ -17,6 +19,7 @@ import org.waggle.common.spi.StepContext;
 import org.waggle.common.spi.TableReader.ReferenceQueries;
 import org.waggle.common.spi.Verifier;
 import org.waggle.common.spi.Verifier.UnfinishedReasoning;
+import org.waggle.common.warning.Warning;
 import org.waggle.sql.database.Database;
 import org.waggle.sql.database.QueryException;
 import org.waggle.sql.database.RowMatch;
@@ -101,7 +104,18 @@ record ExecutionMatch(
 
     @Override
     public List<String> check(List<Problem> problems, Function<Request, List<List<Object>>> spark) {
-        return new ReferenceReport(databases).lines(problems, tolerance, spark);
+        List<String> lines = new ArrayList<>();
+        report(problems, spark, lines::add, warning -> lines.add(Warning.HINT + warning));
+        return lines;
+    }
+
+    @Override
+    public void report(
+            List<Problem> problems,
+            Function<Request, List<List<Object>>> spark,
+            Consumer<String> lines,
+            Consumer<String> warnings) {
+        new ReferenceReport(databases).report(problems, tolerance, spark, lines, warnings);
     }
 
     @Override

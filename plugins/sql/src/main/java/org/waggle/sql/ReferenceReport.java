@@ -6,12 +6,12 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Consumer;
 import java.util.function.Function;
 import org.waggle.common.data.Problem;
 import org.waggle.common.failure.RunException;
 import org.waggle.common.spi.TableReader.ReferenceQueries.Findings;
 import org.waggle.common.spi.TableReader.ReferenceQueries.Request;
-import org.waggle.common.warning.Warning;
 import org.waggle.sql.database.Database;
 import org.waggle.sql.database.DuckDb;
 import org.waggle.sql.database.QueryException;
@@ -45,27 +45,29 @@ final class ReferenceReport {
         this.databases = databases;
     }
 
-    /** Returns the report of {@code waggle check}. */
-    List<String> lines(List<Problem> problems, double tolerance, Function<Request, List<List<Object>>> spark) {
+    /** Gives the report of {@code waggle check}. */
+    void report(
+            List<Problem> problems,
+            double tolerance,
+            Function<Request, List<List<Object>>> spark,
+            Consumer<String> lines,
+            Consumer<String> warnings) {
         problems.forEach(this::run);
-        List<String> lines = new ArrayList<>();
-        lines.add("reference queries: %,d distinct in %,d problems; %,d fail, %,d are empty"
+        lines.accept("reference queries: %,d distinct in %,d problems; %,d fail, %,d are empty"
                 .formatted(seen.size(), problems.size(), failing.size(), empty.size()));
-        lines.addAll(examples(failing));
-        lines.addAll(examples(empty));
-        lines.addAll(examples(tied));
-        hints("").forEach(hint -> lines.add(Warning.HINT + hint));
+        showExamples("fails", failing, lines);
+        showExamples("empty", empty, lines);
+        showExamples("tied", tied, lines);
+        hints("").forEach(warnings);
         if (databases instanceof Databases.Shared shared && shared.database() instanceof DuckDb duckDb) {
             RowMatch match = new RowMatch(Math.max(tolerance, SPARK_TOLERANCE));
             List<String> differing = comparable.stream()
-                    .flatMap(
-                            sql -> difference(duckDb, sql, match, spark).map(why -> line("differs", sql, why)).stream())
+                    .flatMap(sql -> difference(duckDb, sql, match, spark).map(why -> described(sql, why)).stream())
                     .toList();
-            lines.add("DuckDB and Spark disagree on %,d of %,d compared queries (one of each of %,d query shapes)"
+            lines.accept("DuckDB and Spark disagree on %,d of %,d compared queries (one of each of %,d query shapes)"
                     .formatted(differing.size(), comparable.size(), shapes.size()));
-            lines.addAll(examples(differing));
+            showExamples("differs", differing, lines);
         }
-        return lines;
     }
 
     /**
@@ -100,12 +102,8 @@ final class ReferenceReport {
     private Optional<String> hint(List<String> found, String meaning) {
         return found.stream()
                 .findFirst()
-                .map(first -> "%,d of %,d reference queries tried %s. The first %s"
-                        .formatted(
-                                found.size(),
-                                seen.size(),
-                                meaning,
-                                first.strip().replaceFirst("^\\w+", "is")));
+                .map(first -> "%,d of %,d reference queries tried %s. The first is: %s"
+                        .formatted(found.size(), seen.size(), meaning, first));
     }
 
     private void run(Problem problem) {
@@ -119,23 +117,23 @@ final class ReferenceReport {
         try {
             database = databases.of(problem);
         } catch (RunException e) {
-            failing.add(line("fails", shown, String.valueOf(e.getMessage())));
+            failing.add(described(shown, String.valueOf(e.getMessage())));
             return;
         }
         try {
             examine(new Reference(database, sql), sql, shown);
         } catch (QueryException e) {
-            failing.add(line("fails", shown, ReferenceFailure.reason(database, sql, e)));
+            failing.add(described(shown, ReferenceFailure.reason(database, sql, e)));
         }
     }
 
     private void examine(Reference reference, String sql, String shown) throws QueryException {
         if (reference.result().isEmpty()) {
-            empty.add(line("empty", shown, reference.result().rows().isEmpty() ? "no rows" : "only NULL"));
+            empty.add(described(shown, reference.result().rows().isEmpty() ? "no rows" : "only NULL"));
             return;
         }
         if (reference.ties().decideRows()) {
-            tied.add(line("tied", shown, "other rows have the same sort keys"));
+            tied.add(described(shown, "other rows have the same sort keys"));
         }
         if (shapes.add(SqlText.of(sql).shape()) && shapes.size() <= MAX_SPARK_QUERIES) {
             comparable.add(sql);
@@ -156,15 +154,14 @@ final class ReferenceReport {
         }
     }
 
-    private static String line(String finding, String sql, String reason) {
-        return "  %s: %.300s (%.400s)".formatted(finding, sql.replaceAll("\\s+", " "), reason);
+    private static String described(String sql, String reason) {
+        return "%.300s (%.400s)".formatted(sql.replaceAll("\\s+", " "), reason);
     }
 
-    private static List<String> examples(List<String> all) {
-        List<String> shown = new ArrayList<>(all.subList(0, Math.min(all.size(), EXAMPLES)));
+    private static void showExamples(String finding, List<String> all, Consumer<String> lines) {
+        all.stream().limit(EXAMPLES).forEach(query -> lines.accept("  %s: %s".formatted(finding, query)));
         if (all.size() > EXAMPLES) {
-            shown.add("  and %,d more".formatted(all.size() - EXAMPLES));
+            lines.accept("  and %,d more".formatted(all.size() - EXAMPLES));
         }
-        return shown;
     }
 }

@@ -11,6 +11,7 @@ import java.sql.Connection;
 import java.sql.DriverManager;
 import java.sql.SQLException;
 import java.sql.Statement;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
@@ -246,5 +247,21 @@ class SqliteTest {
                                         "more than 100 rows; raise limits.max-result-rows"),
                         line -> assertThat(line).contains("return nothing", "[concerts] SELECT max(id)"),
                         line -> assertThat(line).contains("among tied rows"));
+    }
+
+    @Test
+    void aReportKeepsItsWarningsApartFromItsLines() {
+        String sql = "SELECT name FROM singer WHERE id > 9";
+        List<String> lines = new ArrayList<>();
+        List<String> warnings = new ArrayList<>();
+
+        new ExecutionMatch(databases, 0, false, UnfinishedReasoning.ZERO)
+                .report(List.of(problem("concerts", sql)), request -> List.of(), lines::add, warnings::add);
+
+        String query = "[concerts] " + sql + " (no rows)";
+        assertThat(lines)
+                .containsExactly(
+                        "reference queries: 1 distinct in 1 problems; 0 fail, 1 are empty", "  empty: " + query);
+        assertThat(warnings).singleElement().asString().startsWith("1 of 1").endsWith("The first is: " + query);
     }
 }

@@ -15,8 +15,6 @@ import org.waggle.common.spi.Environment;
 import org.waggle.common.spi.Task;
 import org.waggle.common.storage.Storage;
 import org.waggle.common.warning.Log;
-import org.waggle.common.warning.SetupWarning;
-import org.waggle.common.warning.Warning;
 import org.waggle.driver.dataset.Datasets;
 import org.waggle.driver.dataset.snapshot.RowSample;
 import org.waggle.driver.dataset.tables.ReferenceCheck;
@@ -137,17 +135,8 @@ public record DataCheck(LazySpark spark, Storage storage, Log log, Extent extent
         sampled(recipe.task(), null, RequiredColumns.NONE, folder, log.progressOnly());
         Task unvalidated =
                 Datasets.opened(spark.context(), recipe.task(), null, RequiredColumns.NONE, folder, log.progressOnly());
-        new ReferenceCheck(tables).lines(bound.withTask(unvalidated)).forEach(this::showReferenceLine);
+        new ReferenceCheck(tables).report(bound.withTask(unvalidated), log);
         return bound;
-    }
-
-    /** The extension point that checks reference queries returns only lines, and marks its warnings by their prefix. */
-    private void showReferenceLine(String line) {
-        if (line.startsWith(Warning.HINT)) {
-            log.warn(SetupWarning.REFERENCE_QUERIES.of(line.substring(Warning.HINT.length())));
-        } else {
-            log.accept(line);
-        }
     }
 
     private Opened ownTask(Recipe recipe, PhaseRecipe phase, ModelSpec model) {

@@ -41,6 +41,8 @@ import org.waggle.common.spi.TableReader.Snapshot;
 import org.waggle.common.spi.Task;
 import org.waggle.common.storage.LiteralPaths;
 import org.waggle.common.storage.Storage;
+import org.waggle.common.warning.Log;
+import org.waggle.common.warning.SetupWarning;
 import org.waggle.driver.dataset.reader.ReadFailure;
 
 /** Runs the reference queries of a recipe's rewards, and compares their results with Spark's. */
@@ -64,11 +66,17 @@ public final class ReferenceCheck {
     }
 
     /**
-     * Returns a report on the rewards' ground-truth SQL queries. The recipe must be bound to its table snapshots, and
-     * its dataset must be open.
+     * Logs a report on the rewards' ground-truth SQL queries. The recipe must be bound to its table snapshots, and its
+     * dataset must be open.
      */
-    public List<String> lines(Recipe recipe) {
-        return ask(recipe, (reward, problems) -> reward.check(problems, this::rows));
+    public void report(Recipe recipe, Log log) {
+        for (ReferenceQueries reward : rewards(recipe)) {
+            reward.report(
+                    problems(recipe).toList(),
+                    this::rows,
+                    log,
+                    warning -> log.warn(SetupWarning.REFERENCE_QUERIES.of(warning)));
+        }
     }
 
     /**

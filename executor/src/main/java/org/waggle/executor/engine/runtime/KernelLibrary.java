@@ -13,16 +13,12 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
 import org.waggle.common.failure.OneLine;
 import org.waggle.common.failure.RunException;
+import org.waggle.executor.natives.CudaErrors;
 
 /** Loads the library of the CPU kernels from the jar. libtorch must be loaded first. */
 final class KernelLibrary {
-    private static final Pattern INVALID_CHOICE =
-            Pattern.compile("(Invalid %s: .*\\(must be one of: [^)]*)\\)".formatted(CpuKernels.VARIABLE));
-
     /**
      * Guarded by the class. Starting the runtime may fail and be repeated, but operators can be registered only once.
      */
@@ -50,8 +46,11 @@ final class KernelLibrary {
             return CpuKernels.absent(
                     "this libtorch lacks the C interface through which they register; use an official build");
         } catch (RunException e) {
-            Matcher invalid = INVALID_CHOICE.matcher(String.valueOf(e.getMessage()));
-            throw invalid.find() ? RunException.input("%s, %s)", invalid.group(1), CpuKernels.NONE) : e;
+            // The operator's only error is that the variable names no instruction set of this CPU.
+            throw System.getenv(CpuKernels.VARIABLE) == null
+                    ? e
+                    : RunException.input(
+                            "%s. For libtorch's operators, set it to %s", CudaErrors.reason(e), CpuKernels.NONE);
         }
     }
 
