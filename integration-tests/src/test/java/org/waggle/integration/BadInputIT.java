@@ -136,7 +136,8 @@ class BadInputIT {
         assertRefused(train(recipe, "--set", "phases.grpo.mini-batches=999"), "mini-batches: 999 (must be at most its");
         assertRefused(
                 train(recipe, "--set", "phases.grpo.sampler.settings.max-tokens=999"),
-                "Invalid max-tokens of phases.grpo.sampler: 999 (must be < ");
+                "Invalid max-tokens of phases.grpo.sampler: 999 (must be < 16, the model's context length: the prompt needs"
+                        + " at least one token), --set phases.grpo.sampler.settings.max-tokens=999");
         assertRefused(Waggle.run("compare", recipe, "--seed", "3"), "compare takes its seeds from " + recipe);
         assertRefused(
                 train(recipe, "--resume", run.toString()),

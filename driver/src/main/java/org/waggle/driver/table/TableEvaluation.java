@@ -42,7 +42,8 @@ public record TableEvaluation(
         return SparkSessions.within(
                 session,
                 () -> CacheUse.holding(() -> {
-                    Recipe recipe = training.read(spark, "evaluation", warning -> {}, Evaluation.progress());
+                    Recipe recipe = TableTraining.recipes(spark, warning -> {}, Evaluation.progress())
+                            .read("evaluation", training.recipe(), training.overrides());
                     Evaluation.Subject subject = subject(recipe, HadoopSettings.storage(spark));
                     SortedMap<String, Double> means = new TreeMap<>();
                     Evaluation.run(spark, recipe, subject, Optional.empty(), Optional.empty(), stop)

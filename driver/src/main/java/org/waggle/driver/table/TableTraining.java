@@ -18,7 +18,6 @@ import org.waggle.common.failure.RunException;
 import org.waggle.common.recipe.Recipe;
 import org.waggle.common.recipe.catalog.MethodKeywords;
 import org.waggle.common.recipe.yaml.RecipeWriter;
-import org.waggle.common.spi.ComponentRegistry;
 import org.waggle.common.storage.Storage;
 import org.waggle.common.warning.Log;
 import org.waggle.common.warning.Warning;
@@ -164,10 +163,9 @@ public record TableTraining(String recipe, List<String> overrides, String run, S
         JavaSparkContext context = JavaSparkContext.fromSparkContext(spark.sparkContext());
         Storage storage = HadoopSettings.storage(context);
         Path root = storage.qualified(run);
-        ComponentRegistry components = PhasePlugin.components();
         new RunningCluster(context, console, stop::check).awaitAny();
-        Recipe read = read(
-                context, source.isEmpty() ? root.getName() : source, warning -> console.record(warning, 0), console);
+        TrainingRecipes recipes = recipes(context, warning -> console.record(warning, 0), console);
+        Recipe read = recipes.read(source.isEmpty() ? root.getName() : source, recipe, overrides);
         if (storage.exists(new RunFolder(root).recipe())) {
             // The refusal advises resuming, so first say what that would ignore.
             new ExistingRun(context, new RunFolder(root))
@@ -178,17 +176,18 @@ public record TableTraining(String recipe, List<String> overrides, String run, S
         if (context.isLocal()) {
             new MemoryCheck(PlacedRun.on(context, RunMemory.of(read, storage))).requireHeap();
         }
-        RunFolder folder = new RunSetup(context, read, new RecipeWriter(components).write(read), console).of(root);
+        RunFolder folder =
+                new RunSetup(context, read, new RecipeWriter(recipes.components()).write(read), console).of(root);
         return new TrainingRun(context, read, folder, console, stop);
     }
 
-    /** Resolves and validates the recipe. {@code logged} receives the warnings that this has printed. */
-    Recipe read(JavaSparkContext context, String name, Consumer<Warning> logged, Log progress) {
+    /** Returns the resolver of recipes in a caller's session. {@code logged} receives the warnings that it prints. */
+    static TrainingRecipes recipes(JavaSparkContext context, Consumer<Warning> logged, Log progress) {
         Storage storage = HadoopSettings.storage(context);
         RunResolutionContext resolution = RunResolutionContext.forRun(
                         storage, context.getConf(), () -> new RunningCluster(context, progress::progress))
                 .scanningWith(new Scans(() -> context, progress));
-        return new TrainingRecipes(resolution, logged).read(name, recipe, overrides);
+        return new TrainingRecipes(resolution, logged);
     }
 
     /**

@@ -9,10 +9,8 @@ import java.util.stream.Stream;
 import org.apache.hadoop.fs.Path;
 import org.waggle.common.checkpoint.CheckpointStore;
 import org.waggle.common.checkpoint.RunFolder;
-import org.waggle.common.data.SamplingSettings;
 import org.waggle.common.data.Seed;
 import org.waggle.common.failure.RunException;
-import org.waggle.common.message.Term;
 import org.waggle.common.recipe.AdapterRecipe;
 import org.waggle.common.recipe.AdapterRecipe.Kept;
 import org.waggle.common.recipe.AdapterRecipe.Lora;
@@ -33,7 +31,6 @@ import org.waggle.executor.model.lora.PromptTuning;
 import org.waggle.executor.model.peft.AdapterConfig;
 import org.waggle.executor.model.peft.AdapterModules;
 import org.waggle.executor.model.unread.GenerationSettings;
-import org.waggle.executor.policy.Modality;
 import org.waggle.executor.policy.ModelSpec;
 import org.waggle.executor.policy.RandomAdapter;
 import org.waggle.executor.policy.ValueHead;
@@ -125,7 +122,6 @@ public final class Models {
             throw new IllegalStateException("Missing value: models." + name);
         }
         Model opened = open(name, model, recipe, storage).withBaseFingerprint();
-        requireFits(recipe, opened.spec().modality());
         requireTrainable(name, model, opened.spec(), recipe);
         if (opened.spec().isEncoder() && trains(name, recipe).anyMatch(Objective::readsHiddenStates)) {
             throw RunException.input(
@@ -155,26 +151,6 @@ public final class Models {
         error.ifPresent(message -> {
             throw RunException.input("%s", message);
         });
-    }
-
-    private static void requireFits(Recipe recipe, Modality model) {
-        recipe.phases()
-                .forEach(phase -> phase.sampling()
-                        .ifPresent(sampling ->
-                                requireFits("phases.%s.sampler".formatted(phase.name()), "settings", sampling, model)));
-        recipe.evaluators()
-                .forEach((name, evaluator) ->
-                        requireFits("evaluators." + name, "sampling", evaluator.sampling(), model));
-    }
-
-    private static void requireFits(String where, String key, SamplingSettings settings, Modality model) {
-        int positions = model.withinContext(settings.maxTokens() + 1L);
-        if (settings.maxTokens() >= positions) {
-            throw RunException.input(
-                    "Invalid max-tokens of %s: %d (must be < %d, the model's context length: the prompt"
-                            + " needs at least one token)%s",
-                    where, settings.maxTokens(), positions, Term.ABOUT.of(where + "." + key + ".max-tokens"));
-        }
     }
 
     private static void requireSame(String name, PhaseRecipe phase) {

@@ -4,7 +4,6 @@ import java.util.List;
 import java.util.Optional;
 import java.util.SortedMap;
 import java.util.function.Function;
-import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import org.waggle.common.data.Records;
@@ -101,7 +100,7 @@ public final class RecipeReader {
         if (!found.isEmpty()) {
             throw new RunException(FailureKind.INPUT, contradictions(source, root, found));
         }
-        requireUsable(locating(root, () -> use.apply(recipe)), root);
+        requireUsable(use.apply(recipe), root);
         // Last, because it needs the models that the extra check downloads.
         return defaults == null ? recipe : defaults.finish(recipe, root);
     }
@@ -350,15 +349,6 @@ public final class RecipeReader {
         found.ifPresent(error -> {
             throw RecordReader.failure(error.what(), YamlPath.nearest(root, error.path()), error.path());
         });
-    }
-
-    /** Adds the value's origin to a thrown error that says which key it is about. */
-    private static <T> T locating(YamlNode root, Supplier<T> check) {
-        try {
-            return check.get();
-        } catch (RunException e) {
-            throw Term.ABOUT.isIn(e.marked()) ? new RunException(e.kind(), located(root, e.marked()), e) : e;
-        }
     }
 
     private static List<String> contradictions(String source, Recipe recipe) {

@@ -29,8 +29,12 @@ public final class RecipeValidation {
      */
     public static Optional<DeferredRecipeError> findError(Recipe recipe, Storage storage) {
         StoredCode.originals(recipe);
-        recipe.parts().forEach(part -> Models.ofNodes(part, storage));
-        Optional<DeferredRecipeError> early = MediaCheck.findError(recipe, storage)
+        Optional<DeferredRecipeError> early = recipe.parts().stream()
+                .flatMap(part -> Models.ofNodes(part, storage).stream()
+                        .map(model -> new ContextCheck(part, model.spec().modality())))
+                .flatMap(check -> check.findError().stream())
+                .findFirst()
+                .or(() -> MediaCheck.findError(recipe, storage))
                 .or(() -> new ReferencePlan(recipe, storage).findError())
                 .or(() -> new ImagePlan(recipe, storage).findError())
                 .or(() -> RunPart.findError(recipe, storage))

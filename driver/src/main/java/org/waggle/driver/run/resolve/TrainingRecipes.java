@@ -15,10 +15,14 @@ import org.waggle.driver.train.phase.PhasePlugin;
  *
  * @param logged receives the warnings that resolving has printed, for the run to store
  */
-public record TrainingRecipes(RunResolutionContext context, Consumer<Warning> logged) {
+public record TrainingRecipes(RunResolutionContext context, Consumer<Warning> logged, ComponentRegistry components) {
+    /** Uses the components of all plugins. */
+    public TrainingRecipes(RunResolutionContext context, Consumer<Warning> logged) {
+        this(context, logged, PhasePlugin.components());
+    }
+
     /** Checks the models and the first problems too. A {@code RunException} locates an error by {@code source}. */
     public Recipe read(String source, String yaml, List<String> overrides) {
-        ComponentRegistry components = PhasePlugin.components();
         components.replaced().forEach(replaced -> context.warn(SetupWarning.REPLACED_COMPONENT.of(replaced)));
         Recipe recipe = new RecipeReader(components, context)
                 .read(source, yaml, overrides, read -> RecipeValidation.findError(read, context.storage()));
