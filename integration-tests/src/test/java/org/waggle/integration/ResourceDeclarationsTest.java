@@ -10,10 +10,10 @@ import java.util.Set;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
-import org.waggle.common.data.Doc;
 import org.waggle.common.data.Records;
 import org.waggle.common.recipe.JobRecipe;
 import org.waggle.common.recipe.Recipe;
+import org.waggle.common.recipe.yaml.RecipeSchema;
 import org.waggle.common.spi.ComponentRegistry;
 import org.waggle.common.spi.Resource;
 import org.waggle.driver.train.phase.PhasePlugin;
@@ -58,10 +58,11 @@ class ResourceDeclarationsTest {
     }
 
     private static boolean looksLikeAPath(RecordComponent key) {
-        Doc doc = key.getAnnotation(Doc.class);
+        String doc = RecipeSchema.key(key.getDeclaringRecord(), Records.kebab(key.getName()))
+                .doc();
         return key.getGenericType().getTypeName().matches(".*java.lang.String>*")
                 && (PATH_NAME.matcher(Records.kebab(key.getName())).matches()
-                        || (doc != null && PATH_DOC.matcher(doc.value()).find()));
+                        || PATH_DOC.matcher(doc).find());
     }
 
     private static void collect(Type type, Set<Class<?>> types) {

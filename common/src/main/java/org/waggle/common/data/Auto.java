@@ -10,7 +10,7 @@ import java.lang.annotation.Target;
  * {@link Default} is resolved only if it is set to {@code auto}.
  */
 @Retention(RetentionPolicy.RUNTIME)
-@Target(ElementType.RECORD_COMPONENT)
+@Target({ElementType.RECORD_COMPONENT, ElementType.METHOD})
 public @interface Auto {
     /** The rule that resolves the key. */
     Choice value();

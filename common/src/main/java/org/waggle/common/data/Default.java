@@ -10,7 +10,7 @@ import java.lang.annotation.Target;
  * runs.
  */
 @Retention(RetentionPolicy.RUNTIME)
-@Target(ElementType.RECORD_COMPONENT)
+@Target({ElementType.RECORD_COMPONENT, ElementType.METHOD})
 public @interface Default {
     /**
      * The value in YAML. For a component or record, list only the keys that differ from its own defaults; a recipe can

@@ -7,28 +7,25 @@ import org.waggle.common.failure.Check;
 
 /** The settings of a vision-language model's processor that decide how many tokens an image takes. */
 @Doc("Image sizes of a vision-language model, in place of its processor's. Smaller images take fewer tokens.")
+@Later
 public record ImageRecipe(
-        @Later
         @Default("0")
         @Doc("Pixels to which an image's longer side is scaled before it is split into tiles (SmolVLM, Idefics3); 0"
                 + " keeps the processor's.")
         int longestEdge,
 
-        @Later @Default("0") @Doc("Side of a square tile in pixels (SmolVLM, Idefics3); 0 keeps the processor's.")
+        @Default("0") @Doc("Side of a square tile in pixels (SmolVLM, Idefics3); 0 keeps the processor's.")
         int tileSize,
 
-        @Later
         @Default("auto")
         @Doc("Whether an image is split into tiles beside its thumbnail (SmolVLM, Idefics3). With false, it is scaled"
                 + " to one tile; auto keeps the processor's.")
         Splitting splitting,
 
-        @Later
-        @Default("0")
-        @Doc("Area in pixels to which smaller images are enlarged (Qwen); 0 keeps the processor's.")
+        @Default("0") @Doc("Area in pixels to which smaller images are enlarged (Qwen); 0 keeps the processor's.")
         int minPixels,
 
-        @Later @Default("0") @Doc("Area in pixels to which larger images are reduced (Qwen); 0 keeps the processor's.")
+        @Default("0") @Doc("Area in pixels to which larger images are reduced (Qwen); 0 keeps the processor's.")
         int maxPixels)
         implements Serializable {
     /** Keeps all of the processor's settings. */

@@ -7,10 +7,10 @@ import java.lang.annotation.Target;
 
 /**
  * Marks a key that older resolved recipes lack. It is optional when reading and omitted at its default when writing, so
- * that old recipes stay readable and equal recipes serialize identically.
+ * that old recipes stay readable and equal recipes serialize identically. On a record, it marks every key.
  */
 @Retention(RetentionPolicy.RUNTIME)
-@Target(ElementType.RECORD_COMPONENT)
+@Target({ElementType.RECORD_COMPONENT, ElementType.METHOD, ElementType.TYPE})
 public @interface Later {
     /**
      * The value, as YAML, to assume for runs that predate the key. Set it only if the default for new runs differs; the

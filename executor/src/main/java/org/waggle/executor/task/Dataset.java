@@ -5,11 +5,9 @@ import java.util.Map;
 import java.util.TreeMap;
 import org.waggle.common.data.Auto;
 import org.waggle.common.data.Choice;
-import org.waggle.common.data.Default;
 import org.waggle.common.data.Doc;
 import org.waggle.common.data.Shorthand;
 import org.waggle.common.failure.Check;
-import org.waggle.common.recipe.Later;
 import org.waggle.common.spi.Resource;
 import org.waggle.executor.tokenizer.Truncation;
 
@@ -23,23 +21,16 @@ public record Dataset(
         @Auto(Choice.FORMAT) @Doc("File format. In a folder, only files with its extensions are read.")
         DataFormat format,
 
-        @Auto(Choice.COLUMNS) @Doc(RowTask.COLUMNS) Map<String, String> columns,
+        Map<String, String> columns,
+        Map<String, String> extract,
 
-        @Default("{}") @Doc(RowTask.EXTRACT) Map<String, String> extract,
+        @Auto(Choice.HELD_OUT) HeldOut heldOut,
 
-        @Auto(Choice.HELD_OUT) @Default("0.05") @Doc("Held-out (evaluation) split, which is never trained on.")
-        HeldOut heldOut,
-
-        @Default("1024") @Doc(RowTask.MAX_TOKENS) int maxTokens,
-
-        @Default("drop") @Doc(RowTask.TOO_LONG) BadRowAction tooLong,
-
-        @Default("refuse") @Doc(RowTask.INVALID) BadRowAction invalid,
-
-        @Later @Default("none") @Doc(RowTask.DECONTAMINATE) Decontamination decontaminate,
-        @Later @Default("none") @Doc(RowTask.TRUNCATE) Truncation truncate,
-
-        @Later @Default("standard") @Doc(RowTask.PREPROCESSING)
+        int maxTokens,
+        BadRowAction tooLong,
+        BadRowAction invalid,
+        Decontamination decontaminate,
+        Truncation truncate,
         Preprocessing preprocessing)
         implements RowTask {
     public Dataset {

@@ -4,12 +4,8 @@ import java.util.Collections;
 import java.util.Locale;
 import java.util.Map;
 import java.util.TreeMap;
-import org.waggle.common.data.Auto;
-import org.waggle.common.data.Choice;
-import org.waggle.common.data.Default;
 import org.waggle.common.data.Doc;
 import org.waggle.common.failure.Check;
-import org.waggle.common.recipe.Later;
 import org.waggle.executor.tokenizer.Truncation;
 
 @Doc("Training data queried from the rollouts table of earlier phases. The query runs once, at the start of"
@@ -18,16 +14,12 @@ public record Query(
         @Doc("Spark SQL query, such as SELECT prompt, chat, completion FROM rollouts WHERE reward = 1.")
         String sql,
 
-        @Auto(Choice.COLUMNS) @Doc(RowTask.COLUMNS) Map<String, String> columns,
-
-        @Default("{}") @Doc(RowTask.EXTRACT) Map<String, String> extract,
-
-        @Default("1024") @Doc(RowTask.MAX_TOKENS) int maxTokens,
-
-        @Default("drop") @Doc(RowTask.TOO_LONG) BadRowAction tooLong,
-
-        @Default("refuse") @Doc(RowTask.INVALID) BadRowAction invalid,
-        @Later @Default("none") @Doc(RowTask.TRUNCATE) Truncation truncate)
+        Map<String, String> columns,
+        Map<String, String> extract,
+        int maxTokens,
+        BadRowAction tooLong,
+        BadRowAction invalid,
+        Truncation truncate)
         implements RowTask {
     public Query {
         Check.that(!sql.isBlank(), "sql", "''", "must be a SQL query");

@@ -9,6 +9,10 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.stream.Stream;
+import org.waggle.common.data.Auto;
+import org.waggle.common.data.Choice;
+import org.waggle.common.data.Default;
+import org.waggle.common.data.Doc;
 import org.waggle.common.data.LabelledReply;
 import org.waggle.common.data.Preference;
 import org.waggle.common.data.Problem;
@@ -17,6 +21,7 @@ import org.waggle.common.data.Split;
 import org.waggle.common.failure.Check;
 import org.waggle.common.failure.RunException;
 import org.waggle.common.recipe.AutoMap;
+import org.waggle.common.recipe.Later;
 import org.waggle.common.spi.Task;
 import org.waggle.executor.tokenizer.Truncation;
 
@@ -111,46 +116,18 @@ public sealed interface RowTask extends Task permits Dataset, Query, Table {
     /** The column for {@link #ORDER} that the trainers of {@code waggle.trl} add to a dataset. */
     String TRAINERS_ORDER = "waggle_row_order";
 
-    /** Documentation of {@link #columns}. */
-    String COLUMNS = "Maps roles to columns. Roles: prompt (text) or messages (a conversation), system, tools, answer"
+    /** Returns the source of the rows, as named in messages. */
+    String path();
+
+    /** Returns the dataset's column name for each column role, such as prompt or answer. */
+    @Auto(Choice.COLUMNS)
+    @Doc("Maps roles to columns. Roles: prompt (text) or messages (a conversation), system, tools, answer"
             + " (ground truth), completion, label (correctness, or a list per step), chosen, rejected,"
             + " chosen_probability (a soft label) and chosen_margin (for the Bradley-Terry loss)."
             + " prompt_context, prompt_input, prompt_choices, prompt_history, prompt_tools, prompt_images,"
             + " chat and chat_template_kwargs extend the prompt (see docs/guides/datasets.md); other names are passed to the"
             + " rewards. Nested fields use dots, as in reward_model.ground_truth. A text with {column} placeholders builds a value from several columns. Pairs with an implicit prompt"
-            + " need no prompt column. The role text alone names documents for language modeling.";
-
-    /** Documentation of {@link #extract}. */
-    String EXTRACT =
-            "RE2 regular expressions by role. The value becomes the first capture group of the last match, as in"
-                    + " answer: \"#### (.+)\".";
-
-    /** Documentation of {@link #maxTokens}. */
-    String MAX_TOKENS =
-            "Maximum example length in tokens: the prompt plus any completion in the data. 0 leaves only the model's context length as a limit. With images in the prompts, the default is 4096.";
-
-    /** Documentation of {@link #truncate}. */
-    String TRUNCATE =
-            "Truncates long examples, instead of applying too-long: keep-start or keep-end. A prompt that is sampled from is truncated only by keep-end.";
-
-    /** Documentation of {@link #preprocessing}. */
-    String PREPROCESSING = "How rows become tokens and loss masks: by Waggle's rules, or by TRL's.";
-
-    /** Documentation of {@link #tooLong}. */
-    String TOO_LONG = "Action for examples that are too long: drop skips them, refuse fails the run.";
-
-    /** Documentation of {@link #invalid}. */
-    String INVALID =
-            "Action for invalid rows (missing value, wrong type, no extract match, invalid UTF-8): drop skips them,"
-                    + " refuse fails the run.";
-
-    /** Documentation of {@link #decontaminate}. */
-    String DECONTAMINATE = "Decontamination: drops training examples that overlap the held-out set.";
-
-    /** Returns the source of the rows, as named in messages. */
-    String path();
-
-    /** Returns the dataset's column name for each column role, such as prompt or answer. */
+            + " need no prompt column. The role text alone names documents for language modeling.")
     Map<String, String> columns();
 
     /** Returns whether the columns were detected. A stored recipe lists them, as if the user had. */
@@ -169,12 +146,20 @@ public sealed interface RowTask extends Task permits Dataset, Query, Table {
     }
 
     /** Returns the regular expressions that extract part of a column's value, by role. */
+    @Default("{}")
+    @Doc("RE2 regular expressions by role. The value becomes the first capture group of the last match, as in"
+            + " answer: \"#### (.+)\".")
     Map<String, String> extract();
 
     /** Returns the definition of the held-out split. */
+    @Default("0.05")
+    @Doc("Held-out (evaluation) split, which is never trained on.")
     HeldOut heldOut();
 
     /** Returns the maximum example length in tokens; 0 for no limit. */
+    @Default("1024")
+    @Doc(
+            "Maximum example length in tokens: the prompt plus any completion in the data. 0 leaves only the model's context length as a limit. With images in the prompts, the default is 4096.")
     int maxTokens();
 
     /** Returns the lower of {@link #maxTokens} and another limit, such as a model's context length. */
@@ -191,9 +176,16 @@ public sealed interface RowTask extends Task permits Dataset, Query, Table {
     }
 
     /** Returns how examples that are too long are truncated. */
+    @Later
+    @Default("none")
+    @Doc(
+            "Truncates long examples, instead of applying too-long: keep-start or keep-end. A prompt that is sampled from is truncated only by keep-end.")
     Truncation truncate();
 
     /** Returns how rows are tokenized. */
+    @Later
+    @Default("standard")
+    @Doc("How rows become tokens and loss masks: by Waggle's rules, or by TRL's.")
     default Preprocessing preprocessing() {
         return new Preprocessing.Standard();
     }
@@ -204,12 +196,20 @@ public sealed interface RowTask extends Task permits Dataset, Query, Table {
     }
 
     /** Returns the action for examples that are too long. */
+    @Default("drop")
+    @Doc("Action for examples that are too long: drop skips them, refuse fails the run.")
     BadRowAction tooLong();
 
     /** Returns the action for invalid rows. */
+    @Default("refuse")
+    @Doc("Action for invalid rows (missing value, wrong type, no extract match, invalid UTF-8): drop skips them,"
+            + " refuse fails the run.")
     BadRowAction invalid();
 
     /** Returns the rule for dropping training problems that leak held-out prompts. */
+    @Later
+    @Default("none")
+    @Doc("Decontamination: drops training examples that overlap the held-out set.")
     default Decontamination decontaminate() {
         return new Decontamination.None();
     }

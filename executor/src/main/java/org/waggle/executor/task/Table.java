@@ -3,12 +3,9 @@ package org.waggle.executor.task;
 import java.util.Collections;
 import java.util.Map;
 import java.util.TreeMap;
-import org.waggle.common.data.Auto;
-import org.waggle.common.data.Choice;
 import org.waggle.common.data.Default;
 import org.waggle.common.data.Doc;
 import org.waggle.common.failure.Check;
-import org.waggle.common.recipe.Later;
 import org.waggle.executor.tokenizer.Truncation;
 
 @Doc("A Spark table or SQL query. It is read once at the start and stored as a snapshot in the run folder.")
@@ -19,23 +16,14 @@ public record Table(
         @Default("''") @Doc("Spark SQL query; empty if name is set.")
         String sql,
 
-        @Auto(Choice.COLUMNS) @Doc(RowTask.COLUMNS) Map<String, String> columns,
-
-        @Default("{}") @Doc(RowTask.EXTRACT) Map<String, String> extract,
-
-        @Default("0.05") @Doc("Held-out (evaluation) split, which is never trained on.")
+        Map<String, String> columns,
+        Map<String, String> extract,
         HeldOut heldOut,
-
-        @Default("1024") @Doc(RowTask.MAX_TOKENS) int maxTokens,
-
-        @Default("drop") @Doc(RowTask.TOO_LONG) BadRowAction tooLong,
-
-        @Default("refuse") @Doc(RowTask.INVALID) BadRowAction invalid,
-
-        @Later @Default("none") @Doc(RowTask.DECONTAMINATE) Decontamination decontaminate,
-        @Later @Default("none") @Doc(RowTask.TRUNCATE) Truncation truncate,
-
-        @Later @Default("standard") @Doc(RowTask.PREPROCESSING)
+        int maxTokens,
+        BadRowAction tooLong,
+        BadRowAction invalid,
+        Decontamination decontaminate,
+        Truncation truncate,
         Preprocessing preprocessing)
         implements RowTask {
     public Table {

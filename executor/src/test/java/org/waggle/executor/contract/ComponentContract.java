@@ -2,7 +2,6 @@ package org.waggle.executor.contract;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import java.lang.reflect.RecordComponent;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
@@ -10,6 +9,7 @@ import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 import org.waggle.common.data.Doc;
+import org.waggle.common.recipe.yaml.RecipeSchema;
 import org.waggle.common.spi.Component;
 import org.waggle.common.spi.ComponentRegistry;
 import org.waggle.common.spi.Plugin;
@@ -35,9 +35,8 @@ public abstract class ComponentContract {
     void isARecordWhoseEveryKeyIsExplained(Component component) {
         assertThat(component.getClass().isRecord()).isTrue();
         assertThat(component.getClass().getAnnotation(Doc.class).value()).endsWith(".");
-        for (RecordComponent key : component.getClass().getRecordComponents()) {
-            assertThat(key.getAnnotation(Doc.class)).as(key.getName()).isNotNull();
-            assertThat(key.getAnnotation(Doc.class).value()).endsWith(".");
+        for (RecipeSchema.Key key : RecipeSchema.keys(component.getClass())) {
+            assertThat(key.doc()).as(key.name()).endsWith(".");
         }
     }
 

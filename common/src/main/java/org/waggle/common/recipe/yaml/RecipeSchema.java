@@ -1,5 +1,7 @@
 package org.waggle.common.recipe.yaml;
 
+import java.lang.annotation.Annotation;
+import java.lang.reflect.AnnotatedElement;
 import java.lang.reflect.Method;
 import java.lang.reflect.RecordComponent;
 import java.util.Arrays;
@@ -12,6 +14,7 @@ import java.util.SortedMap;
 import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.waggle.common.data.Auto;
 import org.waggle.common.data.Choice;
@@ -116,7 +119,7 @@ public final class RecipeSchema {
         @Override
         protected List<Key> computeValue(Class<?> record) {
             return Arrays.stream(record.getRecordComponents())
-                    .map(component -> new Key(component, Names.kebab(component.getName())))
+                    .map(component -> new Key(component, Names.kebab(component.getName()), declarations(component)))
                     .toList();
         }
     };
@@ -242,6 +245,13 @@ public final class RecipeSchema {
         return KEYS.get(record);
     }
 
+    private static List<AnnotatedElement> declarations(RecordComponent key) {
+        Stream<Method> inherited = Stream.of(key.getDeclaringRecord().getInterfaces())
+                .flatMap(type -> Stream.of(type.getMethods()))
+                .filter(method -> method.getName().equals(key.getName()) && method.getParameterCount() == 0);
+        return Stream.<AnnotatedElement>concat(Stream.of(key), inherited).toList();
+    }
+
     /** Returns a record's key by its kebab-case name, which must exist. */
     public static Key key(Class<?> record, String name) {
         return keys(record).stream()
@@ -255,21 +265,34 @@ public final class RecipeSchema {
      *
      * @param component component of the record that it fills
      * @param name its spelling in recipes
+     * @param declarations the component, then its accessors in the record's interfaces; the first with an annotation
+     *     wins
      */
-    public record Key(RecordComponent component, String name) {
+    public record Key(RecordComponent component, String name, List<AnnotatedElement> declarations) {
+        private <A extends Annotation> Optional<A> annotation(Class<A> type) {
+            return declarations.stream()
+                    .flatMap(each -> Stream.ofNullable(each.getAnnotation(type)))
+                    .findFirst();
+        }
+
+        private Optional<String> later() {
+            return annotation(Later.class)
+                    .or(() -> Optional.ofNullable(component.getDeclaringRecord().getAnnotation(Later.class)))
+                    .map(Later::value);
+        }
+
+        private static YamlNode parsed(String yaml, String location) {
+            return new YamlParser(location, line -> location).parse(yaml);
+        }
+
         /** Returns the key's description, or an empty string. */
         public String doc() {
-            Doc doc = component.getAnnotation(Doc.class);
-            return doc == null ? "" : doc.value();
+            return annotation(Doc.class).map(Doc::value).orElse("");
         }
 
         /** Returns the key's default; empty if it has no fixed default. */
         public Optional<YamlNode> defaultValue() {
-            Default otherwise = component.getAnnotation(Default.class);
-            String location = Term.DEFAULT_OF.of(name());
-            return otherwise == null
-                    ? Optional.empty()
-                    : Optional.of(new YamlParser(location, line -> location).parse(otherwise.value()));
+            return annotation(Default.class).map(given -> parsed(given.value(), Term.DEFAULT_OF.of(name)));
         }
 
         /**
@@ -288,14 +311,8 @@ public final class RecipeSchema {
 
         /** Returns the value to assume if a resolved recipe lacks this key; empty if the key is required. */
         public Optional<YamlNode> valueIfMissing() {
-            Later later = component.getAnnotation(Later.class);
-            if (later == null) {
-                return Optional.empty();
-            }
-            String location = "earlier value of " + name();
-            return later.value().isEmpty()
-                    ? defaultValue()
-                    : Optional.of(new YamlParser(location, line -> location).parse(later.value()));
+            return later().flatMap(yaml ->
+                    yaml.isEmpty() ? defaultValue() : Optional.of(parsed(yaml, "earlier value of " + name)));
         }
 
         /**
@@ -303,28 +320,26 @@ public final class RecipeSchema {
          * Both user-written and resolved recipes read the missing key as that value.
          */
         public Optional<YamlNode> unwritten() {
-            return valueIfMissing()
-                    .filter(node -> component.getAnnotation(Later.class).value().isEmpty());
+            return later().filter(String::isEmpty).flatMap(any -> defaultValue());
         }
 
         /** Returns the value of its {@link FormerDefault}, if it has one. */
         public Optional<YamlNode> formerDefault() {
-            String location = "former default of " + name();
-            return Optional.ofNullable(component.getAnnotation(FormerDefault.class))
-                    .map(former -> new YamlParser(location, line -> location).parse(former.value()));
+            return annotation(FormerDefault.class).map(former -> parsed(former.value(), "former default of " + name));
         }
 
         /** Returns the rule that resolves {@code auto} for this key, if any. */
         public Optional<Choice> choice() {
-            return Optional.ofNullable(component.getAnnotation(Auto.class)).map(Auto::value);
+            return annotation(Auto.class).map(Auto::value);
         }
 
         /** Returns the default as shown in the reference documentation. */
         public String documentedDefault() {
-            Default otherwise = component.getAnnotation(Default.class);
-            return otherwise == null || isAutoIfOmitted()
-                    ? choice().map(choice -> "auto: " + choice.meaning()).orElse("")
-                    : "`%s`".formatted(otherwise.value());
+            return annotation(Default.class)
+                    .filter(any -> !isAutoIfOmitted())
+                    .map(given -> "`%s`".formatted(given.value()))
+                    .or(() -> choice().map(choice -> "auto: " + choice.meaning()))
+                    .orElse("");
         }
 
         /**

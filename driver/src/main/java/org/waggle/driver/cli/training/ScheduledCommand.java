@@ -1,6 +1,5 @@
 package org.waggle.driver.cli.training;
 
-import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.Objects;
@@ -76,13 +75,8 @@ public final class ScheduledCommand implements Callable<Integer> {
             })
     private boolean alwaysZero;
 
-    @Option(
-            names = "--grace",
-            paramLabel = "TIME",
-            defaultValue = "20s",
-            converter = DurationConverter.class,
-            description = "Grace period for saving a checkpoint after SIGTERM (default: ${DEFAULT-VALUE}).")
-    private Duration grace = Duration.ZERO;
+    @Mixin
+    private GraceOption grace = new GraceOption();
 
     private @Nullable SettingOptions strictness;
 
@@ -139,7 +133,7 @@ public final class ScheduledCommand implements Callable<Integer> {
                     new RecipeTexts(file -> recipes.stored(HadoopSettings.storage(context), file), recipes::write),
                     console);
             SeriesResult outcome =
-                    Termination.during(new StopSignal(runs::stop), grace, () -> next(context, runs, folder));
+                    Termination.during(new StopSignal(runs::stop), grace.period(), () -> next(context, runs, folder));
             notice.finished();
             System.out.println(outcome.text());
             return alwaysZero ? 0 : outcome.verdict().exitCode();

@@ -1,6 +1,5 @@
 package org.waggle.driver.cli.training;
 
-import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -73,13 +72,8 @@ public final class TrainCommand implements Callable<Integer> {
             description = "Run folder (default: runs/NAME, with the recipe's name).")
     private @Nullable String run;
 
-    @Option(
-            names = "--grace",
-            paramLabel = "TIME",
-            defaultValue = "20s",
-            converter = DurationConverter.class,
-            description = "Grace period for saving a checkpoint after SIGTERM (default: ${DEFAULT-VALUE}).")
-    private Duration grace = Duration.ZERO;
+    @Mixin
+    private GraceOption grace = new GraceOption();
 
     @Override
     public Integer call() {
@@ -142,6 +136,6 @@ public final class TrainCommand implements Callable<Integer> {
     }
 
     private RunLifecycle<?> lifecycle(RecipeText text) {
-        return new RunLifecycle<>(Launcher.of(List.of(text), recipes, spark), spark, grace);
+        return new RunLifecycle<>(Launcher.of(List.of(text), recipes, spark), spark, grace.period());
     }
 }

@@ -39,15 +39,11 @@ import org.waggle.executor.tokenizer.ReservedExtra;
 
 @Doc("Trains on completions with labels or ratings: an outcome or process reward model or, with KTO, the policy.")
 public record Labelled(
-        @Doc(Phase.NAME_DOC) String name,
-
-        @Auto(Choice.MODEL) @Doc("Name of the model to train.")
+        String name,
         String model,
-
-        @Default("200") @Doc(Phase.STEPS_DOC) int steps,
-
-        @Later @Default("0") @Doc(Phase.PASSES_DOC) double passes,
-        @Later @Default("auto") @Doc(Phase.LAST_BATCH_DOC) LastBatch lastBatch,
+        int steps,
+        double passes,
+        LastBatch lastBatch,
 
         @Default("32") @Doc("Batch size: completions per step.")
         int batchSize,
@@ -62,15 +58,12 @@ public record Labelled(
         ReferenceRecipe reference,
 
         @Default("{learning-rate: auto 1e-5, schedule: {shape: linear, warm-up: 10}}")
-        @Doc("Optimizer and learning rate settings.")
         OptimizerRecipe optimizer,
 
-        @Later @Default("0") @Doc(Phase.EVALUATE_DOC) Interval evaluateEvery,
+        @Later @Default("0") Interval evaluateEvery,
 
-        @Later @Default(EarlyStopping.DEFAULT_KEYS) @Doc(Phase.STOPPING_DOC)
         EarlyStopping earlyStopping,
-
-        @Default("recipe") @Doc(Phase.TASK_DOC) Task task)
+        Task task)
         implements TextPhase {
     public Labelled {
         TextPhase.check(steps, batchSize, passes);

@@ -25,15 +25,11 @@ import org.waggle.executor.policy.ModelSpec;
 
 @Doc("Preference training on pairs of chosen and rejected completions.")
 public record Pairs(
-        @Doc(Phase.NAME_DOC) String name,
-
-        @Auto(Choice.MODEL) @Doc("Name of the model to train.")
+        String name,
         String model,
-
-        @Default("200") @Doc(Phase.STEPS_DOC) int steps,
-
-        @Later @Default("0") @Doc(Phase.PASSES_DOC) double passes,
-        @Later @Default("auto") @Doc(Phase.LAST_BATCH_DOC) LastBatch lastBatch,
+        int steps,
+        double passes,
+        LastBatch lastBatch,
 
         @Default("32") @Doc("Batch size: preference pairs per step.")
         int batchSize,
@@ -45,15 +41,12 @@ public record Pairs(
         ReferenceRecipe reference,
 
         @Default("{learning-rate: auto 1e-6, schedule: {shape: linear, warm-up: 10}}")
-        @Doc("Optimizer and learning rate settings.")
         OptimizerRecipe optimizer,
 
-        @Default("20") @Doc(Phase.EVALUATE_DOC) Interval evaluateEvery,
-
-        @Later @Default(EarlyStopping.DEFAULT_KEYS) @Doc(Phase.STOPPING_DOC)
+        Interval evaluateEvery,
         EarlyStopping earlyStopping,
 
-        @Later @Default("recipe") @Doc(Phase.TASK_DOC) Task task)
+        @Later Task task)
         implements TextPhase {
     public Pairs {
         TextPhase.check(steps, batchSize, passes);

@@ -1,9 +1,18 @@
 package org.waggle.driver.train.phase;
 
 import java.util.List;
+import org.waggle.common.data.Auto;
+import org.waggle.common.data.Choice;
+import org.waggle.common.data.Default;
+import org.waggle.common.data.Doc;
 import org.waggle.common.data.Problem;
 import org.waggle.common.data.Seed;
 import org.waggle.common.failure.Check;
+import org.waggle.common.recipe.EarlyStopping;
+import org.waggle.common.recipe.Interval;
+import org.waggle.common.recipe.LastBatch;
+import org.waggle.common.recipe.Later;
+import org.waggle.common.recipe.OptimizerRecipe;
 import org.waggle.common.recipe.PhaseRecipe;
 import org.waggle.common.spi.Task;
 import org.waggle.driver.train.context.RunContext;
@@ -16,28 +25,52 @@ import org.waggle.executor.policy.TokenizerCache;
 
 /** A runnable training phase: its recipe settings, and how it builds batches from the policies and the task. */
 public interface Phase extends PhaseRecipe {
-    /** Documents {@code passes}. */
-    String PASSES_DOC =
-            "Length in passes over the training rows (epochs), which may be fractional. Applies if steps is omitted or -1.";
+    @Override
+    @Doc("Phase name in metrics and progress output. Defaults to its type.")
+    String name();
 
-    /** Documents {@code last-batch}. */
-    String LAST_BATCH_DOC = "What happens to the rows at the end of a pass that do not fill a batch.";
+    @Override
+    @Auto(Choice.MODEL)
+    @Doc("Name of the model to train.")
+    String model();
 
-    /** Documents {@code name}. */
-    String NAME_DOC = "Phase name in metrics and progress output. Defaults to its type.";
+    @Override
+    @Default("200")
+    @Doc("Number of training steps, one optimizer update each.")
+    int steps();
 
-    /** Documents {@code steps}. */
-    String STEPS_DOC = "Number of training steps, one optimizer update each.";
+    @Override
+    @Later
+    @Default("0")
+    @Doc(
+            "Length in passes over the training rows (epochs), which may be fractional. Applies if steps is omitted or -1.")
+    double passes();
 
-    /** Documents {@code task}. */
-    String TASK_DOC = "Training data of this phase. Evaluators use the recipe's top-level task.";
+    @Override
+    @Later
+    @Default("auto")
+    @Doc("What happens to the rows at the end of a pass that do not fill a batch.")
+    LastBatch lastBatch();
 
-    /** Documents {@code evaluate-every}. */
-    String EVALUATE_DOC =
-            "Evaluation interval in steps, or as a fraction of the phase if below 1; 0 evaluates only at the end.";
+    @Override
+    @Doc("Optimizer and learning rate settings.")
+    OptimizerRecipe optimizer();
 
-    /** Documents {@code early-stopping}. */
-    String STOPPING_DOC = "Ends the phase when a metric stops improving.";
+    @Override
+    @Default("20")
+    @Doc("Evaluation interval in steps, or as a fraction of the phase if below 1; 0 evaluates only at the end.")
+    Interval evaluateEvery();
+
+    @Override
+    @Later
+    @Default(EarlyStopping.DEFAULT_KEYS)
+    @Doc("Ends the phase when a metric stops improving.")
+    EarlyStopping earlyStopping();
+
+    @Override
+    @Default("recipe")
+    @Doc("Training data of this phase. Evaluators use the recipe's top-level task.")
+    Task task();
 
     /**
      * Returns the source of this phase's training batches.

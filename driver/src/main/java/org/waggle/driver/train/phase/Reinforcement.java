@@ -64,16 +64,14 @@ import org.waggle.executor.task.Query;
 
 @Doc("Reinforcement learning: generates completions, scores them, estimates advantages and updates the" + " policy.")
 public record Reinforcement(
-        @Doc(Phase.NAME_DOC) String name,
-
-        @Auto(Choice.MODEL) @Doc("Name of the model to train.")
+        String name,
         String model,
 
-        @Default("200") @Doc("Number of training steps. Each generates one batch of rollouts and trains on it.")
+        @Doc("Number of training steps. Each generates one batch of rollouts and trains on it.")
         int steps,
 
-        @Later @Default("0") @Doc(Phase.PASSES_DOC) double passes,
-        @Later @Default("auto") @Doc(Phase.LAST_BATCH_DOC) LastBatch lastBatch,
+        double passes,
+        LastBatch lastBatch,
 
         @Default("32") @Doc("Batch size: prompts per step.") int problems,
 
@@ -116,15 +114,12 @@ public record Reinforcement(
         @Doc("Importance sampling correction for the mismatch between sampler and trainer probabilities.")
         CorrectionRecipe correction,
 
-        @Default("{}") @Doc("Optimizer and learning rate settings.")
-        OptimizerRecipe optimizer,
+        @Default("{}") OptimizerRecipe optimizer,
 
-        @Default("20") @Doc(Phase.EVALUATE_DOC) Interval evaluateEvery,
-
-        @Later @Default(EarlyStopping.DEFAULT_KEYS) @Doc(Phase.STOPPING_DOC)
+        Interval evaluateEvery,
         EarlyStopping earlyStopping,
 
-        @Later @Default("recipe") @Doc(Phase.TASK_DOC) Task task,
+        @Later Task task,
 
         @Later
         @Default("drawn")

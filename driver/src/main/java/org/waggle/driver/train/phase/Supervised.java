@@ -3,8 +3,6 @@ package org.waggle.driver.train.phase;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
-import org.waggle.common.data.Auto;
-import org.waggle.common.data.Choice;
 import org.waggle.common.data.Default;
 import org.waggle.common.data.Doc;
 import org.waggle.common.data.Seed;
@@ -28,15 +26,11 @@ import org.waggle.executor.policy.ModelSpec;
 
 @Doc("Supervised fine-tuning (SFT) on the task's completions.")
 public record Supervised(
-        @Doc(Phase.NAME_DOC) String name,
-
-        @Auto(Choice.MODEL) @Doc("Name of the model to train.")
+        String name,
         String model,
-
-        @Default("200") @Doc(Phase.STEPS_DOC) int steps,
-
-        @Later @Default("0") @Doc(Phase.PASSES_DOC) double passes,
-        @Later @Default("auto") @Doc(Phase.LAST_BATCH_DOC) LastBatch lastBatch,
+        int steps,
+        double passes,
+        LastBatch lastBatch,
 
         @Default("32") @Doc("Batch size: examples per step.")
         int batchSize,
@@ -44,15 +38,12 @@ public record Supervised(
         @Default("cross-entropy") @Doc("Loss function.") Objective objective,
 
         @Default("{learning-rate: auto 2e-5, schedule: {shape: linear, warm-up: 10}}")
-        @Doc("Optimizer and learning rate settings.")
         OptimizerRecipe optimizer,
 
-        @Default("20") @Doc(Phase.EVALUATE_DOC) Interval evaluateEvery,
-
-        @Later @Default(EarlyStopping.DEFAULT_KEYS) @Doc(Phase.STOPPING_DOC)
+        Interval evaluateEvery,
         EarlyStopping earlyStopping,
 
-        @Later @Default("recipe") @Doc(Phase.TASK_DOC) Task task)
+        @Later Task task)
         implements TextPhase {
     public Supervised {
         TextPhase.check(steps, batchSize, passes);
