@@ -93,6 +93,42 @@ class JobsIT {
         }
     }
 
+    @Test
+    void aFailingJobSavesItsLastFinishedStepAndResumesBitwise() throws IOException {
+        String recipe = recipe("stax");
+        RunFiles whole = Waggle.trained(recipe, folder.resolve("whole"));
+        RunFiles run = new RunFiles(folder.resolve("failed"));
+        Files.writeString(
+                folder.resolve("mine.py"), CODE + """
+            import os
+
+            def reset(self, seed, original=make_env.reset):
+                if os.path.exists("ROOT/evaluations/step=000003") and not os.path.exists("ROOT/repaired"):
+                    raise OSError("the simulator is down")
+                return original(self, seed)
+
+            make_env.reset = reset
+            """.replace("ROOT", run.root().toString()));
+
+        Outcome failed = Waggle.spark(
+                SharedSpark.MASTER, "train", recipe, "--run", run.root().toString());
+
+        assertThat(failed.code()).isNotZero();
+        assertThat(failed.out() + failed.err())
+                .contains(
+                        "the simulator is down",
+                        "checkpoint after step 3 (resume with: ",
+                        "train --resume " + run.root() + ")");
+        assertThat(run.root().resolve("report.html")).exists();
+
+        Files.createFile(run.root().resolve("repaired"));
+        Outcome resumed =
+                Waggle.spark(SharedSpark.MASTER, "train", "--resume", run.root().toString());
+
+        assertThat(resumed.out()).as(resumed.err()).startsWith("resuming after step 3");
+        assertThat(contents(run)).isEqualTo(contents(whole));
+    }
+
     private static List<Object> contents(RunFiles run) throws IOException {
         List<Object> contents =
                 new ArrayList<>(List.of(Files.readString(run.checkpoint(4).resolve("state.json"))));

@@ -19,6 +19,7 @@ import org.waggle.common.recipe.JobRecipe;
 import org.waggle.common.spi.Job;
 import org.waggle.common.storage.ChecksummedFile;
 import org.waggle.common.storage.Storage;
+import org.waggle.driver.observe.metrics.MetricsLine;
 
 /** A job's checkpoints, each of which is its state as JSON and a manifest. */
 record JobCheckpoints(Storage storage, RunFolder folder, JobRecipe recipe, Lease lease) {
@@ -42,17 +43,25 @@ record JobCheckpoints(Storage storage, RunFolder folder, JobRecipe recipe, Lease
         return new Start(new Seed(recipe.seed()), step == 0 ? Optional.empty() : Optional.of(storage.read(file(step))));
     }
 
-    void save(int step, long updates, Record state) {
+    /** A job's state after a step. It is a copy, since a step that fails may leave the session half changed. */
+    record Snapshot(int step, long updates, byte[] state) {
+        static Snapshot of(MetricsLine line, Job.Session session) {
+            return new Snapshot(line.step(), line.updates(), json(session.state()));
+        }
+    }
+
+    void save(Snapshot snapshot) {
+        int step = snapshot.step();
         CheckpointStore store = store();
         lease.check();
         store.begin(step);
-        List<ChecksummedFile> files = List.of(store.write(step, STATE, json(state)));
+        List<ChecksummedFile> files = List.of(store.write(step, STATE, snapshot.state()));
         lease.check();
         store.commit(new Manifest(
                 Manifest.VERSION,
                 recipe.name(),
                 step,
-                updates,
+                snapshot.updates(),
                 PHASE,
                 Instant.now().toString(),
                 files,

@@ -15,6 +15,7 @@ import org.waggle.common.checkpoint.Manifest;
 import org.waggle.common.checkpoint.RunFolder;
 import org.waggle.common.data.Seed;
 import org.waggle.common.failure.FailureKind;
+import org.waggle.common.failure.OneLine;
 import org.waggle.common.failure.RunException;
 import org.waggle.common.recipe.JobRecipe;
 import org.waggle.common.spi.Job;
@@ -53,6 +54,7 @@ public final class JobRun {
     private final RunConsole console;
     private final StopSignal stop;
     private final StepPace pace = new StepPace(InstantSource.system());
+    private Optional<JobCheckpoints.Snapshot> unsaved = Optional.empty();
 
     /**
      * Creates a run.
@@ -117,10 +119,16 @@ public final class JobRun {
         try (JobCode code = JobCode.bind(prepared.job(), python, spark.getConf());
                 JsonLinesLog log = JsonLinesLog.resume(storage, folder.metrics(), finished)) {
             Job.Session session = code.job().open(checkpoints.start(finished));
-            for (int step = finished + 1; step <= recipe.job().steps(); step++) {
-                MetricsLine line = step(session, step, lease);
-                log.append(line.toJson());
-                end(line, session, checkpoints);
+            try {
+                for (int step = finished + 1; step <= recipe.job().steps(); step++) {
+                    MetricsLine line = step(session, step, lease);
+                    log.append(line.toJson());
+                    end(line, session, checkpoints);
+                }
+            } catch (Exception e) {
+                // Includes checked exceptions, which Scala does not declare.
+                saveAfter(e, checkpoints);
+                throw e;
             }
         }
         List<MetricsLine> lines = Reports.lines(storage, folder);
@@ -129,6 +137,27 @@ public final class JobRun {
         console.info(
                 "state        " + Storage.shown(checkpoints.file(recipe.job().steps())));
         return lines;
+    }
+
+    /** Saves the last finished step and the report, unless this driver was replaced, and says how to continue. */
+    private void saveAfter(Exception failure, JobCheckpoints checkpoints) {
+        FailureKind kind = RunException.in(failure).map(RunException::kind).orElse(FailureKind.INTERNAL);
+        if (kind == FailureKind.FENCED) {
+            return;
+        }
+        try {
+            checkpoints.lease().check();
+            unsaved.ifPresent(checkpoints::save);
+            checkpoints.store().latest().ifPresent(latest -> {
+                if (kind != FailureKind.STOPPED) {
+                    console.accept(ResumeHint.of(folder, spark).stopped(latest.step()));
+                }
+                Reports.write(storage, folder, Reports.lines(storage, folder));
+            });
+        } catch (RuntimeException second) {
+            failure.addSuppressed(second);
+            console.accept("The last finished step or the report could not be saved: " + OneLine.of(second));
+        }
     }
 
     private RecordTable table() {
@@ -152,9 +181,11 @@ public final class JobRun {
         int step = line.step();
         int steps = recipe.job().steps();
         boolean stops = stop.isRequested() && step < steps;
+        unsaved = Optional.of(JobCheckpoints.Snapshot.of(line, session));
         // The first step may have costly preparations.
         if (stops || step == 1 || step == steps || step % recipe.checkpoints().every() == 0) {
-            checkpoints.save(step, line.updates(), session.state());
+            unsaved.ifPresent(checkpoints::save);
+            unsaved = Optional.empty();
         }
         if (step == steps || pace.isDue(steps)) {
             pace.printed();
