@@ -6,8 +6,10 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.LinkOption;
 import java.nio.file.Path;
+import java.util.ArrayDeque;
 import java.util.Collections;
 import java.util.Comparator;
+import java.util.Deque;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
@@ -19,6 +21,7 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import java.util.zip.ZipEntry;
 import java.util.zip.ZipFile;
+import org.apache.hadoop.fs.FileUtil;
 import org.waggle.common.failure.FailureKind;
 import org.waggle.common.failure.OneLine;
 import org.waggle.common.failure.RunException;
@@ -33,6 +36,9 @@ public final class ReceivedFiles {
     private final Path folder;
     private final Map<String, Copy> copies = new HashMap<>();
     private final Set<Path> links = new HashSet<>();
+
+    /** What the unpacked bundles link to, the latest first. */
+    private final Deque<Path> targets = new ArrayDeque<>();
 
     /** Reads the files in an executor's working folder, given as an absolute path. */
     public ReceivedFiles(Path folder) {
@@ -108,6 +114,26 @@ public final class ReceivedFiles {
                 .map(archive -> copies.computeIfAbsent(archive.toFile().getName(), name -> unpack(archive)));
     }
 
+    /** Deletes a delivered file and, if it is a bundle, its unpacked copy and the links into that. */
+    public synchronized void delete(String name) throws IOException {
+        list(name).stream()
+                .filter(file -> file.endsWith(name))
+                .map(Path::toFile)
+                .forEach(FileUtil::fullyDelete);
+        Copy copy = copies.remove(name);
+        if (copy != null) {
+            FileUtil.fullyDelete(copy.root().toFile().getParentFile());
+            links.removeIf(link -> !Files.exists(link) && link.toFile().delete());
+            targets.removeIf(target -> !Files.exists(target));
+            // The deleted bundle may have replaced the links of others.
+            for (Path target : targets) {
+                if (!links.contains(folder.resolve(target.getFileName()))) {
+                    link(target);
+                }
+            }
+        }
+    }
+
     private Copy unpack(Path archive) {
         try (ZipFile zip = new ZipFile(archive.toFile())) {
             Path root = Files.createTempDirectory(folder, "waggle-copy-");
@@ -129,7 +155,9 @@ public final class ReceivedFiles {
             Copy copy = new Copy(
                     root.resolve(FileBundle.FILES), Path.of(index.path("origin").asText()), hasSameCode);
             for (JsonNode original : index.path("links")) {
-                link(copy.locate(Path.of(original.asText())));
+                Path target = copy.locate(Path.of(original.asText()));
+                targets.addFirst(target);
+                link(target);
             }
             return copy;
         } catch (IOException e) {

@@ -54,6 +54,26 @@ class ReceivedFilesTest {
     }
 
     @Test
+    void deletingABundleKeepsTheOriginalsAndRestoresTheLinksOfOtherBundles() throws IOException {
+        ReceivedFiles received = new ReceivedFiles(executor);
+        Path large = write("large.bin", "not sent");
+        for (String name : List.of("kept.py", "deleted.py")) {
+            Path code = write(name, "");
+            Path words = write("words.txt", name);
+            new FileBundle(name, code, List.of(code), List.of(code, words), List.of(words)).writeNext(executor);
+            Files.delete(code);
+            assertThat(received.copy(name)).isPresent();
+        }
+
+        received.delete(FileBundle.prefix("deleted.py") + "000000");
+
+        assertThat(received.copy("deleted.py")).isEmpty();
+        assertThat(received.list("waggle-copy-")).hasSize(1);
+        assertThat(executor.resolve("words.txt")).hasContent("kept.py");
+        assertThat(large).hasContent("not sent");
+    }
+
+    @Test
     void otherCodeAtTheDriversPathIsNotRunButItsNeighborsAreFound() throws IOException {
         Path code = write("reward.py", "sent");
         Path words = write("words.txt", "cat");

@@ -3,6 +3,7 @@ package org.waggle.driver.spark;
 import java.util.ArrayList;
 import java.util.Iterator;
 import java.util.List;
+import java.util.Map;
 import java.util.function.Function;
 import scala.collection.JavaConverters;
 import scala.collection.immutable.Seq;
@@ -37,6 +38,11 @@ public final class SparkTypes {
 
     static <T> Iterator<T> asJava(scala.collection.Iterator<T> items) {
         return JavaConverters.asJavaIterator(items);
+    }
+
+    /** Returns a view through which the map can be changed. */
+    public static <K, V> Map<K, V> view(scala.collection.concurrent.Map<K, V> map) {
+        return JavaConverters.mapAsJavaConcurrentMap(map);
     }
 
     /** Returns a mutable copy. */

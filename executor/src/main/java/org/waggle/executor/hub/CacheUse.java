@@ -9,6 +9,7 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
+import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -48,6 +49,11 @@ public final class CacheUse {
             OPEN.remove(use);
             CURRENT.set(outer);
         }
+    }
+
+    /** Returns a test of whether the work that this thread is {@link #holding} still runs; empty outside such work. */
+    public static Optional<BooleanSupplier> ofThread() {
+        return Optional.ofNullable(CURRENT.get()).map(use -> () -> OPEN.contains(use));
     }
 
     /** Notes the use of a Hub model's folder or file, in any cache. */

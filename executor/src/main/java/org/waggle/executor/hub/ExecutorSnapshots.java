@@ -10,6 +10,7 @@ import java.nio.file.StandardCopyOption;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.Set;
 import java.util.function.Predicate;
 import org.slf4j.Logger;
@@ -54,7 +55,7 @@ public record ExecutorSnapshots(Path scratch, HubEnvironment environment, Driver
             CacheUse.note(entry(offer));
             try {
                 if (!missing(offer).isEmpty()) {
-                    cache().write(entry(offer), () -> fetch(offer));
+                    cache(offer).write(entry(offer), () -> fetch(offer));
                 }
                 return folder(offer);
             } catch (IOException e) {
@@ -80,9 +81,13 @@ public record ExecutorSnapshots(Path scratch, HubEnvironment environment, Driver
                 .toList();
     }
 
-    private ModelCache cache() {
+    private ModelCache cache(SnapshotOffer offer) {
         return new ModelCache(
-                scratch, environment.limitedCache().map(ModelCache::limitBytes).orElse(Long.MAX_VALUE));
+                scratch, limitedCache(offer).map(ModelCache::fixedBytes).orElse(OptionalLong.of(Long.MAX_VALUE)));
+    }
+
+    private Optional<ModelCache> limitedCache(SnapshotOffer offer) {
+        return (offer.limited() ? environment.limited() : environment).limitedCache();
     }
 
     private Path entry(SnapshotOffer offer) {
@@ -93,7 +98,8 @@ public record ExecutorSnapshots(Path scratch, HubEnvironment environment, Driver
         long bytes = missing(offer).stream().mapToLong(SnapshotFile::bytes).sum();
         if (bytes > 0) {
             Set<String> held = driver.held();
-            cache().makeRoom(
+            cache(offer)
+                    .makeRoom(
                             offer.id(),
                             entry(offer),
                             bytes,
@@ -147,7 +153,7 @@ public record ExecutorSnapshots(Path scratch, HubEnvironment environment, Driver
                         || environment.first(HubEnvironment.ENDPOINT).isPresent()
                 ? environment
                 : environment.with(HubEnvironment.ENDPOINT, offer.endpoint());
-        return environment.cache().isWritable() && environment.limitedCache().isEmpty()
+        return environment.cache().isWritable() && limitedCache(offer).isEmpty()
                 ? mirrored
                 : mirrored.downloadingTo(entry(offer).resolve("hub"));
     }

@@ -7,6 +7,7 @@ import java.util.HashMap;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
@@ -20,6 +21,8 @@ import org.waggle.common.storage.UserEnvironment;
 public final class HubEnvironment {
     /** The variable that names a mirror of the Hub. */
     static final String ENDPOINT = "HF_ENDPOINT";
+
+    private static final String AUTO = "auto";
 
     private static final Pattern VARIABLE = Pattern.compile("\\$\\{?(\\w+)}?");
 
@@ -79,13 +82,21 @@ public final class HubEnvironment {
                 .map(size -> new ModelCache(cache().root().resolve(ModelCache.FOLDER), bytes(size)));
     }
 
-    private static long bytes(String size) {
+    /** Returns a copy whose model cache has the automatic limit, unless it has another. */
+    HubEnvironment limited() {
+        return with(ModelCache.LIMIT, first(ModelCache.LIMIT).orElse(AUTO));
+    }
+
+    private static OptionalLong bytes(String size) {
+        if (size.equalsIgnoreCase(AUTO)) {
+            return OptionalLong.empty();
+        }
         Matcher parts = SIZE.matcher(size.toUpperCase(Locale.ROOT));
         if (!parts.matches()) {
-            throw RunException.input("Invalid %s: %s (must be a size, such as 100g)", ModelCache.LIMIT, size);
+            throw RunException.input("Invalid %s: %s (must be auto or a size, such as 100g)", ModelCache.LIMIT, size);
         }
         int power = parts.group(2) == null ? 0 : "KMGT".indexOf(parts.group(2)) + 1;
-        return (long) Math.scalb(Double.parseDouble(parts.group(1)), 10 * power);
+        return OptionalLong.of((long) Math.scalb(Double.parseDouble(parts.group(1)), 10 * power));
     }
 
     /** Returns a copy whose downloads write only to one folder, and keep no second copy in chunks. */

@@ -12,6 +12,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.Lock;
 import java.util.concurrent.locks.ReentrantLock;
@@ -30,8 +31,9 @@ import org.waggle.common.failure.RunException;
  * Processes may share the folder.
  *
  * @param root a folder called {@link #FOLDER}
+ * @param fixedBytes the limit; if empty, half of the disk space that other files leave, which models in use may exceed
  */
-public record ModelCache(Path root, long limitBytes) {
+public record ModelCache(Path root, OptionalLong fixedBytes) {
     /** The name of a cache's folder. */
     public static final String FOLDER = "waggle-hub";
 
@@ -113,11 +115,12 @@ public record ModelCache(Path root, long limitBytes) {
      * lease to end, if necessary.
      *
      * @param isHeld tells the entries that a run is known to need
-     * @throws RunException if the entries in use leave no room
+     * @throws RunException if the entries in use leave no room within a fixed limit
      */
     public void makeRoom(HubId model, Path entry, long moreBytes, Predicate<Path> isHeld) {
         deleteLeftovers(entry);
         Instant start = Instant.now();
+        long limitBytes = fixedBytes.orElseGet(() -> (root.toFile().getUsableSpace() + bytes(root)) / 2);
         while (bytes(root) + moreBytes > limitBytes) {
             List<Path> unused = children(root)
                     .filter(other -> entryOf(other).isPresent() && !other.equals(entry) && !isHeld.test(other))
@@ -126,8 +129,11 @@ public record ModelCache(Path root, long limitBytes) {
             long needed = bytes(root)
                     + moreBytes
                     - unused.stream().mapToLong(ModelCache::bytes).sum();
-            if (needed > limitBytes) {
-                throw full(model, bytes(entry) + moreBytes, needed);
+            if (needed > limitBytes && fixedBytes.isPresent()) {
+                throw full(model, bytes(entry) + moreBytes, needed, limitBytes);
+            }
+            if (unused.isEmpty()) {
+                return;
             }
             Path oldest = unused.stream()
                     .min(Comparator.comparing(ModelCache::lastUse))
@@ -170,7 +176,7 @@ public record ModelCache(Path root, long limitBytes) {
                 .forEach(FileUtil::fullyDelete);
     }
 
-    private RunException full(HubId model, long ownBytes, long neededBytes) {
+    private RunException full(HubId model, long ownBytes, long neededBytes, long limitBytes) {
         boolean fitsAlone = ownBytes <= limitBytes;
         return new RunException(
                 FailureKind.RESOURCE,

@@ -14,8 +14,10 @@ import java.util.Optional;
  * @param files the files that Waggle reads
  * @param endpoint the driver's {@code HF_ENDPOINT}; empty for the default
  * @param offline whether the driver has downloads disabled
+ * @param limited whether the driver limits its model cache, in which case executors limit theirs
  */
-public record SnapshotOffer(String model, String folder, List<SnapshotFile> files, String endpoint, boolean offline) {
+public record SnapshotOffer(
+        String model, String folder, List<SnapshotFile> files, String endpoint, boolean offline, boolean limited) {
     public SnapshotOffer {
         files = List.copyOf(files);
     }
@@ -36,7 +38,13 @@ public record SnapshotOffer(String model, String folder, List<SnapshotFile> file
             files.add(same.isPresent() ? same.get() : SnapshotFile.read(snapshot, name));
         }
         String endpoint = driver.first(HubEnvironment.ENDPOINT).orElse("");
-        return new SnapshotOffer(pinned.toString(), snapshot.toString(), files, endpoint, driver.isOffline());
+        return new SnapshotOffer(
+                pinned.toString(),
+                snapshot.toString(),
+                files,
+                endpoint,
+                driver.isOffline(),
+                driver.limitedCache().isPresent());
     }
 
     HubId id() {

@@ -15,6 +15,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.Set;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -190,12 +191,37 @@ class ExecutorSnapshotsTest {
     }
 
     @Test
+    void anExecutorsDownloadsAreEvictableIfTheDriverLimitsItsCache() throws IOException {
+        onDriver.put(ModelCache.LIMIT, "auto");
+        offerUnshared();
+
+        assertThat(fetched().resolve(WEIGHTS)).startsWith(root.resolve(ModelCache.FOLDER));
+        assertThat(sources()).isNotEmpty().noneMatch(source -> source.startsWith("driver"));
+    }
+
+    @Test
+    void theAutomaticLimitEvictsOnlyUnusedModelsBeyondHalfOfTheFreeSpaceAndRefusesNone() throws IOException {
+        Path folder = root.resolve(ModelCache.FOLDER);
+        for (String name : List.of("a", "b", "notes")) {
+            write(folder.resolve(name));
+            Files.setLastModifiedTime(folder.resolve(name), FileTime.fromMillis(0));
+        }
+        ModelCache cache = new ModelCache(folder, OptionalLong.empty());
+        long free = folder.toFile().getUsableSpace();
+
+        cache.makeRoom(ID, folder.resolve("c"), free / 4, entry -> entry.endsWith("a"));
+        assertThat(folder.toFile().list()).containsOnly("a", "b", "notes");
+        cache.makeRoom(ID, folder.resolve("c"), free / 4 * 3, entry -> entry.endsWith("a"));
+        assertThat(folder.toFile().list()).containsOnly("a", "notes");
+    }
+
+    @Test
     void aLimitThatIsNoSizeIsRefused() throws IOException {
         onExecutor.put(ModelCache.LIMIT, "much");
         offerUnshared();
 
         assertThatThrownBy(this::fetched)
-                .hasMessage("Invalid WAGGLE_MODEL_CACHE_SIZE: much (must be a size, such as 100g)");
+                .hasMessage("Invalid WAGGLE_MODEL_CACHE_SIZE: much (must be auto or a size, such as 100g)");
     }
 
     @Test

@@ -2,10 +2,12 @@ package org.waggle.driver.spark.files;
 
 import java.io.IOException;
 import java.io.InputStream;
+import java.lang.ref.WeakReference;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.BooleanSupplier;
 import org.apache.spark.SparkFiles;
 import org.apache.spark.api.java.JavaSparkContext;
 import org.waggle.common.failure.FailureKind;
@@ -15,6 +17,8 @@ import org.waggle.common.spi.Resource;
 import org.waggle.common.spi.Resources.Declared;
 import org.waggle.common.storage.FileBundle;
 import org.waggle.common.storage.UserEnvironment;
+import org.waggle.driver.spark.SparkSessions;
+import org.waggle.executor.hub.CacheUse;
 import org.waggle.executor.python.PythonCode;
 
 /** Sends declared files through Spark's file server, which also serves executors that join later. */
@@ -26,11 +30,27 @@ final class FileShipping {
      *
      * @param stored the run's stored copy of the file, if it is Python code
      */
-    static synchronized void ship(JavaSparkContext spark, Declared file, Optional<PythonCode> stored) {
+    static void ship(JavaSparkContext spark, Declared file, Optional<PythonCode> stored) {
+        SentFiles.send(
+                spark,
+                file.value(),
+                CacheUse.ofThread().orElseGet(FileShipping::whileSessionExists),
+                () -> write(file, stored));
+    }
+
+    /** Outside a run or command, files are sent for a DataFrame, which may be computed at any later time. */
+    private static BooleanSupplier whileSessionExists() {
+        return SparkSessions.running()
+                .map(WeakReference::new)
+                .<BooleanSupplier>map(session -> () -> session.get() != null)
+                .orElse(() -> true);
+    }
+
+    private static Optional<SentFile> write(Declared file, Optional<PythonCode> stored) {
         try {
             FileBundle bundle = stored.isPresent() ? stored.get().files(file.value()) : bundle(file);
-            bundle.writeNext(Path.of(SparkFiles.getRootDirectory(), "waggle-bundles"))
-                    .ifPresent(archive -> spark.addFile(archive.toUri().toString()));
+            return bundle.writeNext(Path.of(SparkFiles.getRootDirectory(), "waggle-bundles"))
+                    .map(archive -> new SentFile(archive.toFile(), ""));
         } catch (IOException e) {
             throw new RunException(
                     FailureKind.RESOURCE,

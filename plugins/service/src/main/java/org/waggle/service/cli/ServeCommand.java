@@ -58,6 +58,8 @@ final class ServeCommand implements Callable<Integer> {
             "spark.connect.session.planCache.maxSize", "5",
             // Otherwise all tasks fail once two sessions have added different artifacts of one name.
             "spark.files.overwrite", "true",
+            // Spark never deletes from this cache, which has a second copy of every run's code.
+            "spark.files.useFetchCache", "false",
             "spark.ui.killEnabled", "false",
             "spark.sql.ui.retainedExecutions", "50");
 
@@ -129,10 +131,17 @@ final class ServeCommand implements Callable<Integer> {
      */
     private static void enter(Path home, Configuration hadoop) throws IOException {
         new Storage(hadoop).makeFolder(home);
-        if ("file".equals(home.toUri().getScheme())) {
-            UserEnvironment.use(System.getenv(), home.toUri().getPath());
-        }
+        UserEnvironment.use(
+                variables(System.getenv()),
+                "file".equals(home.toUri().getScheme()) ? home.toUri().getPath() : "");
         home.getFileSystem(hadoop).setWorkingDirectory(home);
+    }
+
+    /** Adds a server's defaults to the variables of its process. */
+    static Map<String, String> variables(Map<String, String> given) {
+        Map<String, String> variables = new TreeMap<>(given);
+        variables.putIfAbsent("WAGGLE_MODEL_CACHE_SIZE", "auto");
+        return variables;
     }
 
     private Map<String, String> settings(SparkConf conf) {

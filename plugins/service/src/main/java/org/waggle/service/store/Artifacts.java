@@ -1,5 +1,6 @@
 package org.waggle.service.store;
 
+import java.io.File;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
@@ -8,6 +9,7 @@ import java.security.MessageDigest;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.zip.ZipEntry;
@@ -15,12 +17,15 @@ import java.util.zip.ZipOutputStream;
 import org.apache.hadoop.fs.FileStatus;
 import org.apache.hadoop.fs.Path;
 import org.apache.spark.SparkFiles;
+import org.apache.spark.api.java.JavaSparkContext;
 import org.apache.spark.sql.SparkSession;
 import org.slf4j.LoggerFactory;
 import org.waggle.common.storage.Sha256;
 import org.waggle.common.storage.Storage;
 import org.waggle.driver.spark.HadoopSettings;
 import org.waggle.driver.spark.SessionVariables;
+import org.waggle.driver.spark.files.SentFile;
+import org.waggle.driver.spark.files.SentFiles;
 import scala.Tuple3;
 
 /**
@@ -73,7 +78,10 @@ public record Artifacts(SparkSession spark, Path run) {
         return owner.getClass().getMethod(name).invoke(owner);
     }
 
-    /** Sends the run's copies to the executors, and points the session's Python workers to them. */
+    /**
+     * Sends the run's copies to the executors, and points the session's Python workers to them. They stay at least
+     * until the calling thread, which is the run's own, has ended.
+     */
     public void offer() {
         Storage storage = HadoopSettings.storage(spark);
         List<Path> files = list(storage, new Path(run, FILES));
@@ -93,15 +101,20 @@ public record Artifacts(SparkSession spark, Path run) {
                         target -> storage.copy(archive, target)));
     }
 
-    /** Spark serves an archive for as long as it runs, so that must not be a file of the run, which can be deleted. */
+    /** Spark may serve an archive after its run has been deleted, so that must not be a file of the run. */
     private void add(Storage storage, String file, String unpacked, Storage.FileWriter writer) {
-        Path local = new Path("file:%s/waggle-archives/%s".formatted(SparkFiles.getRootDirectory(), file));
-        synchronized (Artifacts.class) {
-            if (!storage.exists(local)) {
-                storage.replaceBy(local, writer);
-                spark.sparkContext().addArchive(local.toUri() + "#" + new Path(unpacked).toUri());
-            }
-        }
+        File local = new File(SparkFiles.getRootDirectory(), "waggle-archives/" + file);
+        SentFiles.send(
+                JavaSparkContext.fromSparkContext(spark.sparkContext()),
+                local.getPath(),
+                Thread.currentThread()::isAlive,
+                () -> {
+                    if (local.length() > 0) {
+                        return Optional.empty();
+                    }
+                    storage.replaceBy(new Path(local.toURI()), writer);
+                    return Optional.of(new SentFile(local, unpacked));
+                });
     }
 
     private static List<Path> list(Storage storage, Path folder) {

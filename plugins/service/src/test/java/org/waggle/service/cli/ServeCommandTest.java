@@ -1,12 +1,23 @@
 package org.waggle.service.cli;
 
+import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatCode;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import java.util.Map;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 class ServeCommandTest {
+    @Test
+    void theModelCacheHasTheAutomaticLimitUnlessAnotherIsSet() {
+        String limit = "WAGGLE_MODEL_CACHE_SIZE";
+
+        assertThat(ServeCommand.variables(Map.of("HOME", "/ada"))).isEqualTo(Map.of("HOME", "/ada", limit, "auto"));
+        assertThat(ServeCommand.variables(Map.of(limit, "9g"))).containsEntry(limit, "9g");
+    }
+
     @ParameterizedTest
     @ValueSource(strings = {"0.0.0.0", "::", "192.0.2.1"})
     void anAddressBeyondLoopbackNeedsAToken(String address) {
