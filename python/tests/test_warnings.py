@@ -51,6 +51,23 @@ def test_python_and_the_jvm_agree_on_the_names(spark):
     assert {kind.of("").name for kind in Kind} == listed - {"saved-code-not-loaded", "model-backup-failed"}
 
 
+def test_training_on_a_failed_run_warns_unless_its_checkpoint_is_named(spark, tmp_path):
+    def ratio(completions, trainer_state, **columns):
+        return [len(completion) / (1 - trainer_state.global_step) for completion in completions]
+
+    failed = tmp_path / "failed"
+    checkpoint = failed / "checkpoints/step-000001/policy"
+    with pytest.raises(waggle.Error, match="division by zero"):
+        waggle.Grpo(BASE, ratio, steps=3, problems=1, max_tokens=3, output_dir=str(failed)).fit([{"prompt": "a"}])
+
+    with pytest.warns(UserWarning, match=r"has not finished \(state: failed\), so its model after step 1 of 3"):
+        implicit = waggle.Sft(str(failed), steps=1, output_dir=str(tmp_path / "implicit")).fit(TEXTS)
+    explicit = waggle.Sft(str(checkpoint), steps=1, output_dir=str(tmp_path / "explicit")).fit(TEXTS)
+
+    assert names(implicit.warnings).count("unfinished-run") == 1
+    assert "unfinished-run" not in names(explicit.warnings)
+
+
 TRL = Interface(list(vars(GRPOConfig())), "recipe_settings")
 
 

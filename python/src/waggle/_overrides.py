@@ -34,7 +34,7 @@ def overrides(
     if model is None:
         raise Error('Missing value: model (such as model="HuggingFaceTB/SmolLM2-135M-Instruct")')
     if isinstance(model, str):
-        yield override("model", "models.policy.path", call(spark, "recipes.model", model))
+        yield override("model", "models.policy.path", model)
     else:
         yield override("model", "models.policy", converted(model))
     rewards, entry = _entries(values.pop("reward", []), environment, placement)

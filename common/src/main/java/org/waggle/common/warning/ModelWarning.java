@@ -2,6 +2,8 @@ package org.waggle.common.warning;
 
 /** Warnings about a model's files and settings, and about the commands that use a model without training it. */
 public enum ModelWarning implements WarningKind {
+    UNFINISHED_RUN(
+            "A model is named by a run that has not finished, so an intermediate checkpoint is used, which that run may later prune. Wait for the run or resume it. To use a checkpoint on purpose, name its model's folder, such as `RUN/checkpoints/step-000050/policy`."),
     UNREAD_WEIGHTS(
             "The model's folder has weights files that are not loaded, so what they hold is missing from the model. If they are the ones you meant, name their folder as the model; otherwise move them away. See [weight files](model-rules.md#weight-files)."),
     UNUSED_TENSORS(

@@ -17,7 +17,6 @@ import org.apache.spark.ml.util.MLReader;
 import org.apache.spark.ml.util.MLWriter;
 import org.apache.spark.sql.Dataset;
 import org.apache.spark.sql.Row;
-import org.apache.spark.sql.SparkSession;
 import org.apache.spark.sql.types.DataTypes;
 import org.apache.spark.sql.types.StructType;
 import org.waggle.driver.spark.Versions;
@@ -210,10 +209,9 @@ public final class PolicyTrainer extends Estimator<PolicyModel> implements Defau
     }
 
     private List<String> overrides(Dataset<Row> table) {
-        SparkSession spark = table.sparkSession();
         List<String> overrides = new ArrayList<>();
         String source = getOrDefault(model);
-        add(overrides, "models.policy.path=\"%s\"", source.isEmpty() ? "" : TableTraining.model(spark, source));
+        add(overrides, "models.policy.path=\"%s\"", source);
         add(overrides, "rewards=%s", getOrDefault(reward));
         add(overrides, "phases=[{type: %s}]", getOrDefault(method));
         if (!getOrDefault(inputCol).isEmpty()) {

@@ -84,18 +84,18 @@ final class PartOptions {
 
     /** Returns these options as recipe overrides, followed by {@code others}. Downloads a Hub dataset if necessary. */
     List<String> with(List<String> others, Storage storage) {
-        return with(others, new RunFolders(storage)::forRecipe, name -> located(name, storage));
+        return with(others, UnaryOperator.identity(), name -> located(name, storage));
     }
 
-    /**
-     * As {@link #with}, but leaves a client's files, and a run that may not have its final model yet, as they were
-     * typed.
-     */
+    /** As {@link #with}, but leaves a client's files as they were typed. */
     List<String> forServer(List<String> others, Storage storage, Set<String> local) {
         return with(others, UnaryOperator.identity(), name -> local.contains(name) ? name : located(name, storage));
     }
 
-    /** As {@link #with}, but with the dataset as it was typed, so that a run is recognized without its source data. */
+    /**
+     * As {@link #with}, but with the dataset as it was typed and a run's model by its checkpoint, so that a run is
+     * recognized without its source data.
+     */
     List<String> asGiven(List<String> others, Storage storage) {
         return with(others, new RunFolders(storage)::forRecipe, UnaryOperator.identity());
     }

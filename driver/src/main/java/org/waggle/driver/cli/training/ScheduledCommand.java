@@ -101,9 +101,21 @@ public final class ScheduledCommand implements Callable<Integer> {
             RunConsole console = Launcher.console();
             TrainingRecipes reader =
                     new TrainingRecipes(spark.resolutionContext(cluster), warning -> console.record(warning, 0));
-            Recipe read = reading(() -> reader.read(text.name(), text.text(), overrides()));
+            Recipe read = reading(() -> hasBegun(folder(name))
+                    ? reader.readToContinue(text.name(), text.text(), overrides())
+                    : reader.read(text.name(), text.text(), overrides()));
             return run(cluster, read, console);
         }
+    }
+
+    private SeriesFolder folder(String name) {
+        return new SeriesFolder(spark.storage().qualified(series == null ? "runs/" + name : series));
+    }
+
+    private boolean hasBegun(SeriesFolder folder) {
+        Storage storage = spark.storage();
+        return folder.runs(storage).stream()
+                .anyMatch(number -> storage.exists(folder.run(number).recipe()));
     }
 
     /** Reading a recipe also reads its data, so it can fail in a series that has worked for months. */
@@ -120,10 +132,9 @@ public final class ScheduledCommand implements Callable<Integer> {
     }
 
     private int run(LazySpark cluster, Recipe read, RunConsole console) {
-        Storage storage = spark.storage();
         // Validate the series settings before anything is created.
         RecipeTexts.settings(read);
-        SeriesFolder folder = new SeriesFolder(storage.qualified(series == null ? "runs/" + read.name() : series));
+        SeriesFolder folder = folder(read.name());
         try (StopNotice notice = new StopNotice("Run the same command again to resume.");
                 JavaSparkContext context = cluster.context()) {
             Series runs = new Series(

@@ -137,12 +137,12 @@ final class TrainingLauncher implements Launcher<Recipe> {
 
         @Override
         public Recipe resolve(LazySpark cluster) {
-            return resolve(spark.resolutionContext(cluster));
+            return reader(spark.resolutionContext(cluster))
+                    .read(text.name(), text.text(), parts.with(recipes.overrides(), storage));
         }
 
-        private Recipe resolve(RunResolutionContext resolution) {
-            return new TrainingRecipes(resolution, warning -> console.record(warning, 0))
-                    .read(text.name(), text.text(), parts.with(recipes.overrides(), storage));
+        private TrainingRecipes reader(RunResolutionContext resolution) {
+            return new TrainingRecipes(resolution, warning -> console.record(warning, 0));
         }
 
         @Override
@@ -157,7 +157,8 @@ final class TrainingLauncher implements Launcher<Recipe> {
             }
             // The cluster need not be asked, since the run keeps what it chose for the cluster of its first start.
             RunResolutionContext resolution = spark.resolutionContext().scanningWith(cluster.scans());
-            Recipe resolved = resolve(resolution);
+            Recipe resolved = reader(resolution)
+                    .readToContinue(text.name(), text.text(), parts.with(recipes.overrides(), storage));
             Recipe begun = recipes.stored(storage, folder.recipe());
             return FormerDefaults.resuming(
                     resolution.withEngineOf(begun, resolved), begun, stored.text(), System.err::println);

@@ -71,6 +71,7 @@ public final class RunResolutionContext implements ResolutionContext {
     private final ExecutorFacts executors;
     private final Set<Warning> warnings;
     private final Map<String, String> decisions = new LinkedHashMap<>();
+    private final Map<String, String> results = new LinkedHashMap<>();
     private final Set<String> automatic = new HashSet<>();
     private Optional<Scans> scans = Optional.empty();
     private Optional<Supplier<ModelSpec>> reader = Optional.empty();
@@ -246,7 +247,12 @@ public final class RunResolutionContext implements ResolutionContext {
 
     @Override
     public String resultOf(String model) {
-        return new RunFolders(storage).forRecipe(model);
+        return results.computeIfAbsent(model, new RunFolders(storage)::forRecipe);
+    }
+
+    /** Returns what {@link #resultOf} has resolved each name to. */
+    Map<String, String> results() {
+        return results;
     }
 
     @Override
@@ -340,9 +346,7 @@ public final class RunResolutionContext implements ResolutionContext {
         return columnsOfRows(OneLine.of(sql), Query.over(RolloutTable.noRows(), sql));
     }
 
-    /**
-     * Infers a query's columns. Cached, because repeated phases share a query and it may have to start a Spark session.
-     */
+    /** Infers a query's columns. Cached, because repeated phases share a query and it may have to start Spark. */
     private Map<String, String> columnsOfRows(String path, String query) {
         return readable(columns.computeIfAbsent(
                 query, asked -> withTables(session -> TableSchemaInference.columns(session, path, asked))));

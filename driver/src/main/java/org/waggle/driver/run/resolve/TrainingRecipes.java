@@ -23,11 +23,26 @@ public record TrainingRecipes(RunResolutionContext context, Consumer<Warning> lo
 
     /** Checks the models and the first problems too. A {@code RunException} locates an error by {@code source}. */
     public Recipe read(String source, String yaml, List<String> overrides) {
+        Recipe recipe = resolve(source, yaml, overrides);
+        context.results()
+                .forEach((name, model) ->
+                        UnfinishedRun.warning(context.storage(), name, model).ifPresent(context::warn));
+        context.warnings().forEach(logged);
+        return recipe;
+    }
+
+    /** As {@link #read}, for a run or series that goes on from its own weights instead of the recipe's. */
+    public Recipe readToContinue(String source, String yaml, List<String> overrides) {
+        Recipe recipe = resolve(source, yaml, overrides);
+        context.warnings().forEach(logged);
+        return recipe;
+    }
+
+    private Recipe resolve(String source, String yaml, List<String> overrides) {
         components.replaced().forEach(replaced -> context.warn(SetupWarning.REPLACED_COMPONENT.of(replaced)));
         Recipe recipe = new RecipeReader(components, context)
                 .read(source, yaml, overrides, read -> RecipeValidation.findError(read, context.storage()));
         ReplayQueries.requireRecorded(recipe, context);
-        context.warnings().forEach(logged);
         return recipe;
     }
 }
