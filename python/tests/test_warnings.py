@@ -60,11 +60,11 @@ def test_training_on_a_failed_run_warns_unless_its_checkpoint_is_named(spark, tm
     with pytest.raises(waggle.Error, match="division by zero"):
         waggle.Grpo(BASE, ratio, steps=3, problems=1, max_tokens=3, output_dir=str(failed)).fit([{"prompt": "a"}])
 
-    with pytest.warns(UserWarning, match=r"has not finished \(state: failed\), so its model after step 1 of 3"):
-        implicit = waggle.Sft(str(failed), steps=1, output_dir=str(tmp_path / "implicit")).fit(TEXTS)
+    implicit = waggle.Sft(str(failed), steps=1, output_dir=str(tmp_path / "implicit")).fit(TEXTS)
     explicit = waggle.Sft(str(checkpoint), steps=1, output_dir=str(tmp_path / "explicit")).fit(TEXTS)
 
-    assert names(implicit.warnings).count("unfinished-run") == 1
+    (message,) = [record.message for record in implicit.warnings if record.name == "unfinished-run"]
+    assert "has not finished (state: failed), so its model after step 1 of 3" in message
     assert "unfinished-run" not in names(explicit.warnings)
 
 
