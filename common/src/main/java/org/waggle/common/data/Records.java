@@ -1,9 +1,9 @@
 package org.waggle.common.data;
 
 import java.lang.reflect.Constructor;
-import java.lang.reflect.Method;
 import java.lang.reflect.RecordComponent;
 import java.util.Collection;
+import java.util.Collections;
 import java.util.LinkedHashMap;
 import java.util.Locale;
 import java.util.Map;
@@ -14,7 +14,25 @@ import java.util.stream.Stream;
 public final class Records {
     private static final Pattern WORD_BOUNDARY = Pattern.compile("([a-z0-9])([A-Z])");
 
+    /** Reflection would build a class's components, and parse their annotations, anew for every call. */
+    private static final ClassValue<Map<String, RecordComponent>> COMPONENTS = new ClassValue<>() {
+        @Override
+        protected Map<String, RecordComponent> computeValue(Class<?> type) {
+            Map<String, RecordComponent> components = new LinkedHashMap<>();
+            for (RecordComponent component : type.getRecordComponents()) {
+                component.getAccessor().setAccessible(true);
+                components.put(kebab(component.getName()), component);
+            }
+            return Collections.unmodifiableMap(components);
+        }
+    };
+
     private Records() {}
+
+    /** Returns a class's record components by their recipe keys, in order; empty if it is not a record. */
+    public static Map<String, RecordComponent> components(Class<?> type) {
+        return type.isRecord() ? COMPONENTS.get(type) : Map.of();
+    }
 
     /** Returns {@code divideByStd} or {@code DIVIDE_BY_STD} as a recipe writes it: {@code divide-by-std}. */
     public static String kebab(String javaName) {
@@ -29,10 +47,10 @@ public final class Records {
     public static Map<String, Object> values(Record record) {
         Map<String, Object> values = new LinkedHashMap<>();
         try {
-            for (RecordComponent component : record.getClass().getRecordComponents()) {
-                Method accessor = component.getAccessor();
-                accessor.setAccessible(true);
-                values.put(kebab(component.getName()), accessor.invoke(record));
+            for (Map.Entry<String, RecordComponent> component :
+                    components(record.getClass()).entrySet()) {
+                values.put(
+                        component.getKey(), component.getValue().getAccessor().invoke(record));
             }
         } catch (ReflectiveOperationException e) {
             throw new IllegalStateException("Cannot read " + record.getClass().getName(), e);

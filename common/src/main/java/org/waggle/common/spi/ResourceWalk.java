@@ -1,6 +1,5 @@
 package org.waggle.common.spi;
 
-import java.lang.reflect.RecordComponent;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -23,12 +22,12 @@ import org.waggle.common.spi.Resources.Declared;
 record ResourceWalk(String key, List<Map.Entry<String, Object>> owners, Function<Declared, String> replacement) {
     static Map<String, Resource> annotations(Class<?> type) {
         Map<String, Resource> found = new LinkedHashMap<>();
-        for (RecordComponent component : type.isRecord() ? type.getRecordComponents() : new RecordComponent[0]) {
+        Records.components(type).forEach((name, component) -> {
             Resource resource = component.getAnnotation(Resource.class);
             if (resource != null) {
-                found.put(Records.kebab(component.getName()), resource);
+                found.put(name, resource);
             }
-        }
+        });
         return found;
     }
 

@@ -26,6 +26,10 @@ public record StackedMatrix(String name, String stack, int expert, int part, int
 
     /** Returns where a stack would hold the matrix of this name; empty if it is not an expert's. */
     public static Optional<StackedMatrix> of(String name) {
+        // Every spelling of every tensor's name comes here, and the pattern is slow to reject one.
+        if (!name.contains(".experts.")) {
+            return Optional.empty();
+        }
         Matcher matrix = NAME.matcher(name);
         if (!matrix.matches()) {
             return Optional.empty();

@@ -2,7 +2,6 @@ package org.waggle.common.weights;
 
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
-import java.nio.ShortBuffer;
 import java.util.EnumSet;
 import java.util.Set;
 import org.waggle.common.data.BFloat16;
@@ -29,9 +28,10 @@ final class Widening {
             ordered.asFloatBuffer().get(target, from, ordered.remaining() / Float.BYTES);
             return;
         }
-        ShortBuffer bits = ordered.asShortBuffer();
-        for (int to = from; bits.hasRemaining(); to++) {
-            target[to] = dtype == Dtype.BF16 ? BFloat16.widen(bits.get()) : half(bits.get());
+        short[] bits = new short[ordered.remaining() / Short.BYTES];
+        ordered.asShortBuffer().get(bits);
+        for (int i = 0; i < bits.length; i++) {
+            target[from + i] = dtype == Dtype.BF16 ? BFloat16.widen(bits[i]) : half(bits[i]);
         }
     }
 
