@@ -4,6 +4,7 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Stream;
@@ -15,6 +16,11 @@ import org.waggle.integration.component.Faults;
 /** Workers join a cluster and leave it while a run is at work, between steps and in the middle of one. */
 @Tag("faults")
 class ElasticRunIT {
+    private static final Duration PATIENCE = Duration.ofMinutes(5);
+
+    /** Each poll reads a whole log, on the cores that the cluster needs. */
+    private static final int POLL_MILLIS = 100;
+
     @TempDir
     private Path folder;
 
@@ -26,14 +32,14 @@ class ElasticRunIT {
             process.await(Faults.paused(folder, "gradient-2"));
             cluster.join();
             cluster.join();
-            process.await(() -> executorsAdded() == 3);
+            process.await(() -> executorsAdded() == 3, PATIENCE, POLL_MILLIS);
             Faults.release(folder, "gradient-2");
 
             process.await(Faults.paused(folder, "gradient-5"));
             cluster.leave(0);
             Faults.release(folder, "gradient-5");
 
-            process.await(() -> runs.run("run").steps().contains(5));
+            process.await(() -> runs.run("run").steps().contains(5), PATIENCE, POLL_MILLIS);
             cluster.join();
             cluster.leave(1);
             runs.unharmed("run", process.outcome());

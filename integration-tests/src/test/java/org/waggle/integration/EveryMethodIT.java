@@ -40,6 +40,7 @@ import org.yaml.snakeyaml.Yaml;
 @ExtendWith(SharedSpark.class)
 class EveryMethodIT {
     private static final ComponentRegistry COMPONENTS = ComponentRegistry.of(new BuiltinPlugin(), new PhasePlugin());
+    private static final Storage STORAGE = new Storage(new Configuration());
     private static final ObjectMapper JSON = new ObjectMapper();
     private static final Path RANDOM_MODEL =
             Path.of("../executor/src/test/resources/golden/models/llama-tied").toAbsolutePath();
@@ -57,6 +58,9 @@ class EveryMethodIT {
 
     @AutoClose
     private static final ApprovingJudge TEACHER = new ApprovingJudge();
+
+    @AutoClose
+    private static final Tokenizer TOKENIZER = Tokenizer.open(RANDOM_MODEL);
 
     @TempDir
     private static Path folder;
@@ -148,8 +152,7 @@ class EveryMethodIT {
     /** Resolves the defaults first, so that the wrapped objective is the method's own. */
     private static String withRecordedLoss(JsonNode recipe) {
         RunResolutionContext context = new RunResolutionContext(
-                new Storage(new Configuration()),
-                SharedSpark.session().sparkContext().getConf());
+                STORAGE, SharedSpark.session().sparkContext().getConf());
         ObjectNode complete = yaml(new RecipeWriter(COMPONENTS)
                 .write(new RecipeReader(COMPONENTS, context).read("method.yaml", recipe.toString(), List.of())));
         ObjectNode last =
@@ -165,12 +168,10 @@ class EveryMethodIT {
     }
 
     private static List<String> decoded(List<TrainingSequence> sequences) {
-        try (Tokenizer tokenizer = Tokenizer.open(RANDOM_MODEL)) {
-            return sequences.stream()
-                    .map(sequence -> tokenizer.decodeVerbatim(sequence.promptTokens())
-                            + tokenizer.decodeVerbatim(sequence.tokens()))
-                    .toList();
-        }
+        return sequences.stream()
+                .map(sequence ->
+                        TOKENIZER.decodeVerbatim(sequence.promptTokens()) + TOKENIZER.decodeVerbatim(sequence.tokens()))
+                .toList();
     }
 
     private static String withPaths(String recipe) {

@@ -8,6 +8,7 @@ import java.util.Arrays;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import org.apache.spark.sql.SparkSession;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
@@ -46,15 +47,18 @@ class ExecutorKillIT {
     /** The undisturbed runs come first, because a JVM can have only one Spark context. */
     @BeforeAll
     static void start() throws Exception {
-        runs = DisturbedRuns.withOneEpoch(folder);
-        served = VllmRuns.in(folder);
-        server = new MockVllm(VllmRuns.MODEL);
-        served.trained("served", VllmRuns.stale(server));
-        flowRecipe = Waggle.recipe(folder, "digits.yaml", "", "");
-        Waggle.trained(flowRecipe, folder.resolve("digits"));
-        Path base = runs.expected().checkpoint(DisturbedRuns.LAST).resolve("policy");
-        qloraRecipe = Waggle.recipe(folder, "tiny-lora.yaml", "BASE", base + "\n    quantization: nf4");
-        Waggle.trained(qloraRecipe, folder.resolve("qlora"));
+        SparkSession local = SharedSpark.session();
+        try (local) {
+            runs = DisturbedRuns.withOneEpoch(folder);
+            served = VllmRuns.in(folder);
+            server = new MockVllm(VllmRuns.MODEL);
+            served.trained("served", VllmRuns.stale(server));
+            flowRecipe = Waggle.recipe(folder, "digits.yaml", "", "");
+            Waggle.trained(flowRecipe, folder.resolve("digits"));
+            Path base = runs.expected().checkpoint(DisturbedRuns.LAST).resolve("policy");
+            qloraRecipe = Waggle.recipe(folder, "tiny-lora.yaml", "BASE", base + "\n    quantization: nf4");
+            Waggle.trained(qloraRecipe, folder.resolve("qlora"));
+        }
         cluster = StandaloneCluster.start(folder, 3);
         Map<String, String> settings = new HashMap<>(StandaloneCluster.MIGRATION);
         settings.putAll(SpeculationCount.IDLE);

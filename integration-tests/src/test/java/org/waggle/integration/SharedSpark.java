@@ -58,7 +58,7 @@ final class SharedSpark implements BeforeAllCallback, AfterAllCallback {
             return;
         }
         boolean hasOwnSettings = command.indexOf("--conf") != command.lastIndexOf("--conf")
-                || command.stream().anyMatch(List.of("rollouts", "--jars", "--gpu")::contains);
+                || command.stream().anyMatch(List.of("--jars", "--gpu")::contains);
         if (command.contains(sharedMaster) && !hasOwnSettings) {
             session();
         } else {

@@ -142,7 +142,7 @@ record WideRun(RunFiles files, List<TalliedReward.Call> calls, BusyTasks busy) {
     }
 
     /** Returns the weights of all nodes after the step. */
-    private double[] weights() throws IOException {
+    double[] weights() throws IOException {
         List<float[]> parts = new ArrayList<>();
         try (Stream<Path> all = Files.walk(files.checkpoint(1))) {
             for (Path file : all.filter(path -> path.endsWith("model.safetensors"))

@@ -27,13 +27,15 @@ class WidthIT {
     private static final String LONG = "sampler: {settings: {min-tokens: 20, max-tokens: 32}}";
     private static final String KL_IN_REWARD = "type: rloo, allocator: 4, advantage: {kl-coefficient: 0.1}, ";
     private static final Experiment GRPO = new Experiment("type: grpo, problems: 124, allocator: 4, " + SHORT);
-    private static final Map<Experiment, Baseline> BASELINES = new HashMap<>();
+    private static final Map<Experiment, WideRun> ON_ONE_LANE = new HashMap<>();
+
+    /**
+     * Runs with a negligible learning rate, by number of weights. Only nodes and critics add to the one seeded model.
+     */
+    private static final Map<Integer, WideRun> INITIAL = new HashMap<>();
 
     @TempDir
     private static Path folder;
-
-    /** A run on one lane and shard, and the same with a negligible learning rate. */
-    private record Baseline(WideRun trained, WideRun initial) {}
 
     private record Experiment(String phase, List<String> settings) {
         Experiment(String phase, String... settings) {
@@ -42,14 +44,21 @@ class WidthIT {
 
         /** Trains at a width, and asserts that the result is that of one lane. */
         WideRun sameAsOneLane(int lanes, int rolloutLanes, int shards) throws Exception {
-            Baseline baseline = BASELINES.get(this);
-            if (baseline == null) {
-                baseline = new Baseline(train(), train("phases.wide.optimizer.learning-rate=1e-20"));
-                BASELINES.put(this, baseline);
-            }
+            WideRun expected = trainOnce(ON_ONE_LANE, this);
+            WideRun initial =
+                    trainOnce(INITIAL, expected.weights().length, "phases.wide.optimizer.learning-rate=1e-20");
             WideRun run =
                     train("engine.lanes=" + lanes, "engine.rollout-lanes=" + rolloutLanes, "engine.shards=" + shards);
-            run.assertSameAs(baseline.trained(), baseline.initial());
+            run.assertSameAs(expected, initial);
+            return run;
+        }
+
+        private <K> WideRun trainOnce(Map<K, WideRun> runs, K key, String... more) throws Exception {
+            WideRun run = runs.get(key);
+            if (run == null) {
+                run = train(more);
+                runs.put(key, run);
+            }
             return run;
         }
 
