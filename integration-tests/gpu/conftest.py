@@ -7,8 +7,24 @@ import pytest
 from gpu import plans
 from gpu.emulator.gpus import Gpus
 from gpu.machine import Machine, machine
+from support.cli import SharedJvm, shared_jvm
+from support.lookups import cache_lookups
 
 pytest.register_assert_rewrite("gpu.comparison")
+
+
+@pytest.fixture(scope="session", autouse=True)
+def _cached_lookups() -> Iterator[None]:
+    with pytest.MonkeyPatch.context() as patch:
+        cache_lookups(patch)
+        yield
+
+
+@pytest.fixture(scope="session")
+def driver(tmp_path_factory: pytest.TempPathFactory) -> Iterator[SharedJvm]:
+    """A JVM without a Spark session, which drives one `cluster` after another."""
+    with shared_jvm(tmp_path_factory.mktemp("driver"), **Gpus(tf32=False).environment()) as started:
+        yield started
 
 
 @pytest.fixture(scope="session")

@@ -1,18 +1,16 @@
 """A JVM with emulated GPUs and a Spark session, which many commands share."""
 
 import json
-import os
 import tempfile
 from collections.abc import Iterable, Iterator, Mapping
-from contextlib import ExitStack, contextmanager
+from contextlib import contextmanager
 from pathlib import Path
 from typing import NamedTuple
-from unittest import mock
 
 from gpu.emulator.gpus import Gpus
 from gpu.emulator.log import Counts, Log
 from gpu.users import GPU_EXECUTORS, options
-from support.cli import LAUNCHER, QUICK_START, Row, SharedJvm, from_jsonl, shared_jvm, to_jsonl
+from support.cli import LAUNCHER, QUICK_START, ROOT, Row, SharedJvm, from_jsonl, shared_jvm, to_jsonl
 
 CPU = "none"
 
@@ -49,7 +47,7 @@ class Trained(NamedTuple):
 
 
 class Machine:
-    """Runs commands one after another. Relative paths start at `folder`."""
+    """Runs commands one after another. The GPUs log in `folder`."""
 
     def __init__(self, waggle: SharedJvm, folder: Path, master: str, settings: Mapping[str, str]) -> None:
         self.waggle = waggle
@@ -101,25 +99,32 @@ class Machine:
 
 
 @contextmanager
-def machine(gpus: Gpus, folder: Path, master: str = "local[1]", settings: Mapping[str, str] | None = None) -> Iterator[Machine]:
+def machine(gpus: Gpus, folder: Path, master: str = "local[1]") -> Iterator[Machine]:
     """Starts a machine that works and logs in a folder."""
-    with ExitStack() as stack:
-        with mock.patch.dict(os.environ, gpus.environment(folder / "log")):
-            waggle = stack.enter_context(shared_jvm(folder))
-        yield Machine(waggle, folder, master, settings or {})
+    with shared_jvm(folder, **gpus.environment(folder / "log")) as waggle:
+        yield Machine(waggle, folder, master, {})
 
 
 @contextmanager
-def cluster(executors: int, gpus_each: int, folder: Path, settings: Mapping[str, str] | None = None) -> Iterator[Machine]:
+def cluster(
+    driver: SharedJvm, executors: int, gpus_each: int, folder: Path, settings: Mapping[str, str] | None = None
+) -> Iterator[Machine]:
     """Starts executors with a core for each of their GPUs, which compute in full float32. Each logs to a file of its own."""
-    amounts = {f"spark.{owner}.resource.gpu.amount": str(gpus_each) for owner in ("worker", "executor")}
-    gpus = Gpus(memory_mib=(23028,) * gpus_each, tf32=False)
-    master = f"local-cluster[{executors},{gpus_each},1024]"
+    variables = Gpus(memory_mib=(23028,) * gpus_each, tf32=False).environment(folder / "log")
+    # The workers are threads of the driver, so they would discover its GPUs.
+    discovery = folder / "gpus.sh"
+    discovery.write_text(f"#!/bin/sh\nCUDA_EMULATOR_GPUS={gpus_each} exec '{ROOT}/deploy/gpus.sh'\n")
+    discovery.chmod(0o755)
     # These executors have the launcher's class path, so they can share its archive of loaded classes.
     archive = f"'-XX:SharedArchiveFile={LAUNCHER.parent}/.waggle/classes.jsa' -Xlog:cds*=off"
-    java = {"spark.executor.extraJavaOptions": f"{QUICK_START} {archive}"}
-    with machine(gpus, folder, master, GPU_EXECUTORS | amounts | java | dict(settings or {})) as started:
-        try:
-            yield started
-        finally:
-            started.spark.stop()
+    own = {
+        "spark.worker.resource.gpu.discoveryScript": str(discovery),
+        "spark.executor.extraJavaOptions": f"{QUICK_START} {archive}",
+        **{f"spark.{owner}.resource.gpu.amount": str(gpus_each) for owner in ("worker", "executor")},
+        **{f"spark.executorEnv.{name}": value for name, value in variables.items()},
+    }
+    started = Machine(driver, folder, f"local-cluster[{executors},{gpus_each},1024]", GPU_EXECUTORS | own | dict(settings or {}))
+    try:
+        yield started
+    finally:
+        started.spark.stop()

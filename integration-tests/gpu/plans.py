@@ -20,9 +20,14 @@ THIN = {"num_hidden_layers": 2, "hidden_size": 64, "intermediate_size": 192}
 SIZES_GIB = (22, 44, 79, 3, 4, 6, 8, 11, 16)
 
 # A finished run would write a checkpoint of gigabytes, so the reward ends the run when it scores one step too many.
+# A failed run would save its last step, so the reward first puts a file where the folder of checkpoints belongs.
 _REWARD = f"""
+from pathlib import Path
+
+
 def reward(completions, trainer_state, **kwargs):
     if trainer_state.global_step == {STEPS}:
+        Path({{checkpoints!r}}).write_text("")
         raise RuntimeError("enough steps")
     return [float(i % 2) for i in range(len(completions))]
 """
@@ -81,7 +86,7 @@ class Case:
 
     def recipe(self, folder: Path) -> Row:
         """Writes the data and the reward to a folder, and returns the recipe."""
-        (folder / "reward.py").write_text(_REWARD)
+        (folder / "reward.py").write_text(_REWARD.format(checkpoints=str(folder / "run/checkpoints")))
         (folder / "data.jsonl").write_text(to_jsonl({"prompt": text} for text in prompts(self.problems, self.prompt_tokens)))
         policy = {"path": self.model(), "prompts": "plain"} | ({} if self.training == "full" else {"adapter": "lora"})
         rewards: Row = {"varied": {"type": "trl", "file": folder / "reward.py", "function": "reward"}}

@@ -6,10 +6,13 @@ Both train the shape of Qwen3-0.6B with rank-16 LoRA on all linear layers, in bf
 import os
 import subprocess
 import sys
+from importlib.metadata import version
 from pathlib import Path
 
 import pytest
 
+from gpu.cache import cached
+from gpu.emulator import build
 from gpu.emulator.gpus import Gpus
 from gpu.emulator.log import Counts, Log
 from gpu.models import real_size
@@ -19,10 +22,17 @@ ROWS, PROMPT, COMPLETION = 8, 500, 500
 ALTERNATING_REWARD = "def reward(completions, **kwargs):\n    return [float(i % 2) for i in range(len(completions))]\n"
 
 
-def peer_step(method, folder):
-    environment = os.environ | Gpus(memory_mib=(81920,), values=False).environment(folder)
-    arguments = [Path(__file__).with_name("peer.py"), real_size("qwen3-0.6b"), method, ROWS, PROMPT, COMPLETION]
-    subprocess.run([sys.executable, *map(str, arguments)], env=environment, check=True)
+def peer_step(method):
+    """Returns the counts of transformers, which are cached because they depend on none of Waggle's code."""
+    script = Path(__file__).with_name("peer.py")
+    gpus = Gpus(memory_mib=(81920,), values=False)
+    arguments = [str(value) for value in (real_size("qwen3-0.6b"), method, ROWS, PROMPT, COMPLETION)]
+
+    def make(out):
+        subprocess.run([sys.executable, script, *arguments], env=os.environ | gpus.environment(out), check=True)
+
+    libraries = [version("transformers"), version("peft"), build.site().name]
+    folder = cached(f"peer-{method}", [script, repr(gpus), *arguments, *libraries], make)
     return Counts(Log(folder).take().of("(Java)").calls[-1:], [])
 
 
@@ -57,22 +67,22 @@ def ratios(name, ours, theirs):
 
 
 @pytest.mark.slice
-def test_an_sft_step_does_less_work_than_transformers_in_half_the_memory(counting, tmp_path):
+def test_an_sft_step_does_less_work_than_transformers_in_half_the_memory(counting):
     phase = {"type": "sft", "batch-size": ROWS, "steps": 3}
     counts = train(counting, real_size("qwen3-0.6b"), "text", PROMPT + COMPLETION, phase)
     _, second, third = starts_of_passes(counts)
-    found = ratios("SFT", Counts(counts.calls[second:third], []), peer_step("sft", tmp_path))
+    found = ratios("SFT", Counts(counts.calls[second:third], []), peer_step("sft"))
     assert found["launches"] <= 1
     assert found["traffic_bytes"] <= 1
     assert found["peak_bytes"] <= 0.5
     assert counts.of("adapter_backward_pass").waits == 0
 
 
-def test_a_grpo_update_moves_fewer_bytes_because_its_prompt_is_computed_once(counting, tmp_path):
+def test_a_grpo_update_moves_fewer_bytes_because_its_prompt_is_computed_once(counting):
     counts = sample_and_update(counting, real_size("qwen3-0.6b"), PROMPT, COMPLETION)
     assert len(counts.of("step").calls) == COMPLETION
     (first,) = starts_of_passes(counts)
-    found = ratios("GRPO", Counts(counts.calls[first:], []), peer_step("grpo", tmp_path))
+    found = ratios("GRPO", Counts(counts.calls[first:], []), peer_step("grpo"))
     assert found["traffic_bytes"] <= 0.7
 
 

@@ -5,7 +5,7 @@ from pathlib import Path
 from gpu import event_log
 from gpu.machine import cluster
 from gpu.recipes import wide
-from support.cli import Row
+from support.cli import Row, SharedJvm
 
 # Once the file `armed` exists, the reward kills an executor in the second step.
 REWARD = """
@@ -26,7 +26,7 @@ def digits(completions, **columns):
 """
 
 
-def stages_of(recipe: Row, executors: int, gpus_each: int, folder: Path) -> list[event_log.Stage]:
+def stages_of(driver: SharedJvm, recipe: Row, executors: int, gpus_each: int, folder: Path) -> list[event_log.Stage]:
     folder.mkdir()
     # The bytes that are gathered depend on how many executors have started by then.
     complete = {
@@ -34,14 +34,14 @@ def stages_of(recipe: Row, executors: int, gpus_each: int, folder: Path) -> list
         "spark.scheduler.minRegisteredResourcesRatio": "1.0",
         "spark.scheduler.maxRegisteredResourcesWaitingTime": "5min",
     }
-    with cluster(executors, gpus_each, folder, event_log.settings(folder / "events") | complete) as started:
+    with cluster(driver, executors, gpus_each, folder, event_log.settings(folder / "events") | complete) as started:
         started.train(recipe)
     return event_log.stages(folder / "events")
 
 
-def test_four_gpus_per_executor_move_a_quarter_of_the_bytes(tmp_path):
+def test_four_gpus_per_executor_move_a_quarter_of_the_bytes(driver, tmp_path):
     def moved(executors, gpus_each):
-        stages = stages_of(wide({"problems": 16, "steps": 2}), executors, gpus_each, tmp_path / str(gpus_each))
+        stages = stages_of(driver, wide({"problems": 16, "steps": 2}), executors, gpus_each, tmp_path / str(gpus_each))
         step = [stage for stage in stages if stage.name in ("step 2 · rollout", "step 2 · gradient")]
         return sum(stage.shuffled_bytes for stage in step), sum(stage.cached_bytes_read for stage in step)
 
@@ -52,10 +52,10 @@ def test_four_gpus_per_executor_move_a_quarter_of_the_bytes(tmp_path):
     assert 0 < together[1] <= 0.3 * apart[1]
 
 
-def test_only_the_stages_that_run_a_model_reserve_gpus(tmp_path):
+def test_only_the_stages_that_run_a_model_reserve_gpus(driver, tmp_path):
     recipe = wide({"steps": 1, "advantage": {"type": "leave-one-out", "kl-coefficient": 0.1}})
 
-    stages = stages_of(recipe, 1, 2, tmp_path / "cluster")
+    stages = stages_of(driver, recipe, 1, 2, tmp_path / "cluster")
 
     def gpus(name):
         return [stage.gpus_per_task for stage in stages if stage.name == f"step 1 · {name}"]
@@ -67,11 +67,11 @@ def test_only_the_stages_that_run_a_model_reserve_gpus(tmp_path):
     assert gpus("update") == [0]
 
 
-def test_a_run_on_two_executors_with_two_gpus_each_loses_one_and_ends_with_the_same_weights(tmp_path):
+def test_a_run_on_two_executors_with_two_gpus_each_loses_one_and_ends_with_the_same_weights(driver, tmp_path):
     (tmp_path / "reward.py").write_text(REWARD.format(folder=str(tmp_path)))
     reward = {"type": "python", "file": str(tmp_path / "reward.py"), "function": "digits"}
 
-    with cluster(2, 2, tmp_path) as executors:
+    with cluster(driver, 2, 2, tmp_path) as executors:
         undisturbed = executors.train(wide() | {"rewards": {"digits": reward}})
         (tmp_path / "armed").touch()
         recipe = undisturbed.folder.with_suffix(".yaml")

@@ -176,8 +176,8 @@ def test_python_fits_and_transforms_on_the_gpus_of_its_session(tmp_path):
     assert json.loads(output.splitlines()[-1]) == {"fit": [[0], [1], [2]], "transform": [[0], [2]]}
 
 
-def test_an_executor_with_four_gpus_gathers_each_version_once(on_one_gpu_and_the_host, tmp_path):
-    with cluster(1, 4, tmp_path) as executor:
+def test_an_executor_with_four_gpus_gathers_each_version_once(driver, on_one_gpu_and_the_host, tmp_path):
+    with cluster(driver, 1, 4, tmp_path) as executor:
         trained = executor.train(wide())
 
     uploaded = sum(call.uploaded_bytes for call in between_first_and_last_gradient(trained).calls)
@@ -187,8 +187,8 @@ def test_an_executor_with_four_gpus_gathers_each_version_once(on_one_gpu_and_the
     assert trained.weights == on_one_gpu_and_the_host
 
 
-def test_doctor_tests_every_gpu_of_an_executor(tmp_path):
-    with cluster(1, 2, tmp_path) as executor:
+def test_doctor_tests_every_gpu_of_an_executor(driver, tmp_path):
+    with cluster(driver, 1, 2, tmp_path) as executor:
         outcome = executor.on_spark("doctor", "--run", tmp_path / "run").succeeded()
 
     for gpu in (0, 1):

@@ -2,7 +2,7 @@
 
 import json
 import os
-from collections.abc import Iterator
+from collections.abc import Callable, Iterator
 from pathlib import Path
 
 import pytest
@@ -11,12 +11,21 @@ from architectures.generate import generate
 from support.cli import SPARK, Row, SharedJvm
 
 
+@pytest.fixture(scope="session")
+def reference(tmp_path_factory: pytest.TempPathFactory) -> Callable[[str], Path]:
+    root = Path(os.environ.get("WAGGLE_PARITY_FOLDERS", tmp_path_factory.getbasetemp() / "references")).absolute()
+
+    def generated(name: str) -> Path:
+        if not (root / name / "golden.json").exists():
+            generate(name, root / name)
+        return root / name
+
+    return generated
+
+
 @pytest.fixture
-def folder(name: str, tmp_path_factory: pytest.TempPathFactory) -> Path:
-    folder = Path(os.environ.get("WAGGLE_PARITY_FOLDERS", tmp_path_factory.getbasetemp() / "references")).absolute() / name
-    if not (folder / "golden.json").exists():
-        generate(name, folder)
-    return folder
+def folder(name: str, reference: Callable[[str], Path]) -> Path:
+    return reference(name)
 
 
 @pytest.fixture

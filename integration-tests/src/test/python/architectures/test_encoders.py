@@ -9,7 +9,7 @@ import torch
 from peft import AutoPeftModelForSequenceClassification
 from transformers import AutoConfig, AutoModelForMaskedLM, AutoModelForSequenceClassification, AutoTokenizer
 
-from architectures.generate import TOLERANCE, generate, load
+from architectures.generate import TOLERANCE, load
 from architectures.test_adapters import save_adapter
 from support.cli import SPARK, Row, SharedJvm, from_jsonl, to_jsonl
 
@@ -156,10 +156,9 @@ def test_training_lowers_the_loss_and_exports(waggle, name, folder, from_base, m
 
 @pytest.mark.usefixtures("shared_spark")
 @pytest.mark.parametrize("name", ["llama"])
-def test_one_recipe_trains_an_encoder_and_then_a_policy_on_its_scores(waggle, folder, tmp_path):
-    generate("bert", tmp_path / "bert")
+def test_one_recipe_trains_an_encoder_and_then_a_policy_on_its_scores(waggle, folder, reference, tmp_path):
     pair = {"prompt": CONVERSATION, "chosen": "jumps", "rejected": "fox"}
-    file = write_recipe(tmp_path, {"path": str(tmp_path / "bert")}, "reward-model", [pair])
+    file = write_recipe(tmp_path, {"path": str(reference("bert"))}, "reward-model", [pair])
     recipe = json.loads(file.read_text()) | {"rewards": {"score": {"type": "model", "model": "rm"}}}
     policy = shutil.copytree(folder, tmp_path / "policy")
     config = json.loads((policy / "config.json").read_text())

@@ -5,6 +5,7 @@ import os
 import subprocess
 from collections.abc import Iterable, Iterator, Sequence
 from contextlib import contextmanager
+from functools import cache
 from pathlib import Path
 from typing import Any
 
@@ -91,9 +92,10 @@ class SharedJvm:
 
 
 @contextmanager
-def shared_jvm(cwd: Path) -> Iterator[SharedJvm]:
+def shared_jvm(cwd: Path, **variables: str) -> Iterator[SharedJvm]:
     """Starts the launcher's JVM with Py4J's server, which is among Spark's jars, as its main class."""
-    java, variables = _launched_java()
+    java, exported = _launched_java()
+    variables = environment(**exported | variables)
     command = [*java, *LONG_LIVED.split(), "py4j.GatewayServer", "--die-on-broken-pipe", "--enable-auth", "0"]
     with subprocess.Popen(command, cwd=cwd, env=variables, stdin=subprocess.PIPE, stdout=subprocess.PIPE, text=True) as server:
         try:
@@ -106,12 +108,13 @@ def shared_jvm(cwd: Path) -> Iterator[SharedJvm]:
             server.terminate()
 
 
+@cache
 def _launched_java() -> tuple[list[str], dict[str, str]]:
-    """Returns the launcher's Java command up to the main class, and its environment, from a command that waits for input."""
+    """Returns the launcher's Java command up to the main class, and what it exports, from a command that waits for input."""
     command = [LAUNCHER, "reward", "finished"]
     with subprocess.Popen(command, env=environment(), stdin=subprocess.PIPE, stdout=subprocess.PIPE, text=True) as launcher:
         print(json.dumps({"completion": ""}), file=launcher.stdin, flush=True)
         assert launcher.stdout.readline(), f"{LAUNCHER} did not start"
         process = psutil.Process(launcher.pid)
         words = process.cmdline()
-        return words[: words.index(MAIN_CLASS)], process.environ()
+        return words[: words.index(MAIN_CLASS)], dict(process.environ().items() - os.environ.items())
