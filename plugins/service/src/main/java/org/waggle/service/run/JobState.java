@@ -95,7 +95,7 @@ final class JobState {
         closeLog(message);
         Optional<FinishedRun> unchanged = Optional.empty();
         try {
-            unchanged = finished.filter(run -> run.isUnchanged(storage));
+            unchanged = finished.filter(run -> run.hasSameLength(storage));
             if (submission != null) {
                 StoredOrder.delete(storage, job.folder());
             }
