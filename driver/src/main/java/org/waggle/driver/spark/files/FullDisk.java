@@ -12,9 +12,10 @@ import org.waggle.common.message.Term;
  * exception.
  */
 public final class FullDisk {
+    private static final String HDFS_QUOTA = "The DiskSpace quota of";
+
     /** The system's messages for {@code ENOSPC} and {@code EDQUOT}, and that of HDFS for its quota. */
-    private static final List<String> SIGNS =
-            List.of("No space left on device", "Disk quota exceeded", "The DiskSpace quota of");
+    private static final List<String> SIGNS = List.of("No space left on device", "Disk quota exceeded", HDFS_QUOTA);
 
     private FullDisk() {}
 
@@ -46,11 +47,14 @@ public final class FullDisk {
                 .findFirst()
                 .map(line -> new RunException(
                         FailureKind.RESOURCE,
-                        "Cannot continue: a disk is full, %s (free some space, or select another disk with %s=… or SPARK_LOCAL_DIRS; then resume with %s)"
-                                .formatted(
-                                        line.strip(),
-                                        Term.CONF.of("spark.local.dir"),
-                                        Term.RESUME.of("train --resume")),
+                        "Cannot continue: a disk is full, %s (free some space, or %s; then resume with %s)"
+                                .formatted(line.strip(), remedy(line), Term.RESUME.of("train --resume")),
                         failure));
+    }
+
+    private static String remedy(String sign) {
+        return sign.contains(HDFS_QUOTA)
+                ? "have the quota raised"
+                : "select another disk with %s=… or SPARK_LOCAL_DIRS".formatted(Term.CONF.of("spark.local.dir"));
     }
 }
