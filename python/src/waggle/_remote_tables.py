@@ -9,6 +9,7 @@ from collections.abc import Iterator, Sequence
 from pathlib import Path
 from typing import Any
 
+import pyspark
 from pyspark.sql import DataFrame, SparkSession
 from pyspark.sql.types import StructType
 
@@ -38,12 +39,17 @@ def remote_frame(spark: SparkSession, rows: Sequence[tuple[Any, ...]], schema: S
     return frame
 
 
+def _arrow_table(rows: list[tuple[Any, ...]], schema: StructType) -> Any:
+    """Converts rows as createDataFrame does."""
+    if pyspark.__version__.startswith("3."):
+        return importlib.import_module("pyspark.sql.connect.conversion").LocalDataToArrowConversion.convert(rows, schema)
+    return importlib.import_module("pyspark.sql.conversion").LocalDataToArrowConversion.convert(rows, schema, False)
+
+
 def _row_groups(rows: Sequence[tuple[Any, ...]], schema: StructType) -> Iterator[Any]:
-    """Yields Arrow tables, by the conversion that createDataFrame uses."""
-    convert = importlib.import_module("pyspark.sql.conversion").LocalDataToArrowConversion.convert
     parts, size = [], 0
     for start in range(0, len(rows), _CONVERTED_ROWS):
-        parts.append(convert(list(rows[start : start + _CONVERTED_ROWS]), schema, False))
+        parts.append(_arrow_table(list(rows[start : start + _CONVERTED_ROWS]), schema))
         size += parts[-1].nbytes
         if size >= _GROUP_BYTES or start + _CONVERTED_ROWS >= len(rows):
             yield importlib.import_module("pyarrow").concat_tables(parts)
