@@ -28,6 +28,19 @@ def test_a_submitted_run_is_listed_and_trains_as_fit_does(spark, tmp_path, monke
     table.unpersist()
 
 
+def test_deleting_a_run_in_the_folder_of_all_runs_keeps_the_used_ids(spark, tmp_path, monkeypatch):
+    monkeypatch.chdir(tmp_path)
+    table = spark.sql("SELECT concat('Question ', id) AS prompt FROM range(4)")
+    run = waggle.Grpo(TINY_MODEL, length, steps=1, problems=2, num_generations=2, max_tokens=3).submit(table, "runs")
+    run.wait()
+
+    run.delete()
+
+    assert sorted(entry.name for entry in (tmp_path / "runs").iterdir()) == [".ids", ".links"]
+    with pytest.raises(waggle.Error, match="it was deleted"):
+        waggle.attach(run.id)
+
+
 def test_a_submitted_run_cannot_call_the_script():
     with pytest.raises(waggle.Error, match="does not wait for its script"):
         waggle.Grpo(TINY_MODEL, length, reward_process="script").submit([])

@@ -135,3 +135,10 @@ def test_a_removed_run_passes_on_neither_its_id_nor_its_adapters(spark):
             stale()
     with pytest.raises(waggle.Error, match=r"base.*other weights"):
         waggle.Model.load(adapter.folder).download("merged")
+
+
+def test_the_working_folder_of_the_server_is_refused_as_a_run_folder(spark, server):
+    with pytest.raises(waggle.Error, match="it is the server's working folder"):
+        trainer().submit(ROWS, ".")
+
+    assert not (server.folder / ".submission.json").exists()

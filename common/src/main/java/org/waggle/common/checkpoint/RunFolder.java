@@ -124,7 +124,7 @@ public record RunFolder(Path root) {
     /** As {@link #free(Storage)}, but also skips the folders that are reserved for runs yet to start. */
     public RunFolder free(Storage storage, Predicate<Path> isReserved) {
         RunFolder free = this;
-        for (int number = 2; storage.exists(free.recipe()) || isReserved.test(free.root()); number++) {
+        for (int number = 2; isReserved.test(free.root()) || storage.exists(free.recipe()); number++) {
             free = new RunFolder(LiteralPaths.withSuffix(root, "-" + number));
         }
         return free;

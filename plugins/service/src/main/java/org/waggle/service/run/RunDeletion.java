@@ -22,19 +22,20 @@ record RunDeletion(RunService service, Storage storage, Path folder) {
         if (service.active().containsKey(folder) || Lease.isHeld(storage, new RunFolder(folder).lease())) {
             throw RunException.input("Cannot delete %s: it has not ended (cancel it first)", Storage.shown(folder));
         }
-        if (!storage.exists(new RunFolder(folder).recipe())) {
-            // It may have failed because its folder has other files, which are not the server's to delete.
-            deleteEntries(file -> file.getName().startsWith(".waggle-")
-                    || new RunFolder(folder).log().equals(file));
-            storage.delete(new Path(folder, Submission.FILE));
-            if (storage.list(folder).isEmpty()) {
-                storage.delete(folder);
-            }
-        } else {
+        RunFolder run = new RunFolder(folder);
+        if (storage.exists(run.recipe())) {
             requireUnneeded();
             // These two go last, so that a deletion that is interrupted can be repeated.
-            deleteEntries(file -> !file.getName().equals(Submission.FILE)
-                    && !new RunFolder(folder).recipe().equals(file));
+            deleteEntries(file ->
+                    !file.getName().equals(Submission.FILE) && !run.recipe().equals(file));
+            storage.delete(run.recipe());
+        } else {
+            // It may have failed because its folder has other files, which are not the server's to delete.
+            deleteEntries(
+                    file -> file.getName().startsWith(".waggle-") || run.log().equals(file));
+        }
+        storage.delete(new Path(folder, Submission.FILE));
+        if (storage.list(folder).isEmpty()) {
             storage.delete(folder);
         }
         RunCatalog catalog = service.directory().catalog();
@@ -44,7 +45,11 @@ record RunDeletion(RunService service, Storage storage, Path folder) {
     private void deleteEntries(Predicate<Path> isDeleted) {
         // Otherwise a record that waits for room would bring the folder back.
         service.records().forget(folder);
-        storage.list(folder).stream().map(FileStatus::getPath).filter(isDeleted).forEach(storage::delete);
+        storage.list(folder).stream()
+                .map(FileStatus::getPath)
+                .filter(isDeleted)
+                .filter(Predicate.not(service.directory()::holdsSharedFiles))
+                .forEach(storage::delete);
     }
 
     private void requireUnneeded() {

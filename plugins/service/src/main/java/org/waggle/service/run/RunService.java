@@ -162,13 +162,20 @@ public final class RunService {
         Path wanted = storage.qualified(order.folder());
         if (order.isNumbered()) {
             Predicate<Path> isReserved = root -> active.containsKey(root) || Submission.isIn(storage, root);
-            return isRemote || order.attendance() == Order.Attendance.NONE
-                    ? directory().unused(wanted, isReserved.or(root -> storage.exists(new RunFolder(root).recipe())))
-                    : new RunFolder(wanted).free(storage, isReserved).root();
+            boolean getsId = isRemote || order.attendance() == Order.Attendance.NONE;
+            return new RunFolder(wanted)
+                    .free(storage, getsId ? directory().usedFolders().or(isReserved) : isReserved)
+                    .root();
         }
         if (active.containsKey(wanted)) {
             throw RunException.input(
                     "Cannot start in %s: a run there has not ended (wait for it, cancel it, or choose another folder)",
+                    Storage.shown(wanted));
+        }
+        if (isRemote && wanted.equals(new Path("file:" + Uploads.root().getParent()))) {
+            // The run's copies of its uploads would replace the uploads themselves.
+            throw RunException.input(
+                    "Cannot start in %s: it is the server's working folder (choose a folder such as runs/NAME)",
                     Storage.shown(wanted));
         }
         return wanted;

@@ -16,7 +16,6 @@ import org.slf4j.LoggerFactory;
 import org.waggle.common.checkpoint.RunFolder;
 import org.waggle.common.failure.RunException;
 import org.waggle.common.message.Term;
-import org.waggle.common.storage.LiteralPaths;
 import org.waggle.common.storage.Storage;
 import org.waggle.driver.observe.status.RunCatalog;
 import org.waggle.driver.observe.status.Submission;
@@ -102,14 +101,16 @@ public final class RunDirectory {
         }
     }
 
-    /** Returns the first of NAME, NAME-2, NAME-3, … that has never had a run, and is not taken otherwise. */
-    public Path unused(Path wanted, Predicate<Path> isTaken) {
+    /** Returns a test of whether a folder has had a run until now, even one that was deleted. */
+    public Predicate<Path> usedFolders() {
         Set<String> marks = marks();
-        return IntStream.iterate(1, number -> number + 1)
-                .mapToObj(number -> number == 1 ? wanted : LiteralPaths.withSuffix(wanted, "-" + number))
-                .filter(folder -> !marks.contains(mark(catalog.id(folder, 1)).getName()) && !isTaken.test(folder))
-                .findFirst()
-                .orElseThrow();
+        return folder -> marks.contains(mark(catalog.id(folder, 1)).getName());
+    }
+
+    /** Returns whether a path is or contains what all runs share: the ids, the links or the uploads. */
+    public boolean holdsSharedFiles(Path path) {
+        return Stream.of(ids, catalog.link(path).getParent(), new Path("file:" + Uploads.root()))
+                .anyMatch(shared -> (shared + "/").startsWith(path + "/"));
     }
 
     /** Returns the generation that gives a new run in a folder an id of its own. */
