@@ -118,18 +118,7 @@ public final class JobRun {
                 new ClusterResources(spark, python).prepare(new StoredPaths(storage, folder).resolve(recipe));
         try (JobCode code = JobCode.bind(prepared.job(), python, spark.getConf());
                 JsonLinesLog log = JsonLinesLog.resume(storage, folder.metrics(), finished)) {
-            Job.Session session = code.job().open(checkpoints.start(finished));
-            try {
-                for (int step = finished + 1; step <= recipe.job().steps(); step++) {
-                    MetricsLine line = step(session, step, lease);
-                    log.append(line.toJson());
-                    end(line, session, checkpoints);
-                }
-            } catch (Exception e) {
-                // Includes checked exceptions, which Scala does not declare.
-                saveAfter(e, checkpoints);
-                throw e;
-            }
+            runSteps(code.job().open(checkpoints.start(finished)), finished + 1, log, checkpoints);
         }
         List<MetricsLine> lines = Reports.lines(storage, folder);
         Reports.write(storage, folder, lines);
@@ -137,6 +126,20 @@ public final class JobRun {
         console.info(
                 "state        " + Storage.shown(checkpoints.file(recipe.job().steps())));
         return lines;
+    }
+
+    private void runSteps(Job.Session session, int first, JsonLinesLog log, JobCheckpoints checkpoints) {
+        try {
+            for (int step = first; step <= recipe.job().steps(); step++) {
+                MetricsLine line = step(session, step, checkpoints.lease());
+                log.append(line.toJson());
+                end(line, session, checkpoints);
+            }
+        } catch (Exception e) {
+            // Includes checked exceptions, which Scala does not declare.
+            saveAfter(e, checkpoints);
+            throw e;
+        }
     }
 
     /** Saves the last finished step and the report, unless this driver was replaced, and says how to continue. */

@@ -8,7 +8,7 @@ import org.junit.jupiter.api.Test;
 class FullDiskTest {
 
     private static String explanation(String cause) {
-        return FullDisk.explain(new IOException(cause)).orElseThrow().getMessage();
+        return FullDisk.explain(new IOException(cause)).orElseThrow().marked();
     }
 
     @Test
