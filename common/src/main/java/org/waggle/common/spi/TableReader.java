@@ -8,6 +8,7 @@ import java.util.function.Function;
 import java.util.stream.Stream;
 import org.waggle.common.data.Problem;
 import org.waggle.common.storage.SerializableStorage;
+import org.waggle.common.warning.Warning;
 
 /**
  * An environment or a reward that reads Spark tables. The driver first copies the tables to Parquet, and replaces this
@@ -82,17 +83,16 @@ public interface TableReader extends Component {
 
         /**
          * As {@link #check}, with the warnings apart from the other lines. By default, they are the lines that begin
-         * with {@code "hint: "}.
+         * with {@code hint:} and a space.
          */
         default void report(
                 List<Problem> problems,
                 Function<Request, List<List<Object>>> spark,
                 Consumer<String> lines,
                 Consumer<String> warnings) {
-            String prefix = "hint: ";
             for (String line : check(problems, spark)) {
-                if (line.startsWith(prefix)) {
-                    warnings.accept(line.substring(prefix.length()));
+                if (line.startsWith(Warning.HINT)) {
+                    warnings.accept(line.substring(Warning.HINT.length()));
                 } else {
                     lines.accept(line);
                 }
