@@ -1,17 +1,15 @@
-"""Prints how far flash.py is from dense attention in float32 on random batches, as JSON. Runs in the emulator's own PyTorch."""
+"""Prints how far a GPU's attention is from dense attention in float32 on random batches, as JSON. See scripted.py."""
 
 import json
 import random
-import sys
 
 import torch
 
-torch.ops.load_library(sys.argv[1])
-
-from attention import Attention  # noqa: E402
-from attention_sinks import Sinks  # noqa: E402
-from gpu_attention import attention_type, gpu_attention, gpu_attention_backward  # noqa: E402
-from query_blocks import query_blocks  # noqa: E402
+from attention import Attention
+from attention_sinks import Sinks
+from flash_calls import window_calls
+from gpu_attention import attention_type, gpu_attention, gpu_attention_backward
+from query_blocks import query_blocks
 
 SIZE = 16
 
@@ -40,7 +38,7 @@ def error(actual, expected):
     return float((actual.cpu().float() - expected).abs().max() / expected.abs().max())
 
 
-def case(seed):
+def case(seed, dtype):
     generator = random.Random(seed)
     torch.manual_seed(seed)
     causal = seed % 5 > 0
@@ -63,14 +61,16 @@ def case(seed):
     expected.backward(dout.float())
 
     blocks = query_blocks(positions, rows, parents, len(roots), qkv.cuda())
-    given = qkv.cuda().to(attention_type(qkv.cuda(), SIZE, blocks, how))
+    given = qkv.cuda().to(attention_type(qkv.cuda().to(dtype), SIZE, how))
     result = gpu_attention(given, blocks, how, causal)
     gradient = gpu_attention_backward(given, result, dout.cuda(), blocks, how, causal)
     return {
+        "bfloat16": dtype == torch.bfloat16,
         "fused": given.dtype == torch.bfloat16,
         "slides": causal and 0 < how.window < blocks.longest,
         "own calls": len(blocks.calls.own),
         "shared calls": len(blocks.calls.shared),
+        "window calls": len(window_calls(blocks.calls, how.window, given)),
         "result": error(result[0], expected.detach()),
         "gradient": error(gradient, leaf.grad),
         # It sums a term of either sign for each token, so its rounding grows with the root of their number.
@@ -78,4 +78,4 @@ def case(seed):
     }
 
 
-print(json.dumps([case(seed) for seed in range(60)]))
+print(json.dumps([case(seed, dtype) for dtype in (torch.bfloat16, torch.float32) for seed in range(60)]))

@@ -2,8 +2,9 @@
 
 import pytest
 
-from gpu.comparison import GPU, on_gpu
-from gpu.recipes import rl
+from architectures.catalog import WINDOW
+from gpu.comparison import GPU, assert_consistent_in_bfloat16, on_gpu
+from gpu.recipes import SUMS, rl
 from support.cli import from_jsonl
 from support.published import SMOLLM2
 
@@ -21,6 +22,16 @@ def unordered_operators(run):
 @pytest.mark.parametrize("model", [pytest.param("llama", marks=pytest.mark.slice), "olmo2"], ids=["tuned path", "general path"])
 def test_by_default_no_product_is_in_float32_and_no_sum_is_unordered(computing, model):
     run = on_gpu(computing, rl(model=model, engine={"precision": "bfloat16"}))
+
+    assert {call.flops32 for call in run.outcome.counts.of("forward_pass", "backward_pass").calls} == {0}
+    assert unordered_operators(run) == set()
+
+
+@pytest.mark.parametrize("model", ["mistral-window", "gemma3"])
+def test_a_window_that_slides_out_of_a_shared_prompt_needs_no_product_in_float32(computing, model):
+    task = SUMS | {"prompt": "~" * WINDOW + "{a}+{b}="}
+
+    run = assert_consistent_in_bfloat16(computing, rl(model=model, task=task, phase={"steps": 1}))
 
     assert {call.flops32 for call in run.outcome.counts.of("forward_pass", "backward_pass").calls} == {0}
     assert unordered_operators(run) == set()

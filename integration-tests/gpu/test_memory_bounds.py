@@ -123,7 +123,7 @@ def sweeps() -> Iterator[object]:
     # With small chunks of logits, the layers set the peak.
     common = {"layers": 1, "micro_batch_tokens": 4096, "head_chunk_tokens": 256}
     yield pytest.param(Setup("qwen3-0.6b", **common), id="qwen3-0.6b", marks=pytest.mark.slice)
-    for shape in ("gemma2-2b", "qwen3.5-0.8b", "deberta-v3-base"):
+    for shape in ("gemma2-2b", "gemma3-1b", "qwen3.5-0.8b", "deberta-v3-base"):
         yield pytest.param(Setup(shape, **common), id=shape)
     yield pytest.param(Setup("qwen3-0.6b", precision="float32", **common), id="qwen3-0.6b in float32")
     yield pytest.param(Setup("qwen3-0.6b", lora=16, checkpointing=False, **common), id="qwen3-0.6b with LoRA, all kept")

@@ -25,10 +25,10 @@ def has_flash(head_size: int, like: Tensor) -> bool:
 
 def flash_attention(qkv: Tensor, calls: FlashCalls, how: Attention, causal: bool) -> Tuple[Tensor, Tensor]:
     """Queries, keys and values [T, Q + 2 K, D] -> the result [T, Q D] in their type, and the log-sum-exp [Q, T]."""
-    parts = [call_forward(qkv, call, how, causal) for call in calls.own]
+    parts = [call_forward(call_heads(qkv, call, how), call, how, causal) for call in calls.own]
     out, log_sums = joined([part[0] for part in parts], 0), joined([part[1] for part in parts], 1)
     for call in calls.shared:
-        root_out, root_sums = call_forward(qkv, call, how, False)
+        root_out, root_sums = call_forward(call_heads(qkv, call, how), call, how, False)
         own_sums = log_sums[:, call.whole.start : call.whole.end]
         share = (root_sums - own_sums).sigmoid_().t().unsqueeze(2).type_as(out)
         out[call.whole.start : call.whole.end].lerp_(root_out, share)
@@ -44,16 +44,18 @@ def flash_backward(
     add_rescaled_gradient(how.sinks, result[0], result[1], dout)
     dqkv = torch.empty_like(qkv)
     for call in calls.own:
-        for total, part in zip(call_heads(dqkv, call, how), call_backward(qkv, result, dout, call, how, causal)):  # noqa: B905
+        parts = call_backward(call_heads(qkv, call, how), result, dout, call, how, causal)
+        for total, part in zip(call_heads(dqkv, call, how), parts):  # noqa: B905
             total.copy_(part)
     for call in calls.shared:
-        for total, part in zip(call_heads(dqkv, call, how), call_backward(qkv, result, dout, call, how, False)):  # noqa: B905
+        parts = call_backward(call_heads(qkv, call, how), result, dout, call, how, False)
+        for total, part in zip(call_heads(dqkv, call, how), parts):  # noqa: B905
             total.add_(part)
     return dqkv
 
 
-def call_forward(qkv: Tensor, call: FlashCall, how: Attention, causal: bool) -> Tuple[Tensor, Tensor]:
-    q, k, v = call_heads(qkv, call, how)
+def call_forward(heads: List[Tensor], call: FlashCall, how: Attention, causal: bool) -> Tuple[Tensor, Tensor]:
+    q, k, v = heads
     before, after = window_sides(how, causal)
     out, log_sums, _, _, _ = torch.ops.aten._flash_attention_forward(
         q, k, v, call.bounds[0], call.bounds[1], call.most_queries, call.most_keys, 0.0, causal, False,
@@ -63,10 +65,10 @@ def call_forward(qkv: Tensor, call: FlashCall, how: Attention, causal: bool) -> 
 
 
 def call_backward(
-    qkv: Tensor, result: Tuple[Tensor, Tensor], dout: Tensor, call: FlashCall, how: Attention, causal: bool
+    heads: List[Tensor], result: Tuple[Tensor, Tensor], dout: Tensor, call: FlashCall, how: Attention, causal: bool
 ) -> List[Tensor]:
-    """The gradients of call_heads(). The kernel adds those of the queries in a fixed order only under Determinism.java."""
-    q, k, v = call_heads(qkv, call, how)
+    """The gradients of the heads. The kernel adds those of the queries in a fixed order only under Determinism.java."""
+    q, k, v = heads
     before, after = window_sides(how, causal)
     start, end = call.whole.start, call.whole.end
     # The kernel ignores the strides of the log-sum-exp.

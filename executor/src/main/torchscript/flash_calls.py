@@ -1,6 +1,6 @@
 """Cuts packed tokens into calls of FlashAttention, each over a batch of consecutive sequences."""
 
-from typing import List, NamedTuple
+from typing import List, NamedTuple, Tuple
 
 import torch
 from torch import Tensor
@@ -25,6 +25,15 @@ class FlashCall(NamedTuple):
 class FlashCalls(NamedTuple):
     own: List[FlashCall]  # each row attends to itself; together they cover all tokens in order
     shared: List[FlashCall]  # all branches of a root attend to that root, as one sequence
+    starts: List[int]  # the arguments of flash_calls()
+    parents: List[int]
+
+
+class WindowCall(NamedTuple):
+    """A call that reads a copy of its keys, in which each branch follows the end of its root."""
+
+    call: FlashCall  # its keys are counted in the copy
+    pieces: List[Tuple[int, int]]  # the ranges of packed tokens that are copied
 
 
 def call_sequences() -> int:
@@ -40,7 +49,29 @@ def flash_calls(starts: List[int], parents: List[int], beside: Tensor) -> FlashC
     for branch, root in enumerate(parents):
         start = shared.pop().start if branch > 0 and parents[branch - 1] == root else starts[roots + branch]
         shared.append(Extent(start, starts[roots + branch + 1], starts[root], starts[root + 1]))
-    return FlashCalls(batched(own, beside), batched(shared, beside))
+    return FlashCalls(batched(own, beside), batched(shared, beside), starts, parents)
+
+
+def window_calls(calls: FlashCalls, window: int, beside: Tensor) -> List[WindowCall]:
+    """Covers all tokens in order. No call copies more keys than the batch has tokens, which bounds its memory."""
+    starts, roots = calls.starts, len(calls.starts) - 1 - len(calls.parents)
+    found: List[WindowCall] = []
+    sequences: List[Extent] = []
+    pieces: List[Tuple[int, int]] = []
+    copied = 0
+    for row in range(len(starts) - 1):
+        own = [(starts[row], starts[row + 1])]
+        if row >= roots and window > 1:
+            root = calls.parents[row - roots]
+            own.insert(0, (max(starts[root], starts[root + 1] - window + 1), starts[root + 1]))
+        keys = sum([piece[1] - piece[0] for piece in own])
+        if len(sequences) == call_sequences() or copied + keys > starts[-1]:
+            found.append(WindowCall(flash_call(sequences, beside), pieces))
+            sequences, pieces, copied = sequences[:0], pieces[:0], 0
+        sequences.append(Extent(starts[row], starts[row + 1], copied, copied + keys))
+        pieces.extend(own)
+        copied += keys
+    return found + [WindowCall(flash_call(sequences, beside), pieces)]
 
 
 def batched(sequences: List[Extent], beside: Tensor) -> List[FlashCall]:

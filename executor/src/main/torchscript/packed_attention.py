@@ -19,8 +19,7 @@ def has_packed_attention(batch: PackedBatch) -> bool:
 
 def packed_type(like: Tensor, head_size: int, batch: PackedBatch, how: Attention) -> torch.dtype:
     """The type of attention's input, in a model that computes in the type of another tensor."""
-    blocks = batch.blocks
-    return torch.float32 if blocks is None else attention_type(like, head_size, blocks, how)
+    return torch.float32 if batch.blocks is None else attention_type(like, head_size, how)
 
 
 def sequence_table(batch: PackedBatch) -> Tensor:
