@@ -98,6 +98,10 @@ class Workload:
         longest = max(prompt + max(lengths) for prompt, lengths in mix)
         return Bytes(counts.peak_bytes - self._resting_bytes, self._java.trainingBytes(self._setup.micro_batch_tokens, longest))
 
+    def gradient(self, mix: Mix) -> Counts:
+        """Returns the counts of the forward and backward passes over a mix."""
+        return self._counts(lambda: [self._java.train(batch) for batch in self.micro_batches(mix)])
+
     def decoding(self, slots: int, prompt: int, longest: int) -> Bytes:
         """Makes every call of a decoding session at its largest size. Includes the KV cache."""
         counts = self._counts(lambda: self._java.decode(slots, prompt, longest))
