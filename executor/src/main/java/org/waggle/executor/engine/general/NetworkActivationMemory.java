@@ -30,6 +30,9 @@ record NetworkActivationMemory(NetworkShape shape, Precision precision, boolean 
     /** Queries per block of an image's attention. Must match {@code image_queries} in image_attention.py. */
     private static final long IMAGE_QUERIES = 128;
 
+    /** On a GPU, delta.py keeps a second copy of the state and of the smaller updates for each chunk of 64 tokens. */
+    private static final long TOKENS_PER_STATE = 32;
+
     @Override
     public long layers(Activations activations, long tokens) {
         LongSummaryStatistics layers = shape.network().layers().stream()
@@ -109,7 +112,7 @@ record NetworkActivationMemory(NetworkShape shape, Precision precision, boolean 
     private static long savedOnGpu(Block block) {
         Attention attention = block.attention();
         long qkv = attention == null ? 0 : attention.queryWidth() + 2L * attention.keyWidth();
-        return Float.BYTES * (block.activations() + qkv);
+        return Float.BYTES * (block.activations() + qkv + block.state() / TOKENS_PER_STATE);
     }
 
     /** Returns the attention scores that a layer keeps per token. The CPU kernels compute them again. */
