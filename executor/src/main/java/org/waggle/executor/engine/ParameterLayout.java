@@ -4,6 +4,7 @@ import java.io.Serializable;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import java.util.regex.Pattern;
 import org.waggle.common.architecture.Weight;
 import org.waggle.common.architecture.Weight.Role;
 
@@ -20,6 +21,8 @@ public final class ParameterLayout {
 
     /** Name of the value head's bias, which only a critic has. */
     public static final String VALUE_BIAS = "score.bias";
+
+    private static final Pattern EXPERT = Pattern.compile("\\.experts\\.\\d+\\.");
 
     /**
      * One parameter.
@@ -51,6 +54,16 @@ public final class ParameterLayout {
         /** Whether it is a linear layer stored as [inputs, outputs]. */
         public boolean isTransposed() {
             return role == Role.TRANSPOSED_LINEAR || role == Role.STACKED_TRANSPOSED_LINEAR;
+        }
+
+        /** Whether it belongs to a routed expert of a mixture. */
+        public boolean isExpert() {
+            return EXPERT.matcher(name).find();
+        }
+
+        /** Returns a name that this parameter shares with its counterparts in the layer's other experts. */
+        String nameWithoutExpert() {
+            return EXPERT.matcher(name).replaceFirst(".experts.");
         }
 
         /** Returns the name without its last part: {@code lm_head} for {@code lm_head.weight}. */

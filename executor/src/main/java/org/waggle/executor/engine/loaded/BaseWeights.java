@@ -87,7 +87,7 @@ final class BaseWeights {
             }
             BaseWeights base = new BaseWeights(settings, key, manager -> {
                 FrozenLoader loader = new FrozenLoader(source, settings, expands, manager);
-                List<LoadedWeight> weights = groups.stream().map(loader::load).toList();
+                List<LoadedWeight> weights = loader.load(groups);
                 return new Loaded(weights, loader.mappedFiles(), Optional.empty());
             });
             synchronized (FROZEN) {

@@ -4,10 +4,13 @@ import ai.djl.Device;
 import ai.djl.ndarray.types.DataType;
 import ai.djl.pytorch.engine.PtNDArray;
 import ai.djl.pytorch.engine.PtNDManager;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.stream.IntStream;
+import org.waggle.common.architecture.Weight;
 import org.waggle.common.data.Precision;
 import org.waggle.common.recipe.Offload;
 import org.waggle.common.recipe.Quantization;
@@ -62,14 +65,53 @@ final class FrozenLoader {
         this.empty = new FlatVector(owner, 1, computed, 0).tensor();
     }
 
-    /** Loads one group of parameters that the script uses as a single tensor; see {@link ParameterLayout#groups}. */
-    LoadedWeight load(List<Parameter> group) {
+    /** Loads consecutive {@link ParameterLayout#groups}, each of which the script uses as a single tensor. */
+    List<LoadedWeight> load(List<List<Parameter>> groups) {
+        List<LoadedWeight> loaded = new ArrayList<>();
+        while (loaded.size() < groups.size()) {
+            List<List<Parameter>> rest = groups.subList(loaded.size(), groups.size());
+            long experts = rest.stream()
+                    .takeWhile(
+                            group -> settings.gpu().isPresent() && group.get(0).isExpert())
+                    .count();
+            loaded.addAll(loadTogether(rest.subList(0, (int) Math.max(1, experts))));
+        }
+        return loaded;
+    }
+
+    /**
+     * Loads one group, or a layer's experts. Those share a vector if they are all ready to use, so that a decoding step
+     * multiplies by them without a copy (expert_stacks.py).
+     */
+    private List<LoadedWeight> loadTogether(List<List<Parameter>> groups) {
+        List<Map<String, PtNDArray>> parts = groups.stream().map(this::parts).toList();
+        if (groups.size() == 1 || !parts.stream().allMatch(Map::isEmpty)) {
+            return IntStream.range(0, groups.size())
+                    .mapToObj(i -> completed(groups.get(i), parts.get(i)))
+                    .toList();
+        }
+        ParameterLayout.Builder layout = new ParameterLayout.Builder();
+        groups.forEach(group -> layout.fused(group.stream()
+                .map(own -> new Weight(own.name(), own.shape(), own.role()))
+                .toArray(Weight[]::new)));
+        FlatVector values = vector(groups.stream().flatMap(List::stream).toList(), device, computed);
+        return values.views(layout.build(), device).stream()
+                .map(LoadedWeight::whole)
+                .toList();
+    }
+
+    private Map<String, PtNDArray> parts(List<Parameter> group) {
         Map<String, PtNDArray> parts = new HashMap<>();
         if (group.get(0).isLinear()) {
             for (int i = 0; i < group.size(); i++) {
                 addPart("." + i, group.get(i), parts);
             }
         }
+        return parts;
+    }
+
+    /** Loads what the {@link #parts} of a group lack. */
+    private LoadedWeight completed(List<Parameter> group, Map<String, PtNDArray> parts) {
         if (parts.isEmpty()) {
             return LoadedWeight.whole(whole(group));
         }
@@ -141,9 +183,14 @@ final class FrozenLoader {
 
     private PtNDArray read(List<Parameter> group, PtNDManager owner, Precision held) {
         Parameter first = group.get(0);
-        long size = group.stream().mapToLong(Parameter::size).sum();
+        PtNDArray values = vector(group, owner, held).tensor();
+        return first.isMatrix() ? (PtNDArray) values.reshape(-1, first.columns()) : values;
+    }
+
+    private FlatVector vector(List<Parameter> consecutive, PtNDManager owner, Precision held) {
+        long size = consecutive.stream().mapToLong(Parameter::size).sum();
         FlatVector values = new FlatVector(owner, settings.threads(), settings.precision(), held, size);
-        values.load(source.values(first.offset(), size, settings.precision()));
-        return first.isMatrix() ? (PtNDArray) values.tensor().reshape(-1, first.columns()) : values.tensor();
+        values.load(source.values(consecutive.get(0).offset(), size, settings.precision()));
+        return values;
     }
 }

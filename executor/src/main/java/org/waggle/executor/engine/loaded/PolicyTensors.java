@@ -80,8 +80,8 @@ public final class PolicyTensors implements AutoCloseable {
         return new PolicyTensors(shape, convention, settings, base).filled(forLora, own -> {
             base.weights().forEach(own::add);
             if (!head.isEmpty()) {
-                head.stream()
-                        .map(new FrozenLoader(source, settings, false, own.manager)::load)
+                new FrozenLoader(source, settings, false, own.manager)
+                        .load(head)
                         .forEach(own::add);
             }
         });
