@@ -37,6 +37,7 @@ public final class GpuMemory {
     private final Layers layers;
     private final Widths widths;
     private final DecodingMemory cache;
+    private final ExpertMemory experts;
 
     /**
      * The layers' memory use, which differs between the tuned and the general path.
@@ -81,6 +82,7 @@ public final class GpuMemory {
         this.layers = layers;
         this.widths = widths;
         this.cache = shape.decodingMemory(precision);
+        this.experts = ExpertMemory.of(shape.layout(), precision);
     }
 
     /** Returns the memory sizes of the KV cache. This class's other memory estimates do not include the cache. */
@@ -124,7 +126,7 @@ public final class GpuMemory {
         long outer = 8 * stream() + INDICES + 4 * FLOAT * widths.values();
         // The GPU and the lengths decide which kind of attention runs.
         long attention = Math.max(tokens * attention(Math.min(tokens, BLOCK_QUERIES)), flashBackward(tokens));
-        long layer = tokens * layers.working() + attention + layers.weights();
+        long layer = tokens * layers.working() + Math.max(attention, experts.stacks()) + layers.weights();
         long head = widths.hasLmHead() ? Math.max(head(Math.min(tokens, headChunkTokens)), gradientNorms(tokens)) : 0;
         return tokens * (saved + outer) + Math.max(layer, head + tokens * layers.inference());
     }
@@ -152,8 +154,7 @@ public final class GpuMemory {
         long prefill = PrefillLimits.maxPrefillTokens(slots, promptTokens)
                         * (perToken + attention(128) + 2 * cache.bytesPerToken())
                 + 2 * rows * cache.bytesPerSlot();
-        // Sampling with top-p sorts the logits, which takes int64 indices and a workspace.
-        long step = rows * (perToken + 14 * FLOAT * widths.vocabulary());
+        long step = rows * (perToken + stepRow());
         // One layer of the cache is copied when it grows, or as float32 under a soft cap; several when slots move.
         long layer = rows * Padding.cache(tokens + 1) * FLOAT * (layers.keyWidth() * 2 + 4L * layers.heads());
         long moved = Math.min(cache.cache(slots, tokens), TEMPORARY_VALUES * precision.bytes());
@@ -161,7 +162,7 @@ public final class GpuMemory {
         long append = PrefillLimits.maxAppendTokens(slots, tokens) * perToken
                 + Padding.cache(tokens) * attention(PrefillLimits.SPAN_TOKENS)
                 + 4 * cache.bytesPerSlot();
-        return Math.max(append, Math.max(prefill, step) + Math.max(layer, moved));
+        return Math.max(append, Math.max(prefill, step) + Math.max(layer, moved)) + experts.stacks();
     }
 
     /**
@@ -169,10 +170,16 @@ public final class GpuMemory {
      * else can use that memory, so it comes on top of {@link #decoding}.
      */
     public long graphPool(int slots, int tokens) {
-        long step = layers.inference() + 2 * stream() + INDICES + 14 * FLOAT * widths.vocabulary();
+        long step = layers.inference() + 2 * stream() + INDICES + stepRow();
         // In bfloat16, a graph uses FlashAttention, which neither copies a layer of the cache nor stores scores.
         long layer = Padding.cache(tokens + 1) * FLOAT * (layers.keyWidth() * 2 + 4L * layers.heads());
-        return Padding.rows(slots) * (step + (precision == Precision.BFLOAT16 ? 0 : layer));
+        return Padding.rows(slots) * (step + (precision == Precision.BFLOAT16 ? 0 : layer)) + experts.stacks();
+    }
+
+    /** Returns a step's bytes per sequence for its experts or for sampling, which do not run together. */
+    private long stepRow() {
+        // Sampling with top-p sorts the logits, which takes int64 indices and a workspace.
+        return Math.max(experts.stepRow(), 14 * FLOAT * widths.vocabulary());
     }
 
     private long stream() {
