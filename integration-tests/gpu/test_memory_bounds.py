@@ -91,6 +91,17 @@ def test_attention_sinks_and_transposed_experts_stay_within_the_plan(counting, c
         checked(sizes(setup, workload, [(1024, [512, 512])], slots=4))
 
 
+@pytest.mark.parametrize("tokens", [128, 8192])
+@pytest.mark.parametrize(
+    "options", [{}, {"lora": 16, "quantization": "nf4"}, {"precision": "float32", "checkpointing": False}], ids=str
+)
+def test_batched_experts_stay_within_the_plan(counting, options, tokens):
+    setup = Setup("qwen3-30b-a3b", layers=1, micro_batch_tokens=tokens, head_chunk_tokens=16, **options)
+
+    with setup.open(counting) as workload:
+        checked(sizes(setup, workload, [(tokens // 2, [tokens // 4] * 2)], slots=tokens // 32))
+
+
 def test_a_70b_base_in_nf4_streams_through_24_gb(counting):
     setup = Setup("llama3-70b", layers=5, lora=16, quantization="nf4", offload="base")
 

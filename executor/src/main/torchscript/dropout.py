@@ -12,7 +12,7 @@ from torch import Tensor
 
 
 class Dropout(NamedTuple):
-    """The mask of one matrix's input [R, M]."""
+    """The mask of one matrix's input [R, M]. For a batch of g matrices, the keys are [g, R] and [g, 1, M]."""
 
     rows: Tensor  # [R]: keys, in int32 on the device
     columns: Tensor  # [M]
@@ -39,7 +39,7 @@ def matrix_dropout(rows: Tensor, settings: Tensor, name: str, inputs: int) -> Dr
 
 def is_dropped(dropout: Dropout) -> Tensor:
     """[R, M]: true for the inputs that are zeroed."""
-    return dropout.rows.unsqueeze(1) * dropout.columns < int(dropout.rate * 0x100000000) - 0x80000000
+    return dropout.rows.unsqueeze(-1) * dropout.columns < int(dropout.rate * 0x100000000) - 0x80000000
 
 
 def masked(x: Tensor, dropout: Optional[Dropout]) -> Tensor:

@@ -5,7 +5,8 @@ from typing import List, NamedTuple
 import torch
 from torch import Tensor
 
-from blocks import branches
+from blocks import branches, gated_mlp
+from expert_products import expert_rows, gated_experts
 from tape import Net, for_tokens
 
 
@@ -16,6 +17,17 @@ class Routed(NamedTuple):
     rows: Tensor  # [n + padding, H]
     tokens: int  # n
     net: Net  # to multiply the rows with, so that dropout follows their tokens
+
+
+def gated_mixture(x: Tensor, chosen: Tensor, shares: Tensor, net: Net, module: str, experts: int, step: bool) -> Tensor:
+    """The weighted sum of gated_mlp() with MODULE.EXPERT, [T, H], for chosen experts and their shares [T, k].
+
+    A GPU multiplies the experts in batches, and a CPU one after another. step: see is_step().
+    """
+    if x.is_cuda:
+        return weighted_sum(gated_experts(x, expert_rows(chosen, experts, net, module, step), net, module), shares)
+    outputs = [gated_mlp(own.rows, own.net, module + "." + str(own.expert))[: own.tokens] for own in route(x, chosen, net)]
+    return combine(outputs, chosen, shares)
 
 
 def route(x: Tensor, chosen: Tensor, net: Net) -> List[Routed]:
@@ -42,5 +54,9 @@ def route(x: Tensor, chosen: Tensor, net: Net) -> List[Routed]:
 def combine(outputs: List[Tensor], chosen: Tensor, shares: Tensor) -> Tensor:
     """Returns [T, H], given each Routed's outputs without padding, [n, H], and the chosen experts' shares [T, k]."""
     places = chosen.flatten().argsort(stable=True).argsort()
-    by_token = torch.cat(outputs).index_select(0, places).view(chosen.size(0), chosen.size(1), -1)
-    return (by_token * shares.unsqueeze(2)).sum(1)
+    return weighted_sum(torch.cat(outputs).index_select(0, places), shares)
+
+
+def weighted_sum(outputs: Tensor, shares: Tensor) -> Tensor:
+    """Returns [T, H], given the outputs of each token's experts [T k, H] and their shares [T, k]."""
+    return (outputs.view(shares.size(0), shares.size(1), -1) * shares.unsqueeze(2)).sum(1)

@@ -1,7 +1,7 @@
 """The backward pass of a stage whose graph is interrupted by operators that autograd cannot follow.
 
-These are the CPU kernels, attention on a GPU, and attention within images. TorchScript has no custom autograd functions, so
-autograd stops at the output of each one, and starts again at its input.
+These are the CPU kernels, attention and experts on a GPU, and attention within images. TorchScript has no custom autograd
+functions, so autograd stops at the output of each one, and starts again at its input.
 """
 
 from typing import List, Optional
@@ -13,6 +13,7 @@ from adapters import add_input_gradient
 from batch import Batch, packed_rows
 from blocks import attention_of, stored_sinks
 from cpu_kernels import kernel_activate_backward, kernel_norm_backward
+from expert_products import experts_backward
 from image_attention import image_attention_backward
 from layers import norm_rows
 from matrix import Factors, input_gradient
@@ -85,6 +86,8 @@ def interruption_backward(use: Use, dy: Tensor, net: Net, batch: Batch, trained:
         return image_attention_backward(x, dy, net, attention_of(net, int(use.number)))
     if use.kind in ["dense", "transposed"]:
         return product_backward(use, as_matrix(dy), net, trained).view(x.size())
+    if use.kind == "experts":
+        return experts_backward(use, dy, net, trained)
     if use.kind == "branch":
         return dy
     dx = x.new_empty(x.size())

@@ -19,7 +19,7 @@ def share(x: Tensor, key: int, net: Net, batch: Batch) -> None:
     batch.shared.values[key] = x.detach()
     tape = net.tape
     if tape is not None and x.requires_grad:
-        tape.append(Use("share", "", x, x, float(key), 0, None))
+        tape.append(Use("share", "", x, x, float(key), 0, None, None))
 
 
 def shared(key: int, net: Net, batch: Batch) -> Tensor:
@@ -27,7 +27,7 @@ def shared(key: int, net: Net, batch: Batch) -> Tensor:
     x, tape = batch.shared.values[key], net.tape
     if tape is not None:
         x = x.detach().requires_grad_(True)
-        tape.append(Use("shared", "", x, x, float(key), 0, None))
+        tape.append(Use("shared", "", x, x, float(key), 0, None, None))
     return x
 
 

@@ -26,9 +26,10 @@ class Use(NamedTuple):
     name: str  # of the weight; empty if there is none
     x: Tensor  # the input, which requires a gradient only in an interruption
     leaf: Tensor  # has the gradient of the output
-    number: float  # attention's layer, a norm's offset, dropout's rate, or which activation function, branch or shared tensor
+    number: float  # by kind: such as attention's layer, a norm's offset, dropout's rate, or 1 for transposed experts
     version: int  # of x, which counts its changes in place
     dropout: Optional[Dropout]  # of a linear layer's adapter
+    saved: Optional[List[Tensor]]  # what else an interruption's backward pass needs
 
 
 class Net(NamedTuple):
@@ -94,8 +95,8 @@ def with_row_keys(net: Net, keys: Tensor) -> Net:
 
 
 def use_kinds() -> List[str]:
-    attention = ["causal", "bidirectional", "images"]
-    return ["param", "lookup", "dense", "transposed", "rms", "layer_norm", "activation", "branch", "share", "shared"] + attention
+    products, attention = ["dense", "transposed", "experts"], ["causal", "bidirectional", "images"]
+    return ["param", "lookup", "rms", "layer_norm", "activation", "branch", "share", "shared"] + products + attention
 
 
 def interrupts(use: Use) -> bool:
@@ -122,7 +123,7 @@ def param(net: Net, name: str) -> Tensor:
     weight, tape = net.weights[name].float(), net.tape
     if tape is not None:
         weight = weight.detach().requires_grad_(True)
-        tape.append(Use("param", name, weight.detach(), weight, 0.0, 0, None))
+        tape.append(Use("param", name, weight.detach(), weight, 0.0, 0, None, None))
     return weight
 
 
@@ -170,17 +171,26 @@ def record(net: Net, kind: str, name: str, x: Tensor, y: Tensor, dropout: Option
     """Records the use of a weight that turned x into y, and returns y."""
     tape = net.tape
     if tape is not None:
-        tape.append(Use(kind, name, x.detach(), gradient_leaf(y), rate_of(dropout), 0, dropout))
+        tape.append(Use(kind, name, x.detach(), gradient_leaf(y), rate_of(dropout), 0, dropout, None))
     return y
 
 
-def interrupt(net: Net, kind: str, name: str, x: Tensor, y: Tensor, number: float, dropout: Optional[Dropout] = None) -> Tensor:
+def interrupt(
+    net: Net,
+    kind: str,
+    name: str,
+    x: Tensor,
+    y: Tensor,
+    number: float,
+    dropout: Optional[Dropout] = None,
+    saved: Optional[List[Tensor]] = None,
+) -> Tensor:
     """As record(), for a y that autograd has not followed from x."""
     tape = net.tape
     if tape is not None:
         source = x if x.requires_grad else x.detach().requires_grad_(True)
         version = torch.ops.aten._version(x) if torch.is_grad_enabled() else 0
-        tape.append(Use(kind, name, source, gradient_leaf(y), number, version, dropout))
+        tape.append(Use(kind, name, source, gradient_leaf(y), number, version, dropout, saved))
     return y
 
 
@@ -265,7 +275,10 @@ def push_graph(saved: List[Tensor], graph: Graph, indices: Dict[str, int]) -> No
     """Only tensors can pass through Java between the two passes, so kinds and names become indices."""
     codes: List[float] = []
     for use in graph.tape:
-        dropout = use.dropout
+        dropout, own = use.dropout, use.saved
+        if own is not None:
+            saved.extend(own)
+        codes.append(0.0 if own is None else float(len(own)))
         if dropout is not None:
             saved.extend([dropout.columns, dropout.rows])
         saved.extend([use.x, use.leaf])
@@ -283,6 +296,8 @@ def pop_graph(saved: List[Tensor], names: List[str]) -> Graph:
         dropout: Optional[Dropout] = None
         if number > 0 and kind in ["dense", "transposed"]:
             dropout = Dropout(saved.pop(), saved.pop(), number)
-        tape.append(Use(kind, names[index] if index >= 0 else "", source, leaf, number, version, dropout))
+        own = [saved.pop() for _ in range(int(codes.pop()))]
+        own.reverse()
+        tape.append(Use(kind, names[index] if index >= 0 else "", source, leaf, number, version, dropout, own))
     tape.reverse()
     return Graph(x, out, tape)

@@ -5,7 +5,8 @@ from torch import Tensor
 
 from batch import Batch
 from blocks import activate, attend, gated_mlp, heads, rms, rope
-from expert_routing import combine, route
+from expert_products import before_experts, is_step
+from expert_routing import gated_mixture
 from shared_tensors import attend_and_share, attend_shared, share, shared
 from tape import Net, dense, has, layer_setting, lookup, param, setting
 
@@ -23,10 +24,12 @@ def layer(x: Tensor, net: Net, i: int, batch: Batch) -> Tensor:
     prefix = "model.layers." + str(i) + "."
     h = self_attention(rms(x, net, prefix + "input_layernorm"), net, prefix + "self_attn.", i, batch)
     x = x + rms(h, net, prefix + "post_attention_layernorm")
+    if setting(net, "experts_per_token") > 0:
+        x = before_experts(x, net)
     h = gated_mlp(rms(x, net, prefix + "pre_feedforward_layernorm"), net, prefix + "mlp")
     if setting(net, "experts_per_token") > 0:
         h = rms(h, net, prefix + "post_feedforward_layernorm_1")
-        h = h + rms(mixture(x, net, prefix), net, prefix + "post_feedforward_layernorm_2")
+        h = h + rms(mixture(x, net, prefix, is_step(batch)), net, prefix + "post_feedforward_layernorm_2")
     x = x + rms(h, net, prefix + "post_feedforward_layernorm")
     if setting(net, "per_layer_width") > 0:
         gate = activate(dense(x, net, prefix + "per_layer_input_gate"), net)
@@ -61,16 +64,15 @@ def self_attention(h: Tensor, net: Net, prefix: str, i: int, batch: Batch) -> Te
     return dense(attend(q, k, v, net, i, batch), net, prefix + "o_proj")
 
 
-def mixture(x: Tensor, net: Net, prefix: str) -> Tensor:
+def mixture(x: Tensor, net: Net, prefix: str, step: bool = False) -> Tensor:
     """The weighted sum of each token's most probable experts, [T, H]. The router and the experts have separate norms."""
     h = unit_rms(x, net) * param(net, prefix + "router.scale") * float(x.size(1) ** -0.5)
     probabilities = dense(h, net, prefix + "router.proj").softmax(-1)
     shares, chosen = probabilities.topk(int(setting(net, "experts_per_token")))
     # Each token gathers from its own row, so no index repeats and the backward pass sums in a fixed order.
     scales = param(net, prefix + "router.per_expert_scale").expand_as(probabilities).gather(1, chosen)
-    routed = route(rms(x, net, prefix + "pre_feedforward_layernorm_2"), chosen, net)
-    outputs = [gated_mlp(own.rows, own.net, prefix + "experts." + str(own.expert))[: own.tokens] for own in routed]
-    return combine(outputs, chosen, shares / shares.sum(-1, keepdim=True) * scales)
+    h, shares = rms(x, net, prefix + "pre_feedforward_layernorm_2"), shares / shares.sum(-1, keepdim=True) * scales
+    return gated_mixture(h, chosen, shares, net, prefix + "experts", probabilities.size(1), step)
 
 
 def unit_rms(x: Tensor, net: Net) -> Tensor:

@@ -4,7 +4,8 @@ from torch import Tensor
 
 from batch import Batch
 from blocks import activate, attend, heads, rms, rope
-from expert_routing import Routed, combine, route
+from expert_products import before_experts, expert_dense, expert_rows, is_step
+from expert_routing import Routed, combine, route, weighted_sum
 from tape import Net, dense, dense_transposed, lookup, setting
 
 
@@ -17,22 +18,34 @@ def layer(x: Tensor, net: Net, i: int, batch: Batch) -> Tensor:
     h = rms(x, net, prefix + "input_layernorm")
     q, k, v = [heads(dense(h, net, prefix + "self_attn." + name), net, i) for name in ["q_proj", "k_proj", "v_proj"]]
     h = attend(rope(q, net, i, batch), rope(k, net, i, batch), v, net, i, batch, prefix + "self_attn.sinks")
-    x = x + dense(h, net, prefix + "self_attn.o_proj")
-    h = rms(x, net, prefix + "post_attention_layernorm")
-    logits, chosen = dense(h, net, prefix + "mlp.router").topk(int(setting(net, "experts_per_token")))
-    outputs = [expert_mlp(own, prefix + "mlp.experts." + str(own.expert)) for own in route(h, chosen, net)]
-    return x + combine(outputs, chosen, logits.softmax(-1))
+    x = before_experts(x + dense(h, net, prefix + "self_attn.o_proj"), net)
+    return x + mixture(rms(x, net, prefix + "post_attention_layernorm"), net, prefix + "mlp.", is_step(batch))
 
 
 def finish(x: Tensor, net: Net, batch: Batch) -> Tensor:
     return rms(x, net, "model.norm")
 
 
+def mixture(x: Tensor, net: Net, prefix: str, step: bool) -> Tensor:
+    """The weighted sum of each token's most probable experts, [T, H]."""
+    scores, module = dense(x, net, prefix + "router"), prefix + "experts"
+    logits, chosen = scores.topk(int(setting(net, "experts_per_token")))
+    if x.is_cuda:
+        rows = expert_rows(chosen, scores.size(1), net, module, step)
+        gated = clamped_swiglu(expert_dense(x, rows, net, module, "gate_up_proj", transposed=True), net)
+        return weighted_sum(expert_dense(gated, rows, net, module, "down_proj", transposed=True), logits.softmax(-1))
+    outputs = [expert_mlp(own, module + "." + str(own.expert)) for own in route(x, chosen, net)]
+    return combine(outputs, chosen, logits.softmax(-1))
+
+
 def expert_mlp(own: Routed, module: str) -> Tensor:
-    """A clamped SwiGLU, (up + 1) gate sigmoid(alpha gate), whose gate and up projections alternate in one matrix."""
-    net = own.net
+    gated = clamped_swiglu(dense_transposed(own.rows, own.net, module + ".gate_up_proj"), own.net)
+    return dense_transposed(gated, own.net, module + ".down_proj")[: own.tokens]
+
+
+def clamped_swiglu(x: Tensor, net: Net) -> Tensor:
+    """(up + 1) gate sigmoid(alpha gate), of the clamped gate and up projections that alternate in x."""
     alpha, limit = setting(net, "swiglu_alpha"), setting(net, "swiglu_limit")
-    gate, up = dense_transposed(own.rows, net, module + ".gate_up_proj").unflatten(1, [-1, 2]).unbind(2)
+    gate, up = x.unflatten(1, [-1, 2]).unbind(2)
     # SiLU(alpha gate) / alpha, because the CPU kernels round an activation alike in any batch.
-    gated = activate(gate.clamp(max=limit) * alpha, net) * ((up.clamp(-limit, limit) + 1) / alpha)
-    return dense_transposed(gated, net, module + ".down_proj")[: own.tokens]
+    return activate(gate.clamp(max=limit) * alpha, net) * ((up.clamp(-limit, limit) + 1) / alpha)

@@ -5,6 +5,7 @@ from torch import Tensor
 
 from batch import Batch
 from blocks import gated_mlp, rms
+from expert_products import before_experts, is_step
 from qwen3_5 import gated_attention, gated_delta_net
 from qwen3_moe import mixture
 from tape import Net, dense, has, layer_setting, lookup
@@ -21,8 +22,9 @@ def layer(x: Tensor, net: Net, i: int, batch: Batch) -> Tensor:
         x = x + gated_delta_net(h, net, prefix + "linear_attn.", i, batch)
     else:
         x = x + gated_attention(h, net, prefix + "self_attn.", i, batch)
+    x = before_experts(x, net)
     h = rms(x, net, prefix + "post_attention_layernorm", 1.0)
-    routed = mixture(h, net, prefix + "mlp", int(layer_setting(net, "experts_per_token", i)))
+    routed = mixture(h, net, prefix + "mlp", int(layer_setting(net, "experts_per_token", i)), is_step(batch))
     return x + (routed + shared_expert(h, net, prefix + "mlp.shared_expert"))
 
 
