@@ -8,6 +8,7 @@ from torch import Tensor
 from attention import Runs
 from batch import cached_batch
 from cached import append_cache, prefill_cache, step_cache
+from expert_products import recorded_batches
 from key_pool import prompt_table
 from matrix import Matrix
 from network_heads import lm_head
@@ -77,5 +78,8 @@ def token_matrices(net: Net, frequencies: Tensor) -> List[Matrix]:
     for use in tape:
         if use.kind in ["dense", "transposed"] and use.x.numel() > 0:
             found.append(module_matrix(net, use.name[: -len(".weight")], use.kind))
+        elif use.kind == "experts":
+            for batch in recorded_batches(use)[1]:
+                found.extend([module_matrix(net, own, "transposed" if use.number > 0 else "dense") for own in batch.modules])
     found.append(lm_head(net).matrix)
     return found
