@@ -38,7 +38,7 @@ public record ModelCache(Path root, OptionalLong fixedBytes) {
     public static final String FOLDER = "waggle-hub";
 
     /** The variable that sets the limit. */
-    static final String LIMIT = "WAGGLE_MODEL_CACHE_SIZE";
+    public static final String LIMIT = "WAGGLE_MODEL_CACHE_SIZE";
 
     private static final Logger LOG = LoggerFactory.getLogger(ModelCache.class);
     private static final String LOCK = "lock";

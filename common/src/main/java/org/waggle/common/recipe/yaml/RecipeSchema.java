@@ -4,7 +4,6 @@ import java.lang.annotation.Annotation;
 import java.lang.reflect.AnnotatedElement;
 import java.lang.reflect.Method;
 import java.lang.reflect.RecordComponent;
-import java.util.Arrays;
 import java.util.Collection;
 import java.util.Collections;
 import java.util.List;
@@ -20,6 +19,7 @@ import org.waggle.common.data.Auto;
 import org.waggle.common.data.Choice;
 import org.waggle.common.data.Default;
 import org.waggle.common.data.Doc;
+import org.waggle.common.data.Records;
 import org.waggle.common.data.Shorthand;
 import org.waggle.common.message.Term;
 import org.waggle.common.recipe.AdapterRecipe;
@@ -118,8 +118,8 @@ public final class RecipeSchema {
     private static final ClassValue<List<Key>> KEYS = new ClassValue<>() {
         @Override
         protected List<Key> computeValue(Class<?> record) {
-            return Arrays.stream(record.getRecordComponents())
-                    .map(component -> new Key(component, Names.kebab(component.getName()), declarations(component)))
+            return Records.components(record).entrySet().stream()
+                    .map(named -> new Key(named.getValue(), named.getKey(), declarations(named.getValue())))
                     .toList();
         }
     };

@@ -23,6 +23,7 @@ import org.waggle.common.storage.UserEnvironment;
 import org.waggle.driver.cli.option.SparkOptions;
 import org.waggle.driver.observe.ObservedRun;
 import org.waggle.driver.spark.SparkSessions;
+import org.waggle.executor.hub.ModelCache;
 import org.waggle.service.page.ServerPage;
 import org.waggle.service.page.ServerToken;
 import org.waggle.service.run.RunService;
@@ -140,7 +141,7 @@ final class ServeCommand implements Callable<Integer> {
     /** Adds a server's defaults to the variables of its process. */
     static Map<String, String> variables(Map<String, String> given) {
         Map<String, String> variables = new TreeMap<>(given);
-        variables.putIfAbsent("WAGGLE_MODEL_CACHE_SIZE", "auto");
+        variables.putIfAbsent(ModelCache.LIMIT, "auto");
         return variables;
     }
 
