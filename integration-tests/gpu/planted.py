@@ -56,6 +56,12 @@ def call_a_known_function() -> None:
         known(square)
 
 
+def unmap_on_a_busy_gpu() -> None:
+    torch.cuda.memory._set_allocator_settings("expandable_segments:True")
+    torch.ones(1 << 23, device="cuda:1")
+    torch.cuda.empty_cache()
+
+
 heads = x.view(1, 1, 8, 8)
 observed = {
     "values are those of the CPU": torch.equal((x @ x).softmax(-1).cpu(), (host @ host).softmax(-1)),
@@ -79,5 +85,6 @@ faults = {
     "an upload of pageable memory in a capture": lambda: captured(lambda: x.copy_(host, non_blocking=True)),
     "an assignment of a number in a capture": lambda: captured(lambda: x.__setitem__((0, 0), 0)),
     "a result of unknown size in a capture": lambda: captured(lambda: x.nonzero()),
+    "unmapping memory of a GPU that nobody has waited for": unmap_on_a_busy_gpu,
 }
 print(json.dumps(observed | {name: error_of(action) for name, action in faults.items()}))

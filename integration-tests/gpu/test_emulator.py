@@ -28,6 +28,7 @@ FAULTS = {
     "an upload of pageable memory in a capture": "stream is capturing",
     "an assignment of a number in a capture": "stream is capturing",
     "a result of unknown size in a capture": "stream is capturing",
+    "unmapping memory of a GPU that nobody has waited for": "illegal memory access",
 }
 PROPERTIES = [
     "values are those of the CPU",

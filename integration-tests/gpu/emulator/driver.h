@@ -16,6 +16,12 @@ int emulator_launch();
 
 namespace emulator {
 
+constexpr int kMaxDevices = 16;
+
+// Whether a GPU has kernels that nobody has waited for.
+inline std::atomic<bool> is_busy[kMaxDevices];
+// After an illegal memory access, a process's kernels and waits all fail.
+inline std::atomic<bool> is_broken;
 inline thread_local cudaError_t last_error = cudaSuccess;
 inline std::atomic<uintptr_t> handles{1024};
 
@@ -28,6 +34,7 @@ cudaError_t create(Handle* handle) {
   return cudaSuccess;
 }
 
+int current_device();
 void open_context();
 cudaError_t synchronize();
 

@@ -27,6 +27,9 @@ namespace emulator {
 
 cudaError_t synchronize() {
   if (captured) return fail(cudaErrorStreamCaptureUnsupported);
+  if (takes_fault("illegal-access")) is_broken = true;
+  if (is_broken) return fail(cudaErrorIllegalAddress);
+  is_busy[current_device()] = false;
   open_context();
   counters.syncs++;
   note_once("sync", "");
@@ -42,6 +45,7 @@ extern "C" {
 
 int emulator_launch() {
   if (!dry) return emulator_missing("a kernel outside of an intercepted operator");
+  if (!captured) is_busy[current_device()] = true;
   counters.launches++;
   return 0;
 }
@@ -63,6 +67,7 @@ int __cudaPopCallConfiguration(dim3* grid, dim3* block, size_t* shared, cudaStre
 
 cudaError_t cudaLaunchKernel(const void*, dim3 grid, dim3 block, void**, size_t, cudaStream_t) {
   static const bool has_kernels = setting("KERNELS", 1);
+  if (is_broken) return fail(cudaErrorIllegalAddress);
   if (!has_kernels) return fail(cudaErrorNoKernelImageForDevice);
   const unsigned threads = block.x * block.y * block.z;
   if (!grid.x || !grid.y || !grid.z || grid.y > 65535 || grid.z > 65535 || !threads || threads > 1024) {
@@ -127,6 +132,7 @@ cudaError_t cudaGraphInstantiateWithFlags(cudaGraphExec_t* executable, cudaGraph
 }
 
 cudaError_t cudaGraphLaunch(cudaGraphExec_t executable, cudaStream_t) {
+  is_busy[current_device()] = true;
   counters.launches++;
   for (auto& work : *reinterpret_cast<Graph*>(executable)) work();
   return cudaSuccess;

@@ -19,6 +19,7 @@ class Gpus:
         values: without, nothing is computed and downloads give zeros, so that a model of real size costs little.
         capability: 70, 75, 80, 86, 89, 90 or 120.
         kernels: without, every launch fails as on a GPU that libtorch was not built for.
+        virtual_memory: without, the allocator's expandable segments fail, as on some virtual GPUs.
         tf32: without, Waggle is told to multiply in full float32, which can be compared closely with the CPU.
         graphs: builds and loads the CUDA graph extension.
     """
@@ -28,6 +29,7 @@ class Gpus:
     values: bool = True
     capability: int = 80
     kernels: bool = True
+    virtual_memory: bool = True
     tf32: bool = True
     graphs: bool = False
 
@@ -40,6 +42,7 @@ class Gpus:
             "VALUES": int(self.values),
             "CAPABILITY": self.capability,
             "KERNELS": int(self.kernels),
+            "VIRTUAL_MEMORY": int(self.virtual_memory),
         }
         variables = {f"CUDA_EMULATOR_{name}": str(value) for name, value in settings.items()} | driver_variables()
         if log:

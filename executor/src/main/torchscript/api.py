@@ -23,7 +23,7 @@ from model import Decoder, decoder
 from onednn import reordered
 from operands import add_copies, for_decoding, no_operands, only_head, with_scratch
 from optimizer import add_gradient, measure_gradient, update_shard
-from recording import begin_recording, end_recording, forget, replay
+from recording import begin_recording, end_recording, forget, prepare_recording, replay
 from reuse import keeping
 from sampling import Sampling, filter_scores, sample
 from scoring import scored, write_scores
@@ -401,6 +401,10 @@ def step(
     end_recording(recording)
     replay_step(recording, feed, out, recorded)
     return recording
+
+
+def prepare_capture(beside: Tensor) -> None:
+    prepare_recording(beside)
 
 
 def replay_step(recording: int, feed: Tensor, out: Tensor, recorded: Tensor) -> None:

@@ -7,6 +7,11 @@ import torch
 from torch import Tensor
 
 
+def prepare_recording(beside: Tensor) -> None:
+    """Precedes a capture on a tensor's GPU. No other thread may use any GPU meanwhile."""
+    torch.ops.waggle.prepare(beside.device)
+
+
 def begin_recording(cache: Tensor) -> int:
     """Captures this thread's kernels on the cache's GPU. They must have run before, and must not synchronize."""
     return torch.ops.waggle.begin(cache.device)

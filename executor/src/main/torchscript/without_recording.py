@@ -3,6 +3,10 @@
 from torch import Tensor
 
 
+def prepare_recording(beside: Tensor) -> None:
+    pass
+
+
 def begin_recording(cache: Tensor) -> int:
     return -1
 

@@ -51,8 +51,13 @@ public final class TaskGpus {
                 return inherited;
             }
             TaskContext task = TaskContext.get();
-            ResourceInformation gpu = task == null ? null : task.resourcesJMap().get("gpu");
-            return new Claim(gpu == null ? List.of() : List.of(gpu.addresses()), task == null ? 0 : task.partitionId());
+            if (task == null) {
+                return new Claim(List.of(), 0);
+            }
+            // Every task that computes on a GPU asks for it here.
+            BrokenGpu.watch(task);
+            ResourceInformation gpu = task.resourcesJMap().get("gpu");
+            return new Claim(gpu == null ? List.of() : List.of(gpu.addresses()), task.partitionId());
         }
 
         <R> Callable<R> around(Callable<R> work) {

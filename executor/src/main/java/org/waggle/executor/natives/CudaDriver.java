@@ -1,6 +1,5 @@
 package org.waggle.executor.natives;
 
-import com.sun.jna.Function;
 import com.sun.jna.NativeLibrary;
 import java.io.Serializable;
 import java.nio.charset.StandardCharsets;
@@ -8,6 +7,7 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.IntStream;
 
 /**
  * Detects GPUs by calling NVIDIA's driver directly. DJL uses the CUDA runtime library instead, which PyTorch's packages
@@ -18,6 +18,7 @@ public final class CudaDriver {
     private static final int NAME_BYTES = 256;
     private static final int CAPABILITY_MAJOR = 75;
     private static final int CAPABILITY_MINOR = 76;
+    private static final int VIRTUAL_MEMORY = 102;
 
     /** The environment variable that turns TF32 off if it is 0. */
     public static final String TF32 = "TORCH_ALLOW_TF32_CUBLAS_OVERRIDE";
@@ -32,10 +33,7 @@ public final class CudaDriver {
             ":4096:8",
             // Without TF32, products in float32 cannot use the tensor cores.
             TF32,
-            "1",
-            // Otherwise a model that is loaded into the memory of a freed KV cache keeps all of it from being reused.
-            "PYTORCH_CUDA_ALLOC_CONF",
-            "expandable_segments:True");
+            "1");
 
     private static final Found FOUND = found();
 
@@ -83,13 +81,17 @@ public final class CudaDriver {
     private static Found found() {
         try {
             NativeLibrary driver = NativeLibrary.getInstance(LIBRARY);
-            Function setenv = NativeLibrary.getProcess().getFunction("setenv");
-            defaults(System.getenv()).forEach((name, value) -> setenv.invokeInt(new Object[] {name, value, 0}));
+            defaults(System.getenv()).forEach(CudaDriver::setIfAbsent);
             int[] count = new int[1];
             boolean works = call(driver, "cuInit", 0) && call(driver, "cuDeviceGetCount", count);
             List<Gpu> gpus = new ArrayList<>();
             for (int i = 0; works && i < count[0]; i++) {
                 gpus.add(gpu(driver, i));
+            }
+            // Virtual GPUs may be unable to map memory. libtorch reads this variable when it first allocates.
+            if (IntStream.range(0, gpus.size()).allMatch(gpu -> attribute(driver, gpu, VIRTUAL_MEMORY) != 0)) {
+                // Otherwise a model that is loaded into a freed KV cache keeps all of it from being reused.
+                setIfAbsent("PYTORCH_CUDA_ALLOC_CONF", "expandable_segments:True");
             }
             return new Found(true, List.copyOf(gpus));
         } catch (UnsatisfiedLinkError e) {
@@ -97,23 +99,30 @@ public final class CudaDriver {
         }
     }
 
-    private static Gpu gpu(NativeLibrary driver, int number) {
-        int[] device = new int[1];
-        byte[] name = new byte[NAME_BYTES];
-        long[] bytes = new long[1];
-        call(driver, "cuDeviceGet", device, number);
-        call(driver, "cuDeviceGetName", name, NAME_BYTES, device[0]);
-        call(driver, "cuDeviceTotalMem_v2", bytes, device[0]);
-        String text = new String(name, StandardCharsets.UTF_8);
-        return new Gpu(text.substring(0, Math.max(0, text.indexOf('\0'))), bytes[0], capability(driver, device[0]));
+    private static void setIfAbsent(String variable, String value) {
+        NativeLibrary.getProcess().getFunction("setenv").invokeInt(new Object[] {variable, value, 0});
     }
 
-    private static int capability(NativeLibrary driver, int device) {
-        int[] major = new int[1];
-        int[] minor = new int[1];
-        call(driver, "cuDeviceGetAttribute", major, CAPABILITY_MAJOR, device);
-        call(driver, "cuDeviceGetAttribute", minor, CAPABILITY_MINOR, device);
-        return 10 * major[0] + minor[0];
+    private static Gpu gpu(NativeLibrary driver, int number) {
+        byte[] name = new byte[NAME_BYTES];
+        long[] bytes = new long[1];
+        call(driver, "cuDeviceGetName", name, NAME_BYTES, device(driver, number));
+        call(driver, "cuDeviceTotalMem_v2", bytes, device(driver, number));
+        String text = new String(name, StandardCharsets.UTF_8);
+        int capability = 10 * attribute(driver, number, CAPABILITY_MAJOR) + attribute(driver, number, CAPABILITY_MINOR);
+        return new Gpu(text.substring(0, Math.max(0, text.indexOf('\0'))), bytes[0], capability);
+    }
+
+    private static int device(NativeLibrary driver, int number) {
+        int[] handle = new int[1];
+        call(driver, "cuDeviceGet", handle, number);
+        return handle[0];
+    }
+
+    private static int attribute(NativeLibrary driver, int number, int attribute) {
+        int[] value = new int[1];
+        call(driver, "cuDeviceGetAttribute", value, attribute, device(driver, number));
+        return value[0];
     }
 
     private static boolean call(NativeLibrary driver, String function, Object... arguments) {

@@ -1,5 +1,6 @@
 package org.waggle.executor.natives;
 
+import ai.djl.engine.EngineException;
 import java.util.Optional;
 import java.util.stream.Stream;
 
@@ -41,9 +42,34 @@ public final class CudaErrors {
         if (mentions(reason, "CUBLAS_WORKSPACE_CONFIG")) {
             return Optional.of("unset CUBLAS_WORKSPACE_CONFIG, or set engine.deterministic: false");
         }
+        if (mentions(reason, "CUDA driver error: operation not supported")) {
+            return Optional.of("a virtual GPU may need PYTORCH_CUDA_ALLOC_CONF=expandable_segments:False");
+        }
         return mentions(reason, "busy or unavailable")
                 ? Optional.of("another process may hold the GPU exclusively; check nvidia-smi")
                 : Optional.empty();
+    }
+
+    /** Returns whether libtorch failed with an error after which every CUDA call of this process fails. */
+    public static boolean isFatal(Throwable failure) {
+        if (failure.getCause() != null) {
+            return isFatal(failure.getCause());
+        }
+        // libtorch reports CUDA's error codes only as their texts.
+        return failure instanceof EngineException
+                && mentions(
+                        reason(failure),
+                        "an illegal memory access",
+                        "an illegal instruction",
+                        "misaligned address",
+                        "device-side assert triggered",
+                        "unspecified launch failure",
+                        "launch timed out",
+                        "hardware stack error",
+                        "invalid program counter",
+                        "not supported on global/shared address space",
+                        "uncorrectable ECC error",
+                        "uncorrectable NVLink error");
     }
 
     private static boolean mentions(String reason, String... phrases) {

@@ -7,13 +7,6 @@ import org.junit.jupiter.api.Test;
 
 class CudaDriverTest {
     @Test
-    void segmentsAreExpandableUnlessTheUserConfiguresTheAllocator() {
-        assertThat(CudaDriver.defaults(Map.of())).containsEntry("PYTORCH_CUDA_ALLOC_CONF", "expandable_segments:True");
-        assertThat(CudaDriver.defaults(Map.of("PYTORCH_CUDA_ALLOC_CONF", "max_split_size_mb:64")))
-                .doesNotContainKey("PYTORCH_CUDA_ALLOC_CONF");
-    }
-
-    @Test
     void turningOffTf32AlsoCoversConvolutions() {
         assertThat(CudaDriver.defaults(Map.of("TORCH_ALLOW_TF32_CUBLAS_OVERRIDE", "0")))
                 .containsEntry("NVIDIA_TF32_OVERRIDE", "0");

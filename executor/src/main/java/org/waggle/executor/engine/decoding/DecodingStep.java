@@ -137,7 +137,8 @@ final class DecodingStep implements AutoCloseable {
     private Recording captured(Order order, PtNDArray out, PtNDManager scope) {
         PtNDArray places = places(order.rows());
         synchronized (CAPTURING) {
-            try {
+            try (TorchArguments arguments = new TorchArguments()) {
+                policy.engineScript().runAlone("prepare_capture", arguments.tensor(places));
                 return new Recording(call(order, out, places, scope), places);
             } catch (RuntimeException e) {
                 // A capture that stayed open, as after running out of memory, would make all later work fail.

@@ -13,6 +13,7 @@ import org.waggle.executor.engine.loaded.PolicyTensors;
 import org.waggle.executor.engine.loaded.TorchPolicy;
 import org.waggle.executor.engine.runtime.TorchArguments;
 import org.waggle.executor.engine.runtime.TorchRuntime;
+import org.waggle.executor.engine.runtime.TorchScript;
 
 /**
  * A policy that can open decoding sessions. It is the base class of both the Llama-like (tuned) and the general policy
@@ -61,18 +62,23 @@ public abstract class GeneratingPolicy extends TorchPolicy {
         return script().value(settings().decodingThreads(), "seeing_model", modelAndImages);
     }
 
+    /** Returns api.py, on the policy's device. */
+    protected TorchScript engineScript() {
+        return TorchRuntime.instance().script().on(settings().device());
+    }
+
     /** Calls a method of api.py on the decoding threads. */
     public void decode(String method, TorchArguments arguments) {
-        TorchRuntime.instance().script().run(settings().decodingThreads(), method, arguments);
+        engineScript().run(settings().decodingThreads(), method, arguments);
     }
 
     /** As {@link #decode}; the caller closes the result. */
     public IValue decodedValue(String method, TorchArguments arguments) {
-        return TorchRuntime.instance().script().value(settings().decodingThreads(), method, arguments);
+        return engineScript().value(settings().decodingThreads(), method, arguments);
     }
 
     /** As {@link #decode}; the returned tensors belong to the owner. */
     public List<PtNDArray> decoded(String method, TorchArguments arguments, PtNDManager owner) {
-        return TorchRuntime.instance().script().tensors(settings().decodingThreads(), method, arguments, owner);
+        return engineScript().tensors(settings().decodingThreads(), method, arguments, owner);
     }
 }

@@ -162,7 +162,7 @@ public final class Adapter {
                     .tensor(wholes)
                     .real(scale)
                     .integer(Tensors.dtypeCode(weights.precision()));
-            TorchRuntime.instance().script().run(threads, "adapt", arguments);
+            TorchRuntime.instance().script().on(manager.getDevice()).run(threads, "adapt", arguments);
         }
     }
 

@@ -1,5 +1,6 @@
 package org.waggle.executor.engine.runtime;
 
+import ai.djl.Device;
 import ai.djl.engine.EngineException;
 import ai.djl.ndarray.NDArray;
 import ai.djl.ndarray.NDList;
@@ -29,24 +30,31 @@ import org.waggle.executor.natives.CudaErrors;
  */
 public final class TorchScript {
     private static final String METHOD = "module_method:";
-    private static final EngineThreads THREADS = new EngineThreads();
+    private static final DeviceThreads THREADS = DeviceThreads.ofLibtorch();
     private static final Determinism DETERMINISM = Determinism.ofLibtorch();
 
     private final PtSymbolBlock script;
     private final Determinism.Algorithms algorithms;
+    private final Device device;
 
     public TorchScript(PtSymbolBlock script) {
-        this(script, Determinism.Algorithms.DEFAULT);
+        this(script, Determinism.Algorithms.DEFAULT, Device.cpu());
     }
 
-    private TorchScript(PtSymbolBlock script, Determinism.Algorithms algorithms) {
+    private TorchScript(PtSymbolBlock script, Determinism.Algorithms algorithms, Device device) {
         this.script = script;
         this.algorithms = algorithms;
+        this.device = device;
+    }
+
+    /** Returns the same script, with calls on a device's own threads. Whatever multiplies matrices on a GPU needs them. */
+    public TorchScript on(Device other) {
+        return other.equals(device) ? this : new TorchScript(script, algorithms, other);
     }
 
     /** Returns the same script, with calls that use libtorch's deterministic algorithms on a GPU. */
     public TorchScript deterministic() {
-        return new TorchScript(script, Determinism.Algorithms.DETERMINISTIC);
+        return new TorchScript(script, Determinism.Algorithms.DETERMINISTIC, device);
     }
 
     /**
@@ -54,7 +62,7 @@ public final class TorchScript {
      * model's forward pass. They run beside the backward passes of other lanes.
      */
     public TorchScript besideBackwardPasses() {
-        return new TorchScript(script, Determinism.Algorithms.EITHER);
+        return new TorchScript(script, Determinism.Algorithms.EITHER, device);
     }
 
     /** Calls a method of the script and discards the result. */
@@ -62,12 +70,19 @@ public final class TorchScript {
         value(threads, method, arguments).close();
     }
 
+    /** Like {@link #run}, while no other call of this process runs on any device. */
+    public void runAlone(String method, TorchArguments arguments) {
+        guarded(method, () -> THREADS.runAlone(device, () -> invoke(1, method, arguments))).close();
+    }
+
     /** Calls a method of the script without gradients; the caller closes what it returns. */
     public IValue value(int threads, String method, TorchArguments arguments) {
-        return guarded(method, () -> {
-            configure(threads);
-            return IValueUtils.runMethod(script, method, arguments.values());
-        });
+        return guarded(method, () -> THREADS.run(device, () -> invoke(threads, method, arguments)));
+    }
+
+    private IValue invoke(int threads, String method, TorchArguments arguments) {
+        configure(threads);
+        return IValueUtils.runMethod(script, method, arguments.values());
     }
 
     /** Calls a method of the script without gradients; the returned tensors belong to the manager. */
@@ -107,13 +122,13 @@ public final class TorchScript {
             NDList named = new NDList(inputs.size() + 1);
             named.add(marker);
             named.addAll(inputs);
-            return guarded(method, () -> {
+            return guarded(method, () -> THREADS.run(device, () -> {
                 configure(threads);
                 JniUtils.setGradMode(gradients);
                 return IValueUtils.forward(script, named, true).stream()
                         .map(PtNDArray.class::cast)
                         .toList();
-            });
+            }));
         }
     }
 
@@ -124,10 +139,10 @@ public final class TorchScript {
 
     private <T> T guarded(String method, Supplier<T> call) {
         try {
-            return DETERMINISM.with(algorithms, () -> THREADS.run(call));
+            return DETERMINISM.with(algorithms, call);
         } catch (EngineException e) {
             String reason = CudaErrors.reason(e);
-            Optional<String> fix = CudaErrors.remedy(reason);
+            Optional<String> fix = CudaErrors.isFatal(e) ? Optional.of("continue in a new process; if it happens again, run waggle doctor") : CudaErrors.remedy(reason);
             if (fix.isPresent()) {
                 throw new RunException(
                         FailureKind.RESOURCE, "Cannot use the GPU: %s (%s)".formatted(reason, fix.get()), e);

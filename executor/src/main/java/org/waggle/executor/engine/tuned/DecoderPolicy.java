@@ -22,7 +22,6 @@ import org.waggle.executor.engine.loaded.PolicyTensors;
 import org.waggle.executor.engine.loaded.WeightConvention;
 import org.waggle.executor.engine.runtime.Tensors;
 import org.waggle.executor.engine.runtime.TorchArguments;
-import org.waggle.executor.engine.runtime.TorchRuntime;
 import org.waggle.executor.engine.runtime.TorchScript;
 
 /** A policy on the tuned path: a Llama-like decoder with the hand-written backward pass of api.py. */
@@ -86,7 +85,7 @@ final class DecoderPolicy extends GeneratingPolicy {
 
     @Override
     protected TorchScript script() {
-        return TorchRuntime.instance().script();
+        return engineScript();
     }
 
     @Override

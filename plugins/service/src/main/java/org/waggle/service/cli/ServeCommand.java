@@ -22,6 +22,7 @@ import org.waggle.common.storage.Storage;
 import org.waggle.common.storage.UserEnvironment;
 import org.waggle.driver.cli.option.SparkOptions;
 import org.waggle.driver.observe.ObservedRun;
+import org.waggle.driver.spark.BrokenGpu;
 import org.waggle.driver.spark.SparkSessions;
 import org.waggle.executor.hub.ModelCache;
 import org.waggle.service.page.ServerPage;
@@ -105,6 +106,7 @@ final class ServeCommand implements Callable<Integer> {
         enter(home, context.hadoopConfiguration());
         RunService service = RunService.of(context);
         ServerPage.attach(context);
+        BrokenGpu.endLocalModeToo();
         // A second server on the same port must fail before it touches the first one's runs.
         int bound = server.start(context, settings.get(ADDRESS) + ":" + settings.get(PORT));
         service.recover();
