@@ -7,6 +7,7 @@ import java.util.List;
 import java.util.OptionalInt;
 import java.util.stream.IntStream;
 import org.waggle.common.data.SamplingSettings;
+import org.waggle.common.data.Seed;
 import org.waggle.common.data.TrainingSequence;
 import org.waggle.common.recipe.AdapterRecipe;
 import org.waggle.common.recipe.AdapterRecipe.Lora;
@@ -15,9 +16,12 @@ import org.waggle.common.spi.DecodingSession;
 import org.waggle.executor.engine.Activations;
 import org.waggle.executor.engine.AdapterLayout;
 import org.waggle.executor.engine.ComputeSettings;
+import org.waggle.executor.engine.DecodingSpec;
 import org.waggle.executor.engine.GpuMemory;
 import org.waggle.executor.engine.GradientAccumulator;
+import org.waggle.executor.engine.KvCache;
 import org.waggle.executor.engine.Padding;
+import org.waggle.executor.engine.Paging;
 import org.waggle.executor.engine.PrefillLimits;
 import org.waggle.executor.engine.TextShape;
 import org.waggle.executor.engine.TokenBatch;
@@ -28,6 +32,7 @@ import org.waggle.executor.model.QuantizedModels;
 import org.waggle.executor.policy.DummyModel;
 import org.waggle.executor.policy.ModelSpec;
 import org.waggle.executor.policy.OpenPolicy;
+import org.waggle.executor.sampler.ContinuousBatch;
 
 /**
  * A model of real size on a GPU, the engine's calls for given lengths, and the bytes that the plan reserves for each.
@@ -85,9 +90,13 @@ public final class GpuWorkload implements AutoCloseable {
 
     /** Returns the planned bytes of {@link #decode}, including the KV cache. */
     public double decodingBytes(int slots, int prompt, int longest) {
-        return memory.cache().cache(slots, longest)
-                + memory.decoding(slots, prompt, longest)
-                + weights.expanded(Activations.RECOMPUTED);
+        KvCache cache = leanCache(slots, longest);
+        return cache.bytes() + memory.decoding(cache, prompt) + weights.expanded(Activations.RECOMPUTED);
+    }
+
+    /** Returns the smallest cache that a plan gives these slots. */
+    private KvCache leanCache(int slots, int longest) {
+        return memory.cache(slots, longest, memory.cache(slots, longest, 0).leanMib(1));
     }
 
     /**
@@ -127,14 +136,16 @@ public final class GpuWorkload implements AutoCloseable {
 
     /** Returns a session with a prompt in every slot. */
     public DecodingSession session(int slots, int prompt, int longest) {
-        DecodingSession session = open.decoding(slots, longest);
+        long limit = leanCache(slots, longest).limit();
+        DecodingSession session = open.policy().session(new DecodingSpec(open.tokenizer(), slots, longest, limit));
         seat(session, prompt);
         return session;
     }
 
-    /** Samples a token for every slot. */
+    /** Samples a token for every slot that the cache has room for. */
     public void step(DecodingSession session, SamplingSettings sampling) {
-        session.step(all(session), new float[session.slots()], sampling);
+        int[] ready = Paging.of(session).map(pages -> pages.ready(all(session))).orElse(all(session));
+        session.step(ready, new float[ready.length], sampling);
     }
 
     /** Grows the KV cache to its full size, then refills and moves all slots, and samples with every filter. */
@@ -146,6 +157,25 @@ public final class GpuWorkload implements AutoCloseable {
                     all(session),
                     IntStream.range(0, slots).map(slot -> (slot + 1) % slots).toArray());
             seat(session, prompt);
+        }
+    }
+
+    /** Samples completions of these lengths in groups of eight, with a KV cache for a number of tokens. */
+    public void sample(int slots, int cachedTokens, int promptTokens, String lengths) {
+        long limit = cachedTokens * memory.cache().bytesPerToken();
+        int longest = spec.text().maxPositions();
+        try (DecodingSession session =
+                open.policy().session(new DecodingSpec(open.tokenizer(), slots, longest, limit))) {
+            ContinuousBatch batch = new ContinuousBatch(session);
+            String[] each = lengths.split(" ");
+            for (int i = 0; i < each.length; i++) {
+                int[] prompt = new int[promptTokens];
+                prompt[0] = i / 8;
+                var sequence = batch.open(prompt);
+                SamplingSettings settings = new SamplingSettings(1, 0, 1, 0, Integer.parseInt(each[i]));
+                sequence.next(new int[0], settings, new Seed(i), done -> sequence.close());
+            }
+            batch.run();
         }
     }
 
@@ -173,7 +203,7 @@ public final class GpuWorkload implements AutoCloseable {
     }
 
     private static int[] all(DecodingSession session) {
-        return IntStream.range(0, session.slots()).toArray();
+        return IntStream.range(0, Paging.of(session).map(Paging::allSlots).orElse(session.slots())).toArray();
     }
 
     @Override

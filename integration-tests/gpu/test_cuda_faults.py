@@ -22,6 +22,11 @@ def digits(completions, trainer_state, **columns):
 """
 
 
+def faulting(folder):
+    (folder / "reward.py").write_text(REWARD.format(folder=str(folder)))
+    return rl(phase={"steps": 3}, rewards={"digits": {"type": "trl", "file": str(folder / "reward.py"), "function": "digits"}})
+
+
 def test_lanes_capture_graphs_while_other_gpus_compute(capturing):
     recipe = rl(phase={"steps": 4}, sampler={"settings": {"max-tokens": 12}})
 
@@ -31,9 +36,7 @@ def test_lanes_capture_graphs_while_other_gpus_compute(capturing):
 
 
 def test_an_executor_exits_after_a_fatal_error_and_the_run_ends_with_the_same_weights(driver, tmp_path):
-    (tmp_path / "reward.py").write_text(REWARD.format(folder=str(tmp_path)))
-    reward = {"type": "trl", "file": str(tmp_path / "reward.py"), "function": "digits"}
-    recipe = rl(phase={"steps": 3}) | {"rewards": {"digits": reward}}
+    recipe = faulting(tmp_path)
 
     with cluster(driver, 1, 1, tmp_path) as executors:
         undisturbed = executors.train(recipe)
@@ -45,15 +48,13 @@ def test_an_executor_exits_after_a_fatal_error_and_the_run_ends_with_the_same_we
 
 
 def test_a_command_explains_a_fatal_error_in_one_line(tmp_path):
-    (tmp_path / "reward.py").write_text(REWARD.format(folder=str(tmp_path)))
-    reward = {"type": "trl", "file": str(tmp_path / "reward.py"), "function": "digits"}
     (tmp_path / "armed").touch()
 
     with (
         machine(Gpus(), tmp_path) as local,
         pytest.raises(AssertionError, match=r"(?s)exit code 4.*illegal memory access was encountered \(continue in a new"),
     ):
-        local.train(rl(phase={"steps": 3}) | {"rewards": {"digits": reward}})
+        local.train(faulting(tmp_path))
 
 
 @pytest.mark.parametrize(("variables", "code"), [({}, 0), ({"PYTORCH_CUDA_ALLOC_CONF": "expandable_segments:True"}, 4)])

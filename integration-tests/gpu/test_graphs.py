@@ -2,7 +2,9 @@
 
 import pytest
 
-from gpu.comparison import assert_consistent_in_bfloat16, assert_same_training
+from architectures.catalog import DECODERS, MODELS
+from gpu.comparison import GPU, assert_consistent_in_bfloat16, assert_same_training
+from gpu.models import reference
 from gpu.recipes import FILTERS, KL, LORA, QLORA, episodes, reward_model, rl
 
 LONGER = {"settings": {"max-tokens": 12}}
@@ -13,6 +15,7 @@ IN_FLOAT32 = {
     "QLoRA": lambda: rl(policy=QLORA, sampler=LONGER),
     "PPO with a reward model": lambda: rl("ppo", rewards={"model": reward_model("llama-classifier")}, sampler=LONGER),
     "episodes": lambda: episodes(model="qwen3-yarn"),
+    "the general path with recurrent state": lambda: rl(model="qwen3.5", sampler=LONGER),
 }
 IN_BFLOAT16 = {
     "full attention": lambda: rl(model="qwen3-yarn", policy=LORA, sampler=LONGER),
@@ -33,3 +36,13 @@ def test_a_run_with_graphs_trains_as_on_the_cpu(capturing, name):
 @pytest.mark.parametrize("name", IN_BFLOAT16)
 def test_flash_attention_in_a_graph_agrees_with_training(capturing, name):
     assert replays(assert_consistent_in_bfloat16(capturing, IN_BFLOAT16[name]())) > 0
+
+
+@pytest.mark.parametrize("name", {MODELS[name].model_type: name for name in reversed(list(DECODERS))}.values())
+def test_every_family_generates_the_same_text_with_and_without_graphs(capturing, computing, name):
+    options = ["--gpu", GPU, "--precision", "bfloat16", "--max-tokens", 8, "--temperature", 1]
+
+    replayed, eager = (each.execute("generate", reference(name), "1+2=", *options).succeeded() for each in (capturing, computing))
+
+    assert {call.launches for call in replayed.counts.of("replay_step").calls} == {1}
+    assert replayed.out == eager.out

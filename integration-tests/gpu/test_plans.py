@@ -93,8 +93,9 @@ def test_cuda_graphs_stay_within_the_plan_and_survive_running_out_of_memory(tmp_
     run.assert_ran_within_plan()
     assert run.engine("slots") == 256
     reserved = [call.reserved_bytes for call in run.outcome.counts.of("replay_step").calls]
-    assert len(reserved) == STEPS + 1
-    assert reserved[-1] == reserved[1] <= run.planned_bytes
+    # Of four tokens, the first is not fed, and the second is decoded without a graph.
+    assert len(reserved) == 2 * (STEPS + 1)
+    assert reserved[-1] == reserved[3] <= run.planned_bytes
     assert "the GPU is out of memory" in failed.text
     again.assert_ran_within_plan()
 

@@ -43,10 +43,11 @@ class Setup:
     micro_batch_tokens: int = 8192
     head_chunk_tokens: int = 1024
     gpu: int = 0
+    context: int | None = None
 
     @property
     def config(self) -> dict[str, object]:
-        config = SHAPES[self.shape]
+        config = SHAPES[self.shape] | ({"max_position_embeddings": self.context} if self.context else {})
         return config | {"n_layer" if "n_layer" in config else "num_hidden_layers": self.layers} if self.layers else config
 
     @contextmanager
@@ -110,6 +111,10 @@ class Workload:
     def rollout(self, slots: int, prompt: int, longest: int) -> Counts:
         """Decodes as `decoding` does, without the gradient, which a run frees between its updates."""
         return self._counts(lambda: self._java.decodeWithoutGradient(slots, prompt, longest))
+
+    def sample(self, slots: int, cached_tokens: int, prompt: int, lengths: list[int]) -> Counts:
+        """Samples completions of these lengths by continuous batching, in groups of eight."""
+        return self._counts(lambda: self._java.sample(slots, cached_tokens, prompt, " ".join(map(str, lengths))))
 
     def steps(self, count: int, slots: int, sampling: JavaObject) -> list[Counts]:
         """Returns the counts of each of a session's first steps."""

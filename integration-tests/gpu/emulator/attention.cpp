@@ -2,6 +2,8 @@
 
 #include <ATen/core/Tensor.h>
 
+#include "emulator.h"
+
 namespace {
 
 using at::Tensor;
@@ -80,8 +82,15 @@ Tensor undefined_like(const Tensor& x) { return x.new_full(x.sizes(), NAN, at::k
 
 Stack flash_forward(const Arguments& in) {
   const Tensor out = undefined_like(in["query"].toTensor()), log_sums = undefined_like(out.narrow(2, 0, 1));
+  const bool skips_page = in["seqused_k"].isTensor() && emulator::takes_fault("skipped-page");
   for (int64_t index = 0; index < sequences(in); index++) {
     const Sequence own{in, index};
+    // The kernel returns these values for a sequence without keys.
+    if (own.keys() == 0 || (skips_page && index == 0)) {
+      own.of_queries(out).zero_();
+      own.of_queries(log_sums).fill_(own.keys() == 0 ? INFINITY : -INFINITY);
+      continue;
+    }
     const Tensor scores = own.scores(), weights = scores.sub(scores.amax(-1, true)).exp_();
     own.of_queries(out).copy_(own.rounded(weights).matmul(own.key_floats("value")).div_(weights.sum(-1, true)));
     own.of_queries(log_sums).copy_(scores.logsumexp(-1, true));
@@ -109,6 +118,13 @@ Stack flash_backward(const Arguments& in) {
 
 bool emulator::is_attention(const std::string& name) {
   return name.rfind("_scaled_dot_product_", 0) == 0 || name.rfind("_flash_attention_", 0) == 0;
+}
+
+int64_t emulator::unread_bytes(const OperatorHandle& op, const Stack& arguments) {
+  const Arguments in{op, arguments};
+  if (!in["seqused_k"].isTensor()) return 0;
+  const Tensor keys = in["key"].toTensor();
+  return 2 * keys[0].nbytes() * (keys.size(0) - in["seqused_k"].toTensor().sum().item<int64_t>());
 }
 
 Stack emulator::attention(const OperatorHandle& op, const Stack& arguments) {

@@ -13,7 +13,7 @@ from adapters import add_adapter, by_matrix, joined_factors, replace_whole, whol
 from attention import unpack, unpack_runs
 from decoding import append_tokens, feed_tokens, next_tokens, prefill_pools, prefill_prompts
 from divergence import teacher_tensors
-from fixed_cache import like_cache
+from flash import has_flash
 from guidance import list_candidates, sample_biased
 from head import gradient_norms, head_logits, lm_head
 from key_pool import copy_ranges, empty_pool, is_pool
@@ -23,11 +23,12 @@ from model import Decoder, decoder
 from onednn import reordered
 from operands import add_copies, for_decoding, no_operands, only_head, with_scratch
 from optimizer import add_gradient, measure_gradient, update_shard
+from paged_cache import paging_error
 from recording import begin_recording, end_recording, forget, prepare_recording, replay
 from reuse import keeping
 from sampling import Sampling, filter_scores, sample
 from scoring import scored, write_scores
-from slots import copy_slots, empty_slots
+from slots import by_layer, copy_slots, empty_slots, has_rows
 from spans import unpack_spans
 from training import Gradients, all_weights, backward, forward, layers_forward
 from weights import cut, dtype
@@ -315,23 +316,23 @@ def append(
     cache: List[Tensor],  # a session's; must have room for the tokens
     tokens: Tensor,  # [2, T]: ids and positions, packed
     spans: Tensor,  # [n, 4]: see Span; tokens outside them are padding
-    table: Tensor,  # see attend_pool(); empty unless the cache has pools
+    tables: Dict[str, Tensor],  # see slots.py
     model: Decoder,
 ) -> None:
     """Prefills at an offset: adds tokens to slots, and replaces their last hidden states. No other slot changes."""
-    append_tokens(tokens, unpack_spans(spans), table, cache, model)
+    append_tokens(tokens, unpack_spans(spans), tables, cache, model)
 
 
-def empty_cache(prompts: List[Tensor], slots: int, tokens: int, fixed: bool) -> List[Tensor]:
+def empty_cache(prompts: List[Tensor], slots: int, tokens: int) -> List[Tensor]:
     """A session's cache for what a prefill returned; see slots.py."""
-    return [empty_slots(entry, slots, tokens, fixed) for entry in prompts]
+    return [empty_slots(entry, slots, tokens) for entry in prompts]
 
 
 def seat(cache: List[Tensor], prompts: List[Tensor], seats: Tensor, used: int) -> None:
     """Copies prompts seats[0], none longer than used, to the slots seats[1]."""
     seats = seats.to(device=cache[0].device, non_blocking=True)
     for source, target in zip(prompts, cache):
-        copy_slots(like_cache(source, target), target, seats, used)
+        copy_slots(source, target, seats, used)
 
 
 def move(cache: List[Tensor], rows: Tensor, used: int) -> None:
@@ -345,7 +346,7 @@ def slots_from(cache: List[Tensor], first: int) -> List[Tensor]:
     """Views of the cache without its first slots."""
     rest: List[Tensor] = []
     for entry in cache:
-        rest.append(entry if is_pool(entry) else entry[first:] if entry.dim() == 2 else entry[:, first:])
+        rest.append(entry if not has_rows(entry) else entry[first:] if entry.dim() == 2 else entry[:, first:])
     return rest
 
 
@@ -353,7 +354,7 @@ def grow(entry: Tensor, tokens: int) -> Tensor:
     """An entry of the cache with room for more tokens."""
     if entry.dim() == 2:
         return entry
-    out = empty_slots(entry, entry.size(1), tokens, False)
+    out = empty_slots(entry, entry.size(1), tokens)
     out[:, :, :, : entry.size(3)].copy_(entry)
     return out
 
@@ -377,8 +378,7 @@ def step(
     model: Decoder,
     used: int,  # no position from there on is read; unless it is 0, the slots whose keep is 0 are fed first
     runs: Tensor,  # [2, n]: see Runs; only a cache that grows needs them
-    table: Tensor,  # see attend_pool(); empty unless the cache has pools
-    flash: bool,  # see decode_into()
+    tables: Dict[str, Tensor],  # see slots.py
     ends: Tensor,  # see Sampling, as the next four
     filters: Tensor,
     temperature: float,
@@ -386,20 +386,18 @@ def step(
     filtered: bool,
     feed: Tensor,  # [5, R] for the first R slots: token, position, keep, too short, uniform
     out: Tensor,  # [4, R]: gets the tokens drawn, and what sample() says of them
-    recorded: Tensor,  # [9, R] on the GPU: where a recording finds feed and out; [0] to record nothing
 ) -> int:
-    """Feeds and draws a token for each slot. Returns the number of the recording, for replay_step()."""
+    """Feeds and draws a token for each slot.
+
+    If feed, out and the tables are on the GPU, it only records the step, and returns the number for replay_step().
+    """
+    recording = begin_recording(out) if out.is_cuda else -1
+    # float32 has all tokens and positions exactly.
+    fed = feed.to(device=cache[0].device, non_blocking=True)
     how = Sampling(ends, filters, temperature, greedy, filtered)
-    if recorded.size(0) == 0:
-        # The one transfer each way; float32 has all tokens and positions exactly.
-        fed = feed.to(device=cache[0].device, non_blocking=True)
-        out.copy_(next_tokens(fed, cache, used, unpack_runs(runs), table, flash, model, how))
-        return -1
-    fed, drawn = recorded.split([5, 4])
-    recording = begin_recording(cache[0])
-    drawn.copy_(next_tokens(fed, cache, used, unpack_runs(runs), table, flash, model, how))
-    end_recording(recording)
-    replay_step(recording, feed, out, recorded)
+    out.copy_(next_tokens(fed, cache, used, unpack_runs(runs), tables, model, how))
+    if out.is_cuda:
+        end_recording(recording)
     return recording
 
 
@@ -407,15 +405,55 @@ def prepare_capture(beside: Tensor) -> None:
     prepare_recording(beside)
 
 
-def replay_step(recording: int, feed: Tensor, out: Tensor, recorded: Tensor) -> None:
-    fed, drawn = recorded.split([5, 4])
-    fed.copy_(feed, non_blocking=True)
+def replay_step(recording: int, tensors: List[Tensor], recorded: List[Tensor]) -> None:
+    """tensors: a step's inputs, and last its output. recorded: those on the GPU that step() was given in their place."""
+    for source, target in zip(tensors[:-1], recorded[:-1]):
+        target.copy_(source, non_blocking=True)
     replay(recording)
-    out.copy_(drawn)
+    tensors[-1].copy_(recorded[-1])
 
 
 def forget_step(recording: int) -> None:
     forget(recording)
+
+
+# ---- pages: PagedCache, PagingCheck
+
+
+def layer_entries(entries: List[Tensor]) -> List[Tensor]:
+    return by_layer(entries)
+
+
+def empty_pages(prompts: List[Tensor], slots: int, sizes: Tensor) -> List[Tensor]:
+    """empty_cache() with pages, for the layer_entries() of a prefill. sizes [layers, 2]: the pages, and their tokens."""
+    left: List[List[int]] = sizes.tolist()
+    cache: List[Tensor] = []
+    for entry in prompts:
+        shape = [slots, entry.size(1)] if entry.dim() == 2 else left.pop(0) + [2 * entry.size(2) * entry.size(4)]
+        cache.append(entry.new_zeros(shape))
+    return cache
+
+
+def fill_pages(layers: List[Tensor], prompts: List[Tensor], copies: Tensor) -> None:
+    """Copies tokens of a prefill to pages. copies [n, 3]: the prompt, the position in it, and the place."""
+    rows, positions, places = copies.to(device=layers[0].device, non_blocking=True).unbind(1)
+    for source, pages in zip(prompts, layers):
+        pages.flatten(0, 1).index_copy_(0, places, source.permute(1, 3, 0, 2, 4)[rows, positions].flatten(1))
+
+
+def copy_pages(layers: List[Tensor], copies: Tensor) -> None:
+    """Copies the pages copies[0] to the pages copies[1]; all are read before any is written."""
+    copies = copies.to(device=layers[0].device, non_blocking=True)
+    for pages in layers:
+        pages.index_copy_(0, copies[1], pages.index_select(0, copies[0]))
+
+
+def takes_flash(head_size: int, beside: Tensor) -> bool:
+    return has_flash(head_size, beside.to(torch.bfloat16))
+
+
+def check_pages(q: Tensor, pages: Tensor, table: Tensor, positions: Tensor, window: int) -> float:
+    return paging_error(q.to(torch.bfloat16), pages.to(torch.bfloat16), table, positions, window)
 
 
 # ---- guided decoding: GuidedStep
@@ -426,13 +464,12 @@ def next_logits(
     model: Decoder,
     used: int,
     runs: Tensor,
-    table: Tensor,
-    flash: bool,
+    tables: Dict[str, Tensor],
     feed: Tensor,
 ) -> Tensor:
     """Feeds as step() does, and returns float32 logits [R, V] instead of sampling."""
     fed = feed.to(device=cache[0].device, non_blocking=True)
-    return head_logits(feed_tokens(fed, cache, used, unpack_runs(runs), table, flash, model), lm_head(model))
+    return head_logits(feed_tokens(fed, cache, used, unpack_runs(runs), tables, model), lm_head(model))
 
 
 def peek(logits: Tensor, temperature: float, named: Tensor, top: Tensor, named_logp: Tensor, entropy: Tensor) -> None:

@@ -1,4 +1,4 @@
-"""Attention and recurrent state on the decoding cache of the general path.
+"""Attention and recurrent state on the decoding cache.
 
 An architecture sees packed tokens [T, ...]: those of B prompts in a prefill, those of some spans in an append (spans.py),
 or one for each of B slots in a step. Every call of attend_cached() or slot_state() owns one cache entry. A prefill creates
@@ -13,6 +13,7 @@ from torch import Tensor
 
 from attention import Attention, Runs, cache_mask, prompt_attention, runs_attention
 from key_pool import attend_pool, attend_prompts
+from paged_cache import PageTables, attend_page_spans, attend_pages, is_paged, page_tables
 from spans import Span, attend_spans
 
 
@@ -32,6 +33,7 @@ class Cache(NamedTuple):
     prompts: Optional[Tensor]  # in a prefill that returns pools: see prompt_table()
     keys: Optional[Tensor]  # the table of attend_pool(), in a step or an append on pools
     fed: Tensor  # [n]: the tokens that keys describes; the others are padding or idle
+    pages: PageTables  # in a step or an append on pages
 
 
 def no_runs() -> Runs:
@@ -39,30 +41,32 @@ def no_runs() -> Runs:
     return Runs(none, none)
 
 
-def pool_keys(table: Tensor) -> Optional[Tensor]:
-    return table if table.size(0) > 0 else None
-
-
 def prefill_cache(valid: Tensor, to_rows: Tensor, from_rows: Tensor, prompts: Optional[Tensor]) -> Cache:
     entries: List[Tensor] = []
     masks: Dict[int, Tensor] = {}
     spans: List[Span] = []
-    none = to_rows[:0]
-    return Cache(True, valid, entries, to_rows, from_rows, none, valid.size(1), masks, spans, no_runs(), prompts, None, none)
+    tables: Dict[str, Tensor] = {}
+    none, length, pages = to_rows[:0], valid.size(1), page_tables(tables, valid)
+    return Cache(True, valid, entries, to_rows, from_rows, none, length, masks, spans, no_runs(), prompts, None, none, pages)
 
 
-def append_cache(entries: List[Tensor], spans: List[Span], positions: Tensor, table: Tensor) -> Cache:
+def append_cache(entries: List[Tensor], spans: List[Span], positions: Tensor, tables: Dict[str, Tensor]) -> Cache:
     masks: Dict[int, Tensor] = {}
-    valid, none, fed = positions.unsqueeze(0) >= 0, positions[:0], torch.arange(table.size(0))
-    return Cache(False, valid, entries, none, none, none, 0, masks, spans, no_runs(), None, pool_keys(table), fed)
+    valid, none, fed = positions.unsqueeze(0) >= 0, positions[:0], torch.arange(spans[-1].end)
+    keys, pages = tables.get("pool"), page_tables(tables, positions)
+    return Cache(False, valid, entries, none, none, none, 0, masks, spans, no_runs(), None, keys, fed, pages)
 
 
-def step_cache(entries: List[Tensor], positions: Tensor, advancing: Tensor, length: int, runs: Runs, table: Tensor) -> Cache:
+def step_cache(
+    entries: List[Tensor], positions: Tensor, advancing: Tensor, length: int, runs: Runs, tables: Dict[str, Tensor]
+) -> Cache:
     masks: Dict[int, Tensor] = {}
     spans: List[Span] = []
-    keys, none = pool_keys(table), positions[:0]
+    valid, none, keys, pages = advancing.unsqueeze(1), positions[:0], tables.get("pool"), page_tables(tables, positions)
     fed = none if keys is None else advancing.nonzero().squeeze(1)
-    return Cache(False, advancing.unsqueeze(1), entries, none, none, positions, length, masks, spans, runs, None, keys, fed)
+    # An idle row has no page for its next position.
+    written = positions * advancing if any([is_paged(entry) for entry in entries]) else positions
+    return Cache(False, valid, entries, none, none, written, length, masks, spans, runs, None, keys, fed, pages)
 
 
 def as_rows(x: Tensor, cache: Cache) -> Tensor:
@@ -111,10 +115,15 @@ def attend_cached(q: Tensor, k: Tensor, v: Tensor, cache: Cache, how: Attention)
         q, k, v = [as_rows(x, cache).transpose(1, 2) for x in [q, k, v]]
         cache.entries.append(torch.stack([k, v]))
         return as_tokens(prompt_attention(q, k, v, how), cache)
+    entry = cache.entries.pop(0)
+    if is_paged(entry) and len(cache.spans) > 0:
+        return attend_page_spans(q, k, v, entry, cache.pages, cache.spans, how)
+    if is_paged(entry):
+        return attend_pages(q, k, v, entry, cache.pages, cache.positions, how)
     if len(cache.spans) > 0:
-        return attend_spans(q, k, v, cache.entries.pop(0), cache.spans, how)
+        return attend_spans(q, k, v, entry, cache.spans, how)
     B, K, D = k.size()
-    keys, values = cache.entries.pop(0)[:, :B].unbind(0)
+    keys, values = entry[:, :B].unbind(0)
     index = cache.positions.view(B, 1, 1, 1).expand(B, K, 1, D)
     keys.scatter_(2, index, k.unsqueeze(2))
     values.scatter_(2, index, v.unsqueeze(2))

@@ -1,16 +1,17 @@
 """Generation with a cache of keys and values [2 layers, S slots, K, M places, D]: keys of layer i at 2 i, values at 2 i + 1.
 
-The CPU kernels use a pool for each layer instead (key_pool.py).
+The CPU kernels use a pool for each layer instead (key_pool.py), and GPUs mostly pages (paged_cache.py).
 """
 
-from typing import List, Optional, Tuple
+from typing import Dict, List, Optional, Tuple
 
 import torch
 from torch import Tensor
 
 from attention import Runs, cache_masks, layer_attention, prompt_attention, runs_attention
+from cached import append_cache, attend_cached, step_cache
 from cpu_kernels import has_kernels, kernel_rotate
-from fixed_cache import decode_into, layer_cache
+from gpu_decoding import decode_into
 from head import lm_head
 from key_pool import attend_pool, attend_prompts, is_pool, prompt_table
 from layers import head_norms, rms_norm, rotary_angles, rotate, scaled, swiglu
@@ -19,7 +20,8 @@ from model import Config, Decoder, Layer
 from products import plus_scaled
 from reuse import keep_input, keep_row
 from sampling import Sampling, sample_next
-from spans import Span, attend_spans, store_last
+from slots import by_layer
+from spans import Span, store_last
 
 
 def layer_heads(
@@ -102,18 +104,19 @@ def feed_pools(ids: Tensor, positions: Tensor, pools: List[Tensor], table: Tenso
     return rms_norm(x, model.norm, config.eps)
 
 
-def append_tokens(tokens: Tensor, spans: List[Span], table: Tensor, entries: List[Tensor], model: Decoder) -> None:
+def append_tokens(tokens: Tensor, spans: List[Span], tables: Dict[str, Tensor], entries: List[Tensor], model: Decoder) -> None:
     """Feeds packed tokens to the slots of a cache of any layout: see append() of api.py."""
     config, cache, last = model.config, entries[0], entries[-1]
     ids, positions = tokens.to(device=cache.device, non_blocking=True).unbind(0)
     if is_pool(cache):
-        store_last(last, feed_pools(ids, positions, entries, table, model), spans)
+        store_last(last, feed_pools(ids, positions, entries, tables["pool"], model), spans)
         return
+    layers = append_cache(by_layer(entries[:-1]), spans, positions, tables)
     x = scaled(torch.embedding(model.embeddings, ids).float(), config.embedding_scale)
     cos, sin = rotary_angles(positions, model.frequencies, config.rotary_scale)
     for i, w in enumerate(model.layers):
         q, k, v = layer_heads(x, w, config, i, cos, sin)
-        x = layer_output(x, attend_spans(q, k, v, layer_cache(cache, i), spans, layer_attention(config, i)), w, config)
+        x = layer_output(x, attend_cached(q, k, v, layers, layer_attention(config, i)), w, config)
     store_last(last, rms_norm(x, model.norm, config.eps), spans)
 
 
@@ -146,26 +149,27 @@ def decode_tokens(
 
 
 def feed_tokens(
-    feed: Tensor, entries: List[Tensor], used: int, runs: Runs, table: Tensor, flash: bool, model: Decoder
+    feed: Tensor, entries: List[Tensor], used: int, runs: Runs, tables: Dict[str, Tensor], model: Decoder
 ) -> Tensor:
     """Feeds the first R slots, and returns the hidden states [R, H] that predict their next tokens. See step()."""
     ids, positions, keep = feed[:3].long().unbind(0)
     cache, now = entries[0], entries[-1][: feed.size(1)]
     if used > 0 and is_pool(cache):
         fed = (keep == 0).nonzero().squeeze(1)
-        now.index_copy_(0, fed, feed_pools(ids.index_select(0, fed), positions.index_select(0, fed), entries, table, model))
+        hidden = feed_pools(ids.index_select(0, fed), positions.index_select(0, fed), entries, tables["pool"], model)
+        now.index_copy_(0, fed, hidden)
     elif used > 0:
-        if cache.dim() == 5:
+        if cache.dim() == 5 and not cache.is_cuda:
             hidden = decode_tokens(ids, positions, keep == 0, cache, used, runs, model)
         else:
-            hidden = decode_into(cache, ids, positions, used, flash, model)
+            hidden = decode_into(step_cache(by_layer(entries[:-1]), positions, keep == 0, used, runs, tables), ids, model)
         now.copy_(torch.where((keep > 0).unsqueeze(1), now, hidden))
     return now
 
 
 def next_tokens(
-    feed: Tensor, entries: List[Tensor], used: int, runs: Runs, table: Tensor, flash: bool, model: Decoder, how: Sampling
+    feed: Tensor, entries: List[Tensor], used: int, runs: Runs, tables: Dict[str, Tensor], model: Decoder, how: Sampling
 ) -> Tensor:
     """A step of the first R slots, without a wait for a GPU: see step()."""
-    now = feed_tokens(feed, entries, used, runs, table, flash, model)
+    now = feed_tokens(feed, entries, used, runs, tables, model)
     return sample_next(now, lm_head(model), feed[4], feed[3].long(), how)

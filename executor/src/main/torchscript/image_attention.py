@@ -16,6 +16,7 @@ from torch import Tensor
 from attention import Attention
 from blockwise import add_block_gradient, block_inputs, grouped, write_block
 from cached import Cache, attend_cached
+from paged_cache import is_paged, keys_at, span_places
 from query_blocks import QueryBlock
 from tape import Net
 
@@ -69,7 +70,7 @@ def attend_cached_images(q: Tensor, k: Tensor, v: Tensor, net: Net, cache: Cache
     causal = attend_cached(q, k, v, cache, how).float()
     seen = torch.zeros_like(causal)
     for block in image_blocks(net):
-        keys, values = stored_keys(entry, cache, block.rows_end - 1).float().unbind(0)
+        keys, values = stored_keys(entry, cache, block.rows_end - 1, how).float().unbind(0)
         queries = grouped(q, block, how.kv_heads).flatten(1, 2).float() * how.scale
         write_block(seen, block, (queries, keys, values), window_mask(block, keys.size(1), how.window, q), how)
     return with_images_replaced(causal, seen, net)
@@ -89,7 +90,7 @@ def image_key_spans(block: QueryBlock, window: int) -> List[Tuple[int, int]]:
     return [(block.rows_start, block.rows_end)]
 
 
-def stored_keys(entry: Tensor, cache: Cache, token: int) -> Tensor:
+def stored_keys(entry: Tensor, cache: Cache, token: int, how: Attention) -> Tensor:
     """In an append: the keys and values [2, K, N, D] of a packed token's sequence up to that token, from a layer's entry."""
     table = cache.keys
     if table is not None:
@@ -99,7 +100,10 @@ def stored_keys(entry: Tensor, cache: Cache, token: int) -> Tensor:
     while cache.spans[index].end <= token:
         index += 1
     span = cache.spans[index]
-    return entry[:, span.row, :, : span.offset + token - span.start + 1]
+    length = span.offset + token - span.start + 1
+    if is_paged(entry):
+        return keys_at(entry, span_places(entry, cache.pages, index, how)[:length], how)
+    return entry[:, span.row, :, :length]
 
 
 def window_mask(block: QueryBlock, count: int, window: int, beside: Tensor) -> Tensor:

@@ -16,6 +16,7 @@ from matrix import Matrix
 from network_decoding import append_tokens, feed_tokens, next_tokens, prefill_prompts, token_matrices
 from network_heads import lm_head, scored_rows, scores_backward, scores_forward, write_outputs
 from operands import Operands, for_decoding, without_copies
+from recording import begin_recording, end_recording
 from sampling import Sampling
 from scoring import scored
 from spans import unpack_spans
@@ -161,12 +162,12 @@ def append(
     cache: List[Tensor],
     tokens: Tensor,
     spans: Tensor,
-    table: Tensor,
+    tables: Dict[str, Tensor],
     net: Net,
     frequencies: Tensor,
 ) -> None:
     """Adds tokens to slots, and replaces their last hidden states."""
-    append_tokens(tokens, unpack_spans(spans), table, cache, net, frequencies)
+    append_tokens(tokens, unpack_spans(spans), tables, cache, net, frequencies)
 
 
 def step(
@@ -175,7 +176,7 @@ def step(
     frequencies: Tensor,
     used: int,  # 0 to sample without feeding
     runs: Tensor,
-    table: Tensor,
+    tables: Dict[str, Tensor],
     ends: Tensor,
     filters: Tensor,
     temperature: float,
@@ -183,11 +184,15 @@ def step(
     filtered: bool,
     feed: Tensor,
     out: Tensor,
-) -> None:
-    """Feeds and samples a token for each slot."""
+) -> int:
+    """Feeds and samples a token for each slot, or records that."""
+    recording = begin_recording(out) if out.is_cuda else -1
     fed = feed.to(device=frequencies.device, non_blocking=True)
     how = Sampling(ends, filters, temperature, greedy, filtered)
-    out.copy_(next_tokens(fed, cache, used, unpack_runs(runs), table, net, frequencies, how))
+    out.copy_(next_tokens(fed, cache, used, unpack_runs(runs), tables, net, frequencies, how))
+    if out.is_cuda:
+        end_recording(recording)
+    return recording
 
 
 def next_logits(
@@ -196,9 +201,9 @@ def next_logits(
     frequencies: Tensor,
     used: int,
     runs: Tensor,
-    table: Tensor,
+    tables: Dict[str, Tensor],
     feed: Tensor,
 ) -> Tensor:
     """Feeds as step() does, and returns float32 logits [R, V] instead of sampling."""
     fed = feed.to(device=frequencies.device, non_blocking=True)
-    return head_logits(feed_tokens(fed, cache, used, unpack_runs(runs), table, net, frequencies), lm_head(net))
+    return head_logits(feed_tokens(fed, cache, used, unpack_runs(runs), tables, net, frequencies), lm_head(net))

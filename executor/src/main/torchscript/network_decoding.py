@@ -1,6 +1,6 @@
 """Prefill, appends and decoding steps of any architecture: its forward pass, on the cache of cached.py."""
 
-from typing import List
+from typing import Dict, List
 
 import torch
 from torch import Tensor
@@ -38,22 +38,22 @@ def prefill_prompts(ids: Tensor, lengths: Tensor, pooled: bool, net: Net, freque
     return cache.entries
 
 
-def append_tokens(tokens: Tensor, spans: List[Span], table: Tensor, entries: List[Tensor], net: Net, frequencies: Tensor) -> None:
+def append_tokens(tokens: Tensor, spans: List[Span], tables: Dict[str, Tensor], entries: List[Tensor], net: Net, frequencies: Tensor) -> None:
     """Feeds packed tokens to slots, as append() of api.py does."""
     ids, positions = tokens.to(device=frequencies.device, non_blocking=True).unbind(0)
-    hidden = infer(net, cached_batch(net, frequencies, ids, positions, append_cache(entries[:-1], spans, positions, table)))
+    hidden = infer(net, cached_batch(net, frequencies, ids, positions, append_cache(entries[:-1], spans, positions, tables)))
     store_last(entries[-1], hidden, spans)
 
 
 def feed_tokens(
-    feed: Tensor, entries: List[Tensor], used: int, runs: Runs, table: Tensor, net: Net, frequencies: Tensor
+    feed: Tensor, entries: List[Tensor], used: int, runs: Runs, tables: Dict[str, Tensor], net: Net, frequencies: Tensor
 ) -> Tensor:
     """Feeds the first R slots unless used is 0, and returns the hidden states [R, H] that predict their next tokens."""
     ids, positions, keep = feed[:3].long().unbind(0)
     last = entries[-1][: feed.size(1)]
     if used > 0:
         advancing = keep == 0
-        cache = step_cache(entries[:-1], positions, advancing, used, runs, table)
+        cache = step_cache(entries[:-1], positions, advancing, used, runs, tables)
         # An idle slot may be full, and learned embeddings have no row for its next position.
         hidden = infer(net, cached_batch(net, frequencies, ids, positions * advancing, cache))
         assert len(cache.entries) == 0, "an architecture must use the same cache entries in every call"
@@ -62,10 +62,10 @@ def feed_tokens(
 
 
 def next_tokens(
-    feed: Tensor, entries: List[Tensor], used: int, runs: Runs, table: Tensor, net: Net, frequencies: Tensor, how: Sampling
+    feed: Tensor, entries: List[Tensor], used: int, runs: Runs, tables: Dict[str, Tensor], net: Net, frequencies: Tensor, how: Sampling
 ) -> Tensor:
     """One step of the first R slots, from feed [5, R] to out [4, R] as in step() of api.py."""
-    last = feed_tokens(feed, entries, used, runs, table, net, frequencies)
+    last = feed_tokens(feed, entries, used, runs, tables, net, frequencies)
     return sample_next(last, lm_head(net), feed[4], feed[3].long(), how)
 
 

@@ -35,6 +35,7 @@ public record Network(
         @Nullable ImageInput images)
         implements ModelDefinition {
     private static final int MOST_LAYERS = 1 << 12;
+    private static final String STATIC_DECODING = "decoding.static";
 
     /** Replaces the substring {@code stored} of a weight's name with {@code inScript}. */
     public record Alias(String stored, String inScript) implements Serializable {}
@@ -77,6 +78,11 @@ public record Network(
     /** Returns the same decoder, able to read images. */
     public Network reading(ImageInput input) {
         return new Network(script, vocabulary, hidden, maxPositions, outer, layers, head, aliases, input);
+    }
+
+    /** Returns whether the network has declared {@link Builder#staticDecoding}. */
+    public boolean decodesStatically() {
+        return outer.settings().containsKey(STATIC_DECODING);
     }
 
     /** Returns the declared weights: the outer ones, then each layer's. */
@@ -128,6 +134,15 @@ public record Network(
         /** Adds an {@link Alias}, so that families that differ only in names can share a script. */
         public Builder alias(String stored, String inScript) {
             aliases.add(new Alias(stored, inScript));
+            return this;
+        }
+
+        /**
+         * Lets GPUs decode with a paged KV cache and CUDA graphs. Each layer with attention must then call {@code attend} once,
+         * and a decoding step must neither read a tensor's values on the host nor copy a tensor from there.
+         */
+        public Builder staticDecoding() {
+            outer.setting(STATIC_DECODING, 1);
             return this;
         }
 

@@ -49,6 +49,12 @@ public record EngineRecipe(
         @Doc("Generation batch size: sequences decoded concurrently per rollout lane. The KV cache grows with it.")
         int slots,
 
+        @Later
+        @Default("0")
+        @Doc("Limit on a rollout lane's KV cache on a GPU, in MiB. When it is full, sequences wait; four always fit. 0 gives"
+                + " every slot room for the longest sequence or, if slots is auto, as much of that as fits.")
+        int kvCacheMib,
+
         @Auto(Choice.MICRO_BATCH)
         @Doc("Micro-batch size for gradient accumulation, in tokens per forward and backward pass. A shared prompt"
                 + " counts once.")
@@ -112,6 +118,7 @@ public record EngineRecipe(
         Check.that(threadsPerRolloutLane >= 1, "threads-per-rollout-lane", threadsPerRolloutLane, "must be >= 1");
         Check.that(shards >= 1, "shards", shards, "must be >= 1");
         Check.that(slots >= 4, "slots", slots, "must be >= 4: fewer rows round differently");
+        Check.that(kvCacheMib >= 0, "kv-cache-mib", kvCacheMib, "must be >= 0");
         Check.that(microBatchTokens >= 1, "micro-batch-tokens", microBatchTokens, "must be >= 1");
         Check.that(headChunkTokens >= 1, "head-chunk-tokens", headChunkTokens, "must be >= 1");
         Check.that(componentTimeoutSeconds >= 1, "component-timeout-seconds", componentTimeoutSeconds, "must be >= 1");

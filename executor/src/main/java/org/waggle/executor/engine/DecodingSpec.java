@@ -9,8 +9,14 @@ import org.waggle.executor.tokenizer.Tokenizer;
  * @param tokenizer decodes tokens and defines those that end a sequence
  * @param slots number of sequences decoded at once, at least 1
  * @param maxLength longest prompt plus completion, at most the context length
+ * @param cacheLimit see {@link KvCache#limit}; it applies only on a GPU
  */
-public record DecodingSpec(Tokenizer tokenizer, int slots, int maxLength) implements SessionSpec<DecodingSession> {
+public record DecodingSpec(Tokenizer tokenizer, int slots, int maxLength, long cacheLimit) implements SessionSpec<DecodingSession> {
+
+    /** Gives every slot room for its full length. */
+    public DecodingSpec(Tokenizer tokenizer, int slots, int maxLength) {
+        this(tokenizer, slots, maxLength, KvCache.NO_LIMIT);
+    }
     @Override
     public Class<DecodingSession> type() {
         return DecodingSession.class;

@@ -23,6 +23,9 @@ public final class GpuMemory {
     /** The largest head that FlashAttention takes. Must match {@code has_flash} in flash.py. */
     private static final int FLASH_HEAD_SIZE = 256;
 
+    /** The most sequences of a call of FlashAttention. */
+    private static final long FLASH_GRID = 65_535;
+
     /** At least as many streaming multiprocessors as any supported GPU has. */
     private static final long MULTIPROCESSORS = 192;
 
@@ -90,6 +93,11 @@ public final class GpuMemory {
         return cache;
     }
 
+    /** Returns the KV cache of a session, assuming that the GPU has FlashAttention. */
+    public KvCache cache(int slots, int tokens, int limitMib) {
+        return new KvCache(cache, cache.isPaged(precision), slots, tokens, limitMib * KvCache.MIB);
+    }
+
     /**
      * Returns an estimate, not a bound, for a model that saves {@code bytesPerToken} of activations for its backward
      * pass.
@@ -144,19 +152,20 @@ public final class GpuMemory {
      * tokens and decoding steps.
      *
      * @param promptTokens length of the longest prompt
-     * @param tokens length of the longest prompt plus completion
      */
-    public long decoding(int slots, int promptTokens, int tokens) {
+    public long decoding(KvCache session, int promptTokens) {
+        int slots = session.slots();
+        int tokens = session.tokens();
         long rows = Padding.rows(slots);
         long perToken = layers.inference() + 2 * stream() + INDICES;
-        // A part of the prompts has its own cache, which is transposed once. Masked attention reads 128 queries at
+        // A part of the prompts has its own cache, which is copied once. Masked attention reads 128 queries at
         // once.
         long prefill = PrefillLimits.maxPrefillTokens(slots, promptTokens)
                         * (perToken + attention(128) + 2 * cache.bytesPerToken())
                 + 2 * rows * cache.bytesPerSlot();
         long step = rows * (perToken + stepRow());
-        // One layer of the cache is copied when it grows, or as float32 under a soft cap; several when slots move.
-        long layer = rows * Padding.cache(tokens + 1) * FLOAT * (layers.keyWidth() * 2 + 4L * layers.heads());
+        long layer = Math.max(rowAttention(session), pagedAttention(session));
+        // Several layers are copied when slots move.
         long moved = Math.min(cache.cache(slots, tokens), TEMPORARY_VALUES * precision.bytes());
         // An append attends, and updates recurrent state, for one span at a time.
         long append = PrefillLimits.maxAppendTokens(slots, tokens) * perToken
@@ -169,17 +178,48 @@ public final class GpuMemory {
      * Returns an upper bound on the pool in which a session's CUDA graphs keep the temporary tensors of a step. Nothing
      * else can use that memory, so it comes on top of {@link #decoding}.
      */
-    public long graphPool(int slots, int tokens) {
+    public long graphPool(KvCache session) {
         long step = layers.inference() + 2 * stream() + INDICES + stepRow();
-        // In bfloat16, a graph uses FlashAttention, which neither copies a layer of the cache nor stores scores.
-        long layer = Padding.cache(tokens + 1) * FLOAT * (layers.keyWidth() * 2 + 4L * layers.heads());
-        return Padding.rows(slots) * (step + (precision == Precision.BFLOAT16 ? 0 : layer)) + experts.stacks();
+        return Padding.rows(session.slots()) * step + (session.isPaged() ? pagedAttention(session) : rowAttention(session)) + experts.stacks();
     }
 
     /** Returns a step's bytes per sequence for its experts or for sampling, which do not run together. */
     private long stepRow() {
         // Sampling with top-p sorts the logits, which takes int64 indices and a workspace.
         return Math.max(experts.stepRow(), 14 * FLOAT * widths.vocabulary());
+    }
+
+    /** Returns the bytes of a step's attention without pages: one layer of the cache as float32, and its scores. */
+    private long rowAttention(KvCache session) {
+        return (long) Padding.rows(session.wholeSlots()) * Padding.cache(session.tokens() + 1) * unfusedKey();
+    }
+
+    /** Returns the bytes of a step's attention on pages: a query and a result for each page, and any copies of pages. */
+    private long pagedAttention(KvCache session) {
+        if (!session.isPaged()) {
+            return 0;
+        }
+        PageLayout layout = PageLayout.of(0, session.tokens());
+        long rows = Padding.rows(session.slots());
+        long reads = rows * layout.pages(session.tokens());
+        long pair = 2 * layers.keyWidth() * precision.bytes();
+        long gathered = cache.staticLayers().stream()
+                .filter(layer -> layer.softCap() > 0 || !hasFlash(layer.headSize()) || reads > FLASH_GRID)
+                .mapToLong(layer -> Math.max(session.slotTokens(), TEMPORARY_VALUES / (2L * layer.keyWidth())))
+                .max()
+                .orElse(0);
+        return reads * layers.heads() * FLOAT * (layers.headSize() + 4L)
+                + rows * layout.pageTokens() * pair
+                + Math.min(gathered, rows * session.slotTokens()) * (2 * pair + unfusedKey());
+    }
+
+    /** Must match {@code has_flash} in flash.py. */
+    private static boolean hasFlash(int headSize) {
+        return headSize % 8 == 0 && (headSize <= 192 || headSize == FLASH_HEAD_SIZE);
+    }
+
+    private long unfusedKey() {
+        return FLOAT * (layers.keyWidth() * 2 + 4L * layers.heads());
     }
 
     private long stream() {

@@ -1,8 +1,11 @@
 package org.waggle.executor.natives;
 
 import ai.djl.engine.EngineException;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.stream.Stream;
+import org.waggle.common.failure.FailureKind;
+import org.waggle.common.failure.RunException;
 
 /** Explains the errors that libtorch raises when its build, the NVIDIA driver and the GPU do not fit together. */
 public final class CudaErrors {
@@ -50,13 +53,22 @@ public final class CudaErrors {
                 : Optional.empty();
     }
 
+    /** Returns the error to show the user, if libtorch failed because it cannot use the GPU. */
+    public static Optional<RunException> explain(Throwable failure) {
+        Optional<String> advice = isFatal(failure)
+                ? Optional.of("continue in a new process; if it happens again, run waggle doctor")
+                : remedy(reason(failure)).filter(any -> isOfLibtorch(failure));
+        return advice.map(text -> new RunException(FailureKind.RESOURCE, "Cannot use the GPU: %s (%s)".formatted(reason(failure), text), failure));
+    }
+
+    private static boolean isOfLibtorch(Throwable failure) {
+        return Stream.iterate(failure, Objects::nonNull, Throwable::getCause).anyMatch(EngineException.class::isInstance);
+    }
+
     /** Returns whether libtorch failed with an error after which every CUDA call of this process fails. */
     public static boolean isFatal(Throwable failure) {
-        if (failure.getCause() != null) {
-            return isFatal(failure.getCause());
-        }
         // libtorch reports CUDA's error codes only as their texts.
-        return failure instanceof EngineException
+        return isOfLibtorch(failure)
                 && mentions(
                         reason(failure),
                         "an illegal memory access",

@@ -4,6 +4,7 @@ import java.nio.IntBuffer;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.waggle.common.data.Problem;
@@ -11,6 +12,7 @@ import org.waggle.common.data.SamplingSettings;
 import org.waggle.common.spi.DecodingSession;
 import org.waggle.common.spi.Sampler;
 import org.waggle.executor.engine.ImageIds;
+import org.waggle.executor.engine.Paging;
 import org.waggle.executor.engine.Policy.ShownImages;
 import org.waggle.executor.image.ProblemImages;
 
@@ -18,7 +20,7 @@ import org.waggle.executor.image.ProblemImages;
  * A session that shows its policy the images of the prompts being prefilled. Only those are embedded at a time, so the
  * memory grows with the slots, and not with the requests.
  */
-final class ImageSession implements DecodingSession {
+final class ImageSession implements DecodingSession, Paging.Source {
     private final OpenPolicy policy;
     private final DecodingSession session;
 
@@ -71,6 +73,11 @@ final class ImageSession implements DecodingSession {
     @Override
     public void seat(Prefix prefix, int[] rows, int[] slots) {
         session.seat(((ShownPrefix) prefix).prefix(), rows, slots);
+    }
+
+    @Override
+    public Optional<Paging> paging() {
+        return Paging.of(session);
     }
 
     @Override

@@ -136,6 +136,6 @@ public interface MediaShape extends ModelShape {
      */
     @Override
     default DecodingMemory decodingMemory(Precision precision) {
-        return new DecodingMemory(0, bytesPerStep() / 4, 0);
+        return new DecodingMemory(0, bytesPerStep() / 4, 0, List.of());
     }
 }

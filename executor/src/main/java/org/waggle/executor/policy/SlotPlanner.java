@@ -2,17 +2,20 @@ package org.waggle.executor.policy;
 
 import java.io.Serializable;
 import java.util.List;
+import java.util.function.BiFunction;
 import java.util.function.Function;
 import java.util.function.IntFunction;
 import java.util.function.IntPredicate;
 import org.waggle.common.data.Precision;
 import org.waggle.common.failure.Check;
+import org.waggle.common.recipe.EngineRecipe;
 import org.waggle.common.spi.DecodingSession;
 import org.waggle.common.spi.Sampler;
+import org.waggle.executor.engine.DecodingSpec;
 import org.waggle.executor.engine.GpuMemory;
+import org.waggle.executor.engine.KvCache;
 import org.waggle.executor.engine.ModelShape;
 import org.waggle.executor.engine.Padding;
-import org.waggle.executor.engine.tuned.DecoderShape;
 import org.waggle.executor.image.ProblemImages;
 
 /**
@@ -20,10 +23,11 @@ import org.waggle.executor.image.ProblemImages;
  * the GPU's total memory, never on what happens to be free. A run makes it once, and stores it as {@code engine.slots};
  * everything else makes it for each session, from the lengths at hand.
  *
- * @param min the slots that are taken even if they may not fit, since the sizes are upper bounds
+ * @param min the slots that get their full length even if they may not fit, since the sizes are upper bounds
  * @param precision the type of the model's weights and KV cache
+ * @param cacheMib the limit on the KV cache that a run has stored; 0 to choose one with the slots
  */
-public record SlotPlanner(int min, int max, Precision precision, GpuShare share) implements Serializable {
+public record SlotPlanner(int min, int max, Precision precision, GpuShare share, int cacheMib) implements Serializable {
     /** The value of a {@code slots} setting that leaves the choice to the planner. */
     public static final int AUTO = 0;
 
@@ -63,6 +67,19 @@ public record SlotPlanner(int min, int max, Precision precision, GpuShare share)
      */
     public record Demand(int sequences, int promptTokens, int tokens) {}
 
+    /** The sizes of a session, and the GPU memory that it takes. */
+    private record Plan(int slots, int cacheMib, long bytes) {}
+
+    /** Creates a planner that also chooses the size of the KV cache. */
+    public SlotPlanner(int min, int max, Precision precision, GpuShare share) {
+        this(min, max, precision, share, 0);
+    }
+
+    /** Returns a planner that takes the slots and the KV cache of a run. */
+    public static SlotPlanner fixed(EngineRecipe engine) {
+        return new SlotPlanner(engine.slots(), engine.slots(), engine.precision(), GpuShare.NONE, engine.kvCacheMib());
+    }
+
     /** Returns a planner that always takes this many slots, for work whose memory is already planned. */
     public static SlotPlanner fixed(int slots) {
         return new SlotPlanner(slots, slots, Precision.FLOAT32, GpuShare.NONE);
@@ -94,29 +111,43 @@ public record SlotPlanner(int min, int max, Precision precision, GpuShare share)
 
     /** Returns this planner for a sampler that cannot work with fewer slots. */
     public SlotPlanner atLeast(int slots) {
-        return new SlotPlanner(Math.max(min, slots), Math.max(max, slots), precision, share);
+        return new SlotPlanner(Math.max(min, slots), Math.max(max, slots), precision, share, cacheMib);
     }
 
     /** Returns the slots of a session; at least 1. */
     public int slots(ModelShape shape, Demand demand) {
-        return slots(shape, demand, 0);
+        return plan(shape, demand, 0).slots();
     }
 
-    private int slots(ModelShape shape, Demand demand, long otherBytes) {
-        // The KV cache has a row for every slot, used or not.
+    /** Takes the most slots that fit with a lean KV cache, and gives that cache the remaining memory. */
+    private Plan plan(ModelShape shape, Demand demand, long otherBytes) {
+        // Each slot takes memory, used or not.
         int useful = Math.max(1, Math.min(max, demand.sequences()));
-        return largest(
-                Math.min(min, useful), useful, slots -> bytes(shape, slots, demand) + otherBytes <= share.taskBytes());
+        if (share.equals(GpuShare.NONE)) {
+            return new Plan(useful, cacheMib, 0);
+        }
+        GpuMemory memory = shape.gpuMemory(precision);
+        IntFunction<KvCache> unlimited = count -> memory.cache(count, demand.tokens(), 0);
+        BiFunction<Integer, Integer, Plan> plan = (count, mib) -> {
+            KvCache cache = memory.cache(count, demand.tokens(), mib);
+            return new Plan(count, mib, cache.bytes() + workingBytes(shape, memory, cache, demand.promptTokens()) + otherBytes);
+        };
+        int slots = largest(Math.min(min, useful), useful, count -> fits(plan.apply(count, unlimited.apply(count).leanMib(min))));
+        KvCache cache = unlimited.apply(slots);
+        return plan.apply(slots, KvCache.fittingMib(cache.leanMib(min), cache.fullMib(), mib -> fits(plan.apply(slots, mib))));
     }
 
-    /** Calls a function with the slots of a session, while the task has the GPU memory for it. */
+    private boolean fits(Plan plan) {
+        return plan.bytes() <= share.taskBytes();
+    }
+
+    /** Calls a function with the slots of a session without a KV cache, while the task has the GPU memory for it. */
     public <R> R withSlots(ModelShape shape, Demand demand, IntFunction<R> work) {
-        return withSlots(shape, demand, 0, work);
+        return inTurn(plan(shape, demand, 0), plan -> work.apply(plan.slots()));
     }
 
-    private <R> R withSlots(ModelShape shape, Demand demand, long otherBytes, IntFunction<R> work) {
-        int slots = slots(shape, demand, otherBytes);
-        return share.inTurn(bytes(shape, slots, demand) + otherBytes, () -> work.apply(slots));
+    private <R> R inTurn(Plan plan, Function<Plan, R> work) {
+        return share.inTurn(plan.bytes(), () -> work.apply(plan));
     }
 
     /** Calls a function with a decoding session that can read the requests' images, and closes the session. */
@@ -127,30 +158,22 @@ public record SlotPlanner(int min, int max, Precision precision, GpuShare share)
                 && requests.stream().map(Sampler.Request::problem).anyMatch(ProblemImages::any);
         long tower =
                 loadsTower ? ImageTower.gpuBytes(policy.prompts().processor().vision(), precision) : 0;
-        return withSlots(policy.spec().shape(), demand, tower, slots -> {
-            try (DecodingSession session = policy.decoding(slots, demand.tokens())) {
+        return inTurn(plan(policy.spec().shape(), demand, tower), plan -> {
+            DecodingSpec spec = new DecodingSpec(policy.tokenizer(), plan.slots(), demand.tokens(), plan.cacheMib() * KvCache.MIB);
+            try (DecodingSession session = policy.policy().session(spec)) {
                 return work.apply(ImageSession.of(policy, session, requests));
             }
         });
     }
 
-    private long bytes(ModelShape shape, int slots, Demand demand) {
-        if (share.equals(GpuShare.NONE)) {
-            return 0;
-        }
-        GpuMemory memory = shape.gpuMemory(precision);
-        return memory.cache().cache(slots, demand.tokens())
-                + workingBytes(shape, memory, new Demand(slots, demand.promptTokens(), demand.tokens()));
-    }
-
-    /** Returns an upper bound on the GPU bytes of a session besides its cache, with a slot for each sequence. */
-    public static long workingBytes(ModelShape shape, GpuMemory memory, Demand demand) {
+    /** Returns an upper bound on the GPU bytes of a session besides its cache, given the length of its longest prompt. */
+    public static long workingBytes(ModelShape shape, GpuMemory memory, KvCache cache, int promptTokens) {
         if (shape instanceof MediaShape) {
             return 0;
         }
         // Counted even without the extension, because a run keeps its slots if that is installed later.
-        long graphs = shape instanceof DecoderShape ? memory.graphPool(demand.sequences(), demand.tokens()) : 0;
-        return memory.decoding(demand.sequences(), demand.promptTokens(), demand.tokens()) + graphs;
+        long graphs = cache.memory().isStatic() ? memory.graphPool(cache) : 0;
+        return memory.decoding(cache, promptTokens) + graphs;
     }
 
     /**

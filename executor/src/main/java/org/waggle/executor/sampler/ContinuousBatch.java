@@ -1,6 +1,7 @@
 package org.waggle.executor.sampler;
 
 import java.util.ArrayDeque;
+import java.util.Arrays;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Objects;
@@ -11,7 +12,7 @@ import org.waggle.common.spi.DecodingSession;
 
 /**
  * Continuous batching (Yu et al., Orca, OSDI 2022): a closed sequence frees its slot for the next one at once, and the
- * prompt of a group is computed once. A sequence that waits between turns is never evicted, so its next turn computes
+ * prompt of a group is computed once. A sequence that waits between turns keeps its slot, so its next turn computes
  * only the appended tokens.
  */
 public final class ContinuousBatch extends GeneratorLoop {
@@ -77,7 +78,7 @@ public final class ContinuousBatch extends GeneratorLoop {
     }
 
     private void refill() {
-        while (!waiting.isEmpty() && pool.free() > 0) {
+        while (!waiting.isEmpty() && pool.hasRoom(1, waiting.element().context())) {
             Turn turn = waiting.remove();
             int slot = pool.take(turn.context());
             slotOfSequence.put(turn.sequence(), slot);
@@ -87,9 +88,9 @@ public final class ContinuousBatch extends GeneratorLoop {
     }
 
     private void step() {
-        LiveTurn first = live(liveBySlot.firstKey());
-        int[] slots = liveBySlot.keySet().stream()
-                .mapToInt(Integer::intValue)
+        int[] ready = pool.ready(liveBySlot.keySet().stream().mapToInt(Integer::intValue).toArray());
+        LiveTurn first = live(ready[0]);
+        int[] slots = Arrays.stream(ready)
                 .filter(slot -> live(slot).samplesLike(first))
                 .toArray();
         float[] uniforms = new float[slots.length];

@@ -22,7 +22,7 @@ record Backpropagated(TokenScores scores, float[] gradient) {
     static Backpropagated by(TinyModel model, GradientAccumulator sum) {
         List<int[]> uneven = List.of(TinyModel.tokens(3, 21), TinyModel.tokens(4, 2), TinyModel.tokens(5, 8));
         TokenBatch batch = TokenBatch.of(List.of(
-                new TokenBatch.Family(TinyModel.tokens(2, 11), uneven),
+                new TokenBatch.Family(TinyModel.tokens(2, 11 + model.extraTokens()), uneven),
                 new TokenBatch.Family(TinyModel.tokens(6, 4), List.of(TinyModel.tokens(7, 13)))));
         TokenScores scores = sum.add(batch, 0.9, scored -> derivatives(batch.scored()));
         float[] gradient = new float[(int) model.spec().parameters()];

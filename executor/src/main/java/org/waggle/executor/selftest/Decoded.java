@@ -19,7 +19,7 @@ import org.waggle.executor.policy.OpenPolicy;
  * @param tokens [slots][steps]
  * @param logp their log-probabilities, [slots][steps]
  */
-record Decoded(int[][] tokens, float[][] logp) {
+record Decoded(List<int[]> prompts, int[][] tokens, float[][] logp) {
     /** Tokens decoded per turn; enough to capture a CUDA graph and replay it. */
     private static final int TURN = 6;
 
@@ -34,15 +34,15 @@ record Decoded(int[][] tokens, float[][] logp) {
 
     private static final int[] APPENDED = TinyModel.tokens(8, 3);
 
-    private static final List<int[]> PROMPTS = List.of(TinyModel.tokens(0, 5), TinyModel.tokens(1, 14));
     private static final int[] PROMPT_OF_SLOT = {0, 1, 0, 1};
     private static final int SLOTS = PROMPT_OF_SLOT.length;
 
-    static Decoded by(OpenPolicy policy) {
-        Decoded decoded = new Decoded(new int[SLOTS][STEPS], new float[SLOTS][STEPS]);
+    static Decoded by(TinyModel model, OpenPolicy policy) {
+List<int[]> prompts = List.of(TinyModel.tokens(0, 5), TinyModel.tokens(1, 14 + model.extraTokens()));
+        Decoded decoded = new Decoded(prompts, new int[SLOTS][STEPS], new float[SLOTS][STEPS]);
         int[] slots = IntStream.range(0, SLOTS).toArray();
-        try (DecodingSession session = policy.decoding(SLOTS, PROMPTS.get(1).length + APPENDED.length + STEPS);
-                DecodingSession.Prefix prefix = session.prefill(PROMPTS)) {
+        try (DecodingSession session = policy.decoding(SLOTS, prompts.get(1).length + APPENDED.length + STEPS);
+                DecodingSession.Prefix prefix = session.prefill(prompts)) {
             session.seat(prefix, PROMPT_OF_SLOT, slots);
             for (int step = 0; step < STEPS; step++) {
                 if (step == TURN) {
@@ -98,7 +98,7 @@ record Decoded(int[][] tokens, float[][] logp) {
     private int[] context(int slot, int step) {
         int first = Math.min(step, TURN);
         return Stream.of(
-                        PROMPTS.get(PROMPT_OF_SLOT[slot]),
+                        prompts.get(PROMPT_OF_SLOT[slot]),
                         Arrays.copyOf(tokens[slot], first),
                         step < TURN ? new int[0] : APPENDED,
                         Arrays.copyOfRange(tokens[slot], first, step))

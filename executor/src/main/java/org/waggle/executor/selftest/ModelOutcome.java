@@ -25,7 +25,7 @@ public record ModelOutcome(String model, Map<String, Double> errors, Map<String,
      */
     public static List<ModelOutcome> on(OptionalInt gpu, Precision precision) {
         List<ModelOutcome> outcomes = new ArrayList<>();
-        for (TinyModel model : TinyModel.all()) {
+        for (TinyModel model : TinyModel.of(gpu)) {
             outcomes.add(attempt(
                     model.name(), () -> of(TinyStep.on(gpu, precision, model), TinyStep.on(gpu, precision, model))));
         }

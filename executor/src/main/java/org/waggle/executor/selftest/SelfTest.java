@@ -3,12 +3,14 @@ package org.waggle.executor.selftest;
 import java.io.Serializable;
 import java.util.EnumMap;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.OptionalInt;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import org.waggle.common.data.Precision;
+import org.waggle.executor.engine.decoding.PagingCheck;
 import org.waggle.executor.natives.CudaErrors;
 
 /**
@@ -24,13 +26,17 @@ public record SelfTest(String summary, String remedy) implements Serializable {
      * @param gpu index of the GPU; empty tests the CPU's own KV cache, bfloat16 and native optimizer
      */
     public static SelfTest on(OptionalInt gpu, Precision precision) {
-        return of(precision, model -> TinyStep.on(gpu, precision, model), () -> TinyConvolution.on(gpu, precision));
+        SelfTest test = of(TinyModel.of(gpu), precision, model -> TinyStep.on(gpu, precision, model), () -> TinyConvolution.on(gpu, precision));
+        boolean lacksPages = precision == Precision.BFLOAT16 && gpu.stream().anyMatch(PagingCheck::hasFailed);
+        return test.passed() && lacksPages
+                ? new SelfTest("wrong result of attention on scattered pages", "runs use the plain KV cache instead, which holds fewer sequences; see docs/deploy/gpu.md#checking-a-gpu")
+                : test;
     }
 
     static SelfTest of(
-            Precision precision, Function<TinyModel, TinyStep> device, Supplier<TinyConvolution> convolution) {
+List<TinyModel> models, Precision precision, Function<TinyModel, TinyStep> device, Supplier<TinyConvolution> convolution) {
         Map<String, Supplier<Map<Stage, Double>>> tests = new LinkedHashMap<>();
-        TinyModel.all()
+        models
                 .forEach(model ->
                         tests.put(model.name(), () -> device.apply(model).errors()));
         tests.put(TinyConvolution.NAME, () -> convolution.get().errors());

@@ -1,9 +1,11 @@
 package org.waggle.executor.selftest;
 
 import java.util.List;
+import java.util.OptionalInt;
 import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.waggle.common.data.Precision;
 import org.waggle.common.data.Seed;
 import org.waggle.common.recipe.AdapterRecipe.Lora;
@@ -28,8 +30,9 @@ import org.waggle.executor.policy.QuantizedLayers;
  * @param spec its shape and adapter
  * @param activations whether the device under test uses gradient checkpointing
  * @param offload what it keeps in host memory during training
+ * @param extraTokens lengthens one prompt of its decoding and of its backward pass
  */
-record TinyModel(String name, ModelSpec spec, Activations activations, Offload offload) {
+record TinyModel(String name, ModelSpec spec, Activations activations, Offload offload, int extraTokens) {
     static final int VOCABULARY = 64;
 
     private static final String GPT2 = """
@@ -42,6 +45,20 @@ record TinyModel(String name, ModelSpec spec, Activations activations, Offload o
              "num_hidden_layers": 2, "full_attention_interval": 2, "num_attention_heads": 2, "num_key_value_heads": 1,
              "head_dim": 16, "linear_num_key_heads": 2, "linear_key_head_dim": 16, "linear_num_value_heads": 4,
              "linear_value_head_dim": 8, "rms_norm_eps": 0.01}""";
+
+    private TinyModel(String name, ModelSpec spec, Activations activations, Offload offload) {
+        this(name, spec, activations, offload, 0);
+    }
+
+    /**
+     * Returns the models for a device. A GPU chooses its kernels by head size and length, so it also gets those of real runs. That
+     * model's sequences share pages, and start new ones at 1,024 tokens.
+     */
+    static List<TinyModel> of(OptionalInt gpu) {
+        ModelSpec wide = specOf(new DecoderShape(VOCABULARY, 64, 128, 1, 2, 1, 128, 2048, 10_000, 1e-5, false));
+        TinyModel lengthy = new TinyModel("Llama with long sequences", wide, Activations.KEPT, Offload.NONE, 1006);
+        return gpu.isEmpty() ? all() : Stream.concat(all().stream(), Stream.of(lengthy)).toList();
+    }
 
     /**
      * Returns the test models, which cover the engine's tuned and general paths. The Llama has five layers, because a

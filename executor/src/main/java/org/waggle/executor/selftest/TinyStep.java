@@ -18,7 +18,7 @@ record TinyStep(TinyModel model, Decoded decoded, Backpropagated backpropagated,
         try (OpenPolicy resident = model.open(settings);
                 OpenPolicy policy = model.open(settings.with(model.offload()));
                 GradientAccumulator sum = policy.policy().accumulator()) {
-            Decoded decoded = Decoded.by(resident);
+            Decoded decoded = Decoded.by(model, resident);
             Backpropagated backpropagated = Backpropagated.by(model, sum);
             Updated updated =
                     Updated.on(gpu, model, sum.onDevice(0, model.spec().parameters()));

@@ -85,7 +85,7 @@ class SelfTestTest {
         Arrays.fill(wrong.gradient(), 0, wrong.gradient().length / 2, 0);
 
         SelfTest test =
-                SelfTest.of(Precision.BFLOAT16, model -> TinyStep.on(CPU, Precision.BFLOAT16, model), () -> wrong);
+                SelfTest.of(TinyModel.all(), Precision.BFLOAT16, model -> TinyStep.on(CPU, Precision.BFLOAT16, model), () -> wrong);
 
         assertThat(test.summary()).startsWith("wrong result in the backward pass of a tiny convolutional network");
     }
@@ -110,7 +110,7 @@ class SelfTestTest {
         "an illegal memory access was encountered, do not train on this device"
     })
     void aCudaErrorIsOneLineWithARemedy(String error, String remedy) {
-        SelfTest test = SelfTest.of(
+        SelfTest test = SelfTest.of(TinyModel.all(), 
                 Precision.FLOAT32,
                 model -> {
                     throw new EngineException("Traceback of TorchScript:\n  x.zero_()\nRuntimeError: CUDA error: "
@@ -141,7 +141,7 @@ class SelfTestTest {
     }
 
     private static SelfTest planted(Consumer<TinyStep> error) {
-        return SelfTest.of(
+        return SelfTest.of(TinyModel.all(), 
                 Precision.BFLOAT16,
                 model -> {
                     TinyStep step = TinyStep.on(CPU, Precision.BFLOAT16, model);

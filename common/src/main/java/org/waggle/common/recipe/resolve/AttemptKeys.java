@@ -16,10 +16,13 @@ public final class AttemptKeys {
     /** Their {@code auto} was resolved at the run's first start, and a stored recipe does not accept it. */
     private static final List<String> FITTED = List.of("engine.slots", "engine.micro-batch-tokens");
 
+    /** Its 0 may have been resolved together with the slots. */
+    private static final String KV_CACHE = "engine.kv-cache-mib";
+
     private static final List<String> PATHS = Stream.concat(
                     FITTED.stream(),
                     Stream.of(
-                            "engine.state-replicas",
+                            KV_CACHE, "engine.state-replicas",
                             "engine.gradient-checkpointing",
                             "engine.head-chunk-tokens",
                             "engine.offload",
@@ -47,14 +50,14 @@ public final class AttemptKeys {
         YamlNode root = RecipeReader.parsed("recipe", given.text());
         Stream<String> keys = PATHS.stream()
                 .flatMap(path -> YamlPath.at(root, path)
-                        .filter(value -> !value.missing() && !(FITTED.contains(path) && isAuto(value)))
+                        .filter(value -> !value.missing() && !isAuto(path, value))
                         .map(value -> path + "=" + YamlText.of(value).strip())
                         .stream());
         String warnings = YamlPath.child(root, "warnings").map(YamlText::of).orElse("{}");
         return Stream.concat(keys, Stream.of("warnings=" + warnings)).toList();
     }
 
-    private static boolean isAuto(YamlNode value) {
-        return value instanceof YamlNode.Scalar scalar && scalar.text().startsWith("auto");
+    private static boolean isAuto(String path, YamlNode value) {
+        return value instanceof YamlNode.Scalar scalar && (path.equals(KV_CACHE) ? scalar.text().equals("0") : FITTED.contains(path) && scalar.text().startsWith("auto"));
     }
 }

@@ -29,6 +29,7 @@ import org.waggle.common.recipe.yaml.YamlPath;
  */
 record RecipeDefaults(RecipeSchema schema, RecordReader records, ResolutionContext context) {
     private static final String NODES = "nodes";
+    private static final String KV_CACHE = "engine.kv-cache-mib";
 
     /** Resolves a whole recipe. Nodes come last, because they inherit from the rest. */
     void complete(String source, YamlNode root, SettingOverrides settings) {
@@ -87,12 +88,19 @@ record RecipeDefaults(RecipeSchema schema, RecordReader records, ResolutionConte
         Map<Choice, String> open =
                 new EnumMap<>(Map.of(Choice.SLOTS, "slots", Choice.MICRO_BATCH, "micro-batch-tokens"));
         open.values().removeIf(key -> !choices.wasDecided("engine." + key));
+        boolean choosesCache = open.containsKey(Choice.SLOTS) && recipe.engine().kvCacheMib() == 0;
+        if (choosesCache) {
+            context.followsCluster(KV_CACHE);
+        }
         if (open.isEmpty() || !context.cluster().hasGpus()) {
             return pinned;
         }
         EngineRecipe engine = context.fitted(recipe, open.keySet());
         open.forEach((choice, key) -> context.decided(
                 "engine." + key, String.valueOf(Records.values(engine).get(key)), choice.meaning()));
+        if (choosesCache && engine.kvCacheMib() > 0) {
+            context.decided(KV_CACHE, String.valueOf(engine.kvCacheMib()), "as much as fits the GPU");
+        }
         return Records.with(pinned, "engine", engine);
     }
 

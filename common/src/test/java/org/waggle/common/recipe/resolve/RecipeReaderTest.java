@@ -47,7 +47,7 @@ class RecipeReaderTest {
                         1,
                         2,
                         GradientTransport.FLOAT32,
-                        64,
+                        64, 0,
                         4096,
                         GradientCheckpointing.FALSE,
                         Offload.AUTO,

@@ -1,10 +1,10 @@
 package org.waggle.driver.cli.doctor;
 
 import java.io.Serializable;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.OptionalInt;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
@@ -77,15 +77,18 @@ final class DeviceTests {
             // The libtorch finding reports it.
             return List.of();
         }
-        List<Tested> tested = new ArrayList<>();
-        for (OptionalInt gpu : devices) {
-            String name = gpu.isPresent() ? "GPU " + gpu.getAsInt() : "CPU";
-            for (Precision precision : Precision.values()) {
-                tested.add(new Tested(
-                        name + ", " + precision.name().toLowerCase(Locale.ROOT), SelfTest.on(gpu, precision)));
-            }
-        }
-        return tested;
+        // All at once, as the lanes of a run use them.
+        List<CompletableFuture<List<Tested>>> running = devices.stream()
+                .map(gpu -> CompletableFuture.supplyAsync(() -> on(gpu), work -> new Thread(work, "waggle-self-test").start()))
+                .toList();
+        return running.stream().flatMap(each -> each.join().stream()).toList();
+    }
+
+    private static List<Tested> on(OptionalInt gpu) {
+        String name = gpu.isPresent() ? "GPU " + gpu.getAsInt() : "CPU";
+        return Stream.of(Precision.values())
+                .map(precision -> new Tested(name + ", " + precision.name().toLowerCase(Locale.ROOT), SelfTest.on(gpu, precision)))
+                .toList();
     }
 
     /**

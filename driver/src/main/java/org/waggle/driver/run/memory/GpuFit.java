@@ -3,6 +3,8 @@ package org.waggle.driver.run.memory;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Set;
+import java.util.function.BiPredicate;
+import java.util.function.ToIntFunction;
 import java.util.stream.Stream;
 import org.waggle.common.data.Choice;
 import org.waggle.common.recipe.EngineRecipe;
@@ -10,6 +12,7 @@ import org.waggle.common.recipe.Offload;
 import org.waggle.driver.run.memory.estimate.Device;
 import org.waggle.driver.run.memory.estimate.RunMemory;
 import org.waggle.driver.run.memory.estimate.SlotRange;
+import org.waggle.executor.engine.KvCache;
 import org.waggle.executor.policy.SlotPlanner;
 
 /**
@@ -26,9 +29,10 @@ public record GpuFit(long bytes, int lanes) {
     public static final double USABLE = 0.9;
 
     private static final int MIN_MICRO_BATCH_TOKENS = 1024;
+    private static final String KV_CACHE = "kv-cache-mib";
 
     /**
-     * Returns the engine settings with the generation batch size ({@code slots}) and the micro-batch size lowered to
+     * Returns the engine settings with the generation batch size ({@code slots}), the KV cache and the micro-batch size lowered to
      * fit the GPU. Changes only the settings in {@code open}, which the recipe leaves unset.
      */
     public EngineRecipe engine(RunMemory run, Set<Choice> open) {
@@ -48,13 +52,23 @@ public record GpuFit(long bytes, int lanes) {
                 .flatMap(tokens -> offloads.stream().map(each -> each.withEngine("micro-batch-tokens", tokens)))
                 .sorted(Comparator.comparing(each -> each.engine().offload() == Offload.BASE))
                 .toList());
-        double min = excess(training);
-        return training.withEngine(
-                        "slots",
-                        SlotPlanner.largest(
-                                slots.min(), slots.max(), count -> excess(training.withEngine("slots", count)) <= min))
-                .withEngine("offload", run.engine().offload())
-                .engine();
+        RunMemory fitted = open.contains(Choice.SLOTS) ? withSlots(training, slots) : training;
+        return fitted.withEngine("offload", run.engine().offload()).engine();
+    }
+
+    /** Takes the most slots that fit with a lean KV cache, and gives that cache the remaining memory, unless the user has set its size. */
+    private RunMemory withSlots(RunMemory fewest, SlotRange range) {
+        double least = excess(fewest);
+        int given = fewest.engine().kvCacheMib();
+        ToIntFunction<RunMemory> lean = run -> given > 0 ? given : run.kvCacheMib(cache -> cache.leanMib(range.min()));
+        BiPredicate<RunMemory, Integer> fits = (run, mib) -> excess(run.withEngine(KV_CACHE, mib)) <= least;
+        RunMemory most = fewest.withEngine("slots", SlotPlanner.largest(range.min(), range.max(), count -> {
+            RunMemory run = fewest.withEngine("slots", count);
+            return fits.test(run, lean.applyAsInt(run));
+        }));
+        return given > 0
+                ? most
+                : most.withEngine(KV_CACHE, KvCache.fittingMib(lean.applyAsInt(most), most.kvCacheMib(KvCache::fullMib), mib -> fits.test(most, mib)));
     }
 
     /** Resolves {@code offload: auto} to the least offloading with which the run fits. */

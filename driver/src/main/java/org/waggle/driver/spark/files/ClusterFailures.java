@@ -9,6 +9,7 @@ import org.waggle.common.failure.FailureKind;
 import org.waggle.common.failure.RunException;
 import org.waggle.common.message.Term;
 import org.waggle.executor.engine.runtime.OutOfMemory;
+import org.waggle.executor.natives.CudaErrors;
 
 /**
  * Recognizes Spark failures that are caused by the cluster's setup. Often only the message of a task's exception is
@@ -26,7 +27,7 @@ public final class ClusterFailures {
      * driver.
      */
     public static Optional<RunException> explain(Throwable failure) {
-        return FullDisk.explain(failure).or(() -> OutOfMemory.explain(failure)).or(() -> misconfigured(failure));
+        return FullDisk.explain(failure).or(() -> OutOfMemory.explain(failure)).or(() -> CudaErrors.explain(failure)).or(() -> misconfigured(failure));
     }
 
     private static Optional<RunException> misconfigured(Throwable failure) {

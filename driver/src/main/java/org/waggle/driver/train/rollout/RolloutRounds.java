@@ -119,7 +119,7 @@ final class RolloutRounds {
                         environment -> phase.allocator().environment(withRewards(environment, node, step))),
                 context.seed(node),
                 context.seed().at("rollout"),
-                SlotPlanner.fixed(context.engine().slots()),
+                SlotPlanner.fixed(context.engine()),
                 judges.get(node).guiding(phase.sampler()).orElse(null)));
     }
 

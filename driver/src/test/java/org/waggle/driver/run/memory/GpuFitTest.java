@@ -56,14 +56,27 @@ class GpuFitTest {
     void qwen3With8BFits80GbByDefaultWithAsManySlotsAsPossible(String adapter, String environment) throws IOException {
         String[] settings = {"models.policy.adapter=" + adapter, "environment=" + environment};
         RunMemory run = RunMemory.of(models.recipe("qwen3-8b", local(79), settings), STORAGE);
-        int slots = run.engine().slots();
+        int mib = run.engine().kvCacheMib();
 
         assertThat(fits(PlacedRun.fromSettings(run, local(79)))).isTrue();
-        assertThat(slots == 256 || !fits(PlacedRun.fromSettings(run.withEngine("slots", slots + 4), local(79))))
-                .isTrue();
-        // 16.4 GB of weights, and 147,456 bytes for each cached token.
-        assertThat(16.4e9 + 147_456.0 * slots * (environment.equals("none") ? 1536 : 2560))
+        assertThat(run.engine().slots()).isEqualTo(256);
+        assertThat(fits(PlacedRun.fromSettings(run.withEngine("kv-cache-mib", mib + 1), local(79)))).isFalse();
+        // 16.4 GB of weights.
+        assertThat(16.4e9 + mib * 0x1p20)
                 .isBetween(60.0 * GIB, 0.9 * 79 * GIB);
+    }
+
+    @Test
+    void longCompletionsShareTheCacheAmongManySlots() throws IOException {
+        String phases = "phases=[{type: grpo, problems: 64, sampler: {settings: {max-tokens: 31744}}}]";
+        PlacedRun run = models.placed("qwen3-8b", local(79), LORA, phases);
+        EngineRecipe given = models.recipe("qwen3-8b", local(79), LORA, phases, "engine.kv-cache-mib=30000").engine();
+
+        assertThat(fits(run)).isTrue();
+        assertThat(run.recipe().engine().slots()).isGreaterThanOrEqualTo(32);
+        // A token takes 147,456 bytes, and the sequences in a batch have about a quarter of the limit.
+        assertThat(run.recipe().engine().kvCacheMib() * 0x1p20).isGreaterThan(32 * 8192 * 147_456.0);
+        assertThat(given.kvCacheMib()).isEqualTo(30_000);
     }
 
     @Test

@@ -111,7 +111,7 @@ class ContradictionsTest {
                 1,
                 1,
                 GradientTransport.FLOAT32,
-                4,
+                4, 0,
                 1,
                 GradientCheckpointing.FALSE,
                 Offload.AUTO,

@@ -5,7 +5,9 @@ import ai.djl.pytorch.engine.PtNDManager;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
-import java.util.stream.IntStream;
+import java.util.Map;
+import java.util.Optional;
+import java.util.function.IntPredicate;
 import org.waggle.executor.engine.ImageIds;
 import org.waggle.executor.engine.Padding;
 import org.waggle.executor.engine.PrefillLimits;
@@ -66,13 +68,29 @@ final class AppendPass {
         return passes;
     }
 
+    List<SlotCache.Extent> extents() {
+        return spans.stream().map(span -> new SlotCache.Extent(span.row(), span.offset(), span.offset() + span.tokens().length)).toList();
+    }
+
+    /** Returns this pass with only the tokens of some rows; empty if they have none. */
+    Optional<AppendPass> ofRows(IntPredicate isKept) {
+        AppendPass kept = new AppendPass();
+        spans.stream().filter(span -> isKept.test(span.row())).forEach(kept.spans::add);
+        for (Fed each : fed) {
+            if (isKept.test(each.row())) {
+                kept.fed.add(new Fed(each.row(), kept.tokens, each.ids(), each.from(), each.to()));
+                kept.tokens += each.to() - each.from();
+            }
+        }
+        return kept.tokens == 0 ? Optional.empty() : Optional.of(kept);
+    }
+
     /** Feeds the tokens to a cache that has room for them. */
     void run(GeneratingPolicy policy, SessionModel model, SlotCache cache, Batching batching) {
         int padded = batching.tokens(tokens);
         int[] ids = new int[padded];
         int[] positions = new int[padded];
         int[] table = new int[4 * spans.size()];
-        IntStream.Builder keys = IntStream.builder();
         int start = 0;
         for (int i = 0; i < spans.size(); i++) {
             Span span = spans.get(i);
@@ -82,15 +100,13 @@ final class AppendPass {
                 ids[token] = span.tokens()[token - start];
                 positions[token] = span.offset() + token - start;
             }
-            IntStream.of(cache.feed(span.row(), span.offset(), span.offset() + end - start))
-                    .forEach(keys);
             start = end;
         }
         try (PtNDManager scope = policy.scope()) {
             PtNDArray packed = Tensors.longs(scope, Padding.pairs(ids, positions), 2, padded);
             PtNDArray ranges = Tensors.longs(scope, table, spans.size(), 4);
-            PtNDArray places = SlotCache.keyTable(keys.build().toArray(), scope);
-            model.run(() -> fed, weights -> policy.decoding().append(weights, cache, packed, ranges, places));
+            Map<String, PtNDArray> tables = cache.appendTables(extents(), scope);
+            model.run(() -> fed, weights -> policy.decoding().append(weights, cache, packed, ranges, tables));
         }
     }
 

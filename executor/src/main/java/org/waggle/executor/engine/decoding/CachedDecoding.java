@@ -13,6 +13,8 @@ import org.waggle.common.failure.RunException;
 import org.waggle.common.spi.DecodingSession;
 import org.waggle.common.spi.DecodingSession.Bias;
 import org.waggle.common.spi.DecodingSession.Candidates;
+import org.waggle.executor.engine.DecodingSpec;
+import org.waggle.executor.engine.KvCache;
 import org.waggle.executor.engine.Padding;
 import org.waggle.executor.engine.PrefillLimits;
 import org.waggle.executor.engine.runtime.Tensors;
@@ -24,7 +26,7 @@ import org.waggle.executor.tokenizer.Tokenizer;
  * <p>Each slot has its own positions, so other slots can affect only the rounding of a slot's logits. {@link Batching}
  * makes that rare or impossible, and on a CPU {@link #isolate} removes what remains. Not thread-safe.
  */
-final class CachedDecoding implements DecodingSession {
+sealed class CachedDecoding implements DecodingSession permits PagedDecoding {
     private final GeneratingPolicy policy;
     private final SessionModel model;
     private final Tokenizer tokenizer;
@@ -38,46 +40,49 @@ final class CachedDecoding implements DecodingSession {
     private final int fewRows;
     private boolean isIsolated;
 
-    private CachedDecoding(GeneratingPolicy policy, Tokenizer tokenizer, DecodingForm form, int slots, int maxLength) {
+    CachedDecoding(GeneratingPolicy policy, DecodingSpec spec, SlotTable table, SlotCache cache) {
         this.policy = policy;
-        this.tokenizer = tokenizer;
-        this.form = form;
+        this.tokenizer = spec.tokenizer();
+        this.form = cache.form();
         this.batching = policy.decoding().batching(form);
-        this.slots = slots;
-        this.maxLength = maxLength;
+        this.slots = spec.slots();
+        this.maxLength = spec.maxLength();
         this.fewRows = Padding.fewRows(policy.shape().layout());
-        this.table = new SlotTable(batching.rows(slots));
+        this.table = table;
         this.model = new SessionModel(policy, table);
-        this.cache = SlotCache.of(policy, form, table, maxLength);
+        this.cache = cache;
         this.step = new DecodingStep(policy, model, cache, tokenizer.ends());
     }
 
-    /**
-     * Opens a session with empty slots.
-     *
-     * @param slots number of sequences decoded at once, at least 1
-     * @param maxLength maximum tokens of prompt plus completion, at most the policy's context length
-     */
-    static CachedDecoding open(GeneratingPolicy policy, Tokenizer tokenizer, int slots, int maxLength) {
-        return open(policy, tokenizer, policy.decoding().form(), slots, maxLength);
+    /** Opens a session with empty slots, in the fastest form. */
+    static CachedDecoding open(GeneratingPolicy policy, DecodingSpec spec) {
+        return open(policy, policy.decoding().form(), spec);
     }
 
-    /**
-     * Like {@link #open(GeneratingPolicy, Tokenizer, int, int)}, but with a given decoding form instead of the fastest.
-     */
-    static CachedDecoding open(
-            GeneratingPolicy policy, Tokenizer tokenizer, DecodingForm form, int slots, int maxLength) {
+    static CachedDecoding open(GeneratingPolicy policy, DecodingForm form, DecodingSpec spec) {
+        int maxLength = spec.maxLength();
         if (!policy.shape().hasLmHead()) {
             throw RunException.input("Cannot generate with the model: it is a classifier with no LM head");
         }
         int positions = policy.shape().maxPositions();
-        if (slots < 1 || maxLength < 1 || maxLength > positions) {
+        if (spec.slots() < 1 || maxLength < 1 || maxLength > positions) {
             throw RunException.input(
                     "Invalid decoding session: %d slots of %d tokens (must be at least 1, and at most the"
                             + " model's context length %d)",
-                    slots, maxLength, positions);
+                    spec.slots(), maxLength, positions);
         }
-        return new CachedDecoding(policy, tokenizer, form, slots, maxLength);
+        KvCache size = new KvCache(policy.decodingMemory(), form == DecodingForm.PAGED, spec.slots(), maxLength, spec.cacheLimit());
+        if (size.isPaged()) {
+            return PagedDecoding.of(policy, spec, size);
+        }
+        int slots = form == DecodingForm.FIXED ? size.wholeSlots() : spec.slots();
+        SlotTable table = new SlotTable(policy.decoding().batching(form).rows(slots));
+        return new CachedDecoding(policy, new DecodingSpec(spec.tokenizer(), slots, maxLength), table, SlotCache.of(policy, form, table, maxLength));
+    }
+
+    /** Launches each kernel of a step separately, for comparison. */
+    void avoidGraphs() {
+        step.avoidGraphs();
     }
 
     @Override
@@ -136,10 +141,19 @@ final class CachedDecoding implements DecodingSession {
             table.extend(slots[i], tokens[i].length);
         }
         cache.reserve(slots);
+        feed(spans);
+    }
+
+    /** Feeds spans of any length to the cache. */
+    void feed(List<AppendPass.Span> spans) {
         boolean keepsImagesWhole =
                 policy.images().filter(images -> images.input().bidirectional()).isPresent();
         AppendPass.of(spans, isIsolated ? fewRows : PrefillLimits.CHUNK_TOKENS, keepsImagesWhole)
-                .forEach(pass -> pass.run(policy, model, cache, batching));
+                .forEach(this::run);
+    }
+
+    void run(AppendPass pass) {
+        pass.run(policy, model, cache, batching);
     }
 
     private AppendPass.Span withPending(int slot, int[] tokens) {
@@ -183,6 +197,11 @@ final class CachedDecoding implements DecodingSession {
                     .formatted(Arrays.toString(to), from.length));
         }
         Arrays.stream(from).forEach(this::requireOccupied);
+        copy(from, to);
+    }
+
+    /** Like {@link #fork}, for any slots of the table. */
+    void copy(int[] from, int[] to) {
         int[] copied =
                 IntStream.range(0, from.length).filter(i -> from[i] != to[i]).toArray();
         if (copied.length > 0) {
@@ -265,7 +284,7 @@ final class CachedDecoding implements DecodingSession {
     private int rows(int used) {
         return switch (form) {
             case POOLED, GROWING -> batching.rows(used);
-            case FIXED, RECORDED -> Math.min(table.rows(), batching.rows(Integer.highestOneBit(2 * used - 1)));
+            case PAGED, FIXED -> Math.min(batching.rows(slots), batching.rows(Integer.highestOneBit(2 * used - 1)));
         };
     }
 

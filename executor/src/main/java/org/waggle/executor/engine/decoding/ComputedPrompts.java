@@ -86,6 +86,10 @@ final class ComputedPrompts implements DecodingSession.Prefix {
         return padded;
     }
 
+    int[] prompt(int row) {
+        return prompts.get(row);
+    }
+
     int length(int row) {
         return prompts.get(row).length;
     }

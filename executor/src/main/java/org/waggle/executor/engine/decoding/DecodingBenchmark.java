@@ -10,6 +10,7 @@ import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.stream.IntStream;
 import org.waggle.common.data.SamplingSettings;
 import org.waggle.common.spi.DecodingSession;
+import org.waggle.executor.engine.DecodingSpec;
 import org.waggle.executor.engine.LaneTimer;
 import org.waggle.executor.engine.Policy;
 import org.waggle.executor.tokenizer.Tokenizer;
@@ -25,25 +26,32 @@ public record DecodingBenchmark(int sequences, int promptTokens, int tokens) {
     private static final int SHARERS = 8;
     private static final SamplingSettings SETTINGS = new SamplingSettings(1, 0, 1, 0, 1);
 
+    /** How a lane decodes. */
+    record Mode(DecodingForm form, boolean allowsGraphs) {
+        static Mode of(GeneratingPolicy policy, boolean allowsGraphs) {
+            return new Mode(policy.decoding().form(), allowsGraphs);
+        }
+    }
+
     /** Returns the total tokens per second of all lanes, decoding concurrently. */
     public double speed(Policy model, Tokenizer tokenizer, LaneTimer timer) {
         GeneratingPolicy policy = GeneratingPolicy.of(model);
-        return speed(policy, tokenizer, timer, policy.decoding().form());
+        return speed(policy, tokenizer, timer, Mode.of(policy, true));
     }
 
     /** As {@link #speed}, but launching each kernel separately; empty if the policy uses no CUDA graphs anyway. */
     public OptionalDouble speedWithoutGraphs(Policy model, Tokenizer tokenizer, LaneTimer timer) {
         GeneratingPolicy policy = GeneratingPolicy.of(model);
-        return policy.decoding().form() == DecodingForm.RECORDED
-                ? OptionalDouble.of(speed(policy, tokenizer, timer, DecodingForm.FIXED))
+        return StepGraphs.areAvailable(policy)
+                ? OptionalDouble.of(speed(policy, tokenizer, timer, Mode.of(policy, false)))
                 : OptionalDouble.empty();
     }
 
-    private double speed(GeneratingPolicy policy, Tokenizer tokenizer, LaneTimer timer, DecodingForm form) {
+    private double speed(GeneratingPolicy policy, Tokenizer tokenizer, LaneTimer timer, Mode mode) {
         List<Lane> lanes = new ArrayList<>();
         try {
             for (int lane = 0; lane < timer.lanes(); lane++) {
-                lanes.add(lane(policy, tokenizer, form));
+                lanes.add(lane(policy, tokenizer, mode));
             }
             ConcurrentLinkedQueue<Lane> free = new ConcurrentLinkedQueue<>(lanes);
             double seconds = timer.seconds(() -> {
@@ -58,9 +66,9 @@ public record DecodingBenchmark(int sequences, int promptTokens, int tokens) {
     }
 
     /**
-     * Returns the largest difference in next-token entropy, in nats, between two decoding forms fed the same tokens.
+     * Returns the largest difference in next-token entropy, in nats, between two modes fed the same tokens.
      */
-    double difference(GeneratingPolicy policy, Tokenizer tokenizer, DecodingForm one, DecodingForm other) {
+    double difference(GeneratingPolicy policy, Tokenizer tokenizer, Mode one, Mode other) {
         try (Lane first = lane(policy, tokenizer, one);
                 Lane second = lane(policy, tokenizer, other)) {
             int[] slots = seated(first);
@@ -81,8 +89,8 @@ public record DecodingBenchmark(int sequences, int promptTokens, int tokens) {
     /** Returns the largest entropy difference, in nats, with and without CUDA graphs; empty if the policy uses none. */
     public OptionalDouble difference(Policy model, Tokenizer tokenizer) {
         GeneratingPolicy policy = GeneratingPolicy.of(model);
-        return policy.decoding().form() == DecodingForm.RECORDED
-                ? OptionalDouble.of(difference(policy, tokenizer, DecodingForm.FIXED, DecodingForm.RECORDED))
+        return StepGraphs.areAvailable(policy)
+                ? OptionalDouble.of(difference(policy, tokenizer, Mode.of(policy, false), Mode.of(policy, true)))
                 : OptionalDouble.empty();
     }
 
@@ -94,11 +102,14 @@ public record DecodingBenchmark(int sequences, int promptTokens, int tokens) {
         }
     }
 
-    private Lane lane(GeneratingPolicy policy, Tokenizer tokenizer, DecodingForm form) {
+    private Lane lane(GeneratingPolicy policy, Tokenizer tokenizer, Mode mode) {
         List<int[]> prompts = IntStream.rangeClosed(0, (sequences - 1) / SHARERS)
                 .mapToObj(prompt -> prompt(prompt, policy.shape().asText().vocabulary()))
                 .toList();
-        CachedDecoding session = CachedDecoding.open(policy, tokenizer, form, sequences, promptTokens + tokens);
+        CachedDecoding session = CachedDecoding.open(policy, mode.form(), new DecodingSpec(tokenizer, sequences, promptTokens + tokens));
+ if (!mode.allowsGraphs()) {
+ session.avoidGraphs();
+}
         return new Lane(session, session.prefill(prompts).precomputed());
     }
 

@@ -1,6 +1,6 @@
 package org.waggle.executor.engine.decoding;
 
-/** The layout of a session's KV cache, and whether its steps use CUDA graphs. */
+/** The layout of a session's KV cache. */
 public enum DecodingForm {
     /**
      * With the CPU kernels, on both engine paths. Each layer has a pool [2, KV heads, places, head size] that holds
@@ -8,16 +8,20 @@ public enum DecodingForm {
      */
     POOLED,
     /**
-     * A KV cache that grows, used on other CPUs and on the engine's general (autograd) path. The cache [2 * layers,
-     * slots, KV heads, positions, head size] doubles its positions as sequences grow. Allocating the maximum length
-     * would leave gaps between rows, which hurts CPU cache locality.
+     * On other CPUs. The cache [2 * layers, slots, KV heads, positions, head size] doubles its positions as sequences grow.
+     * Allocating the maximum length would leave gaps between rows, which hurts CPU cache locality.
      */
     GROWING,
-    /** On GPUs. The cache [layers, slots, positions, 2, KV heads, head size] is allocated at the maximum length. */
-    FIXED,
-    /**
-     * Like {@link #FIXED}, but each step replays a CUDA graph, and attention reads only the filled positions of each
-     * sequence. Needs a libtorch extension (docs/deploy/gpu.md).
-     */
-    RECORDED
+    /** On GPUs with FlashAttention, in bfloat16. Each layer has pages that all slots share; see {@link PagedDecoding}. */
+    PAGED,
+    /** On GPUs otherwise. Like {@link #GROWING}, but allocated at the maximum length, so that a CUDA graph finds it again. */
+    FIXED;
+
+    /** Returns the form that decodes fastest on a policy's device. */
+    public static DecodingForm fastest(GeneratingPolicy policy) {
+        if (policy.settings().gpu().isEmpty()) {
+            return policy.usesKernels() ? POOLED : GROWING;
+        }
+        return policy.decodingMemory().isPaged(policy.settings().precision()) && PagingCheck.passes(policy) ? PAGED : FIXED;
+    }
 }

@@ -4,6 +4,7 @@ import ai.djl.pytorch.engine.PtNDArray;
 import ai.djl.pytorch.engine.PtNDManager;
 import ai.djl.pytorch.jni.IValue;
 import java.util.List;
+import java.util.Map;
 import org.waggle.executor.engine.runtime.TorchArguments;
 
 /**
@@ -11,10 +12,7 @@ import org.waggle.executor.engine.runtime.TorchArguments;
  * (any architecture).
  */
 public interface DecodingPath {
-    /** The value that {@link #step} returns if it captured no CUDA graph. */
-    long NO_GRAPH = -1;
-
-    /** Returns the KV cache layout and CUDA graph mode that decode fastest on the policy's device. */
+    /** Returns the KV cache layout that decodes fastest on the policy's device. */
     DecodingForm form();
 
     /** Returns how batches are shaped for a cache of this form. */
@@ -43,31 +41,19 @@ public interface DecodingPath {
      *
      * @param tokens [2, T]: ids and positions
      * @param spans [n, 4]; see spans.py
-     * @param table [n, 4], where the tokens' keys are in a pool (key_pool.py); empty for other caches
+     * @param tables where the tokens' keys are; see slots.py
      */
-    void append(IValue model, SlotCache cache, PtNDArray tokens, PtNDArray spans, PtNDArray table);
+    void append(IValue model, SlotCache cache, PtNDArray tokens, PtNDArray spans, Map<String, PtNDArray> tables);
 
-    /**
-     * Returns the leading script arguments of a decoding step, which precede the sampling settings.
-     *
-     * @param used padded number of cached tokens that attention reads; 0 if there is no token to feed
-     * @param runs the ranges of rows that share an attention call, [2, n]; see {@link KeyRuns}
-     * @param table as for {@link #append}
-     */
-    TorchArguments stepArguments(
-            IValue model, List<PtNDArray> cache, DecodingForm form, int used, PtNDArray runs, PtNDArray table);
+    /** Returns the leading script arguments of a decoding step. The others are the same on both paths. */
+    TorchArguments stepArguments(IValue model, List<PtNDArray> cache);
 
-    /**
-     * Runs a step, and returns the number of its CUDA graph or {@link #NO_GRAPH}.
-     *
-     * @param graphBuffer holds the graph's input and output; empty unless a {@link DecodingForm#RECORDED} step is
-     *     captured
-     */
-    long step(TorchArguments arguments, PtNDArray graphBuffer);
+    /** Runs or captures a step, as {@code step} in api.py does, and returns the number of any CUDA graph. */
+    long step(TorchArguments arguments);
 
     /**
      * Runs the forward pass of {@link #step} without sampling, and returns the logits, [rows, vocabulary]. The
-     * arguments are {@link #stepArguments} followed by the step's input tensor.
+     * arguments are those of {@code next_logits} in api.py.
      */
     PtNDArray logits(TorchArguments arguments, PtNDManager owner);
 }

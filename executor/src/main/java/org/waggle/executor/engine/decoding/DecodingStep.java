@@ -6,10 +6,8 @@ import ai.djl.pytorch.engine.PtNDManager;
 import ai.djl.pytorch.jni.IValue;
 import java.nio.FloatBuffer;
 import java.util.Arrays;
-import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.function.Function;
 import java.util.stream.IntStream;
 import org.waggle.common.data.SamplingSettings;
 import org.waggle.common.spi.DecodingSession.Bias;
@@ -18,18 +16,13 @@ import org.waggle.executor.engine.decoding.SessionModel.Fed;
 import org.waggle.executor.engine.runtime.Tensors;
 import org.waggle.executor.engine.runtime.TorchArguments;
 
-/**
- * Feeds one token and samples the next for each row of a session, in one TorchScript call.
- *
- * <p>With CUDA graphs, the first step of each kind runs eagerly, the second is captured, and later ones replay the
- * graph.
- */
+/** Feeds one token and samples the next for each row of a session, in one TorchScript call or CUDA graph. */
 final class DecodingStep implements AutoCloseable {
     private static final int FED = 5;
     private static final int DRAWN = 4;
 
-    /** Lanes take turns to capture: they share one stream, and the allocator frees nothing during any capture. */
-    private static final Object CAPTURING = new Object();
+    /** Graphs read a power of two of positions, and at least this many, so that a session needs few. */
+    private static final int SHORTEST_GRAPH = 256;
 
     private final GeneratingPolicy policy;
     private final SessionModel model;
@@ -37,7 +30,8 @@ final class DecodingStep implements AutoCloseable {
     private final PtNDManager manager;
     private final PtNDArray ends;
     private final PtNDArray none;
-    private final Map<Kind, Recording> recordings = new HashMap<>();
+    private final StepGraphs graphs;
+    private boolean usesGraphs;
 
     /**
      * The inputs of a step.
@@ -63,16 +57,16 @@ final class DecodingStep implements AutoCloseable {
                     .toList();
         }
 
-        /** Returns the cache positions in use; 0 if there is nothing to feed. */
+        private List<SlotCache.Extent> extents() {
+            return IntStream.range(0, keys.length).mapToObj(row -> new SlotCache.Extent(firstRow + row, Math.max(0, keys[row] - 1), keys[row])).toList();
+        }
+
+        /** Returns the cache positions in use, padded; 0 if there is nothing to feed. */
         private int used() {
-            return Arrays.stream(keys).max().orElse(0);
+            int longest = Arrays.stream(keys).max().orElse(0);
+            return longest > 0 ? Padding.cache(longest) : 0;
         }
     }
-
-    /** The parameters that are fixed in a captured CUDA graph. */
-    private record Kind(int rows, boolean early, SamplingSettings settings) {}
-
-    private record Recording(long number, PtNDArray places) {}
 
     /** Creates the step of a session whose completions stop at the tokens in {@code ends}. */
     DecodingStep(GeneratingPolicy policy, SessionModel model, SlotCache cache, int[] ends) {
@@ -82,6 +76,12 @@ final class DecodingStep implements AutoCloseable {
         this.manager = policy.scope();
         this.ends = policy.onDevice(Tensors.longs(manager, ends, ends.length));
         this.none = policy.onDevice(Tensors.longs(manager, new int[0], 0));
+        this.graphs = new StepGraphs(policy);
+        this.usesGraphs = StepGraphs.areAvailable(policy);
+    }
+
+    void avoidGraphs() {
+        usesGraphs = false;
     }
 
     /** Allocates a decoding step's input tensor, {@link Order#feed}, without initializing it. */
@@ -91,37 +91,34 @@ final class DecodingStep implements AutoCloseable {
 
     /** Runs a step; returns [4, rows]: token, sampling log-probability, policy log-probability, entropy. */
     PtNDArray run(Order order, PtNDManager scope) {
-        int rows = order.rows();
-        PtNDArray out = Tensors.empty(scope, DataType.FLOAT32, DRAWN, rows);
-        if (cache.form() != DecodingForm.RECORDED || order.used() == 0) {
-            call(order, out, none, scope);
-            return out;
-        }
-        int[] all = new int[rows];
-        Arrays.fill(all, cache.capacity());
-        Order whole = new Order(order.feed(), order.firstRow(), all, order.runs(), order.early(), order.settings());
-        Kind kind = new Kind(rows, order.early(), order.settings());
-        Recording recording = recordings.get(kind);
-        if (recording != null && recording.number() != DecodingPath.NO_GRAPH) {
-            try (TorchArguments arguments = new TorchArguments()) {
-                arguments
-                        .integer(recording.number())
-                        .tensor(order.feed())
-                        .tensor(out)
-                        .tensor(recording.places());
-                policy.decode("replay_step", arguments);
+        PtNDArray out = Tensors.empty(scope, DataType.FLOAT32, DRAWN, order.rows());
+        model.run(order::fed, weights -> {
+            // The positions that images shift come from the host.
+            boolean replays = usesGraphs && order.used() > 0 && model.isPlain(weights);
+            int used = replays ? Math.min(cache.capacity(), Math.max(SHORTEST_GRAPH, Integer.highestOneBit(2 * order.used() - 1))) : order.used();
+            StepGraphs.Buffers onHost = new StepGraphs.Buffers(order.feed(), cache.stepTables(order.extents(), used, scope), out);
+            StepGraphs.Step step = buffers -> {
+                try (TorchArguments arguments = feeding(order, used, weights, buffers.tables(), scope)) {
+                    return policy.decoding().step(sampling(order, arguments, scope).tensor(buffers.feed()).tensor(buffers.out()));
+                }
+            };
+            if (replays) {
+                graphs.run(new StepGraphs.Kind(order.rows(), used, order.early(), order.settings()), onHost, step);
+            } else {
+                step.call(onHost);
             }
-        } else if (recording == null) {
-            recordings.put(kind, new Recording(call(whole, out, none, scope), none));
-        } else {
-            recordings.put(kind, captured(whole, out, scope));
-        }
+        });
         return out;
     }
 
     /** Feeds a step's tokens without sampling, and returns the logits, [rows, vocabulary]. */
     PtNDArray logits(Order order, PtNDManager scope) {
-        return feed(order, scope, arguments -> policy.decoding().logits(arguments.tensor(order.feed()), scope));
+        return model.feed(order::fed, weights -> {
+            Map<String, PtNDArray> tables = cache.stepTables(order.extents(), order.used(), scope);
+            try (TorchArguments arguments = feeding(order, order.used(), weights, tables, scope)) {
+                return policy.decoding().logits(arguments.tensor(order.feed()), scope);
+            }
+        });
     }
 
     /** Like {@link #run(Order, PtNDManager)}, with a logit bias for each row, [rows]. Never uses a CUDA graph. */
@@ -129,75 +126,29 @@ final class DecodingStep implements AutoCloseable {
         PtNDArray out = Tensors.empty(scope, DataType.FLOAT32, DRAWN, order.rows());
         try (TorchArguments arguments = new TorchArguments()) {
             Guidance.addBiases(biases, arguments.tensor(logits(order, scope)), scope);
-            policy.decode("biased_step", sampling(order, arguments, out, scope));
+            policy.decode("biased_step", sampling(order, arguments, scope).tensor(order.feed()).tensor(out));
         }
         return out;
     }
 
-    private Recording captured(Order order, PtNDArray out, PtNDManager scope) {
-        PtNDArray places = places(order.rows());
-        synchronized (CAPTURING) {
-            try (TorchArguments arguments = new TorchArguments()) {
-                policy.engineScript().runAlone("prepare_capture", arguments.tensor(places));
-                return new Recording(call(order, out, places, scope), places);
-            } catch (RuntimeException e) {
-                // A capture that stayed open, as after running out of memory, would make all later work fail.
-                forget(DecodingPath.NO_GRAPH);
-                throw e;
-            }
-        }
-    }
-
-    /** Frees a graph, and discards a capture that a failure has interrupted. */
-    private void forget(long number) {
-        try (TorchArguments arguments = new TorchArguments()) {
-            policy.decode("forget_step", arguments.integer(number));
-        }
-    }
-
-    private long call(Order order, PtNDArray out, PtNDArray places, PtNDManager scope) {
-        return feed(order, scope, arguments -> policy.decoding().step(sampling(order, arguments, out, scope), places));
-    }
-
-    /** Runs a call that feeds the step's tokens, given its leading arguments. */
-    private <T> T feed(Order order, PtNDManager scope, Function<TorchArguments, T> call) {
-        return model.feed(order::fed, weights -> {
-            try (TorchArguments arguments = feeding(order, weights, scope)) {
-                return call.apply(arguments);
-            }
-        });
-    }
-
-    private TorchArguments feeding(Order order, IValue weights, PtNDManager scope) {
-        int used = order.used() > 0 ? Padding.cache(order.used()) : 0;
-        PtNDArray runs = Tensors.longs(scope, order.runs(), 2, order.runs().length / 2);
-        List<PtNDArray> entries = cache.entriesFrom(order.firstRow(), scope);
-        int[] keys = order.keys();
-        int[] table = IntStream.range(0, keys.length)
-                .filter(row -> keys[row] > 0)
-                .flatMap(row -> IntStream.of(cache.feed(order.firstRow() + row, keys[row] - 1, keys[row])))
-                .toArray();
+    /** Returns the leading arguments of a call that feeds the step's tokens. */
+    private TorchArguments feeding(Order order, int used, IValue weights, Map<String, PtNDArray> tables, PtNDManager scope) {
         return policy.decoding()
-                .stepArguments(weights, entries, cache.form(), used, runs, SlotCache.keyTable(table, scope));
+                .stepArguments(weights, cache.entriesFrom(order.firstRow(), scope))
+                .integer(used)
+                .tensor(Tensors.longs(scope, order.runs(), 2, order.runs().length / 2))
+                .dictionary(tables);
     }
 
-    private TorchArguments sampling(Order order, TorchArguments arguments, PtNDArray out, PtNDManager scope) {
+    private TorchArguments sampling(Order order, TorchArguments arguments, PtNDManager scope) {
         arguments.tensor(order.early() ? ends : none);
         TokenFilter.of(order.settings(), policy.shape().vocabulary()).addTo(arguments, scope);
-        return arguments.tensor(order.feed()).tensor(out);
-    }
-
-    private PtNDArray places(int rows) {
-        return policy.onDevice(Tensors.empty(manager, DataType.FLOAT32, FED + DRAWN, rows));
+        return arguments;
     }
 
     @Override
     public void close() {
-        for (Recording recording : recordings.values()) {
-            if (recording.number() != DecodingPath.NO_GRAPH) {
-                forget(recording.number());
-            }
-        }
+        graphs.close();
         manager.close();
     }
 }

@@ -6,6 +6,7 @@ import ai.djl.pytorch.jni.IValue;
 import java.util.List;
 import java.util.Optional;
 import org.waggle.common.failure.RunException;
+import org.waggle.executor.engine.DecodingMemory;
 import org.waggle.executor.engine.DecodingSpec;
 import org.waggle.executor.engine.Policy;
 import org.waggle.executor.engine.SessionSpec;
@@ -42,7 +43,7 @@ public abstract class GeneratingPolicy extends TorchPolicy {
     public <S> S session(SessionSpec<S> spec) {
         tensors().requireUnchanged();
         if (spec instanceof DecodingSpec text) {
-            return spec.type().cast(CachedDecoding.open(this, text.tokenizer(), text.slots(), text.maxLength()));
+            return spec.type().cast(CachedDecoding.open(this, text));
         }
         throw new IllegalArgumentException("Invalid session type: %s (must be DecodingSession)"
                 .formatted(spec.type().getSimpleName()));
@@ -51,6 +52,10 @@ public abstract class GeneratingPolicy extends TorchPolicy {
     /** Returns where sessions keep their activations; empty unless they were asked to, and this policy can. */
     protected Optional<RolloutActivations> rolloutActivations() {
         return Optional.empty();
+    }
+
+    DecodingMemory decodingMemory() {
+        return shape().decodingMemory(settings().precision());
     }
 
     DecodingModel decodingModel() {

@@ -5,6 +5,7 @@ import ai.djl.pytorch.engine.PtNDManager;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.stream.IntStream;
 import org.waggle.executor.engine.runtime.Tensors;
@@ -54,8 +55,9 @@ final class PooledCache extends SlotCache {
     }
 
     @Override
-    int[] feed(int row, int from, int to) {
-        return pool.feed(table.slot(row), from, to);
+    Map<String, PtNDArray> appendTables(List<Extent> spans, PtNDManager scope) {
+        int[] keys = spans.stream().flatMapToInt(span -> IntStream.of(pool.feed(table.slot(span.row()), span.from(), span.to()))).toArray();
+        return Map.of("pool", Tensors.longs(scope, keys, keys.length / KeyPool.COLUMNS, KeyPool.COLUMNS));
     }
 
     /** Attention reads a prompt once for consecutive rows. That is not worth moving recurrent state, which is large. */

@@ -83,6 +83,11 @@ final class SessionModel implements AutoCloseable {
         });
     }
 
+    /** Returns whether the model that a call got carries nothing for that call alone. */
+    boolean isPlain(IValue weights) {
+        return weights.equals(model);
+    }
+
     private <T> T keep(RolloutActivations kept, List<Fed> fed, Function<IValue, T> call) {
         int count = fed.stream().mapToInt(each -> each.tokens().length).sum();
         // A retried task, or a second prefill, repeats tokens.

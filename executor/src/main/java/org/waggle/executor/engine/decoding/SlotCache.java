@@ -5,6 +5,7 @@ import ai.djl.pytorch.engine.PtNDManager;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import org.waggle.executor.engine.Padding;
 import org.waggle.executor.engine.runtime.Tensors;
@@ -14,7 +15,7 @@ import org.waggle.executor.engine.runtime.TorchArguments;
  * The KV cache, recurrent state and last hidden states of a session: tensors with a row for each slot (slots.py). They
  * take their shapes from the first prompts that are copied in.
  */
-public sealed class SlotCache implements AutoCloseable permits PooledCache {
+public sealed class SlotCache implements AutoCloseable permits PooledCache, PagedCache {
     private final GeneratingPolicy policy;
     private final PtNDManager manager;
     private final DecodingForm form;
@@ -22,6 +23,13 @@ public sealed class SlotCache implements AutoCloseable permits PooledCache {
     private final int maxTokens;
     private final List<PtNDArray> entries = new ArrayList<>();
     private int capacity;
+
+    /** The positions in {@code [from, to)} that a call feeds to a row. */
+    record Extent(int row, int from, int to) {
+        boolean isIdle() {
+            return from == to;
+        }
+    }
 
     SlotCache(GeneratingPolicy policy, DecodingForm form, SlotTable table, int maxLength) {
         this.policy = policy;
@@ -33,7 +41,7 @@ public sealed class SlotCache implements AutoCloseable permits PooledCache {
         this.capacity = Padding.cache(form == DecodingForm.GROWING ? 1 : maxTokens);
     }
 
-    /** Creates a cache for the slots of a table, each of at most {@code maxLength} tokens. */
+    /** Creates a cache without pages for the slots of a table, each of at most {@code maxLength} tokens. */
     static SlotCache of(GeneratingPolicy policy, DecodingForm form, SlotTable table, int maxLength) {
         return form == DecodingForm.POOLED
                 ? new PooledCache(policy, table, maxLength)
@@ -82,7 +90,7 @@ public sealed class SlotCache implements AutoCloseable permits PooledCache {
                 Arrays.stream(rows).map(row -> prompts.get(row).length).max().orElseThrow();
         grow(length);
         if (entries.isEmpty()) {
-            allocate(prefilled);
+            entries.addAll(allocate(prefilled, manager));
         }
         try (PtNDManager scope = policy.scope();
                 TorchArguments arguments = new TorchArguments()) {
@@ -97,17 +105,14 @@ public sealed class SlotCache implements AutoCloseable permits PooledCache {
         move(Padding.pairs(rowsOf(from), rowsOf(to)), length);
     }
 
-    /**
-     * Prepares to feed the positions in {@code [from, to)} of a row. Returns their part of the script's table of keys,
-     * which is empty where keys are found by their row and position.
-     */
-    int[] feed(int row, int from, int to) {
-        return new int[0];
+    /** Records that an append feeds these spans, and returns the script's tables for them (slots.py). */
+    Map<String, PtNDArray> appendTables(List<Extent> spans, PtNDManager scope) {
+        return Map.of();
     }
 
-    /** Returns the script's table of keys, given the results of {@link #feed} for all tokens of a call. */
-    static PtNDArray keyTable(int[] values, PtNDManager scope) {
-        return Tensors.longs(scope, values, values.length / KeyPool.COLUMNS, KeyPool.COLUMNS);
+    /** Like {@link #appendTables}, for each row of a step that reads no position from {@code used} on. */
+    Map<String, PtNDArray> stepTables(List<Extent> rows, int used, PtNDManager scope) {
+        return appendTables(rows.stream().filter(row -> !row.isIdle()).toList(), scope);
     }
 
     /** Returns the order in which a step's slots should fill the first rows, if that is worth moving them. */
@@ -155,10 +160,11 @@ public sealed class SlotCache implements AutoCloseable permits PooledCache {
         }
     }
 
-    private void allocate(List<PtNDArray> prompts) {
+    /** Returns empty entries for those of a prefill. */
+    List<PtNDArray> allocate(List<PtNDArray> prefilled, PtNDManager owner) {
         try (TorchArguments arguments = new TorchArguments()) {
-            arguments.list(prompts).integer(table.rows()).integer(capacity).flag(form != DecodingForm.GROWING);
-            entries.addAll(policy.decoded("empty_cache", arguments, manager));
+            arguments.list(prefilled).integer(table.rows()).integer(capacity);
+            return policy.decoded("empty_cache", arguments, owner);
         }
     }
 

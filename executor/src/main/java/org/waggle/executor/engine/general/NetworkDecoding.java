@@ -4,6 +4,7 @@ import ai.djl.pytorch.engine.PtNDArray;
 import ai.djl.pytorch.engine.PtNDManager;
 import ai.djl.pytorch.jni.IValue;
 import java.util.List;
+import java.util.Map;
 import org.waggle.executor.engine.decoding.Batching;
 import org.waggle.executor.engine.decoding.DecodingForm;
 import org.waggle.executor.engine.decoding.DecodingPath;
@@ -15,10 +16,10 @@ import org.waggle.executor.engine.runtime.TorchArguments;
  * script.
  */
 record NetworkDecoding(NetworkPolicy policy) implements DecodingPath {
-    /** A CUDA graph cannot capture data-dependent shapes, as in a mixture of experts, so a GPU's cache grows too. */
+
     @Override
     public DecodingForm form() {
-        return policy.usesKernels() ? DecodingForm.POOLED : DecodingForm.GROWING;
+        return DecodingForm.fastest(policy);
     }
 
     /** An architecture's script may call any of libtorch's operators. */
@@ -55,26 +56,23 @@ record NetworkDecoding(NetworkPolicy policy) implements DecodingPath {
     }
 
     @Override
-    public void append(IValue model, SlotCache cache, PtNDArray tokens, PtNDArray spans, PtNDArray table) {
+    public void append(IValue model, SlotCache cache, PtNDArray tokens, PtNDArray spans, Map<String, PtNDArray> tables) {
         try (TorchArguments arguments = new TorchArguments()) {
-            arguments.list(cache.entries()).tensor(tokens).tensor(spans).tensor(table);
+            arguments.list(cache.entries()).tensor(tokens).tensor(spans).dictionary(tables);
             policy.script().run(threads(), "append", model(arguments, model));
         }
     }
 
     @Override
-    public TorchArguments stepArguments(
-            IValue model, List<PtNDArray> cache, DecodingForm form, int used, PtNDArray runs, PtNDArray table) {
-        return model(new TorchArguments().list(cache), model)
-                .integer(used)
-                .tensor(runs)
-                .tensor(table);
+    public TorchArguments stepArguments(IValue model, List<PtNDArray> cache) {
+        return model(new TorchArguments().list(cache), model);
     }
 
     @Override
-    public long step(TorchArguments arguments, PtNDArray graphBuffer) {
-        policy.script().run(threads(), "step", arguments);
-        return NO_GRAPH;
+    public long step(TorchArguments arguments) {
+        try (IValue number = policy.script().value(threads(), "step", arguments)) {
+            return number.toLong();
+        }
     }
 
     @Override

@@ -5,6 +5,7 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
+import org.waggle.common.architecture.Attention;
 import org.waggle.common.architecture.Block;
 import org.waggle.common.architecture.Head;
 import org.waggle.common.architecture.Network;
@@ -137,11 +138,12 @@ public record NetworkShape(Network network, boolean hasLmHead, int values, boole
 
     @Override
     public DecodingMemory decodingMemory(Precision precision) {
-        long cached = network.layers().stream()
+        List<Attention> storing = network.layers().stream()
                 .filter(layer -> !layer.readsSharedKeys())
                 .map(Block::attention)
                 .filter(Objects::nonNull)
-                .mapToLong(attention -> 2L * attention.keyWidth())
+.toList();
+ long cached = storing.stream().mapToLong(attention -> 2L * attention.keyWidth())
                 .sum();
         long matrices = layout().parameters().stream()
                 .filter(Parameter::isLinear)
@@ -151,7 +153,7 @@ public record NetworkShape(Network network, boolean hasLmHead, int values, boole
         long state = network.outer().state()
                 + network.layers().stream().mapToLong(Block::state).sum();
         return new DecodingMemory(
-                cached * precision.bytes(), state * Float.BYTES, (matrices + head) * precision.bytes());
+                cached * precision.bytes(), state * Float.BYTES, (matrices + head) * precision.bytes(), network.decodesStatically() ? storing : List.of());
     }
 
     @Override

@@ -57,6 +57,11 @@ public final class ImageTable {
         };
     }
 
+    /** Returns the images being shown that may start among these ids. */
+    public synchronized List<EmbeddedImage> startingIn(int[] ids) {
+        return Arrays.stream(ids).filter(ImageIds::isImage).boxed().flatMap(id -> byFirstId.getOrDefault(id, List.of()).stream()).distinct().toList();
+    }
+
     /**
      * Returns the image that starts at {@code ids[from]}. Text may interrupt it, and the ids may end before it does.
      */

@@ -16,7 +16,6 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.function.Supplier;
 import org.waggle.common.failure.FailureKind;
 import org.waggle.common.failure.RunException;
@@ -141,13 +140,7 @@ public final class TorchScript {
         try {
             return DETERMINISM.with(algorithms, call);
         } catch (EngineException e) {
-            String reason = CudaErrors.reason(e);
-            Optional<String> fix = CudaErrors.isFatal(e) ? Optional.of("continue in a new process; if it happens again, run waggle doctor") : CudaErrors.remedy(reason);
-            if (fix.isPresent()) {
-                throw new RunException(
-                        FailureKind.RESOURCE, "Cannot use the GPU: %s (%s)".formatted(reason, fix.get()), e);
-            }
-            throw OutOfMemory.explain(e)
+            throw CudaErrors.explain(e).or(() -> OutOfMemory.explain(e))
                     .orElseGet(() -> new RunException(
                             FailureKind.INTERNAL, "Cannot compute %s: %s".formatted(method, e.getMessage()), e));
         }

@@ -1,6 +1,7 @@
 package org.waggle.executor.engine.tuned;
 
 import java.util.Set;
+import org.waggle.common.architecture.Attention;
 import org.waggle.common.architecture.RopeScaling;
 import org.waggle.common.architecture.RotaryEmbedding;
 import org.waggle.common.data.Precision;
@@ -173,7 +174,7 @@ public record DecoderShape(
         return new DecodingMemory(
                 2L * layers * keyValueHeads * headSize * precision.bytes(),
                 0,
-                (layout().matrixSize() - onlyLookedUp) * precision.bytes());
+                (layout().matrixSize() - onlyLookedUp) * precision.bytes(), variant.windows().stream().map(new Attention(heads, keyValueHeads, headSize)::withWindow).toList());
     }
 
     @Override

@@ -4,22 +4,19 @@ import ai.djl.pytorch.engine.PtNDArray;
 import ai.djl.pytorch.engine.PtNDManager;
 import ai.djl.pytorch.jni.IValue;
 import java.util.List;
-import org.waggle.common.data.Precision;
+import java.util.Map;
 import org.waggle.executor.engine.decoding.Batching;
 import org.waggle.executor.engine.decoding.DecodingForm;
 import org.waggle.executor.engine.decoding.DecodingPath;
 import org.waggle.executor.engine.decoding.SlotCache;
 import org.waggle.executor.engine.runtime.TorchArguments;
-import org.waggle.executor.engine.runtime.TorchRuntime;
 
 /** Decodes Llama-like models through api.py. */
 record TunedDecoding(DecoderPolicy policy) implements DecodingPath {
+
     @Override
     public DecodingForm form() {
-        if (policy.settings().gpu().isEmpty()) {
-            return policy.usesKernels() ? DecodingForm.POOLED : DecodingForm.GROWING;
-        }
-        return TorchRuntime.instance().records() ? DecodingForm.RECORDED : DecodingForm.FIXED;
+        return DecodingForm.fastest(policy);
     }
 
     @Override
@@ -52,24 +49,21 @@ record TunedDecoding(DecoderPolicy policy) implements DecodingPath {
     }
 
     @Override
-    public void append(IValue model, SlotCache cache, PtNDArray tokens, PtNDArray spans, PtNDArray table) {
+    public void append(IValue model, SlotCache cache, PtNDArray tokens, PtNDArray spans, Map<String, PtNDArray> tables) {
         try (TorchArguments arguments = new TorchArguments()) {
-            arguments.list(cache.entries()).tensor(tokens).tensor(spans).tensor(table);
+            arguments.list(cache.entries()).tensor(tokens).tensor(spans).dictionary(tables);
             policy.decode("append", arguments.shared(model));
         }
     }
 
     @Override
-    public TorchArguments stepArguments(
-            IValue model, List<PtNDArray> cache, DecodingForm form, int used, PtNDArray runs, PtNDArray table) {
-        TorchArguments arguments = new TorchArguments().list(cache);
-        boolean flash = form == DecodingForm.RECORDED && policy.settings().precision() == Precision.BFLOAT16;
-        return arguments.shared(model).integer(used).tensor(runs).tensor(table).flag(flash);
+    public TorchArguments stepArguments(IValue model, List<PtNDArray> cache) {
+        return new TorchArguments().list(cache).shared(model);
     }
 
     @Override
-    public long step(TorchArguments arguments, PtNDArray graphBuffer) {
-        try (IValue number = policy.decodedValue("step", arguments.tensor(graphBuffer))) {
+    public long step(TorchArguments arguments) {
+        try (IValue number = policy.decodedValue("step", arguments)) {
             return number.toLong();
         }
     }

@@ -24,6 +24,7 @@ import org.waggle.common.recipe.AdapterRecipe.Lora;
 import org.waggle.executor.engine.ActivationReuse;
 import org.waggle.executor.engine.ActivationReuse.Extent;
 import org.waggle.executor.engine.AdapterLayout;
+import org.waggle.executor.engine.DecodingSpec;
 import org.waggle.executor.engine.GradientAccumulator;
 import org.waggle.executor.engine.Policy;
 import org.waggle.executor.engine.TextShape;
@@ -212,7 +213,7 @@ class ActivationReuseTest {
     }
 
     private static List<int[]> sample(GeneratingPolicy policy, int seed, Consumer<GroupSchedule> actions) {
-        try (CachedDecoding session = CachedDecoding.open(policy, TOKENIZER, SLOTS.length, MAX_LENGTH)) {
+        try (CachedDecoding session = CachedDecoding.open(policy, new DecodingSpec( TOKENIZER, SLOTS.length, MAX_LENGTH))) {
             GroupSchedule schedule = new GroupSchedule(session, MAX_LENGTH, new Seed(seed));
             actions.accept(schedule);
             return schedule.samples().stream()

@@ -46,9 +46,10 @@ class DecodingBenchmarkTest {
         try (GeneratingPolicy policy = TestPolicies.golden();
                 Tokenizer tokenizer = TestPolicies.goldenTokenizer()) {
             DecodingBenchmark benchmark = new DecodingBenchmark(4, 5, 6);
-            assertThat(benchmark.difference(policy, tokenizer, DecodingForm.GROWING, DecodingForm.GROWING))
+DecodingBenchmark.Mode growing = new DecodingBenchmark.Mode(DecodingForm.GROWING, false);
+            assertThat(benchmark.difference(policy, tokenizer, growing, growing))
                     .isZero();
-            assertThat(benchmark.difference(policy, tokenizer, DecodingForm.GROWING, DecodingForm.FIXED))
+            assertThat(benchmark.difference(policy, tokenizer, growing, new DecodingBenchmark.Mode(DecodingForm.PAGED, false)))
                     .isPositive()
                     .isLessThan(1e-5);
         }

@@ -18,6 +18,7 @@ import org.waggle.common.data.SamplingSettings;
 import org.waggle.common.data.Seed;
 import org.waggle.common.failure.RunException;
 import org.waggle.common.spi.DecodingSession;
+import org.waggle.executor.engine.DecodingSpec;
 import org.waggle.executor.engine.TokenBatch;
 import org.waggle.executor.engine.TokenScores;
 import org.waggle.executor.engine.tuned.DecoderShape;
@@ -123,13 +124,13 @@ class DecodingTest {
     /** On a CPU too: only where the numbers lie, and which operators make them, is a GPU's. */
     @ParameterizedTest
     @MethodSource("shapes")
-    void aCacheOfFixedLengthHoldsTheSame(DecoderShape shape) {
+    void aPagedCacheGivesTheSameCompletions(DecoderShape shape) {
         List<int[]> prompts =
                 IntStream.range(0, 9).mapToObj(DecodingTest::prompt).toList();
         try (GeneratingPolicy policy = TestPolicies.random(shape, 0.3);
                 Tokenizer tokenizer = TestPolicies.goldenTokenizer()) {
             List<Text> expected = complete(policy, tokenizer, DecodingForm.GROWING, prompts, FILTERED);
-            List<Text> actual = complete(policy, tokenizer, DecodingForm.FIXED, prompts, FILTERED);
+            List<Text> actual = complete(policy, tokenizer, DecodingForm.PAGED, prompts, FILTERED);
             for (int i = 0; i < expected.size(); i++) {
                 assertThat(actual.get(i).tokens()).isEqualTo(expected.get(i).tokens());
                 for (int t = 0; t < expected.get(i).tokens().size(); t++) {
@@ -150,7 +151,7 @@ class DecodingTest {
                 .toList();
         int[] slots = IntStream.range(0, 30).toArray();
         try (GeneratingPolicy policy = TestPolicies.random(SMALL, 0.3);
-                CachedDecoding session = CachedDecoding.open(policy, TestPolicies.goldenTokenizer(), 30, 210);
+                CachedDecoding session = CachedDecoding.open(policy, new DecodingSpec( TestPolicies.goldenTokenizer(), 30, 210));
                 DecodingSession.Prefix prefix = session.prefill(prompts)) {
             TokenBatch batch = TokenBatch.of(prompts.stream()
                     .map(prompt -> new TokenBatch.Family(prompt, List.of(new int[1])))
@@ -168,7 +169,7 @@ class DecodingTest {
     void aSlotThatIsSeatedAgainForgetsWhatItHeld() {
         try (GeneratingPolicy policy = TestPolicies.random(SMALL, 0.3);
                 Tokenizer tokenizer = TestPolicies.goldenTokenizer();
-                CachedDecoding session = CachedDecoding.open(policy, tokenizer, 4, 64);
+                CachedDecoding session = CachedDecoding.open(policy, new DecodingSpec( tokenizer, 4, 64));
                 DecodingSession.Prefix prefix = session.prefill(List.of(prompt(0), prompt(1)))) {
             Text first = run(session, prefix, 0, 2, 20);
             run(session, prefix, 1, 2, 30);
@@ -180,7 +181,7 @@ class DecodingTest {
     void slotsThatAreNotSteppedKeepTheirPlace() {
         try (GeneratingPolicy policy = TestPolicies.random(SMALL, 0.3);
                 Tokenizer tokenizer = TestPolicies.goldenTokenizer();
-                CachedDecoding session = CachedDecoding.open(policy, tokenizer, 16, 64);
+                CachedDecoding session = CachedDecoding.open(policy, new DecodingSpec( tokenizer, 16, 64));
                 DecodingSession.Prefix prefix = session.prefill(List.of(prompt(0), prompt(1)))) {
             Text expected = run(session, prefix, 0, 15, 12);
             session.seat(prefix, new int[] {0, 1, 1}, new int[] {15, 3, 4});
@@ -199,7 +200,7 @@ class DecodingTest {
         int[] prompt = IntStream.range(0, 131).map(i -> i * 7 % 37).toArray();
         try (GeneratingPolicy policy = TestPolicies.random(TestPolicies.VARIANT, 0.3);
                 Tokenizer tokenizer = TestPolicies.goldenTokenizer();
-                CachedDecoding session = CachedDecoding.open(policy, tokenizer, 4, 256);
+                CachedDecoding session = CachedDecoding.open(policy, new DecodingSpec( tokenizer, 4, 256));
                 DecodingSession.Prefix prefix = session.prefill(List.of(prompt, prompt(0)))) {
             session.seat(prefix, new int[] {0, 1}, new int[] {0, 1});
             Text text = new Text();
@@ -218,7 +219,7 @@ class DecodingTest {
     void aForcedTokenContinuesFromThere() {
         try (GeneratingPolicy policy = TestPolicies.random(SMALL, 0.3);
                 Tokenizer tokenizer = TestPolicies.goldenTokenizer();
-                CachedDecoding session = CachedDecoding.open(policy, tokenizer, 4, 64);
+                CachedDecoding session = CachedDecoding.open(policy, new DecodingSpec( tokenizer, 4, 64));
                 DecodingSession.Prefix prefix = session.prefill(List.of(prompt(0)))) {
             session.seat(prefix, new int[] {0}, new int[] {0});
             assertThatThrownBy(() -> session.force(0, 9)).hasMessageContaining("Invalid slot: 0");
@@ -239,7 +240,7 @@ class DecodingTest {
     void aSlotCanBeFilledToTheLastPlaceAndNoFurther() {
         try (GeneratingPolicy policy = TestPolicies.random(SMALL, 0.3);
                 Tokenizer tokenizer = TestPolicies.goldenTokenizer();
-                CachedDecoding session = CachedDecoding.open(policy, tokenizer, 1, 32);
+                CachedDecoding session = CachedDecoding.open(policy, new DecodingSpec( tokenizer, 1, 32));
                 DecodingSession.Prefix prefix = session.prefill(List.of(prompt(0)))) {
             run(session, prefix, 0, 0, 32 - prompt(0).length);
             assertThatThrownBy(() -> step(session, 0, 0, new Text()))
@@ -255,7 +256,7 @@ class DecodingTest {
     void aSessionLongerThanTheModelIsRefused() {
         try (GeneratingPolicy policy = TestPolicies.random(SMALL, 0.3);
                 Tokenizer tokenizer = TestPolicies.goldenTokenizer()) {
-            assertThatThrownBy(() -> CachedDecoding.open(policy, tokenizer, 4, 257))
+            assertThatThrownBy(() -> CachedDecoding.open(policy, new DecodingSpec( tokenizer, 4, 257)))
                     .isInstanceOf(RunException.class)
                     .hasMessageContaining("at most the model's context length 256");
         }
@@ -288,7 +289,7 @@ class DecodingTest {
         int[] rows = IntStream.range(0, count).toArray();
         List<Integer> slots = new ArrayList<>(IntStream.range(0, count).boxed().toList());
         Collections.reverse(slots);
-        try (CachedDecoding session = CachedDecoding.open(policy, tokenizer, form, count, 128);
+        try (CachedDecoding session = CachedDecoding.open(policy, form, new DecodingSpec( tokenizer, count, 128));
                 DecodingSession.Prefix prefix = session.prefill(prompts)) {
             session.seat(
                     prefix, rows, slots.stream().mapToInt(Integer::intValue).toArray());

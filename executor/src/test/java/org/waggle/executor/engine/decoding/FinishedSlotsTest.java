@@ -10,6 +10,7 @@ import org.junit.jupiter.api.Test;
 import org.waggle.common.data.SamplingSettings;
 import org.waggle.common.data.Seed;
 import org.waggle.common.spi.DecodingSession;
+import org.waggle.executor.engine.DecodingSpec;
 import org.waggle.executor.engine.tuned.DecoderShape;
 import org.waggle.executor.engine.tuned.TestPolicies;
 import org.waggle.executor.tokenizer.Tokenizer;
@@ -63,7 +64,7 @@ class FinishedSlotsTest {
                         .map(i -> (slot + 5 * i) % 37)
                         .toArray())
                 .toList();
-        CachedDecoding session = CachedDecoding.open(policy, tokenizer, SLOTS, 96);
+        CachedDecoding session = CachedDecoding.open(policy, new DecodingSpec( tokenizer, SLOTS, 96));
         try (DecodingSession.Prefix prefix = session.prefill(prompts)) {
             session.seat(prefix, slots, slots);
         }

@@ -14,6 +14,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 import org.waggle.common.data.SamplingSettings;
 import org.waggle.common.failure.RunException;
 import org.waggle.common.spi.DecodingSession;
+import org.waggle.executor.engine.DecodingSpec;
 import org.waggle.executor.engine.GoldenLogits;
 import org.waggle.executor.engine.GoldenTensors;
 import org.waggle.executor.engine.TokenBatch;
@@ -69,7 +70,7 @@ class GoldenForwardTest {
         int[] prompt = golden.longs("greedy.prompt");
         try (GeneratingPolicy policy = TestPolicies.golden(model);
                 Tokenizer tokenizer = TestPolicies.goldenTokenizer();
-                CachedDecoding session = CachedDecoding.open(policy, tokenizer, 3, 64);
+                CachedDecoding session = CachedDecoding.open(policy, new DecodingSpec( tokenizer, 3, 64));
                 DecodingSession.Prefix prefix = session.prefill(List.of(new int[] {5, 6}, prompt))) {
             session.seat(prefix, new int[] {0, 1}, new int[] {0, 2});
             int[] drawn = new int[expected.length];

@@ -16,6 +16,7 @@ import org.waggle.common.spi.DecodingSession;
 import org.waggle.common.spi.DecodingSession.Bias;
 import org.waggle.common.spi.DecodingSession.Candidates;
 import org.waggle.common.spi.DecodingSession.Draw;
+import org.waggle.executor.engine.DecodingSpec;
 import org.waggle.executor.engine.TextShape;
 import org.waggle.executor.engine.TokenBatch;
 import org.waggle.executor.engine.tuned.TestPolicies;
@@ -132,7 +133,7 @@ class GuidanceTest {
     }
 
     private static DecodingSession seated(GeneratingPolicy policy, DecodingForm form) {
-        DecodingSession session = CachedDecoding.open(policy, TOKENIZER, form, 6, 20);
+        DecodingSession session = CachedDecoding.open(policy, form, new DecodingSpec( TOKENIZER, 6, 20));
         try (DecodingSession.Prefix prefix = session.prefill(PROMPTS)) {
             session.seat(prefix, BOTH, BOTH);
         }

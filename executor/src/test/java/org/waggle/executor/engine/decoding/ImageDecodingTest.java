@@ -20,6 +20,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 import org.waggle.common.data.SamplingSettings;
 import org.waggle.common.spi.DecodingSession;
 import org.waggle.executor.engine.Activations;
+import org.waggle.executor.engine.DecodingSpec;
 import org.waggle.executor.engine.Policy;
 import org.waggle.executor.engine.PrefillLimits;
 import org.waggle.executor.engine.TextShape;
@@ -41,12 +42,11 @@ class ImageDecodingTest {
         private final DecodingSession session;
         private final int[][] tokens = new int[SLOTS][];
 
-        Checked(TextShape shape, boolean hasRows) {
+        Checked(TextShape shape, DecodingForm wanted) {
             this.policy = ImageExamples.of(shape).open(shape, Activations.KEPT);
             GeneratingPolicy generating = (GeneratingPolicy) policy;
-            DecodingForm form =
-                    hasRows ? DecodingForm.GROWING : generating.decoding().form();
-            this.session = CachedDecoding.open(generating, TOKENIZER, form, SLOTS, 400);
+            DecodingForm form = wanted == DecodingForm.POOLED ? generating.decoding().form() : wanted;
+            this.session = CachedDecoding.open(generating, form, new DecodingSpec( TOKENIZER, SLOTS, 400));
         }
 
         void seat(int[] slots, int[]... prompts) {
@@ -92,10 +92,10 @@ class ImageDecodingTest {
         }
     }
 
-    /** Each decoder with a row of the cache for each slot, and with the CPU kernels' pool if they are loaded. */
+    /** Each decoder with a row of the cache for each slot, with pages, and with the CPU kernels' pool if they are loaded. */
     static Stream<Arguments> caches() {
         return ImageExamples.shapes().stream()
-                .flatMap(shape -> Stream.of(Arguments.of(shape, true), Arguments.of(shape, false)));
+                .flatMap(shape -> Stream.of(DecodingForm.GROWING, DecodingForm.PAGED, DecodingForm.POOLED).map(form -> Arguments.of(shape, form)));
     }
 
     @AfterAll
@@ -105,9 +105,9 @@ class ImageDecodingTest {
 
     @ParameterizedTest
     @MethodSource("caches")
-    void aSlotKeepsItsPositionsWhenItIsMovedForkedOrReused(TextShape shape, boolean hasRows) {
+    void aSlotKeepsItsPositionsWhenItIsMovedForkedOrReused(TextShape shape, DecodingForm wanted) {
         ImageExamples images = ImageExamples.of(shape);
-        try (Checked session = new Checked(shape, hasRows)) {
+        try (Checked session = new Checked(shape, wanted)) {
             session.seat(
                     new int[] {7, 2, 5},
                     join(images.large().ids(), text(2), images.wide().ids()),
@@ -123,9 +123,9 @@ class ImageDecodingTest {
 
     @ParameterizedTest
     @MethodSource("caches")
-    void appendedImagesAreReadAcrossSpansAndPasses(TextShape shape, boolean hasRows) {
+    void appendedImagesAreReadAcrossSpansAndPasses(TextShape shape, DecodingForm wanted) {
         ImageExamples images = ImageExamples.of(shape);
-        try (Checked session = new Checked(shape, hasRows)) {
+        try (Checked session = new Checked(shape, wanted)) {
             session.session.isolate();
             session.seat(new int[] {1, 4}, join(text(2), images.wide().ids(), text(1)), text(5));
             session.stepTwice(1);
@@ -140,10 +140,10 @@ class ImageDecodingTest {
 
     @ParameterizedTest
     @MethodSource("caches")
-    void anAppendCanFinishAnImageThatTextInterrupts(TextShape shape, boolean hasRows) {
+    void anAppendCanFinishAnImageThatTextInterrupts(TextShape shape, DecodingForm wanted) {
         int[] ids = ImageExamples.of(shape).tall().ids();
         int[] prompt = join(text(2), Arrays.copyOf(ids, 4), text(1), Arrays.copyOfRange(ids, 4, 8), text(2));
-        try (Checked session = new Checked(shape, hasRows)) {
+        try (Checked session = new Checked(shape, wanted)) {
             for (int cut : shape.equals(GEMMA3) ? new int[] {2, 6, 7} : new int[] {2, 4, 6, 7, 10}) {
                 session.seat(new int[] {0}, Arrays.copyOf(prompt, cut));
                 session.append(new int[] {0}, Arrays.copyOfRange(prompt, cut, prompt.length));
@@ -155,7 +155,7 @@ class ImageDecodingTest {
     @Test
     void aCutThatWouldChangeTheResultIsRefused() {
         int[] ids = ImageExamples.of(GEMMA3).tall().ids();
-        try (Checked session = new Checked(GEMMA3, false)) {
+        try (Checked session = new Checked(GEMMA3, DecodingForm.POOLED)) {
             session.seat(new int[] {0}, Arrays.copyOf(ids, 3));
             assertThatThrownBy(() -> session.append(new int[] {0}, Arrays.copyOfRange(ids, 3, 8)))
                     .hasMessageStartingWith("Cannot continue a sequence after token 3 of an image");
@@ -166,7 +166,7 @@ class ImageDecodingTest {
 
     @Test
     void anImageTokenCannotBeForced() {
-        try (Checked session = new Checked(QWEN3_VL, false)) {
+        try (Checked session = new Checked(QWEN3_VL, DecodingForm.POOLED)) {
             assertThatThrownBy(() -> session.session.force(0, -7)).hasMessageStartingWith("Invalid token: -7");
         }
     }

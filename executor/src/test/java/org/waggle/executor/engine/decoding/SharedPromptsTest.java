@@ -19,6 +19,7 @@ import org.waggle.common.data.Precision;
 import org.waggle.common.data.Seed;
 import org.waggle.common.spi.DecodingSession;
 import org.waggle.executor.engine.ComputeSettings;
+import org.waggle.executor.engine.DecodingSpec;
 import org.waggle.executor.engine.TextShape;
 import org.waggle.executor.engine.TokenBatch;
 import org.waggle.executor.engine.TokenScores;
@@ -99,7 +100,7 @@ class SharedPromptsTest {
         float[] values = Networks.values(shape.layout().parameters());
         try (GeneratingPolicy policy =
                         GeneratingPolicy.of(shape.open(ComputeSettings.cpu(2, 512), TestPolicies.source(values)));
-                CachedDecoding session = CachedDecoding.open(policy, TOKENIZER, 4, MAX_LENGTH)) {
+                CachedDecoding session = CachedDecoding.open(policy, new DecodingSpec( TOKENIZER, 4, MAX_LENGTH))) {
             new GroupSchedule(session, MAX_LENGTH, new Seed(1)).seat(new int[] {0, 1, 2, 3}, GROUP);
             List<DecodingSession.Candidates> together = session.peek(GROUP, 3, Collections.nCopies(4, new int[0]), 1);
             for (int slot : GROUP) {
@@ -114,7 +115,7 @@ class SharedPromptsTest {
     private static void assertMatchesScoring(
             TextShape shape, boolean isExact, int slots, Consumer<GroupSchedule> actions) {
         try (GeneratingPolicy policy = GeneratingPolicy.of(NetworkDecodingTest.open(shape, Precision.FLOAT32));
-                CachedDecoding session = CachedDecoding.open(policy, TOKENIZER, slots, MAX_LENGTH)) {
+                CachedDecoding session = CachedDecoding.open(policy, new DecodingSpec( TOKENIZER, slots, MAX_LENGTH))) {
             GroupSchedule schedule = new GroupSchedule(session, MAX_LENGTH, new Seed(slots));
             actions.accept(schedule);
             List<Sample> samples = schedule.samples();

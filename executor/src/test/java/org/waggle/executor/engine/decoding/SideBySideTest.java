@@ -15,6 +15,7 @@ import org.junit.jupiter.api.Test;
 import org.waggle.common.data.SamplingSettings;
 import org.waggle.common.data.Seed;
 import org.waggle.common.spi.DecodingSession;
+import org.waggle.executor.engine.DecodingSpec;
 import org.waggle.executor.engine.GradientAccumulator;
 import org.waggle.executor.engine.TokenBatch;
 import org.waggle.executor.engine.TokenDerivatives;
@@ -100,7 +101,7 @@ class SideBySideTest {
         SamplingSettings settings = new SamplingSettings(1, 0, 0.95, 0, 16);
         int[] slots = IntStream.range(0, 8).toArray();
         try (Tokenizer tokenizer = TestPolicies.goldenTokenizer();
-                CachedDecoding session = CachedDecoding.open(policy, tokenizer, 8, 64);
+                CachedDecoding session = CachedDecoding.open(policy, new DecodingSpec( tokenizer, 8, 64));
                 DecodingSession.Prefix prefix = session.prefill(List.of(sequence(1), sequence(2)))) {
             session.seat(prefix, new int[] {0, 0, 0, 0, 1, 1, 1, 1}, slots);
             return IntStream.range(0, 16)

@@ -2,6 +2,7 @@ package org.waggle.search.branch;
 
 import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.Comparator;
 import java.util.Iterator;
 import java.util.LinkedHashMap;
@@ -9,8 +10,10 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Queue;
+import java.util.Set;
 import java.util.function.BiFunction;
 import java.util.function.Function;
+import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.waggle.common.data.SamplingSettings;
@@ -91,16 +94,17 @@ public final class SearchBatch {
                 admit();
             }
             resume();
+            Set<Branch> ready = ready();
             // Peeks go first, so that the searches which wait for them join the next step.
-            if (!peek()) {
-                step();
+            if (!peek(ready)) {
+                step(ready);
             }
             resume();
         }
     }
 
     private void admit() {
-        while (!waiting.isEmpty() && waiting.element().width() <= pool.free()) {
+        while (!waiting.isEmpty() && pool.hasRoom(waiting.element().width(), waiting.element().prompt())) {
             Waiting next = waiting.remove();
             List<Branch> branches = Stream.generate(() -> new Branch(pool.take(next.prompt()), new SampledTokens(stop)))
                     .limit(next.width())
@@ -109,6 +113,16 @@ public final class SearchBatch {
             live.add(new Live(own, next.start().apply(own)));
         }
         pool.prefill();
+    }
+
+    /** Returns the branches that want to peek or sample, and that the KV cache has room for. */
+    private Set<Branch> ready() {
+        List<Branch> busy = live.stream()
+                .flatMap(each -> each.branches().all().stream())
+                .filter(branch -> branch.peeking().isPresent() || branch.sampling().isPresent())
+                .toList();
+        Set<Integer> slots = Arrays.stream(pool.ready(slots(busy))).boxed().collect(Collectors.toSet());
+        return busy.stream().filter(branch -> slots.contains(branch.slot())).collect(Collectors.toSet());
     }
 
     private void resume() {
@@ -128,9 +142,9 @@ public final class SearchBatch {
      * Computes the next-token candidates for all branches that requested them, and returns whether there were any such
      * branches.
      */
-    private boolean peek() {
+    private boolean peek(Set<Branch> ready) {
         Map<List<Number>, List<Branch>> alike =
-                grouped(branch -> branch.peeking().map(peek -> List.of(peek.top(), peek.temperature())));
+                grouped(ready, branch -> branch.peeking().map(peek -> List.of(peek.top(), peek.temperature())));
         for (List<Branch> branches : alike.values()) {
             List<Branch.Peek> peeks = branches.stream()
                     .map(branch -> branch.peeking().orElseThrow())
@@ -145,14 +159,14 @@ public final class SearchBatch {
         return !alike.isEmpty();
     }
 
-    private void step() {
+    private void step(Set<Branch> ready) {
         for (Live each : live) {
             long sampling = each.branches().all().stream()
-                    .filter(branch -> branch.sampling().isPresent())
+                    .filter(branch -> branch.sampling().isPresent() && ready.contains(branch))
                     .count();
             each.branches().spent("tokens", (double) sampling);
         }
-        grouped(branch -> branch.sampling().map(Branch.Sampling::settings)).forEach(this::step);
+        grouped(ready, branch -> branch.sampling().map(Branch.Sampling::settings)).forEach(this::step);
     }
 
     private void step(SamplingSettings settings, List<Branch> branches) {
@@ -167,11 +181,10 @@ public final class SearchBatch {
         IntStream.range(0, uniforms.length).forEach(i -> branches.get(i).sampled(draw, i));
     }
 
-    /** Groups the live branches by key, in slot order. Branches without a key are omitted. */
-    private <K> Map<K, List<Branch>> grouped(Function<Branch, Optional<K>> key) {
+    /** Groups branches by key, in slot order. Branches without a key are omitted. */
+    private static <K> Map<K, List<Branch>> grouped(Set<Branch> ready, Function<Branch, Optional<K>> key) {
         Map<K, List<Branch>> groups = new LinkedHashMap<>();
-        live.stream()
-                .flatMap(each -> each.branches().all().stream())
+        ready.stream()
                 .sorted(Comparator.comparingInt(Branch::slot))
                 .forEach(branch -> key.apply(branch)
                         .ifPresent(found -> groups.computeIfAbsent(found, any -> new ArrayList<>())

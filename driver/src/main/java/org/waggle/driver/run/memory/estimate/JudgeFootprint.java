@@ -120,11 +120,8 @@ public record JudgeFootprint(
         GpuMemory memory = base.sizes().gpu(judge.precision());
         if (generates()) {
             return callers.stream()
-                    .mapToLong(reward -> cache(reward, Device.GPU)
-                            + SlotPlanner.workingBytes(
-                                    spec().shape(),
-                                    memory,
-                                    new SlotPlanner.Demand(slots(reward, Device.GPU), tokens(reward), tokens(reward))))
+                    .map(reward -> memory.cache(slots(reward, Device.GPU), tokens(reward), 0))
+ .mapToLong(cache -> cache.bytes() + SlotPlanner.workingBytes(spec().shape(), memory, cache, cache.tokens()))
                     .max()
                     .orElse(0);
         }

@@ -25,6 +25,7 @@ import org.waggle.executor.engine.ActivationReuse.Extent;
 import org.waggle.executor.engine.Activations;
 import org.waggle.executor.engine.ComputeSettings;
 import org.waggle.executor.engine.GpuMemory;
+import org.waggle.executor.engine.KvCache;
 import org.waggle.executor.objective.UnpairedObjective;
 import org.waggle.executor.policy.ModelSpec;
 import org.waggle.executor.task.DerivedTask;
@@ -155,11 +156,18 @@ public record MemoryPlan(
     }
 
     private List<MemoryPart> generation() {
+        return rules().generation(this, slots(), planned.longestSequence(recipe));
+    }
+
+    /** Returns the KV cache on a GPU without a limit; empty if the model never decodes there. */
+    Optional<KvCache> kvCache() {
+        return decodes() ? Optional.of(sizes().gpu(precision()).cache(slots(), planned.longestSequence(recipe), 0)) : Optional.empty();
+    }
+
+    private int slots() {
         boolean onlyPreviews = recipe.rollouts() instanceof RolloutsRecipe.Vllm
                 && recipe.evaluators().isEmpty();
-        int slots = onlyPreviews ? PREVIEW_SLOTS : engine().slots();
-        int tokens = planned.longestSequence(recipe);
-        return rules().generation(this, slots, tokens);
+        return onlyPreviews ? PREVIEW_SLOTS : engine().slots();
     }
 
     private List<MemoryPart> gradient() {

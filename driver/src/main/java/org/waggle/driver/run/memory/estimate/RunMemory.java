@@ -6,6 +6,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.BinaryOperator;
+import java.util.function.ToIntFunction;
 import java.util.function.UnaryOperator;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
@@ -20,6 +21,7 @@ import org.waggle.driver.run.memory.estimate.MemoryPart.Owner;
 import org.waggle.driver.run.memory.estimate.MemoryPart.When;
 import org.waggle.executor.engine.ActivationReuse;
 import org.waggle.executor.engine.ActivationReuse.Extent;
+import org.waggle.executor.engine.KvCache;
 import org.waggle.executor.policy.ModelSpec;
 
 /**
@@ -114,6 +116,11 @@ public final class RunMemory {
     /** Returns the tokens of the longest training item of any model. */
     public int longestItem() {
         return plans(Device.CPU).mapToInt(MemoryPlan::longestItem).max().orElse(0);
+    }
+
+    /** Returns the largest size, in MiB, that a function gives the KV cache of any model on a GPU. */
+    public int kvCacheMib(ToIntFunction<KvCache> size) {
+        return plans(Device.GPU).flatMap(plan -> plan.kvCache().stream()).mapToInt(size).max().orElse(0);
     }
 
     /** Returns the estimate for a run on a CPU that keeps its rollouts' activations. */

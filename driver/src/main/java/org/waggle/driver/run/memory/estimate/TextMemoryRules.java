@@ -9,6 +9,7 @@ import org.waggle.driver.run.memory.estimate.MemoryPart.When;
 import org.waggle.executor.engine.ActivationMemory;
 import org.waggle.executor.engine.Activations;
 import org.waggle.executor.engine.GpuMemory;
+import org.waggle.executor.engine.KvCache;
 import org.waggle.executor.engine.TextShape;
 import org.waggle.executor.policy.ModelSpec;
 import org.waggle.executor.policy.SlotPlanner;
@@ -33,11 +34,9 @@ record TextMemoryRules(TextShape shape) implements MemoryRules {
     @Override
     public List<MemoryPart> generation(MemoryPlan plan, int slots, int tokens) {
         GpuMemory memory = plan.sizes().gpu(plan.computed());
-        double cache = memory.cache().cache(slots, tokens);
-        double working = SlotPlanner.workingBytes(
-                shape,
-                memory,
-                new SlotPlanner.Demand(slots, Math.min(tokens, plan.planned().longestPrompt()), tokens));
+        KvCache onGpu = memory.cache(slots, tokens, plan.engine().kvCacheMib());
+        double cache = plan.device().isGpu() ? onGpu.bytes() : memory.cache().cache(slots, tokens);
+        double working = SlotPlanner.workingBytes(shape, memory, onGpu, Math.min(tokens, plan.planned().longestPrompt()));
         WeightMemory weights = plan.weights();
         return List.of(
                 weights.isAdapted()

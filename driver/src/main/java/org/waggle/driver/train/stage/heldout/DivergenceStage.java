@@ -24,6 +24,7 @@ import org.waggle.driver.train.context.RunContext;
 import org.waggle.driver.train.stage.RolloutStage;
 import org.waggle.executor.gradient.TeacherComparison;
 import org.waggle.executor.inference.ReferenceModel;
+import org.waggle.executor.policy.SlotPlanner;
 import org.waggle.executor.rollout.RolloutRequest;
 import org.waggle.executor.rollout.RolloutWorker;
 import org.waggle.executor.sampler.PlainSampler;
@@ -79,7 +80,7 @@ public record DivergenceStage(RunContext context, PhaseRecipe phase, Policies po
                 context.sampler(context.guarded("sampler", sampler, phase)),
                 context.seed(),
                 context.seed().at("validation"),
-                context.engine().slots());
+                SlotPlanner.fixed(context.engine()), null);
     }
 
     private RolloutStage.Notes comparison() {

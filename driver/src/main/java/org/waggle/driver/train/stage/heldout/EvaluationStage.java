@@ -58,7 +58,7 @@ public final class EvaluationStage {
      * @param initial reads the models that training began with, [nodes]; called only if an evaluator uses them
      */
     public EvaluationStage(RunContext context, Supplier<List<Model>> initial) {
-        this(context, initial, SlotPlanner.fixed(context.engine().slots()));
+        this(context, initial, SlotPlanner.fixed(context.engine()));
     }
 
     /** Creates the stage for GPUs that the recipe's slots may not have been chosen for. */

@@ -27,7 +27,7 @@ class BatchInvarianceStageTest {
                 1,
                 1,
                 GradientTransport.FLOAT32,
-                4,
+                4, 0,
                 64,
                 GradientCheckpointing.FALSE,
                 Offload.AUTO,

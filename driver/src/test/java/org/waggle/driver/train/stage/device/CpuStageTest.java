@@ -23,7 +23,7 @@ class CpuStageTest {
                 1,
                 1,
                 GradientTransport.FLOAT32,
-                4,
+                4, 0,
                 64,
                 GradientCheckpointing.FALSE,
                 Offload.AUTO,
