@@ -161,12 +161,13 @@ public final class GpuWorkload implements AutoCloseable {
     }
 
     /** Samples completions of these lengths in groups of eight, with a KV cache for a number of tokens. */
-    public void sample(int slots, int cachedTokens, int promptTokens, String lengths) {
+    public BatchSizes sample(int slots, int cachedTokens, int promptTokens, String lengths) {
         long limit = cachedTokens * memory.cache().bytesPerToken();
         int longest = spec.text().maxPositions();
         try (DecodingSession session =
                 open.policy().session(new DecodingSpec(open.tokenizer(), slots, longest, limit))) {
-            ContinuousBatch batch = new ContinuousBatch(session);
+            BatchSizes sizes = new BatchSizes();
+            ContinuousBatch batch = new ContinuousBatch(sizes.watching(session));
             String[] each = lengths.split(" ");
             for (int i = 0; i < each.length; i++) {
                 int[] prompt = new int[promptTokens];
@@ -176,6 +177,7 @@ public final class GpuWorkload implements AutoCloseable {
                 sequence.next(new int[0], settings, new Seed(i), done -> sequence.close());
             }
             batch.run();
+            return sizes;
         }
     }
 

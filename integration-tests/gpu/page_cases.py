@@ -2,19 +2,12 @@
 
 import json
 import random
-import sys
 
 import torch
 
-torch.ops.load_library(sys.argv[1])
-
-import without_cpu_kernels  # noqa: E402
-
-sys.modules["cpu_kernels"] = without_cpu_kernels
-
-from attention import Attention  # noqa: E402
-from attention_sinks import Sinks  # noqa: E402
-from paged_cache import attend_pages, page_tables  # noqa: E402
+from attention import Attention
+from attention_sinks import Sinks
+from paged_cache import attend_pages, page_tables
 
 # The log has a row for what happens between two calls of TorchScript.
 mark = torch.jit.CompilationUnit("def mark(x: int):\n  return x\n").mark

@@ -14,11 +14,11 @@ from gpu.emulator.gpus import Gpus
 from support.cli import ROOT, environment
 
 
-def printed_by(file: str) -> Any:
+def printed_by(file: str, log: Path | None = None) -> Any:
     """Runs a file of this folder with one GPU that computes values, and returns the JSON that it prints."""
     folders = ["executor/src/main/torchscript", "integration-tests", "integration-tests/src/test/python"]
     path = os.pathsep.join([str(build.site()), *(str(ROOT / folder) for folder in folders)])
-    variables = environment(**Gpus(tf32=False).environment(), PYTHONPATH=path, PYTHONDONTWRITEBYTECODE="1")
+    variables = environment(**Gpus(tf32=False).environment(log), PYTHONPATH=path, PYTHONDONTWRITEBYTECODE="1")
     command = [sys.executable, "-m", __name__, Path(__file__).with_name(file)]
     return json.loads(subprocess.run(command, env=variables, stdout=subprocess.PIPE, check=True, timeout=600).stdout)
 

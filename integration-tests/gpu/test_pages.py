@@ -1,22 +1,16 @@
 """The paged KV cache: its attention, what it reads, full pools, and its check of itself. `pytest -s` prints figures."""
 
-import json
-import os
 import random
-import subprocess
-import sys
-from pathlib import Path
 
 import pytest
 
 from gpu.comparison import assert_consistent_in_bfloat16, completions
-from gpu.emulator import build
 from gpu.emulator.gpus import Gpus
 from gpu.emulator.log import Log
 from gpu.machine import machine
 from gpu.recipes import WIDE, rl
+from gpu.scripted import printed_by
 from gpu.workload import Setup
-from support.cli import ROOT, environment
 
 # A token's keys take 2 KiB, so 1 MiB has 15 pages of 32 tokens. The 12 sequences of a step end with two each.
 MODEL = WIDE | {"hidden-size": 512, "intermediate-size": 64, "max-positions": 64, "init-std": 0.05}
@@ -30,11 +24,7 @@ def crowded(method="grpo", **sampler):
 
 @pytest.mark.slice
 def test_paged_attention_equals_dense_attention_and_reads_little_more_than_the_live_keys(tmp_path):
-    path = os.pathsep.join([str(build.site()), str(ROOT / "executor/src/main/torchscript")])
-    variables = environment(**Gpus(tf32=False).environment(tmp_path), PYTHONPATH=path, PYTHONDONTWRITEBYTECODE="1")
-    command = [sys.executable, Path(__file__).with_name("page_cases.py"), build.site() / "torch/lib" / build.OPERATORS]
-
-    found = json.loads(subprocess.run(command, env=variables, stdout=subprocess.PIPE, check=True, timeout=600).stdout)
+    found = printed_by("page_cases.py", tmp_path)
 
     assert all(error < 4 * 2**-8 for error in found["errors"] + [case["error"] for case in found["long"]]), found
     steps = [call for call in Log(tmp_path).take().calls if call.launches][-len(found["long"]) :]
@@ -83,9 +73,8 @@ def test_the_cache_of_qwen3_8b_on_80_gb_decodes_at_least_32_long_sequences_at_on
     lengths = [min(longest - prompt, round(draw.lognormvariate(0, 0.8) * longest / 4)) for _ in range(256)]
 
     with machine(Gpus(values=False, graphs=True), tmp_path) as gpu, Setup("tiny", 1, context=longest).open(gpu) as workload:
-        counts = workload.sample(slots, cached, prompt, lengths)
+        batches, counts = workload.sample(slots, cached, prompt, lengths)
 
-    captures = len(counts.of("prepare_capture").calls)
-    steps = len(counts.of("step", "replay_step").calls) - captures
-    print(f"{sum(lengths) / steps:.1f} sequences a step, {captures} graphs\n{counts.table()}")
-    assert sum(lengths) / steps >= 32
+    print(f"sequences a step: {batches.whileRefilling():.1f} while others wait, {batches.overall():.1f} overall")
+    print(counts.table())
+    assert batches.whileRefilling() >= 32

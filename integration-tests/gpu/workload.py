@@ -112,9 +112,10 @@ class Workload:
         """Decodes as `decoding` does, without the gradient, which a run frees between its updates."""
         return self._counts(lambda: self._java.decodeWithoutGradient(slots, prompt, longest))
 
-    def sample(self, slots: int, cached_tokens: int, prompt: int, lengths: list[int]) -> Counts:
-        """Samples completions of these lengths by continuous batching, in groups of eight."""
-        return self._counts(lambda: self._java.sample(slots, cached_tokens, prompt, " ".join(map(str, lengths))))
+    def sample(self, slots: int, cached_tokens: int, prompt: int, lengths: list[int]) -> tuple[JavaObject, Counts]:
+        """Samples completions of these lengths by continuous batching, in groups of eight. Returns the mean batch sizes too."""
+        self._machine.log.take()
+        return self._java.sample(slots, cached_tokens, prompt, " ".join(map(str, lengths))), self._machine.log.take()
 
     def steps(self, count: int, slots: int, sampling: JavaObject) -> list[Counts]:
         """Returns the counts of each of a session's first steps."""

@@ -38,7 +38,9 @@ def prefill_prompts(ids: Tensor, lengths: Tensor, pooled: bool, net: Net, freque
     return cache.entries
 
 
-def append_tokens(tokens: Tensor, spans: List[Span], tables: Dict[str, Tensor], entries: List[Tensor], net: Net, frequencies: Tensor) -> None:
+def append_tokens(
+    tokens: Tensor, spans: List[Span], tables: Dict[str, Tensor], entries: List[Tensor], net: Net, frequencies: Tensor
+) -> None:
     """Feeds packed tokens to slots, as append() of api.py does."""
     ids, positions = tokens.to(device=frequencies.device, non_blocking=True).unbind(0)
     hidden = infer(net, cached_batch(net, frequencies, ids, positions, append_cache(entries[:-1], spans, positions, tables)))
@@ -62,7 +64,14 @@ def feed_tokens(
 
 
 def next_tokens(
-    feed: Tensor, entries: List[Tensor], used: int, runs: Runs, tables: Dict[str, Tensor], net: Net, frequencies: Tensor, how: Sampling
+    feed: Tensor,
+    entries: List[Tensor],
+    used: int,
+    runs: Runs,
+    tables: Dict[str, Tensor],
+    net: Net,
+    frequencies: Tensor,
+    how: Sampling,
 ) -> Tensor:
     """One step of the first R slots, from feed [5, R] to out [4, R] as in step() of api.py."""
     last = feed_tokens(feed, entries, used, runs, tables, net, frequencies)

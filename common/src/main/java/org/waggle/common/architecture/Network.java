@@ -138,8 +138,9 @@ public record Network(
         }
 
         /**
-         * Lets GPUs decode with a paged KV cache and CUDA graphs. Each layer with attention must then call {@code attend} once,
-         * and a decoding step must neither read a tensor's values on the host nor copy a tensor from there.
+         * Lets GPUs decode with a paged KV cache and CUDA graphs. Each layer with attention must then call
+         * {@code attend} once, and a decoding step must neither read a tensor's values on the host nor copy a tensor
+         * from there.
          */
         public Builder staticDecoding() {
             outer.setting(STATIC_DECODING, 1);

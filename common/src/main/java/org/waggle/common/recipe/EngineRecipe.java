@@ -51,8 +51,9 @@ public record EngineRecipe(
 
         @Later
         @Default("0")
-        @Doc("Limit on a rollout lane's KV cache on a GPU, in MiB. When it is full, sequences wait; four always fit. 0 gives"
-                + " every slot room for the longest sequence or, if slots is auto, as much of that as fits.")
+        @Doc(
+                "Limit on a rollout lane's KV cache on a GPU, in MiB. When it is full, sequences wait; four always fit. 0 gives"
+                        + " every slot room for the longest sequence or, if slots is auto, as much of that as fits.")
         int kvCacheMib,
 
         @Auto(Choice.MICRO_BATCH)

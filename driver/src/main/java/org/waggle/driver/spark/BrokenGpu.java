@@ -15,7 +15,8 @@ import org.waggle.executor.natives.CudaErrors;
  * executor.
  */
 public final class BrokenGpu {
-    private static final Set<TaskContext> WATCHED = Collections.synchronizedSet(Collections.newSetFromMap(new WeakHashMap<>()));
+    private static final Set<TaskContext> WATCHED =
+            Collections.synchronizedSet(Collections.newSetFromMap(new WeakHashMap<>()));
 
     private static volatile boolean endsLocalMode;
 
@@ -33,7 +34,8 @@ public final class BrokenGpu {
     }
 
     private static void endIfFatal(Throwable failure) {
-        if (CudaErrors.isFatal(failure) && (endsLocalMode || !SparkSessions.isOneProcess(SparkEnv.get().conf()))) {
+        if (CudaErrors.isFatal(failure)
+                && (endsLocalMode || !SparkSessions.isOneProcess(SparkEnv.get().conf()))) {
             LoggerFactory.getLogger(BrokenGpu.class)
                     .error("This process exits, because it can no longer use its GPUs: {}", CudaErrors.reason(failure));
             // Shutdown hooks would wait for tasks that may hang in CUDA.

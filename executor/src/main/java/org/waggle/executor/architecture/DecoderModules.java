@@ -33,7 +33,8 @@ record DecoderModules(ConfigNode config, int hidden) {
 
     /** As {@link #network(String, int, int)}, for a script with imports. */
     Network.Builder network(Script script, int vocabulary, int maxPositions) {
-        Network.Builder network = Network.builder(script, vocabulary, hidden, maxPositions).staticDecoding();
+        Network.Builder network =
+                Network.builder(script, vocabulary, hidden, maxPositions).staticDecoding();
         network.outer().embedding(EMBEDDINGS, vocabulary, hidden).rmsNorm("model.norm", hidden);
         return network;
     }

@@ -34,7 +34,8 @@ final class Gpt2 implements Architecture {
         int vocabulary = config.size("vocab_size", 50_257);
         int inner = config.size("n_inner", 4 * hidden);
         Script script = Script.of(Gpt2.class, "/torchscript/architectures/gpt2.py");
-        Network.Builder network = Network.builder(script, vocabulary, hidden, positions).staticDecoding();
+        Network.Builder network =
+                Network.builder(script, vocabulary, hidden, positions).staticDecoding();
         network.outer()
                 .embedding(EMBEDDINGS, vocabulary, hidden)
                 .embedding("transformer.wpe", positions, hidden)

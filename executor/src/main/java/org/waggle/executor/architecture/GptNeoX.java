@@ -34,7 +34,8 @@ record GptNeoX() implements Architecture {
         RotaryEmbedding rotary =
                 RopeConfig.partial(config, config.number("rotary_emb_base", 10_000), config.number("rotary_pct", 0.25));
         int positions = rotary.maxPositions(config.size("max_position_embeddings", 2048));
-        Network.Builder network = Network.builder(DecoderModules.script("gpt_neox.py"), vocabulary, hidden, positions).staticDecoding();
+        Network.Builder network = Network.builder(DecoderModules.script("gpt_neox.py"), vocabulary, hidden, positions)
+                .staticDecoding();
         network.outer()
                 .embedding(EMBEDDINGS, vocabulary, hidden)
                 .layerNorm("gpt_neox.final_layer_norm", hidden)

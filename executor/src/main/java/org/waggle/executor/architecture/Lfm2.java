@@ -36,7 +36,8 @@ record Lfm2() implements Architecture {
         int intermediate = intermediate(config);
         RotaryEmbedding rotary = RopeConfig.read(config, 1_000_000);
         int positions = rotary.maxPositions(config.size("max_position_embeddings", 128_000));
-        Network.Builder network = Network.builder(DecoderModules.script("lfm2.py"), vocabulary, hidden, positions).staticDecoding()
+        Network.Builder network = Network.builder(DecoderModules.script("lfm2.py"), vocabulary, hidden, positions)
+                .staticDecoding()
                 .alias(".w1.", ".gate_proj.")
                 .alias(".w3.", ".up_proj.")
                 .alias(".w2.", ".down_proj.");

@@ -11,12 +11,14 @@ import org.waggle.executor.tokenizer.Tokenizer;
  * @param maxLength longest prompt plus completion, at most the context length
  * @param cacheLimit see {@link KvCache#limit}; it applies only on a GPU
  */
-public record DecodingSpec(Tokenizer tokenizer, int slots, int maxLength, long cacheLimit) implements SessionSpec<DecodingSession> {
+public record DecodingSpec(Tokenizer tokenizer, int slots, int maxLength, long cacheLimit)
+        implements SessionSpec<DecodingSession> {
 
     /** Gives every slot room for its full length. */
     public DecodingSpec(Tokenizer tokenizer, int slots, int maxLength) {
         this(tokenizer, slots, maxLength, KvCache.NO_LIMIT);
     }
+
     @Override
     public Class<DecodingSession> type() {
         return DecodingSession.class;

@@ -180,7 +180,9 @@ public final class GpuMemory {
      */
     public long graphPool(KvCache session) {
         long step = layers.inference() + 2 * stream() + INDICES + stepRow();
-        return Padding.rows(session.slots()) * step + (session.isPaged() ? pagedAttention(session) : rowAttention(session)) + experts.stacks();
+        return Padding.rows(session.slots()) * step
+                + (session.isPaged() ? pagedAttention(session) : rowAttention(session))
+                + experts.stacks();
     }
 
     /** Returns a step's bytes per sequence for its experts or for sampling, which do not run together. */
@@ -194,7 +196,9 @@ public final class GpuMemory {
         return (long) Padding.rows(session.wholeSlots()) * Padding.cache(session.tokens() + 1) * unfusedKey();
     }
 
-    /** Returns the bytes of a step's attention on pages: a query and a result for each page, and any copies of pages. */
+    /**
+     * Returns the bytes of a step's attention on pages: a query and a result for each page, and any copies of pages.
+     */
     private long pagedAttention(KvCache session) {
         if (!session.isPaged()) {
             return 0;

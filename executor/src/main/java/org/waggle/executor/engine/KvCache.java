@@ -8,8 +8,8 @@ import java.util.function.LongPredicate;
 import org.waggle.common.architecture.Attention;
 
 /**
- * The size of a session's KV cache on a GPU. Without pages, a limit lowers the number of slots. With pages, all slots share it.
- * A plan for pages also holds for a GPU that turns out to need rows.
+ * The size of a session's KV cache on a GPU. Without pages, a limit lowers the number of slots. With pages, all slots
+ * share it. A plan for pages also holds for a GPU that turns out to need rows.
  *
  * @param tokens the longest prompt plus completion
  * @param limit the most bytes of keys and values, or {@link #NO_LIMIT}; four sequences of full length always fit
@@ -62,7 +62,10 @@ public record KvCache(DecodingMemory memory, boolean isPaged, int slots, int tok
         return most == full ? 0 : most;
     }
 
-    /** Returns the pages that each layer has for sequences, by their layout. Layers get equally many tokens, if they can use them. */
+    /**
+     * Returns the pages that each layer has for sequences, by their layout. Layers get equally many tokens, if they can
+     * use them.
+     */
     public Map<PageLayout, Integer> pages() {
         long each = largest(slots * slotTokens(), count -> pagedBytes(count) <= keyBytes());
         Map<PageLayout, Integer> pages = new LinkedHashMap<>();
@@ -95,7 +98,9 @@ public record KvCache(DecodingMemory memory, boolean isPaged, int slots, int tok
 
     /** One more page takes what idle rows write. */
     private long fullBytes(int count) {
-        return memory.bytesPerToken() * (Padding.rows(count) * slotTokens() + (isPaged ? PageLayout.of(0, tokens).pageTokens() : 0));
+        return memory.bytesPerToken()
+                * (Padding.rows(count) * slotTokens()
+                        + (isPaged ? PageLayout.of(0, tokens).pageTokens() : 0));
     }
 
     /** Returns the tokens that a slot of full length takes. */

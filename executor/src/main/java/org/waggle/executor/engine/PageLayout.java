@@ -19,7 +19,8 @@ public record PageLayout(int window, int pageTokens) {
     public static PageLayout of(int window, int tokens) {
         int visible = window == 0 ? tokens : Math.min(window, tokens);
         int preferred = Math.max(SMALLEST, Math.min(USUAL, Integer.highestOneBit(visible) / 4));
-        return new PageLayout(window, Math.max(preferred, Integer.highestOneBit(Math.max(1, visible - 1)) / (MAX_PAGES / 2)));
+        return new PageLayout(
+                window, Math.max(preferred, Integer.highestOneBit(Math.max(1, visible - 1)) / (MAX_PAGES / 2)));
     }
 
     /** Returns the number of pages that this many tokens fill or begin. */
@@ -37,8 +38,13 @@ public record PageLayout(int window, int pageTokens) {
         return window == 0 ? pages(tokens) : Math.min(pages(tokens), pages(window) + 1);
     }
 
-    /** Returns the most pages that sequences of this length hold at once. A window moves only after a pass has appended its tokens. */
+    /**
+     * Returns the most pages that sequences of this length hold at once. A window moves only after a pass has appended
+     * its tokens.
+     */
     public long peakPages(int sequences, int tokens) {
-        return Math.min((long) sequences * pages(tokens), sequences * (visiblePages(tokens) + 1L) + pages(PrefillLimits.CHUNK_TOKENS));
+        return Math.min(
+                (long) sequences * pages(tokens),
+                sequences * (visiblePages(tokens) + 1L) + pages(PrefillLimits.CHUNK_TOKENS));
     }
 }

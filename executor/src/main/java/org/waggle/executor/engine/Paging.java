@@ -5,8 +5,9 @@ import java.util.Optional;
 import org.waggle.common.spi.DecodingSession;
 
 /**
- * The further slots of a session whose sequences share a pool of pages. {@link DecodingSession#slots} counts only those that fit at
- * their full length, so a sampler need not know of this. One that uses more must release them, and step only those that are ready.
+ * The further slots of a session whose sequences share a pool of pages. {@link DecodingSession#slots} counts only those
+ * that fit at their full length, so a sampler need not know of this. One that uses more must release them, and step
+ * only those that are ready.
  */
 public interface Paging {
 
@@ -28,8 +29,8 @@ public interface Paging {
     boolean admits(int sequences, Collection<int[]> prompts);
 
     /**
-     * Makes room for the next step or peek of as many of these slots as possible, the oldest sequences first, and returns them in the
-     * given order. At least one is ready. The others lose no token by waiting.
+     * Makes room for the next step or peek of as many of these slots as possible, the oldest sequences first, and
+     * returns them in the given order. At least one is ready. The others lose no token by waiting.
      */
     int[] ready(int[] slots);
 

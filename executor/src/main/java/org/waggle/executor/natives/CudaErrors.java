@@ -58,11 +58,13 @@ public final class CudaErrors {
         Optional<String> advice = isFatal(failure)
                 ? Optional.of("continue in a new process; if it happens again, run waggle doctor")
                 : remedy(reason(failure)).filter(any -> isOfLibtorch(failure));
-        return advice.map(text -> new RunException(FailureKind.RESOURCE, "Cannot use the GPU: %s (%s)".formatted(reason(failure), text), failure));
+        return advice.map(text -> new RunException(
+                FailureKind.RESOURCE, "Cannot use the GPU: %s (%s)".formatted(reason(failure), text), failure));
     }
 
     private static boolean isOfLibtorch(Throwable failure) {
-        return Stream.iterate(failure, Objects::nonNull, Throwable::getCause).anyMatch(EngineException.class::isInstance);
+        return Stream.iterate(failure, Objects::nonNull, Throwable::getCause)
+                .anyMatch(EngineException.class::isInstance);
     }
 
     /** Returns whether libtorch failed with an error after which every CUDA call of this process fails. */

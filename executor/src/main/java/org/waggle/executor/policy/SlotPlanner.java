@@ -130,11 +130,16 @@ public record SlotPlanner(int min, int max, Precision precision, GpuShare share,
         IntFunction<KvCache> unlimited = count -> memory.cache(count, demand.tokens(), 0);
         BiFunction<Integer, Integer, Plan> plan = (count, mib) -> {
             KvCache cache = memory.cache(count, demand.tokens(), mib);
-            return new Plan(count, mib, cache.bytes() + workingBytes(shape, memory, cache, demand.promptTokens()) + otherBytes);
+            return new Plan(
+                    count, mib, cache.bytes() + workingBytes(shape, memory, cache, demand.promptTokens()) + otherBytes);
         };
-        int slots = largest(Math.min(min, useful), useful, count -> fits(plan.apply(count, unlimited.apply(count).leanMib(min))));
+        int slots = largest(
+                Math.min(min, useful),
+                useful,
+                count -> fits(plan.apply(count, unlimited.apply(count).leanMib(min))));
         KvCache cache = unlimited.apply(slots);
-        return plan.apply(slots, KvCache.fittingMib(cache.leanMib(min), cache.fullMib(), mib -> fits(plan.apply(slots, mib))));
+        return plan.apply(
+                slots, KvCache.fittingMib(cache.leanMib(min), cache.fullMib(), mib -> fits(plan.apply(slots, mib))));
     }
 
     private boolean fits(Plan plan) {
@@ -159,14 +164,17 @@ public record SlotPlanner(int min, int max, Precision precision, GpuShare share,
         long tower =
                 loadsTower ? ImageTower.gpuBytes(policy.prompts().processor().vision(), precision) : 0;
         return inTurn(plan(policy.spec().shape(), demand, tower), plan -> {
-            DecodingSpec spec = new DecodingSpec(policy.tokenizer(), plan.slots(), demand.tokens(), plan.cacheMib() * KvCache.MIB);
+            DecodingSpec spec =
+                    new DecodingSpec(policy.tokenizer(), plan.slots(), demand.tokens(), plan.cacheMib() * KvCache.MIB);
             try (DecodingSession session = policy.policy().session(spec)) {
                 return work.apply(ImageSession.of(policy, session, requests));
             }
         });
     }
 
-    /** Returns an upper bound on the GPU bytes of a session besides its cache, given the length of its longest prompt. */
+    /**
+     * Returns an upper bound on the GPU bytes of a session besides its cache, given the length of its longest prompt.
+     */
     public static long workingBytes(ModelShape shape, GpuMemory memory, KvCache cache, int promptTokens) {
         if (shape instanceof MediaShape) {
             return 0;

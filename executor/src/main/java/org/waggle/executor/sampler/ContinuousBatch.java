@@ -88,7 +88,8 @@ public final class ContinuousBatch extends GeneratorLoop {
     }
 
     private void step() {
-        int[] ready = pool.ready(liveBySlot.keySet().stream().mapToInt(Integer::intValue).toArray());
+        int[] ready = pool.ready(
+                liveBySlot.keySet().stream().mapToInt(Integer::intValue).toArray());
         LiveTurn first = live(ready[0]);
         int[] slots = Arrays.stream(ready)
                 .filter(slot -> live(slot).samplesLike(first))

@@ -35,12 +35,18 @@ public final class SlotPool {
             return false;
         }
         return slots - free.size() + count <= session.slots()
-                || paging.orElseThrow().admits(taken.size() + count, Stream.concat(taken.stream().map(Seat::prompt), Stream.of(prompt)).distinct().toList());
+                || paging.orElseThrow()
+                        .admits(
+                                taken.size() + count,
+                                Stream.concat(taken.stream().map(Seat::prompt), Stream.of(prompt))
+                                        .distinct()
+                                        .toList());
     }
 
     /**
-     * Returns whether free slots should be refilled now. Without pages, that waits until a quarter are free, because each refill
-     * computes a group's prompt again, and prefilling a few prompts costs nearly as much as prefilling many.
+     * Returns whether free slots should be refilled now. Without pages, that waits until a quarter are free, because
+     * each refill computes a group's prompt again, and prefilling a few prompts costs nearly as much as prefilling
+     * many.
      */
     public boolean isWorthRefilling() {
         return paging.isPresent() || free.size() * 4 >= slots;

@@ -38,7 +38,7 @@ record Decoded(List<int[]> prompts, int[][] tokens, float[][] logp) {
     private static final int SLOTS = PROMPT_OF_SLOT.length;
 
     static Decoded by(TinyModel model, OpenPolicy policy) {
-List<int[]> prompts = List.of(TinyModel.tokens(0, 5), TinyModel.tokens(1, 14 + model.extraTokens()));
+        List<int[]> prompts = List.of(TinyModel.tokens(0, 5), TinyModel.tokens(1, 14 + model.extraTokens()));
         Decoded decoded = new Decoded(prompts, new int[SLOTS][STEPS], new float[SLOTS][STEPS]);
         int[] slots = IntStream.range(0, SLOTS).toArray();
         try (DecodingSession session = policy.decoding(SLOTS, prompts.get(1).length + APPENDED.length + STEPS);

@@ -26,19 +26,27 @@ public record SelfTest(String summary, String remedy) implements Serializable {
      * @param gpu index of the GPU; empty tests the CPU's own KV cache, bfloat16 and native optimizer
      */
     public static SelfTest on(OptionalInt gpu, Precision precision) {
-        SelfTest test = of(TinyModel.of(gpu), precision, model -> TinyStep.on(gpu, precision, model), () -> TinyConvolution.on(gpu, precision));
+        SelfTest test = of(
+                TinyModel.of(gpu),
+                precision,
+                model -> TinyStep.on(gpu, precision, model),
+                () -> TinyConvolution.on(gpu, precision));
         boolean lacksPages = precision == Precision.BFLOAT16 && gpu.stream().anyMatch(PagingCheck::hasFailed);
         return test.passed() && lacksPages
-                ? new SelfTest("wrong result of attention on scattered pages", "runs use the plain KV cache instead, which holds fewer sequences; see docs/deploy/gpu.md#checking-a-gpu")
+                ? new SelfTest(
+                        "wrong result of attention on scattered pages",
+                        "runs use the plain KV cache instead, which holds fewer sequences; see docs/deploy/gpu.md#checking-a-gpu")
                 : test;
     }
 
     static SelfTest of(
-List<TinyModel> models, Precision precision, Function<TinyModel, TinyStep> device, Supplier<TinyConvolution> convolution) {
+            List<TinyModel> models,
+            Precision precision,
+            Function<TinyModel, TinyStep> device,
+            Supplier<TinyConvolution> convolution) {
         Map<String, Supplier<Map<Stage, Double>>> tests = new LinkedHashMap<>();
-        models
-                .forEach(model ->
-                        tests.put(model.name(), () -> device.apply(model).errors()));
+        models.forEach(
+                model -> tests.put(model.name(), () -> device.apply(model).errors()));
         tests.put(TinyConvolution.NAME, () -> convolution.get().errors());
         Map<Stage, Double> largest = new EnumMap<>(Stage.class);
         for (Map.Entry<String, Supplier<Map<Stage, Double>>> test : tests.entrySet()) {

@@ -51,13 +51,15 @@ record TinyModel(String name, ModelSpec spec, Activations activations, Offload o
     }
 
     /**
-     * Returns the models for a device. A GPU chooses its kernels by head size and length, so it also gets those of real runs. That
-     * model's sequences share pages, and start new ones at 1,024 tokens.
+     * Returns the models for a device. A GPU chooses its kernels by head size and length, so it also gets those of real
+     * runs. That model's sequences share pages, and start new ones at 1,024 tokens.
      */
     static List<TinyModel> of(OptionalInt gpu) {
         ModelSpec wide = specOf(new DecoderShape(VOCABULARY, 64, 128, 1, 2, 1, 128, 2048, 10_000, 1e-5, false));
         TinyModel lengthy = new TinyModel("Llama with long sequences", wide, Activations.KEPT, Offload.NONE, 1006);
-        return gpu.isEmpty() ? all() : Stream.concat(all().stream(), Stream.of(lengthy)).toList();
+        return gpu.isEmpty()
+                ? all()
+                : Stream.concat(all().stream(), Stream.of(lengthy)).toList();
     }
 
     /**

@@ -84,8 +84,8 @@ class SelfTestTest {
         TinyConvolution wrong = convolution();
         Arrays.fill(wrong.gradient(), 0, wrong.gradient().length / 2, 0);
 
-        SelfTest test =
-                SelfTest.of(TinyModel.all(), Precision.BFLOAT16, model -> TinyStep.on(CPU, Precision.BFLOAT16, model), () -> wrong);
+        SelfTest test = SelfTest.of(
+                TinyModel.all(), Precision.BFLOAT16, model -> TinyStep.on(CPU, Precision.BFLOAT16, model), () -> wrong);
 
         assertThat(test.summary()).startsWith("wrong result in the backward pass of a tiny convolutional network");
     }
@@ -110,7 +110,8 @@ class SelfTestTest {
         "an illegal memory access was encountered, do not train on this device"
     })
     void aCudaErrorIsOneLineWithARemedy(String error, String remedy) {
-        SelfTest test = SelfTest.of(TinyModel.all(), 
+        SelfTest test = SelfTest.of(
+                TinyModel.all(),
                 Precision.FLOAT32,
                 model -> {
                     throw new EngineException("Traceback of TorchScript:\n  x.zero_()\nRuntimeError: CUDA error: "
@@ -141,7 +142,8 @@ class SelfTestTest {
     }
 
     private static SelfTest planted(Consumer<TinyStep> error) {
-        return SelfTest.of(TinyModel.all(), 
+        return SelfTest.of(
+                TinyModel.all(),
                 Precision.BFLOAT16,
                 model -> {
                     TinyStep step = TinyStep.on(CPU, Precision.BFLOAT16, model);

@@ -22,7 +22,8 @@ public final class AttemptKeys {
     private static final List<String> PATHS = Stream.concat(
                     FITTED.stream(),
                     Stream.of(
-                            KV_CACHE, "engine.state-replicas",
+                            KV_CACHE,
+                            "engine.state-replicas",
                             "engine.gradient-checkpointing",
                             "engine.head-chunk-tokens",
                             "engine.offload",
@@ -58,6 +59,9 @@ public final class AttemptKeys {
     }
 
     private static boolean isAuto(String path, YamlNode value) {
-        return value instanceof YamlNode.Scalar scalar && (path.equals(KV_CACHE) ? scalar.text().equals("0") : FITTED.contains(path) && scalar.text().startsWith("auto"));
+        return value instanceof YamlNode.Scalar scalar
+                && (path.equals(KV_CACHE)
+                        ? scalar.text().equals("0")
+                        : FITTED.contains(path) && scalar.text().startsWith("auto"));
     }
 }

@@ -79,7 +79,8 @@ final class DeviceTests {
         }
         // All at once, as the lanes of a run use them.
         List<CompletableFuture<List<Tested>>> running = devices.stream()
-                .map(gpu -> CompletableFuture.supplyAsync(() -> on(gpu), work -> new Thread(work, "waggle-self-test").start()))
+                .map(gpu -> CompletableFuture.supplyAsync(
+                        () -> on(gpu), work -> new Thread(work, "waggle-self-test").start()))
                 .toList();
         return running.stream().flatMap(each -> each.join().stream()).toList();
     }
@@ -87,7 +88,8 @@ final class DeviceTests {
     private static List<Tested> on(OptionalInt gpu) {
         String name = gpu.isPresent() ? "GPU " + gpu.getAsInt() : "CPU";
         return Stream.of(Precision.values())
-                .map(precision -> new Tested(name + ", " + precision.name().toLowerCase(Locale.ROOT), SelfTest.on(gpu, precision)))
+                .map(precision -> new Tested(
+                        name + ", " + precision.name().toLowerCase(Locale.ROOT), SelfTest.on(gpu, precision)))
                 .toList();
     }
 

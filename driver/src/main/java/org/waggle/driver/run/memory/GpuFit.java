@@ -32,8 +32,8 @@ public record GpuFit(long bytes, int lanes) {
     private static final String KV_CACHE = "kv-cache-mib";
 
     /**
-     * Returns the engine settings with the generation batch size ({@code slots}), the KV cache and the micro-batch size lowered to
-     * fit the GPU. Changes only the settings in {@code open}, which the recipe leaves unset.
+     * Returns the engine settings with the generation batch size ({@code slots}), the KV cache and the micro-batch size
+     * lowered to fit the GPU. Changes only the settings in {@code open}, which the recipe leaves unset.
      */
     public EngineRecipe engine(RunMemory run, Set<Choice> open) {
         SlotRange slots = open.contains(Choice.SLOTS)
@@ -56,7 +56,10 @@ public record GpuFit(long bytes, int lanes) {
         return fitted.withEngine("offload", run.engine().offload()).engine();
     }
 
-    /** Takes the most slots that fit with a lean KV cache, and gives that cache the remaining memory, unless the user has set its size. */
+    /**
+     * Takes the most slots that fit with a lean KV cache, and gives that cache the remaining memory, unless the user
+     * has set its size.
+     */
     private RunMemory withSlots(RunMemory fewest, SlotRange range) {
         double least = excess(fewest);
         int given = fewest.engine().kvCacheMib();
@@ -68,7 +71,10 @@ public record GpuFit(long bytes, int lanes) {
         }));
         return given > 0
                 ? most
-                : most.withEngine(KV_CACHE, KvCache.fittingMib(lean.applyAsInt(most), most.kvCacheMib(KvCache::fullMib), mib -> fits.test(most, mib)));
+                : most.withEngine(
+                        KV_CACHE,
+                        KvCache.fittingMib(
+                                lean.applyAsInt(most), most.kvCacheMib(KvCache::fullMib), mib -> fits.test(most, mib)));
     }
 
     /** Resolves {@code offload: auto} to the least offloading with which the run fits. */

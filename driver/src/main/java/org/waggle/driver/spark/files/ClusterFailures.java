@@ -27,7 +27,10 @@ public final class ClusterFailures {
      * driver.
      */
     public static Optional<RunException> explain(Throwable failure) {
-        return FullDisk.explain(failure).or(() -> OutOfMemory.explain(failure)).or(() -> CudaErrors.explain(failure)).or(() -> misconfigured(failure));
+        return FullDisk.explain(failure)
+                .or(() -> OutOfMemory.explain(failure))
+                .or(() -> CudaErrors.explain(failure))
+                .or(() -> misconfigured(failure));
     }
 
     private static Optional<RunException> misconfigured(Throwable failure) {

@@ -60,17 +60,18 @@ class GpuFitTest {
 
         assertThat(fits(PlacedRun.fromSettings(run, local(79)))).isTrue();
         assertThat(run.engine().slots()).isEqualTo(256);
-        assertThat(fits(PlacedRun.fromSettings(run.withEngine("kv-cache-mib", mib + 1), local(79)))).isFalse();
+        assertThat(fits(PlacedRun.fromSettings(run.withEngine("kv-cache-mib", mib + 1), local(79))))
+                .isFalse();
         // 16.4 GB of weights.
-        assertThat(16.4e9 + mib * 0x1p20)
-                .isBetween(60.0 * GIB, 0.9 * 79 * GIB);
+        assertThat(16.4e9 + mib * 0x1p20).isBetween(60.0 * GIB, 0.9 * 79 * GIB);
     }
 
     @Test
     void longCompletionsShareTheCacheAmongManySlots() throws IOException {
         String phases = "phases=[{type: grpo, problems: 64, sampler: {settings: {max-tokens: 31744}}}]";
         PlacedRun run = models.placed("qwen3-8b", local(79), LORA, phases);
-        EngineRecipe given = models.recipe("qwen3-8b", local(79), LORA, phases, "engine.kv-cache-mib=30000").engine();
+        EngineRecipe given = models.recipe("qwen3-8b", local(79), LORA, phases, "engine.kv-cache-mib=30000")
+                .engine();
 
         assertThat(fits(run)).isTrue();
         assertThat(run.recipe().engine().slots()).isGreaterThanOrEqualTo(32);

@@ -69,7 +69,9 @@ final class AppendPass {
     }
 
     List<SlotCache.Extent> extents() {
-        return spans.stream().map(span -> new SlotCache.Extent(span.row(), span.offset(), span.offset() + span.tokens().length)).toList();
+        return spans.stream()
+                .map(span -> new SlotCache.Extent(span.row(), span.offset(), span.offset() + span.tokens().length))
+                .toList();
     }
 
     /** Returns this pass with only the tokens of some rows; empty if they have none. */

@@ -71,13 +71,18 @@ sealed class CachedDecoding implements DecodingSession permits PagedDecoding {
                             + " model's context length %d)",
                     spec.slots(), maxLength, positions);
         }
-        KvCache size = new KvCache(policy.decodingMemory(), form == DecodingForm.PAGED, spec.slots(), maxLength, spec.cacheLimit());
+        KvCache size = new KvCache(
+                policy.decodingMemory(), form == DecodingForm.PAGED, spec.slots(), maxLength, spec.cacheLimit());
         if (size.isPaged()) {
             return PagedDecoding.of(policy, spec, size);
         }
         int slots = form == DecodingForm.FIXED ? size.wholeSlots() : spec.slots();
         SlotTable table = new SlotTable(policy.decoding().batching(form).rows(slots));
-        return new CachedDecoding(policy, new DecodingSpec(spec.tokenizer(), slots, maxLength), table, SlotCache.of(policy, form, table, maxLength));
+        return new CachedDecoding(
+                policy,
+                new DecodingSpec(spec.tokenizer(), slots, maxLength),
+                table,
+                SlotCache.of(policy, form, table, maxLength));
     }
 
     /** Launches each kernel of a step separately, for comparison. */

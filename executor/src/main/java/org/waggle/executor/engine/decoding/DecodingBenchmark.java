@@ -65,9 +65,7 @@ public record DecodingBenchmark(int sequences, int promptTokens, int tokens) {
         }
     }
 
-    /**
-     * Returns the largest difference in next-token entropy, in nats, between two modes fed the same tokens.
-     */
+    /** Returns the largest difference in next-token entropy, in nats, between two modes fed the same tokens. */
     double difference(GeneratingPolicy policy, Tokenizer tokenizer, Mode one, Mode other) {
         try (Lane first = lane(policy, tokenizer, one);
                 Lane second = lane(policy, tokenizer, other)) {
@@ -106,10 +104,11 @@ public record DecodingBenchmark(int sequences, int promptTokens, int tokens) {
         List<int[]> prompts = IntStream.rangeClosed(0, (sequences - 1) / SHARERS)
                 .mapToObj(prompt -> prompt(prompt, policy.shape().asText().vocabulary()))
                 .toList();
-        CachedDecoding session = CachedDecoding.open(policy, mode.form(), new DecodingSpec(tokenizer, sequences, promptTokens + tokens));
- if (!mode.allowsGraphs()) {
- session.avoidGraphs();
-}
+        CachedDecoding session =
+                CachedDecoding.open(policy, mode.form(), new DecodingSpec(tokenizer, sequences, promptTokens + tokens));
+        if (!mode.allowsGraphs()) {
+            session.avoidGraphs();
+        }
         return new Lane(session, session.prefill(prompts).precomputed());
     }
 

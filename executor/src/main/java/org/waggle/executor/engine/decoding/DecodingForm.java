@@ -8,13 +8,18 @@ public enum DecodingForm {
      */
     POOLED,
     /**
-     * On other CPUs. The cache [2 * layers, slots, KV heads, positions, head size] doubles its positions as sequences grow.
-     * Allocating the maximum length would leave gaps between rows, which hurts CPU cache locality.
+     * On other CPUs. The cache [2 * layers, slots, KV heads, positions, head size] doubles its positions as sequences
+     * grow. Allocating the maximum length would leave gaps between rows, which hurts CPU cache locality.
      */
     GROWING,
-    /** On GPUs with FlashAttention, in bfloat16. Each layer has pages that all slots share; see {@link PagedDecoding}. */
+    /**
+     * On GPUs with FlashAttention, in bfloat16. Each layer has pages that all slots share; see {@link PagedDecoding}.
+     */
     PAGED,
-    /** On GPUs otherwise. Like {@link #GROWING}, but allocated at the maximum length, so that a CUDA graph finds it again. */
+    /**
+     * On GPUs otherwise. Like {@link #GROWING}, but allocated at the maximum length, so that a CUDA graph finds it
+     * again.
+     */
     FIXED;
 
     /** Returns the form that decodes fastest on a policy's device. */
@@ -22,6 +27,8 @@ public enum DecodingForm {
         if (policy.settings().gpu().isEmpty()) {
             return policy.usesKernels() ? POOLED : GROWING;
         }
-        return policy.decodingMemory().isPaged(policy.settings().precision()) && PagingCheck.passes(policy) ? PAGED : FIXED;
+        return policy.decodingMemory().isPaged(policy.settings().precision()) && PagingCheck.passes(policy)
+                ? PAGED
+                : FIXED;
     }
 }

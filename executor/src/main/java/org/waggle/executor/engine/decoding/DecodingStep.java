@@ -58,7 +58,9 @@ final class DecodingStep implements AutoCloseable {
         }
 
         private List<SlotCache.Extent> extents() {
-            return IntStream.range(0, keys.length).mapToObj(row -> new SlotCache.Extent(firstRow + row, Math.max(0, keys[row] - 1), keys[row])).toList();
+            return IntStream.range(0, keys.length)
+                    .mapToObj(row -> new SlotCache.Extent(firstRow + row, Math.max(0, keys[row] - 1), keys[row]))
+                    .toList();
         }
 
         /** Returns the cache positions in use, padded; 0 if there is nothing to feed. */
@@ -95,11 +97,17 @@ final class DecodingStep implements AutoCloseable {
         model.run(order::fed, weights -> {
             // The positions that images shift come from the host.
             boolean replays = usesGraphs && order.used() > 0 && model.isPlain(weights);
-            int used = replays ? Math.min(cache.capacity(), Math.max(SHORTEST_GRAPH, Integer.highestOneBit(2 * order.used() - 1))) : order.used();
-            StepGraphs.Buffers onHost = new StepGraphs.Buffers(order.feed(), cache.stepTables(order.extents(), used, scope), out);
+            int used = replays
+                    ? Math.min(cache.capacity(), Math.max(SHORTEST_GRAPH, Integer.highestOneBit(2 * order.used() - 1)))
+                    : order.used();
+            StepGraphs.Buffers onHost =
+                    new StepGraphs.Buffers(order.feed(), cache.stepTables(order.extents(), used, scope), out);
             StepGraphs.Step step = buffers -> {
                 try (TorchArguments arguments = feeding(order, used, weights, buffers.tables(), scope)) {
-                    return policy.decoding().step(sampling(order, arguments, scope).tensor(buffers.feed()).tensor(buffers.out()));
+                    return policy.decoding()
+                            .step(sampling(order, arguments, scope)
+                                    .tensor(buffers.feed())
+                                    .tensor(buffers.out()));
                 }
             };
             if (replays) {
@@ -126,13 +134,16 @@ final class DecodingStep implements AutoCloseable {
         PtNDArray out = Tensors.empty(scope, DataType.FLOAT32, DRAWN, order.rows());
         try (TorchArguments arguments = new TorchArguments()) {
             Guidance.addBiases(biases, arguments.tensor(logits(order, scope)), scope);
-            policy.decode("biased_step", sampling(order, arguments, scope).tensor(order.feed()).tensor(out));
+            policy.decode(
+                    "biased_step",
+                    sampling(order, arguments, scope).tensor(order.feed()).tensor(out));
         }
         return out;
     }
 
     /** Returns the leading arguments of a call that feeds the step's tokens. */
-    private TorchArguments feeding(Order order, int used, IValue weights, Map<String, PtNDArray> tables, PtNDManager scope) {
+    private TorchArguments feeding(
+            Order order, int used, IValue weights, Map<String, PtNDArray> tables, PtNDManager scope) {
         return policy.decoding()
                 .stepArguments(weights, cache.entriesFrom(order.firstRow(), scope))
                 .integer(used)

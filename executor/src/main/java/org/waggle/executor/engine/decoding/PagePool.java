@@ -14,8 +14,9 @@ import java.util.stream.Stream;
 import org.waggle.executor.engine.PageLayout;
 
 /**
- * Assigns the pages of the layers with one window (paged_cache.py). Sequences share a page until one of them writes to it, and give
- * it up when their window has passed it. This class holds no tensors: {@link #takeCopies} says what to copy.
+ * Assigns the pages of the layers with one window (paged_cache.py). Sequences share a page until one of them writes to
+ * it, and give it up when their window has passed it. This class holds no tensors: {@link #takeCopies} says what to
+ * copy.
  */
 final class PagePool {
     /** Pads the tables, and belongs to no sequence. */
@@ -69,7 +70,8 @@ final class PagePool {
             pages[i] = sibling.isPresent() && end <= length ? page(sibling.getAsInt(), i) : NONE;
             if (pages[i] == NONE) {
                 pages[i] = free.pop();
-                IntStream.range(end - layout.pageTokens(), Math.min(end, length)).forEach(unwritten);
+                IntStream.range(end - layout.pageTokens(), Math.min(end, length))
+                        .forEach(unwritten);
             }
             users[pages[i]]++;
         }
@@ -138,9 +140,14 @@ final class PagePool {
         return page(slot, position / layout.pageTokens()) * layout.pageTokens() + position % layout.pageTokens();
     }
 
-    /** Returns the copies that must be made, all at once, before any page is written: [2, n], the sources and then the targets. */
+    /**
+     * Returns the copies that must be made, all at once, before any page is written: [2, n], the sources and then the
+     * targets.
+     */
     int[] takeCopies() {
-        int[] copies = Stream.concat(sourceOfCopy.values().stream(), sourceOfCopy.keySet().stream()).mapToInt(Integer::intValue).toArray();
+        int[] copies = Stream.concat(sourceOfCopy.values().stream(), sourceOfCopy.keySet().stream())
+                .mapToInt(Integer::intValue)
+                .toArray();
         sourceOfCopy.clear();
         return copies;
     }
@@ -148,7 +155,8 @@ final class PagePool {
     private IntStream lacking(Sequence sequence, int length) {
         return length <= sequence.filled()
                 ? IntStream.empty()
-                : IntStream.range(sequence.filled() / layout.pageTokens(), layout.pages(length)).filter(i -> users[sequence.pages()[i]] != 1);
+                : IntStream.range(sequence.filled() / layout.pageTokens(), layout.pages(length))
+                        .filter(i -> users[sequence.pages()[i]] != 1);
     }
 
     private void drop(int page) {

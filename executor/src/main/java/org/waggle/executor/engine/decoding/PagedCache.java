@@ -21,8 +21,9 @@ import org.waggle.executor.engine.runtime.Tensors;
 import org.waggle.executor.engine.runtime.TorchArguments;
 
 /**
- * A cache in the form {@link DecodingForm#PAGED}. Only recurrent state and the last hidden states have a row for each slot. Keys and
- * values are where the {@link PagePool} of their window says. A slot is resident if it has its pages in every pool.
+ * A cache in the form {@link DecodingForm#PAGED}. Only recurrent state and the last hidden states have a row for each
+ * slot. Keys and values are where the {@link PagePool} of their window says. A slot is resident if it has its pages in
+ * every pool.
  */
 final class PagedCache extends SlotCache {
     /** New sequences leave one in this many pages to those that are growing. */
@@ -57,11 +58,14 @@ final class PagedCache extends SlotCache {
     boolean canSpare(ToLongFunction<PageLayout> pages) {
         return hasFree(layout -> {
             int all = pool(layout).size();
-            return pages.applyAsLong(layout) + (all < layout.peakPages(size.slots(), size.tokens()) ? all / HEADROOM : 0);
+            return pages.applyAsLong(layout)
+                    + (all < layout.peakPages(size.slots(), size.tokens()) ? all / HEADROOM : 0);
         });
     }
 
-    /** Gives a resident slot the pages to be fed up to a length, if there are enough, and returns whether there were. */
+    /**
+     * Gives a resident slot the pages to be fed up to a length, if there are enough, and returns whether there were.
+     */
     boolean claim(int slot, int length) {
         boolean fits = pools.values().stream().allMatch(pool -> pool.canClaim(slot, length));
         if (fits) {
@@ -126,7 +130,9 @@ final class PagedCache extends SlotCache {
                     "Invalid architecture: it calls attend %d times in %d layers that store keys (must be once in each with staticDecoding)",
                     keysIn(prefilled).size(), layouts.size());
         }
-        int[] sizes = layouts.stream().flatMapToInt(layout -> IntStream.of(pool(layout).size() + 1, layout.pageTokens())).toArray();
+        int[] sizes = layouts.stream()
+                .flatMapToInt(layout -> IntStream.of(pool(layout).size() + 1, layout.pageTokens()))
+                .toArray();
         try (TorchArguments arguments = new TorchArguments()) {
             arguments.list(prefilled).integer(table.rows()).tensor(Tensors.longs(owner, sizes, layouts.size(), 2));
             return policy.decoded("empty_pages", arguments, owner);
@@ -141,7 +147,8 @@ final class PagedCache extends SlotCache {
 
     private void share(int[] from, int[] to) {
         Map<Integer, int[]> before = new HashMap<>(promptOfResident);
-        IntStream.range(0, from.length).forEach(i -> promptOfResident.compute(to[i], (slot, old) -> before.get(from[i])));
+        IntStream.range(0, from.length)
+                .forEach(i -> promptOfResident.compute(to[i], (slot, old) -> before.get(from[i])));
         pools.values().forEach(pool -> pool.fork(from, to));
     }
 
@@ -149,24 +156,37 @@ final class PagedCache extends SlotCache {
     Map<String, PtNDArray> stepTables(List<Extent> rows, int used, PtNDManager scope) {
         return tables(rows, scope, (pool, row) -> {
             int width = pool.layout().visiblePages(Math.max(1, Math.min(used, size.tokens())));
-            return row.isIdle() ? new int[width] : pool.pages(table.slot(row.row()), pool.layout().firstVisible(row.from()), width);
+            return row.isIdle()
+                    ? new int[width]
+                    : pool.pages(table.slot(row.row()), pool.layout().firstVisible(row.from()), width);
         });
     }
 
     @Override
     Map<String, PtNDArray> appendTables(List<Extent> spans, PtNDManager scope) {
         int longest = spans.stream().mapToInt(Extent::to).max().orElseThrow();
-        return tables(spans, scope, (pool, span) -> pool.pages(table.slot(span.row()), 0, pool.layout().pages(longest)));
+        return tables(
+                spans,
+                scope,
+                (pool, span) ->
+                        pool.pages(table.slot(span.row()), 0, pool.layout().pages(longest)));
     }
 
-    private Map<String, PtNDArray> tables(List<Extent> extents, PtNDManager scope, BiFunction<PagePool, Extent, int[]> pages) {
+    private Map<String, PtNDArray> tables(
+            List<Extent> extents, PtNDManager scope, BiFunction<PagePool, Extent, int[]> pages) {
         copyShared(scope);
         Map<String, PtNDArray> tables = new LinkedHashMap<>();
         for (PagePool pool : pools.values()) {
-            int[] all = extents.stream().flatMapToInt(extent -> IntStream.of(pages.apply(pool, extent))).toArray();
-            tables.put(String.valueOf(pool.layout().window()), Tensors.longs(scope, all, extents.size(), all.length / extents.size()));
+            int[] all = extents.stream()
+                    .flatMapToInt(extent -> IntStream.of(pages.apply(pool, extent)))
+                    .toArray();
+            tables.put(
+                    String.valueOf(pool.layout().window()),
+                    Tensors.longs(scope, all, extents.size(), all.length / extents.size()));
             // Only later calls can be given the pages that this frees.
-            extents.stream().filter(extent -> !extent.isIdle()).forEach(extent -> pool.advance(table.slot(extent.row()), extent.to()));
+            extents.stream()
+                    .filter(extent -> !extent.isIdle())
+                    .forEach(extent -> pool.advance(table.slot(extent.row()), extent.to()));
         }
         return tables;
     }
@@ -177,7 +197,9 @@ final class PagedCache extends SlotCache {
             int[] copies = pool.takeCopies();
             if (copies.length > 0) {
                 try (TorchArguments arguments = new TorchArguments()) {
-                    arguments.list(layersOf(pool, entries())).tensor(Tensors.longs(scope, copies, 2, copies.length / 2));
+                    arguments
+                            .list(layersOf(pool, entries()))
+                            .tensor(Tensors.longs(scope, copies, 2, copies.length / 2));
                     policy.decode("copy_pages", arguments);
                 }
             }
@@ -186,11 +208,16 @@ final class PagedCache extends SlotCache {
 
     private List<PtNDArray> layersOf(PagePool pool, List<PtNDArray> entries) {
         List<PtNDArray> keys = keysIn(entries);
-        return IntStream.range(0, keys.size()).filter(layer -> layouts.get(layer).equals(pool.layout())).mapToObj(keys::get).toList();
+        return IntStream.range(0, keys.size())
+                .filter(layer -> layouts.get(layer).equals(pool.layout()))
+                .mapToObj(keys::get)
+                .toList();
     }
 
     private static List<PtNDArray> keysIn(List<PtNDArray> entries) {
-        return entries.stream().filter(entry -> entry.getShape().dimension() > 2).toList();
+        return entries.stream()
+                .filter(entry -> entry.getShape().dimension() > 2)
+                .toList();
     }
 
     PagePool pool(PageLayout layout) {

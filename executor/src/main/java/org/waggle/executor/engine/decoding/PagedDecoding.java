@@ -14,7 +14,6 @@ import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 import java.util.function.ToLongFunction;
 import java.util.stream.IntStream;
-import org.waggle.executor.engine.Policy.ShownImages;
 import org.waggle.common.data.SamplingSettings;
 import org.waggle.executor.engine.DecodingSpec;
 import org.waggle.executor.engine.EmbeddedImage;
@@ -22,11 +21,12 @@ import org.waggle.executor.engine.KvCache;
 import org.waggle.executor.engine.Padding;
 import org.waggle.executor.engine.PageLayout;
 import org.waggle.executor.engine.Paging;
+import org.waggle.executor.engine.Policy.ShownImages;
 
 /**
- * A session whose slots share pages, scheduled as in vLLM (arXiv:2309.06180, section 4.5). When a sequence finds no page, the newest
- * one is evicted. It keeps its slot and its tokens, and is computed again once there is room. The schedule depends only on the
- * calls and the cache's size, so a retried task repeats it. Not thread-safe.
+ * A session whose slots share pages, scheduled as in vLLM (arXiv:2309.06180, section 4.5). When a sequence finds no
+ * page, the newest one is evicted. It keeps its slot and its tokens, and is computed again once there is room. The
+ * schedule depends only on the calls and the cache's size, so a retried task repeats it. Not thread-safe.
  */
 final class PagedDecoding extends CachedDecoding implements Paging, Paging.Source {
     private final GeneratingPolicy policy;
@@ -80,7 +80,11 @@ final class PagedDecoding extends CachedDecoding implements Paging, Paging.Sourc
     @Override
     public boolean admits(int sequences, Collection<int[]> prompts) {
         return histories.keySet().stream().allMatch(cache::isResident)
-                && cache.canSpare(layout -> sequences + prompts.stream().filter(prompt -> !isLatest(prompt)).mapToLong(prompt -> layout.visiblePages(prompt.length)).sum());
+                && cache.canSpare(layout -> sequences
+                        + prompts.stream()
+                                .filter(prompt -> !isLatest(prompt))
+                                .mapToLong(prompt -> layout.visiblePages(prompt.length))
+                                .sum());
     }
 
     @Override
@@ -96,12 +100,19 @@ final class PagedDecoding extends CachedDecoding implements Paging, Paging.Sourc
             release(slots[i]);
             histories.put(slots[i], new SlotHistory(prompt, imagesIn(prompt)));
         }
-        int[] known = Arrays.stream(slots).filter(slot -> isLatest(history(slot).prompt())).toArray();
+        int[] known = Arrays.stream(slots)
+                .filter(slot -> isLatest(history(slot).prompt()))
+                .toArray();
         copy(Arrays.stream(known).map(any -> latest).toArray(), known);
-        int[] others = IntStream.range(0, slots.length).filter(i -> !cache.isResident(slots[i])).toArray();
+        int[] others = IntStream.range(0, slots.length)
+                .filter(i -> !cache.isResident(slots[i]))
+                .toArray();
         if (others.length > 0) {
             cache.evict(latest);
-            super.seat(prefix, Arrays.stream(others).map(i -> rows[i]).toArray(), Arrays.stream(others).map(i -> slots[i]).toArray());
+            super.seat(
+                    prefix,
+                    Arrays.stream(others).map(i -> rows[i]).toArray(),
+                    Arrays.stream(others).map(i -> slots[i]).toArray());
             int last = slots[others[others.length - 1]];
             copy(new int[] {last}, new int[] {latest});
             latestPrompt = history(last).prompt();
@@ -133,7 +144,8 @@ final class PagedDecoding extends CachedDecoding implements Paging, Paging.Sourc
     @Override
     public void fork(int[] from, int[] to) {
         super.fork(from, to);
-        List<SlotHistory> copies = Arrays.stream(from).mapToObj(slot -> history(slot).copy()).toList();
+        List<SlotHistory> copies =
+                Arrays.stream(from).mapToObj(slot -> history(slot).copy()).toList();
         IntStream.range(0, to.length).forEach(i -> histories.put(to[i], copies.get(i)));
     }
 
@@ -180,7 +192,10 @@ final class PagedDecoding extends CachedDecoding implements Paging, Paging.Sourc
         return Arrays.stream(slots).filter(ready::get).toArray();
     }
 
-    /** Evicts the latest prompt, and then victims from the last one on, until an attempt succeeds. Returns whether it did. */
+    /**
+     * Evicts the latest prompt, and then victims from the last one on, until an attempt succeeds. Returns whether it
+     * did.
+     */
     private boolean makeRoom(BooleanSupplier attempt, Supplier<List<Integer>> victims) {
         if (attempt.getAsBoolean()) {
             return true;
@@ -197,7 +212,10 @@ final class PagedDecoding extends CachedDecoding implements Paging, Paging.Sourc
     }
 
     private List<Integer> newerThan(int slot) {
-        return histories.keySet().stream().dropWhile(other -> other != slot).skip(1).toList();
+        return histories.keySet().stream()
+                .dropWhile(other -> other != slot)
+                .skip(1)
+                .toList();
     }
 
     private List<Integer> allBut(int slot) {
@@ -218,7 +236,10 @@ final class PagedDecoding extends CachedDecoding implements Paging, Paging.Sourc
 
     /** Returns the images to keep with these tokens; none if no sequence can be evicted. */
     private List<EmbeddedImage> imagesIn(int[] tokens) {
-        return policy.images().filter(any -> wholeSlots < allSlots).map(shown -> shown.startingIn(tokens)).orElse(List.of());
+        return policy.images()
+                .filter(any -> wholeSlots < allSlots)
+                .map(shown -> shown.startingIn(tokens))
+                .orElse(List.of());
     }
 
     private SlotHistory history(int slot) {

@@ -15,8 +15,8 @@ import org.waggle.executor.engine.runtime.Tensors;
 import org.waggle.executor.engine.runtime.TorchArguments;
 
 /**
- * Compares paged with plain attention, once for each GPU and shape of heads. Pages give FlashAttention sequences that are out of
- * order, overlap or are empty, which libtorch's source allows but its documentation does not promise.
+ * Compares paged with plain attention, once for each GPU and shape of heads. Pages give FlashAttention sequences that
+ * are out of order, overlap or are empty, which libtorch's source allows but its documentation does not promise.
  */
 public final class PagingCheck {
     private static final int PAGE_TOKENS = 256;
@@ -47,7 +47,10 @@ public final class PagingCheck {
     /** What selects FlashAttention's kernel: the GPU, the head size, and the query heads for each key. */
     private record Heads(int gpu, int size, int group) {}
 
-    /** Returns whether a policy's GPU has FlashAttention, and that reads pages correctly. Warns once if it does not read them so. */
+    /**
+     * Returns whether a policy's GPU has FlashAttention, and that reads pages correctly. Warns once if it does not read
+     * them so.
+     */
     static boolean passes(GeneratingPolicy policy) {
         int gpu = policy.settings().gpu().orElseThrow();
         return takesFlash(policy, USUAL_HEAD)
@@ -66,8 +69,11 @@ public final class PagingCheck {
         boolean agrees = error <= TOLERANCE;
         if (!agrees) {
             LoggerFactory.getLogger(PagingCheck.class)
-                    .warn("The paged KV cache is disabled on GPU {}: its attention differs from plain attention by {} at head size {} (fewer sequences may fit at once; please send the file of waggle bench --report)",
-                            heads.gpu(), (float) error, heads.size());
+                    .warn(
+                            "The paged KV cache is disabled on GPU {}: its attention differs from plain attention by {} at head size {} (fewer sequences may fit at once; please send the file of waggle bench --report)",
+                            heads.gpu(),
+                            (float) error,
+                            heads.size());
         }
         return agrees;
     }
@@ -75,7 +81,8 @@ public final class PagingCheck {
     private static boolean takesFlash(GeneratingPolicy policy, int headSize) {
         try (PtNDManager scope = policy.scope();
                 TorchArguments arguments = new TorchArguments();
-                IValue takes = policy.decodedValue("takes_flash", arguments.integer(headSize).tensor(policy.onDevice(Tensors.doubles(scope))))) {
+                IValue takes = policy.decodedValue(
+                        "takes_flash", arguments.integer(headSize).tensor(policy.onDevice(Tensors.doubles(scope))))) {
             return takes.toBoolean();
         }
     }
@@ -100,7 +107,8 @@ public final class PagingCheck {
         PtNDArray tensor = Tensors.empty(scope, DataType.FLOAT32, shape);
         FloatBuffer values = Tensors.floats(tensor);
         Seed seed = new Seed(values.capacity());
-        IntStream.range(0, values.capacity()).forEach(i -> values.put(scale * (float) (2 * seed.at(i).uniform() - 1)));
+        IntStream.range(0, values.capacity())
+                .forEach(i -> values.put(scale * (float) (2 * seed.at(i).uniform() - 1)));
         return tensor;
     }
 }

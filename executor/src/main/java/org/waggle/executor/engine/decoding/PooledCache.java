@@ -56,7 +56,9 @@ final class PooledCache extends SlotCache {
 
     @Override
     Map<String, PtNDArray> appendTables(List<Extent> spans, PtNDManager scope) {
-        int[] keys = spans.stream().flatMapToInt(span -> IntStream.of(pool.feed(table.slot(span.row()), span.from(), span.to()))).toArray();
+        int[] keys = spans.stream()
+                .flatMapToInt(span -> IntStream.of(pool.feed(table.slot(span.row()), span.from(), span.to())))
+                .toArray();
         return Map.of("pool", Tensors.longs(scope, keys, keys.length / KeyPool.COLUMNS, KeyPool.COLUMNS));
     }
 

@@ -14,7 +14,10 @@ import org.waggle.common.data.SamplingSettings;
 import org.waggle.executor.engine.runtime.TorchArguments;
 import org.waggle.executor.engine.runtime.TorchRuntime;
 
-/** The CUDA graphs of a session's steps. The first step of each kind runs eagerly, the second is captured, and all but the first replay. */
+/**
+ * The CUDA graphs of a session's steps. The first step of each kind runs eagerly, the second is captured, and all but
+ * the first replay.
+ */
 final class StepGraphs implements AutoCloseable {
     private static final long NO_GRAPH = -1;
 
@@ -34,14 +37,16 @@ final class StepGraphs implements AutoCloseable {
     record Kind(int rows, int used, boolean early, SamplingSettings settings) {
         /** Drops the limits and stop strings, which differ between turns and which no kernel reads. */
         Kind {
-            settings = new SamplingSettings(settings.temperature(), settings.topK(), settings.topP(), settings.minP(), 1);
+            settings =
+                    new SamplingSettings(settings.temperature(), settings.topK(), settings.topP(), settings.minP(), 1);
         }
     }
 
     /** What changes from one replay to the next. */
     record Buffers(PtNDArray feed, Map<String, PtNDArray> tables, PtNDArray out) {
         private List<PtNDArray> all() {
-            return Stream.concat(new TreeMap<>(tables).values().stream(), Stream.of(feed, out)).toList();
+            return Stream.concat(new TreeMap<>(tables).values().stream(), Stream.of(feed, out))
+                    .toList();
         }
 
         private Buffers map(UnaryOperator<PtNDArray> twin) {
@@ -66,7 +71,9 @@ final class StepGraphs implements AutoCloseable {
 
     /** Returns whether a policy's steps can be captured. */
     static boolean areAvailable(GeneratingPolicy policy) {
-        return policy.settings().gpu().isPresent() && TorchRuntime.instance().records() && policy.decodingMemory().isStatic();
+        return policy.settings().gpu().isPresent()
+                && TorchRuntime.instance().records()
+                && policy.decodingMemory().isStatic();
     }
 
     /** Runs a step, and leaves its result in {@code onHost}. */
@@ -77,7 +84,12 @@ final class StepGraphs implements AutoCloseable {
         }
         Graph graph = graphs.computeIfAbsent(kind, any -> capture(onHost.map(this::onGpu), step));
         try (TorchArguments arguments = new TorchArguments()) {
-            policy.decode("replay_step", arguments.integer(graph.number()).list(onHost.all()).list(graph.onGpu().all()));
+            policy.decode(
+                    "replay_step",
+                    arguments
+                            .integer(graph.number())
+                            .list(onHost.all())
+                            .list(graph.onGpu().all()));
         }
     }
 

@@ -56,7 +56,8 @@ record NetworkDecoding(NetworkPolicy policy) implements DecodingPath {
     }
 
     @Override
-    public void append(IValue model, SlotCache cache, PtNDArray tokens, PtNDArray spans, Map<String, PtNDArray> tables) {
+    public void append(
+            IValue model, SlotCache cache, PtNDArray tokens, PtNDArray spans, Map<String, PtNDArray> tables) {
         try (TorchArguments arguments = new TorchArguments()) {
             arguments.list(cache.entries()).tensor(tokens).tensor(spans).dictionary(tables);
             policy.script().run(threads(), "append", model(arguments, model));

@@ -42,7 +42,8 @@ final class NetworkPolicy extends GeneratingPolicy {
         PtNDManager manager = tensors.manager();
         this.shape = shape;
         this.script = TorchRuntime.instance()
-                .script(TorchArchive.NETWORK_API, shape.network().script()).on(settings().device());
+                .script(TorchArchive.NETWORK_API, shape.network().script())
+                .on(settings().device());
         Map<String, PtNDArray> weights = new LinkedHashMap<>();
         for (int i = 0; i < tensors.weights().size(); i++) {
             weights.put(layout().parameters().get(i).name(), tensors.weights().get(i));

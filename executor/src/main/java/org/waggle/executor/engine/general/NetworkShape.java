@@ -142,8 +142,9 @@ public record NetworkShape(Network network, boolean hasLmHead, int values, boole
                 .filter(layer -> !layer.readsSharedKeys())
                 .map(Block::attention)
                 .filter(Objects::nonNull)
-.toList();
- long cached = storing.stream().mapToLong(attention -> 2L * attention.keyWidth())
+                .toList();
+        long cached = storing.stream()
+                .mapToLong(attention -> 2L * attention.keyWidth())
                 .sum();
         long matrices = layout().parameters().stream()
                 .filter(Parameter::isLinear)
@@ -153,7 +154,10 @@ public record NetworkShape(Network network, boolean hasLmHead, int values, boole
         long state = network.outer().state()
                 + network.layers().stream().mapToLong(Block::state).sum();
         return new DecodingMemory(
-                cached * precision.bytes(), state * Float.BYTES, (matrices + head) * precision.bytes(), network.decodesStatically() ? storing : List.of());
+                cached * precision.bytes(),
+                state * Float.BYTES,
+                (matrices + head) * precision.bytes(),
+                network.decodesStatically() ? storing : List.of());
     }
 
     @Override

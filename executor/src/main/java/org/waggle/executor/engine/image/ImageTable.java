@@ -59,7 +59,12 @@ public final class ImageTable {
 
     /** Returns the images being shown that may start among these ids. */
     public synchronized List<EmbeddedImage> startingIn(int[] ids) {
-        return Arrays.stream(ids).filter(ImageIds::isImage).boxed().flatMap(id -> byFirstId.getOrDefault(id, List.of()).stream()).distinct().toList();
+        return Arrays.stream(ids)
+                .filter(ImageIds::isImage)
+                .boxed()
+                .flatMap(id -> byFirstId.getOrDefault(id, List.of()).stream())
+                .distinct()
+                .toList();
     }
 
     /**

@@ -42,7 +42,9 @@ public final class TorchModule implements NativeModel {
         this.settings = settings;
         this.manager = manager;
         this.layout = definition.layout();
-        this.script = TorchRuntime.instance().script(TorchArchive.MODULE_API, definition.script()).on(settings.device());
+        this.script = TorchRuntime.instance()
+                .script(TorchArchive.MODULE_API, definition.script())
+                .on(settings.device());
         this.weights = new FlatVector(manager, settings.threads(), settings.precision(), layout.size());
         Map<String, PtNDArray> numbers = new LinkedHashMap<>();
         definition

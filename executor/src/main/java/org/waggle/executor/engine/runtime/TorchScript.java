@@ -46,7 +46,9 @@ public final class TorchScript {
         this.device = device;
     }
 
-    /** Returns the same script, with calls on a device's own threads. Whatever multiplies matrices on a GPU needs them. */
+    /**
+     * Returns the same script, with calls on a device's own threads. Whatever multiplies matrices on a GPU needs them.
+     */
     public TorchScript on(Device other) {
         return other.equals(device) ? this : new TorchScript(script, algorithms, other);
     }
@@ -71,7 +73,8 @@ public final class TorchScript {
 
     /** Like {@link #run}, while no other call of this process runs on any device. */
     public void runAlone(String method, TorchArguments arguments) {
-        guarded(method, () -> THREADS.runAlone(device, () -> invoke(1, method, arguments))).close();
+        guarded(method, () -> THREADS.runAlone(device, () -> invoke(1, method, arguments)))
+                .close();
     }
 
     /** Calls a method of the script without gradients; the caller closes what it returns. */
@@ -121,13 +124,15 @@ public final class TorchScript {
             NDList named = new NDList(inputs.size() + 1);
             named.add(marker);
             named.addAll(inputs);
-            return guarded(method, () -> THREADS.run(device, () -> {
-                configure(threads);
-                JniUtils.setGradMode(gradients);
-                return IValueUtils.forward(script, named, true).stream()
-                        .map(PtNDArray.class::cast)
-                        .toList();
-            }));
+            return guarded(
+                    method,
+                    () -> THREADS.run(device, () -> {
+                        configure(threads);
+                        JniUtils.setGradMode(gradients);
+                        return IValueUtils.forward(script, named, true).stream()
+                                .map(PtNDArray.class::cast)
+                                .toList();
+                    }));
         }
     }
 
@@ -140,7 +145,8 @@ public final class TorchScript {
         try {
             return DETERMINISM.with(algorithms, call);
         } catch (EngineException e) {
-            throw CudaErrors.explain(e).or(() -> OutOfMemory.explain(e))
+            throw CudaErrors.explain(e)
+                    .or(() -> OutOfMemory.explain(e))
                     .orElseGet(() -> new RunException(
                             FailureKind.INTERNAL, "Cannot compute %s: %s".formatted(method, e.getMessage()), e));
         }

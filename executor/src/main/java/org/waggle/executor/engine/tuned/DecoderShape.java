@@ -174,7 +174,10 @@ public record DecoderShape(
         return new DecodingMemory(
                 2L * layers * keyValueHeads * headSize * precision.bytes(),
                 0,
-                (layout().matrixSize() - onlyLookedUp) * precision.bytes(), variant.windows().stream().map(new Attention(heads, keyValueHeads, headSize)::withWindow).toList());
+                (layout().matrixSize() - onlyLookedUp) * precision.bytes(),
+                variant.windows().stream()
+                        .map(new Attention(heads, keyValueHeads, headSize)::withWindow)
+                        .toList());
     }
 
     @Override

@@ -49,7 +49,8 @@ record TunedDecoding(DecoderPolicy policy) implements DecodingPath {
     }
 
     @Override
-    public void append(IValue model, SlotCache cache, PtNDArray tokens, PtNDArray spans, Map<String, PtNDArray> tables) {
+    public void append(
+            IValue model, SlotCache cache, PtNDArray tokens, PtNDArray spans, Map<String, PtNDArray> tables) {
         try (TorchArguments arguments = new TorchArguments()) {
             arguments.list(cache.entries()).tensor(tokens).tensor(spans).dictionary(tables);
             policy.decode("append", arguments.shared(model));

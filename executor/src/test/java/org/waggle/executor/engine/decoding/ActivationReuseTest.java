@@ -213,7 +213,8 @@ class ActivationReuseTest {
     }
 
     private static List<int[]> sample(GeneratingPolicy policy, int seed, Consumer<GroupSchedule> actions) {
-        try (CachedDecoding session = CachedDecoding.open(policy, new DecodingSpec( TOKENIZER, SLOTS.length, MAX_LENGTH))) {
+        try (CachedDecoding session =
+                CachedDecoding.open(policy, new DecodingSpec(TOKENIZER, SLOTS.length, MAX_LENGTH))) {
             GroupSchedule schedule = new GroupSchedule(session, MAX_LENGTH, new Seed(seed));
             actions.accept(schedule);
             return schedule.samples().stream()

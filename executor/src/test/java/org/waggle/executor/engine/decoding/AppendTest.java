@@ -267,7 +267,8 @@ class AppendTest {
     private static List<Play> play(GeneratingPolicy policy, DecodingForm form, int slots, int seed, int[][] lengths) {
         List<Play> plays = Arrays.stream(lengths).map(Play::new).toList();
         int maxLength = Math.min(640, policy.shape().asText().maxPositions());
-        try (CachedDecoding session = CachedDecoding.open(policy, form, new DecodingSpec( TOKENIZER, slots, maxLength))) {
+        try (CachedDecoding session =
+                CachedDecoding.open(policy, form, new DecodingSpec(TOKENIZER, slots, maxLength))) {
             session.isolate();
             new RandomSchedule(session, new Seed(seed)).run(plays);
         }

@@ -46,10 +46,11 @@ class DecodingBenchmarkTest {
         try (GeneratingPolicy policy = TestPolicies.golden();
                 Tokenizer tokenizer = TestPolicies.goldenTokenizer()) {
             DecodingBenchmark benchmark = new DecodingBenchmark(4, 5, 6);
-DecodingBenchmark.Mode growing = new DecodingBenchmark.Mode(DecodingForm.GROWING, false);
+            DecodingBenchmark.Mode growing = new DecodingBenchmark.Mode(DecodingForm.GROWING, false);
             assertThat(benchmark.difference(policy, tokenizer, growing, growing))
                     .isZero();
-            assertThat(benchmark.difference(policy, tokenizer, growing, new DecodingBenchmark.Mode(DecodingForm.PAGED, false)))
+            assertThat(benchmark.difference(
+                            policy, tokenizer, growing, new DecodingBenchmark.Mode(DecodingForm.PAGED, false)))
                     .isPositive()
                     .isLessThan(1e-5);
         }

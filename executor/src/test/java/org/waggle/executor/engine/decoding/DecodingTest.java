@@ -151,7 +151,8 @@ class DecodingTest {
                 .toList();
         int[] slots = IntStream.range(0, 30).toArray();
         try (GeneratingPolicy policy = TestPolicies.random(SMALL, 0.3);
-                CachedDecoding session = CachedDecoding.open(policy, new DecodingSpec( TestPolicies.goldenTokenizer(), 30, 210));
+                CachedDecoding session =
+                        CachedDecoding.open(policy, new DecodingSpec(TestPolicies.goldenTokenizer(), 30, 210));
                 DecodingSession.Prefix prefix = session.prefill(prompts)) {
             TokenBatch batch = TokenBatch.of(prompts.stream()
                     .map(prompt -> new TokenBatch.Family(prompt, List.of(new int[1])))
@@ -169,7 +170,7 @@ class DecodingTest {
     void aSlotThatIsSeatedAgainForgetsWhatItHeld() {
         try (GeneratingPolicy policy = TestPolicies.random(SMALL, 0.3);
                 Tokenizer tokenizer = TestPolicies.goldenTokenizer();
-                CachedDecoding session = CachedDecoding.open(policy, new DecodingSpec( tokenizer, 4, 64));
+                CachedDecoding session = CachedDecoding.open(policy, new DecodingSpec(tokenizer, 4, 64));
                 DecodingSession.Prefix prefix = session.prefill(List.of(prompt(0), prompt(1)))) {
             Text first = run(session, prefix, 0, 2, 20);
             run(session, prefix, 1, 2, 30);
@@ -181,7 +182,7 @@ class DecodingTest {
     void slotsThatAreNotSteppedKeepTheirPlace() {
         try (GeneratingPolicy policy = TestPolicies.random(SMALL, 0.3);
                 Tokenizer tokenizer = TestPolicies.goldenTokenizer();
-                CachedDecoding session = CachedDecoding.open(policy, new DecodingSpec( tokenizer, 16, 64));
+                CachedDecoding session = CachedDecoding.open(policy, new DecodingSpec(tokenizer, 16, 64));
                 DecodingSession.Prefix prefix = session.prefill(List.of(prompt(0), prompt(1)))) {
             Text expected = run(session, prefix, 0, 15, 12);
             session.seat(prefix, new int[] {0, 1, 1}, new int[] {15, 3, 4});
@@ -200,7 +201,7 @@ class DecodingTest {
         int[] prompt = IntStream.range(0, 131).map(i -> i * 7 % 37).toArray();
         try (GeneratingPolicy policy = TestPolicies.random(TestPolicies.VARIANT, 0.3);
                 Tokenizer tokenizer = TestPolicies.goldenTokenizer();
-                CachedDecoding session = CachedDecoding.open(policy, new DecodingSpec( tokenizer, 4, 256));
+                CachedDecoding session = CachedDecoding.open(policy, new DecodingSpec(tokenizer, 4, 256));
                 DecodingSession.Prefix prefix = session.prefill(List.of(prompt, prompt(0)))) {
             session.seat(prefix, new int[] {0, 1}, new int[] {0, 1});
             Text text = new Text();
@@ -219,7 +220,7 @@ class DecodingTest {
     void aForcedTokenContinuesFromThere() {
         try (GeneratingPolicy policy = TestPolicies.random(SMALL, 0.3);
                 Tokenizer tokenizer = TestPolicies.goldenTokenizer();
-                CachedDecoding session = CachedDecoding.open(policy, new DecodingSpec( tokenizer, 4, 64));
+                CachedDecoding session = CachedDecoding.open(policy, new DecodingSpec(tokenizer, 4, 64));
                 DecodingSession.Prefix prefix = session.prefill(List.of(prompt(0)))) {
             session.seat(prefix, new int[] {0}, new int[] {0});
             assertThatThrownBy(() -> session.force(0, 9)).hasMessageContaining("Invalid slot: 0");
@@ -240,7 +241,7 @@ class DecodingTest {
     void aSlotCanBeFilledToTheLastPlaceAndNoFurther() {
         try (GeneratingPolicy policy = TestPolicies.random(SMALL, 0.3);
                 Tokenizer tokenizer = TestPolicies.goldenTokenizer();
-                CachedDecoding session = CachedDecoding.open(policy, new DecodingSpec( tokenizer, 1, 32));
+                CachedDecoding session = CachedDecoding.open(policy, new DecodingSpec(tokenizer, 1, 32));
                 DecodingSession.Prefix prefix = session.prefill(List.of(prompt(0)))) {
             run(session, prefix, 0, 0, 32 - prompt(0).length);
             assertThatThrownBy(() -> step(session, 0, 0, new Text()))
@@ -256,7 +257,7 @@ class DecodingTest {
     void aSessionLongerThanTheModelIsRefused() {
         try (GeneratingPolicy policy = TestPolicies.random(SMALL, 0.3);
                 Tokenizer tokenizer = TestPolicies.goldenTokenizer()) {
-            assertThatThrownBy(() -> CachedDecoding.open(policy, new DecodingSpec( tokenizer, 4, 257)))
+            assertThatThrownBy(() -> CachedDecoding.open(policy, new DecodingSpec(tokenizer, 4, 257)))
                     .isInstanceOf(RunException.class)
                     .hasMessageContaining("at most the model's context length 256");
         }
@@ -289,7 +290,7 @@ class DecodingTest {
         int[] rows = IntStream.range(0, count).toArray();
         List<Integer> slots = new ArrayList<>(IntStream.range(0, count).boxed().toList());
         Collections.reverse(slots);
-        try (CachedDecoding session = CachedDecoding.open(policy, form, new DecodingSpec( tokenizer, count, 128));
+        try (CachedDecoding session = CachedDecoding.open(policy, form, new DecodingSpec(tokenizer, count, 128));
                 DecodingSession.Prefix prefix = session.prefill(prompts)) {
             session.seat(
                     prefix, rows, slots.stream().mapToInt(Integer::intValue).toArray());

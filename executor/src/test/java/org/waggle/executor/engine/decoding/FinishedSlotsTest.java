@@ -64,7 +64,7 @@ class FinishedSlotsTest {
                         .map(i -> (slot + 5 * i) % 37)
                         .toArray())
                 .toList();
-        CachedDecoding session = CachedDecoding.open(policy, new DecodingSpec( tokenizer, SLOTS, 96));
+        CachedDecoding session = CachedDecoding.open(policy, new DecodingSpec(tokenizer, SLOTS, 96));
         try (DecodingSession.Prefix prefix = session.prefill(prompts)) {
             session.seat(prefix, slots, slots);
         }

@@ -70,7 +70,7 @@ class GoldenForwardTest {
         int[] prompt = golden.longs("greedy.prompt");
         try (GeneratingPolicy policy = TestPolicies.golden(model);
                 Tokenizer tokenizer = TestPolicies.goldenTokenizer();
-                CachedDecoding session = CachedDecoding.open(policy, new DecodingSpec( tokenizer, 3, 64));
+                CachedDecoding session = CachedDecoding.open(policy, new DecodingSpec(tokenizer, 3, 64));
                 DecodingSession.Prefix prefix = session.prefill(List.of(new int[] {5, 6}, prompt))) {
             session.seat(prefix, new int[] {0, 1}, new int[] {0, 2});
             int[] drawn = new int[expected.length];

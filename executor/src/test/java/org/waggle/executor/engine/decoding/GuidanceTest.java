@@ -133,7 +133,7 @@ class GuidanceTest {
     }
 
     private static DecodingSession seated(GeneratingPolicy policy, DecodingForm form) {
-        DecodingSession session = CachedDecoding.open(policy, form, new DecodingSpec( TOKENIZER, 6, 20));
+        DecodingSession session = CachedDecoding.open(policy, form, new DecodingSpec(TOKENIZER, 6, 20));
         try (DecodingSession.Prefix prefix = session.prefill(PROMPTS)) {
             session.seat(prefix, BOTH, BOTH);
         }

@@ -45,8 +45,9 @@ class ImageDecodingTest {
         Checked(TextShape shape, DecodingForm wanted) {
             this.policy = ImageExamples.of(shape).open(shape, Activations.KEPT);
             GeneratingPolicy generating = (GeneratingPolicy) policy;
-            DecodingForm form = wanted == DecodingForm.POOLED ? generating.decoding().form() : wanted;
-            this.session = CachedDecoding.open(generating, form, new DecodingSpec( TOKENIZER, SLOTS, 400));
+            DecodingForm form =
+                    wanted == DecodingForm.POOLED ? generating.decoding().form() : wanted;
+            this.session = CachedDecoding.open(generating, form, new DecodingSpec(TOKENIZER, SLOTS, 400));
         }
 
         void seat(int[] slots, int[]... prompts) {
@@ -92,10 +93,14 @@ class ImageDecodingTest {
         }
     }
 
-    /** Each decoder with a row of the cache for each slot, with pages, and with the CPU kernels' pool if they are loaded. */
+    /**
+     * Each decoder with a row of the cache for each slot, with pages, and with the CPU kernels' pool if they are
+     * loaded.
+     */
     static Stream<Arguments> caches() {
         return ImageExamples.shapes().stream()
-                .flatMap(shape -> Stream.of(DecodingForm.GROWING, DecodingForm.PAGED, DecodingForm.POOLED).map(form -> Arguments.of(shape, form)));
+                .flatMap(shape -> Stream.of(DecodingForm.GROWING, DecodingForm.PAGED, DecodingForm.POOLED)
+                        .map(form -> Arguments.of(shape, form)));
     }
 
     @AfterAll

@@ -11,7 +11,6 @@ import java.util.SplittableRandom;
 import java.util.TreeMap;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
-import org.waggle.executor.engine.Policy.ShownImages;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.Named;
 import org.junit.jupiter.api.Tag;
@@ -26,6 +25,7 @@ import org.waggle.common.spi.DecodingSession;
 import org.waggle.executor.engine.DecodingSpec;
 import org.waggle.executor.engine.EmbeddedImage;
 import org.waggle.executor.engine.PageLayout;
+import org.waggle.executor.engine.Policy.ShownImages;
 import org.waggle.executor.engine.TextShape;
 import org.waggle.executor.engine.general.ImageExamples;
 import org.waggle.executor.engine.tuned.TestPolicies;
@@ -73,7 +73,9 @@ class PagedDecodingTest {
     @Tag("slow")
     void anEvictedSequenceKeepsImagesThatAreNoLongerShown(TextShape shape) {
         ImageExamples images = ImageExamples.of(shape);
-        List<int[]> prompts = prompts().stream().map(text -> ImageExamples.join(text, images.wide().ids(), ImageExamples.text(2))).toList();
+        List<int[]> prompts = prompts().stream()
+                .map(text -> ImageExamples.join(text, images.wide().ids(), ImageExamples.text(2)))
+                .toList();
         try (GeneratingPolicy policy = open(shape)) {
             assertLikePlainCache(policy, new Seed(5), prompts, images.wide());
         }
@@ -98,7 +100,8 @@ class PagedDecodingTest {
 
     @Test
     void aWindowFreesThePagesThatItHasPassed() {
-        TextShape shape = NetworkDecodingTest.family("gemma3_text", "'sliding_window': 7, 'sliding_window_pattern': 2").getPayload();
+        TextShape shape = NetworkDecodingTest.family("gemma3_text", "'sliding_window': 7, 'sliding_window_pattern': 2")
+                .getPayload();
         try (GeneratingPolicy policy = open(shape);
                 PagedDecoding session = smallest(policy)) {
             seat(session, new int[5], 0);
@@ -114,7 +117,9 @@ class PagedDecodingTest {
         try (GeneratingPolicy policy = open(TestPolicies.EVERYTHING)) {
             Map<Integer, List<Integer>> paged = completions(smallest(policy));
 
-            assertThat(paged).hasSize(24).allSatisfy((index, tokens) -> assertThat(tokens).hasSize(50));
+            assertThat(paged)
+                    .hasSize(24)
+                    .allSatisfy((index, tokens) -> assertThat(tokens).hasSize(50));
             assertThat(paged).isEqualTo(completions(plain(policy)));
         }
     }
@@ -123,7 +128,8 @@ class PagedDecodingTest {
     void withoutPagesALimitLowersTheSlots() {
         try (GeneratingPolicy policy = open(TestPolicies.EVERYTHING)) {
             long limit = policy.decodingMemory().cache(12, MAX_LENGTH) - 1;
-            try (CachedDecoding session = CachedDecoding.open(policy, DecodingForm.FIXED, new DecodingSpec(TOKENIZER, SLOTS, MAX_LENGTH, limit))) {
+            try (CachedDecoding session = CachedDecoding.open(
+                    policy, DecodingForm.FIXED, new DecodingSpec(TOKENIZER, SLOTS, MAX_LENGTH, limit))) {
                 assertThat(session.slots()).isEqualTo(8);
             }
         }
@@ -146,7 +152,8 @@ class PagedDecodingTest {
         return found;
     }
 
-    private static void assertLikePlainCache(GeneratingPolicy policy, Seed seed, List<int[]> prompts, EmbeddedImage... images) {
+    private static void assertLikePlainCache(
+            GeneratingPolicy policy, Seed seed, List<int[]> prompts, EmbeddedImage... images) {
         try (PagedDecoding paged = smallest(policy);
                 CachedDecoding plain = plain(policy)) {
             Twins twins = new Twins(paged, plain, new SplittableRandom(seed.bits()));
@@ -180,7 +187,9 @@ class PagedDecodingTest {
         }
 
         void refill(List<int[]> prompts) {
-            int[] slots = IntStream.range(0, SLOTS).filter(slot -> lengths[slot] == 0 || random.nextInt(25) == 0).toArray();
+            int[] slots = IntStream.range(0, SLOTS)
+                    .filter(slot -> lengths[slot] == 0 || random.nextInt(25) == 0)
+                    .toArray();
             int[] rows = random.ints(slots.length, 0, prompts.size()).toArray();
             for (DecodingSession session : both) {
                 try (DecodingSession.Prefix prefix = session.prefill(prompts)) {
@@ -200,7 +209,10 @@ class PagedDecodingTest {
                     IntStream.range(0, slots.length).forEach(i -> lengths[slots[i]] = before[from[i]]);
                 }
                 case 1 -> {
-                    int[][] tokens = Arrays.stream(slots).mapToObj(any -> random.ints(random.nextInt(40), 0, 37).toArray()).toArray(int[][]::new);
+                    int[][] tokens = Arrays.stream(slots)
+                            .mapToObj(any ->
+                                    random.ints(random.nextInt(40), 0, 37).toArray())
+                            .toArray(int[][]::new);
                     both.forEach(session -> session.append(slots, tokens));
                     IntStream.range(0, slots.length).forEach(i -> lengths[slots[i]] += tokens[i].length);
                 }
@@ -214,8 +226,13 @@ class PagedDecodingTest {
         /** Both sessions must sample one token, and then continue with another. */
         void step() {
             int[] slots = ready(some(random.nextDouble(), 1));
-            List<DecodingSession.Bias> only = random.ints(slots.length, 0, 37).mapToObj(DecodingSession.Bias::allowing).toList();
-            List<float[]> logp = both.stream().map(session -> session.step(slots, new float[slots.length], RandomSchedule.SETTINGS, only).logpPolicy()).toList();
+            List<DecodingSession.Bias> only = random.ints(slots.length, 0, 37)
+                    .mapToObj(DecodingSession.Bias::allowing)
+                    .toList();
+            List<float[]> logp = both.stream()
+                    .map(session -> session.step(slots, new float[slots.length], RandomSchedule.SETTINGS, only)
+                            .logpPolicy())
+                    .toList();
             for (int i = 0; i < slots.length; i++) {
                 assertThat(logp.get(0)[i]).isCloseTo(logp.get(1)[i], within(2e-5f));
                 int slot = slots[i];
@@ -226,21 +243,29 @@ class PagedDecodingTest {
         }
 
         private int[] ready(int[] wanted) {
-            int[] evicted = Arrays.stream(wanted).filter(slot -> !paged.cache().isResident(slot)).toArray();
+            int[] evicted = Arrays.stream(wanted)
+                    .filter(slot -> !paged.cache().isResident(slot))
+                    .toArray();
             int[] ready = paged.ready(wanted);
             assertThat(ready.length > 0).isEqualTo(wanted.length > 0);
-            restored += (int) Arrays.stream(evicted).filter(paged.cache()::isResident).count();
+            restored += (int)
+                    Arrays.stream(evicted).filter(paged.cache()::isResident).count();
             return ready;
         }
 
         private int[] some(double share, int room) {
-            return IntStream.range(0, SLOTS).filter(slot -> random.nextDouble() < share && lengths[slot] + room <= MAX_LENGTH).toArray();
+            return IntStream.range(0, SLOTS)
+                    .filter(slot -> random.nextDouble() < share && lengths[slot] + room <= MAX_LENGTH)
+                    .toArray();
         }
     }
 
     /** Lengths around the pages of 32 tokens. */
     private static List<int[]> prompts() {
-        return IntStream.of(1, 5, 31, 32, 33, 70).mapToObj(length -> new SplittableRandom(length).ints(length, 0, 37).toArray()).toList();
+        return IntStream.of(1, 5, 31, 32, 33, 70)
+                .mapToObj(length ->
+                        new SplittableRandom(length).ints(length, 0, 37).toArray())
+                .toList();
     }
 
     private static void seat(DecodingSession session, int[] prompt, int... slots) {
@@ -262,7 +287,8 @@ class PagedDecodingTest {
     }
 
     private static PagedDecoding smallest(GeneratingPolicy policy) {
-        return (PagedDecoding) CachedDecoding.open(policy, DecodingForm.PAGED, new DecodingSpec(TOKENIZER, SLOTS, MAX_LENGTH, 1));
+        return (PagedDecoding)
+                CachedDecoding.open(policy, DecodingForm.PAGED, new DecodingSpec(TOKENIZER, SLOTS, MAX_LENGTH, 1));
     }
 
     private static CachedDecoding plain(GeneratingPolicy policy) {

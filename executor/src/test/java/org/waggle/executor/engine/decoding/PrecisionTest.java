@@ -79,7 +79,7 @@ class PrecisionTest {
         float[] drawn = new float[20];
         try (GeneratingPolicy policy = open(shape, HALF);
                 Tokenizer tokenizer = TestPolicies.goldenTokenizer();
-                CachedDecoding session = CachedDecoding.open(policy, new DecodingSpec( tokenizer, 4, 40));
+                CachedDecoding session = CachedDecoding.open(policy, new DecodingSpec(tokenizer, 4, 40));
                 DecodingSession.Prefix prefix = session.prefill(List.of(prompt))) {
             session.seat(prefix, new int[] {0}, new int[] {0});
             for (int i = 0; i < drawn.length; i++) {

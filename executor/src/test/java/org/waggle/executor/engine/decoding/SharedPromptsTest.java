@@ -100,7 +100,7 @@ class SharedPromptsTest {
         float[] values = Networks.values(shape.layout().parameters());
         try (GeneratingPolicy policy =
                         GeneratingPolicy.of(shape.open(ComputeSettings.cpu(2, 512), TestPolicies.source(values)));
-                CachedDecoding session = CachedDecoding.open(policy, new DecodingSpec( TOKENIZER, 4, MAX_LENGTH))) {
+                CachedDecoding session = CachedDecoding.open(policy, new DecodingSpec(TOKENIZER, 4, MAX_LENGTH))) {
             new GroupSchedule(session, MAX_LENGTH, new Seed(1)).seat(new int[] {0, 1, 2, 3}, GROUP);
             List<DecodingSession.Candidates> together = session.peek(GROUP, 3, Collections.nCopies(4, new int[0]), 1);
             for (int slot : GROUP) {
@@ -115,7 +115,7 @@ class SharedPromptsTest {
     private static void assertMatchesScoring(
             TextShape shape, boolean isExact, int slots, Consumer<GroupSchedule> actions) {
         try (GeneratingPolicy policy = GeneratingPolicy.of(NetworkDecodingTest.open(shape, Precision.FLOAT32));
-                CachedDecoding session = CachedDecoding.open(policy, new DecodingSpec( TOKENIZER, slots, MAX_LENGTH))) {
+                CachedDecoding session = CachedDecoding.open(policy, new DecodingSpec(TOKENIZER, slots, MAX_LENGTH))) {
             GroupSchedule schedule = new GroupSchedule(session, MAX_LENGTH, new Seed(slots));
             actions.accept(schedule);
             List<Sample> samples = schedule.samples();

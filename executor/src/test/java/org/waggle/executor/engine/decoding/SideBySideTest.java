@@ -101,7 +101,7 @@ class SideBySideTest {
         SamplingSettings settings = new SamplingSettings(1, 0, 0.95, 0, 16);
         int[] slots = IntStream.range(0, 8).toArray();
         try (Tokenizer tokenizer = TestPolicies.goldenTokenizer();
-                CachedDecoding session = CachedDecoding.open(policy, new DecodingSpec( tokenizer, 8, 64));
+                CachedDecoding session = CachedDecoding.open(policy, new DecodingSpec(tokenizer, 8, 64));
                 DecodingSession.Prefix prefix = session.prefill(List.of(sequence(1), sequence(2)))) {
             session.seat(prefix, new int[] {0, 0, 0, 0, 1, 1, 1, 1}, slots);
             return IntStream.range(0, 16)

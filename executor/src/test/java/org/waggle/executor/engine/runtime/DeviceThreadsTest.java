@@ -16,10 +16,15 @@ class DeviceThreadsTest {
         List<Thread> prepared = new ArrayList<>();
         DeviceThreads threads = new DeviceThreads(gpu -> prepared.add(Thread.currentThread()));
 
-        List<Thread> used = Stream.of(0, 1, 0, 1).map(gpu -> threads.run(Device.gpu(gpu), Thread::currentThread)).toList();
+        List<Thread> used = Stream.of(0, 1, 0, 1)
+                .map(gpu -> threads.run(Device.gpu(gpu), Thread::currentThread))
+                .toList();
 
         assertThat(threads.run(Device.cpu(), Thread::currentThread)).isNotIn(used);
-        assertThat(prepared).doesNotHaveDuplicates().isEqualTo(used.subList(0, 2)).isEqualTo(used.subList(2, 4));
+        assertThat(prepared)
+                .doesNotHaveDuplicates()
+                .isEqualTo(used.subList(0, 2))
+                .isEqualTo(used.subList(2, 4));
     }
 
     @Test
@@ -28,7 +33,8 @@ class DeviceThreadsTest {
         threads.run(Device.gpu(1), () -> "prepared");
 
         CompletableFuture<String> alone = threads.run(Device.gpu(0), () -> {
-            CompletableFuture<String> waiting = CompletableFuture.supplyAsync(() -> threads.runAlone(Device.gpu(1), () -> "done"));
+            CompletableFuture<String> waiting =
+                    CompletableFuture.supplyAsync(() -> threads.runAlone(Device.gpu(1), () -> "done"));
             assertThat(waiting).failsWithin(Duration.ofMillis(200));
             return waiting;
         });

@@ -104,7 +104,8 @@ public final class SearchBatch {
     }
 
     private void admit() {
-        while (!waiting.isEmpty() && pool.hasRoom(waiting.element().width(), waiting.element().prompt())) {
+        while (!waiting.isEmpty()
+                && pool.hasRoom(waiting.element().width(), waiting.element().prompt())) {
             Waiting next = waiting.remove();
             List<Branch> branches = Stream.generate(() -> new Branch(pool.take(next.prompt()), new SampledTokens(stop)))
                     .limit(next.width())
@@ -119,7 +120,8 @@ public final class SearchBatch {
     private Set<Branch> ready() {
         List<Branch> busy = live.stream()
                 .flatMap(each -> each.branches().all().stream())
-                .filter(branch -> branch.peeking().isPresent() || branch.sampling().isPresent())
+                .filter(branch ->
+                        branch.peeking().isPresent() || branch.sampling().isPresent())
                 .toList();
         Set<Integer> slots = Arrays.stream(pool.ready(slots(busy))).boxed().collect(Collectors.toSet());
         return busy.stream().filter(branch -> slots.contains(branch.slot())).collect(Collectors.toSet());
@@ -166,7 +168,8 @@ public final class SearchBatch {
                     .count();
             each.branches().spent("tokens", (double) sampling);
         }
-        grouped(ready, branch -> branch.sampling().map(Branch.Sampling::settings)).forEach(this::step);
+        grouped(ready, branch -> branch.sampling().map(Branch.Sampling::settings))
+                .forEach(this::step);
     }
 
     private void step(SamplingSettings settings, List<Branch> branches) {

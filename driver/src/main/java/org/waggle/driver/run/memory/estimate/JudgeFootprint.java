@@ -121,7 +121,8 @@ public record JudgeFootprint(
         if (generates()) {
             return callers.stream()
                     .map(reward -> memory.cache(slots(reward, Device.GPU), tokens(reward), 0))
- .mapToLong(cache -> cache.bytes() + SlotPlanner.workingBytes(spec().shape(), memory, cache, cache.tokens()))
+                    .mapToLong(cache ->
+                            cache.bytes() + SlotPlanner.workingBytes(spec().shape(), memory, cache, cache.tokens()))
                     .max()
                     .orElse(0);
         }

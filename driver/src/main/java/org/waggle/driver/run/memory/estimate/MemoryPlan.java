@@ -161,7 +161,9 @@ public record MemoryPlan(
 
     /** Returns the KV cache on a GPU without a limit; empty if the model never decodes there. */
     Optional<KvCache> kvCache() {
-        return decodes() ? Optional.of(sizes().gpu(precision()).cache(slots(), planned.longestSequence(recipe), 0)) : Optional.empty();
+        return decodes()
+                ? Optional.of(sizes().gpu(precision()).cache(slots(), planned.longestSequence(recipe), 0))
+                : Optional.empty();
     }
 
     private int slots() {

@@ -120,7 +120,11 @@ public final class RunMemory {
 
     /** Returns the largest size, in MiB, that a function gives the KV cache of any model on a GPU. */
     public int kvCacheMib(ToIntFunction<KvCache> size) {
-        return plans(Device.GPU).flatMap(plan -> plan.kvCache().stream()).mapToInt(size).max().orElse(0);
+        return plans(Device.GPU)
+                .flatMap(plan -> plan.kvCache().stream())
+                .mapToInt(size)
+                .max()
+                .orElse(0);
     }
 
     /** Returns the estimate for a run on a CPU that keeps its rollouts' activations. */

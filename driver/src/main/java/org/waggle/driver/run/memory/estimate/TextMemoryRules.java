@@ -36,7 +36,8 @@ record TextMemoryRules(TextShape shape) implements MemoryRules {
         GpuMemory memory = plan.sizes().gpu(plan.computed());
         KvCache onGpu = memory.cache(slots, tokens, plan.engine().kvCacheMib());
         double cache = plan.device().isGpu() ? onGpu.bytes() : memory.cache().cache(slots, tokens);
-        double working = SlotPlanner.workingBytes(shape, memory, onGpu, Math.min(tokens, plan.planned().longestPrompt()));
+        double working = SlotPlanner.workingBytes(
+                shape, memory, onGpu, Math.min(tokens, plan.planned().longestPrompt()));
         WeightMemory weights = plan.weights();
         return List.of(
                 weights.isAdapted()

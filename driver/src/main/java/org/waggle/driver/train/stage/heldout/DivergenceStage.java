@@ -80,7 +80,8 @@ public record DivergenceStage(RunContext context, PhaseRecipe phase, Policies po
                 context.sampler(context.guarded("sampler", sampler, phase)),
                 context.seed(),
                 context.seed().at("validation"),
-                SlotPlanner.fixed(context.engine()), null);
+                SlotPlanner.fixed(context.engine()),
+                null);
     }
 
     private RolloutStage.Notes comparison() {
