@@ -74,9 +74,9 @@ class GpuFitTest {
                 .engine();
 
         assertThat(fits(run)).isTrue();
-        assertThat(run.recipe().engine().slots()).isGreaterThanOrEqualTo(32);
-        // A token takes 147,456 bytes, and the sequences in a batch have about a quarter of the limit.
-        assertThat(run.recipe().engine().kvCacheMib() * 0x1p20).isGreaterThan(32 * 8192 * 147_456.0);
+        assertThat(run.recipe().engine().slots()).isGreaterThanOrEqualTo(84);
+        // A token takes 147,456 bytes. test_pages.py counts the sequences that decode at once in such a cache.
+        assertThat(run.recipe().engine().kvCacheMib() * 0x1p20).isGreaterThan(358_000 * 147_456.0);
         assertThat(given.kvCacheMib()).isEqualTo(30_000);
     }
 

@@ -94,7 +94,7 @@ final class StepGraphs implements AutoCloseable {
     }
 
     private PtNDArray onGpu(PtNDArray tensor) {
-        return (PtNDArray) manager.create(tensor.getShape(), tensor.getDataType());
+        return manager.create(tensor.getShape(), tensor.getDataType());
     }
 
     private Graph capture(Buffers onGpu, Step step) {
