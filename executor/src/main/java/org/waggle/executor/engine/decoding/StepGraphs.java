@@ -11,6 +11,7 @@ import java.util.TreeMap;
 import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
 import org.waggle.common.data.SamplingSettings;
+import org.waggle.common.recipe.Offload;
 import org.waggle.executor.engine.runtime.TorchArguments;
 import org.waggle.executor.engine.runtime.TorchRuntime;
 
@@ -69,9 +70,10 @@ final class StepGraphs implements AutoCloseable {
         this.manager = policy.scope();
     }
 
-    /** Returns whether a policy's steps can be captured. */
+    /** Returns whether a policy's steps can be captured. An offloaded base would have to be uploaded in each. */
     static boolean areAvailable(GeneratingPolicy policy) {
         return policy.settings().gpu().isPresent()
+                && policy.settings().offload() != Offload.BASE
                 && TorchRuntime.instance().records()
                 && policy.decodingMemory().isStatic();
     }

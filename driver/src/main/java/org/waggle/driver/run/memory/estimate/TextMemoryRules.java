@@ -38,6 +38,7 @@ record TextMemoryRules(TextShape shape) implements MemoryRules {
         double cache = plan.device().isGpu() ? onGpu.bytes() : memory.cache().cache(slots, tokens);
         double working = SlotPlanner.workingBytes(
                 shape, memory, onGpu, Math.min(tokens, plan.planned().longestPrompt()));
+        boolean isLimited = plan.device().isGpu() && onGpu.wholeSlots() < slots;
         WeightMemory weights = plan.weights();
         return List.of(
                 weights.isAdapted()
@@ -49,7 +50,11 @@ record TextMemoryRules(TextShape shape) implements MemoryRules {
                         "adapter's head packed for decoding",
                         weights.headDecodingCopy(),
                         ""),
-                plan.ofRolloutLane("KV cache", cache, "at most: %d slots of %,d tokens".formatted(slots, tokens)),
+                plan.ofRolloutLane(
+                        "KV cache",
+                        cache,
+                        "%s %d slots of %,d tokens"
+                                .formatted(isLimited ? "kv-cache-mib, for up to" : "at most:", slots, tokens)),
                 plan.ofRolloutLane("prefill and sampling", plan.device().isGpu() ? working : 0, "at most"),
                 plan.ofRolloutLane("expanded base weights", expanded(weights, Activations.RECOMPUTED), "at most"));
     }
