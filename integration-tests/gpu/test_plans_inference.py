@@ -45,7 +45,7 @@ def judge(**settings: object) -> dict[str, object]:
 def cache_bytes(outcome) -> int:
     """Returns the size of the largest KV cache that a command allocated."""
     calls = outcome.counts.calls
-    return max(b.allocated_bytes - a.allocated_bytes for a, b in pairwise(calls) if b.method == "empty_cache")
+    return max(b.allocated_bytes - a.allocated_bytes for a, b in pairwise(calls) if b.method in ("empty_cache", "empty_pages"))
 
 
 def assert_sized_to_fit(outcome) -> None:

@@ -48,4 +48,4 @@ def clamped_swiglu(x: Tensor, net: Net) -> Tensor:
     alpha, limit = setting(net, "swiglu_alpha"), setting(net, "swiglu_limit")
     gate, up = x.unflatten(1, [-1, 2]).unbind(2)
     # SiLU(alpha gate) / alpha, because the CPU kernels round an activation alike in any batch.
-    return activate(gate.clamp(max=limit) * alpha, net) * ((up.clamp(-limit, limit) + 1) / alpha)
+    return activate(gate.clamp(max=limit) * alpha, net).mul((up.clamp(-limit, limit) + 1) / alpha)
