@@ -102,9 +102,10 @@ def test_a_runs_warnings_use_the_scripts_names(interface, parts, worded, spark):
         return jvm.org.waggle.common.message.Term.valueOf(term).of(array)
 
     message = "".join(part if isinstance(part, str) else marked(*part) for part in parts)
-    keywords = jvm.org.waggle.driver.table.KeywordNames(set(interface.keywords), interface.settings)
+    keywords = jvm.org.waggle.driver.table.KeywordNames(set(interface.keywords), interface.settings, None)
+    wording = jvm.org.waggle.common.message.PythonWording(keywords, interface.settings, False, "")
 
-    assert jvm.org.waggle.common.message.PythonWording(keywords, interface.settings, False).of(message) == (worded or message)
+    assert wording.of(message) == (worded or message)
 
 
 def test_an_executors_failure_names_the_scripts_settings_and_keeps_the_users_text(spark, tmp_path):

@@ -10,10 +10,10 @@ from collections.abc import Sequence
 import pyspark
 from pyspark.sql import SparkSession
 
+from waggle._driver_memory import memory, use_huge_pages
 from waggle._jvm import JavaObject, add_to_driver, has_waggle, java, load_waggle, remote_session, translated
 from waggle._spark_conf import distinct_jars, spark_defaults
 from waggle._transport import call
-from waggle.command import memory, use_huge_pages
 from waggle.errors import Error
 from waggle.jars import HERE, jars
 from waggle.versions import is_submitted

@@ -7,6 +7,7 @@ import re
 import sys
 from pathlib import Path
 
+from waggle._driver_memory import memory, use_huge_pages
 from waggle._spark_conf import distinct_jars, spark_defaults
 from waggle.errors import Error
 from waggle.jars import HERE, jars_for
@@ -15,16 +16,11 @@ from waggle.versions import installed, spark_home
 _EXIT_RESOURCE = 4
 
 
-def use_huge_pages() -> None:
-    """Lets processes started from now on allocate huge pages, which spares libtorch most of its page faults."""
-    os.environ.setdefault("GLIBC_TUNABLES", "glibc.malloc.hugetlb=1")
-
-
 def main() -> None:
     """Replaces this process with the spark-submit of SPARK_HOME, or else of PySpark, unless the command is for a server."""
     arguments = sys.argv[1:]
     if _is_for_server(arguments):
-        from waggle import _remote_commands  # It imports this module.
+        from waggle import _remote_commands  # Other commands need no client.
 
         sys.exit(_remote_commands.main(arguments))
     home = spark_home()
@@ -71,13 +67,3 @@ def _is_local(arguments: list[str]) -> bool:
         *re.findall(r"--conf[ =]spark\.master=(\S+)", line),
     ]
     return str(by_precedence[-1]).startswith("local")
-
-
-def memory() -> str:
-    """Returns the driver's heap size: -Xmx of WAGGLE_JAVA_OPTS, else Spark's setting, else half of the machine's memory."""
-    if sizes := re.findall(r"-Xmx(\w+)", os.environ.get("WAGGLE_JAVA_OPTS", "")):
-        return str(sizes[-1])
-    if configured := spark_defaults().get("spark.driver.memory") or os.environ.get("SPARK_DRIVER_MEMORY"):
-        return configured
-    # libtorch allocates outside the heap.
-    return f"{max(1, os.sysconf('SC_PAGE_SIZE') * os.sysconf('SC_PHYS_PAGES') // 2**21)}m"
