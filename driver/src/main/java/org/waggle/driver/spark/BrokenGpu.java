@@ -8,7 +8,7 @@ import org.apache.spark.TaskContext;
 import org.apache.spark.util.TaskFailureListener;
 import org.slf4j.LoggerFactory;
 import org.waggle.common.failure.FailureKind;
-import org.waggle.executor.natives.CudaErrors;
+import org.waggle.executor.engine.runtime.CudaErrors;
 
 /**
  * Ends an executor after a fatal CUDA error. It would fail every later task, whereas a run recovers from a lost

@@ -8,7 +8,7 @@ import java.util.Map;
 import java.util.OptionalInt;
 import java.util.function.Supplier;
 import org.waggle.common.data.Precision;
-import org.waggle.executor.natives.CudaErrors;
+import org.waggle.executor.engine.runtime.CudaErrors;
 
 /**
  * The details of one network in the {@link SelfTest}, which is run twice for this purpose.

@@ -11,7 +11,7 @@ import java.util.function.Function;
 import java.util.function.Supplier;
 import org.waggle.common.data.Precision;
 import org.waggle.executor.engine.decoding.PagingCheck;
-import org.waggle.executor.natives.CudaErrors;
+import org.waggle.executor.engine.runtime.CudaErrors;
 
 /**
  * The outcome of decoding, a backward pass and an update on one device, compared with float32 on the CPU.

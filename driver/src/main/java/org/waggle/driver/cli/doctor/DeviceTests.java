@@ -18,8 +18,8 @@ import org.waggle.driver.spark.EveryExecutor;
 import org.waggle.driver.spark.EveryExecutor.Answer;
 import org.waggle.driver.spark.SparkSessions;
 import org.waggle.driver.spark.TaskGpus;
+import org.waggle.executor.engine.runtime.CudaErrors;
 import org.waggle.executor.engine.runtime.Libtorch;
-import org.waggle.executor.natives.CudaErrors;
 import org.waggle.executor.selftest.SelfTest;
 
 /** Runs the {@link SelfTest} on the devices of every executor, in each precision. */

@@ -8,8 +8,8 @@ import java.util.stream.Stream;
 import org.waggle.common.failure.FailureKind;
 import org.waggle.common.failure.RunException;
 import org.waggle.common.message.Term;
+import org.waggle.executor.engine.runtime.CudaErrors;
 import org.waggle.executor.engine.runtime.OutOfMemory;
-import org.waggle.executor.natives.CudaErrors;
 
 /**
  * Recognizes Spark failures that are caused by the cluster's setup. Often only the message of a task's exception is

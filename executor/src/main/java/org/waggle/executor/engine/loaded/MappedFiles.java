@@ -15,10 +15,10 @@ import org.waggle.common.failure.RunException;
 import org.waggle.common.weights.Dtype;
 import org.waggle.common.weights.FileRegion;
 import org.waggle.executor.engine.ParameterLayout.Parameter;
+import org.waggle.executor.engine.runtime.CudaErrors;
 import org.waggle.executor.engine.runtime.Tensors;
 import org.waggle.executor.engine.runtime.TorchRuntime;
 import org.waggle.executor.engine.runtime.TorchScript;
-import org.waggle.executor.natives.CudaErrors;
 
 /** Maps weight files into memory, so that the executors of a machine share them through the page cache. */
 final class MappedFiles {

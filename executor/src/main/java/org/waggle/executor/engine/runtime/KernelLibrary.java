@@ -15,7 +15,6 @@ import java.util.List;
 import java.util.Optional;
 import org.waggle.common.failure.OneLine;
 import org.waggle.common.failure.RunException;
-import org.waggle.executor.natives.CudaErrors;
 
 /** Loads the library of the CPU kernels from the jar. libtorch must be loaded first. */
 final class KernelLibrary {

@@ -10,7 +10,6 @@ import java.util.stream.Stream;
 import org.waggle.common.failure.FailureKind;
 import org.waggle.common.failure.RunException;
 import org.waggle.common.message.Term;
-import org.waggle.executor.natives.CudaErrors;
 
 /**
  * Explains that libtorch ran out of memory, with advice in the terms of the user's interface. That is a recipe, unless

@@ -19,7 +19,6 @@ import java.util.Map;
 import java.util.function.Supplier;
 import org.waggle.common.failure.FailureKind;
 import org.waggle.common.failure.RunException;
-import org.waggle.executor.natives.CudaErrors;
 
 /**
  * A compiled script, through which all computation in libtorch goes.

@@ -1,4 +1,4 @@
-package org.waggle.executor.natives;
+package org.waggle.executor.engine.runtime;
 
 import ai.djl.engine.EngineException;
 import java.util.Objects;
