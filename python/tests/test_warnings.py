@@ -154,7 +154,7 @@ def test_a_warning_from_a_snapshot_is_stored_in_the_scripts_words(spark, tmp_pat
 def test_a_completion_longer_than_the_context_is_refused_with_the_scripts_keyword(spark, tmp_path):
     trainer = waggle.Grpo(model=BASE, reward="finished", max_completion_length=16384)
 
-    with pytest.raises(waggle.Error, match=r"context length.*, max_completion_length=16384$"):
+    with pytest.raises(waggle.Error, match=r"context length.*, max_completion_length=16384 \(phases\.grpo\.\S+\)$"):
         trainer.fit([{"prompt": "Go"}], tmp_path / "run")
 
 
