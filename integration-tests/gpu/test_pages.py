@@ -74,7 +74,8 @@ def test_the_cache_of_qwen3_8b_on_80_gb_decodes_at_least_32_long_sequences_at_on
 
     with machine(Gpus(values=False, graphs=True), tmp_path) as gpu, Setup("tiny", 1, context=longest).open(gpu) as workload:
         batches, counts = workload.sample(slots, cached, prompt, lengths)
+        refilling, overall = batches.whileRefilling(), batches.overall()
 
-    print(f"sequences a step: {batches.whileRefilling():.1f} while others wait, {batches.overall():.1f} overall")
+    print(f"sequences a step: {refilling:.1f} while others wait, {overall:.1f} overall")
     print(counts.table())
-    assert batches.whileRefilling() >= 32
+    assert refilling >= 32
