@@ -11,6 +11,7 @@ import org.apache.spark.sql.types.DataTypes;
 import org.apache.spark.sql.types.StructType;
 import org.waggle.common.checkpoint.RunFolder;
 import org.waggle.common.failure.RunException;
+import org.waggle.common.storage.Folders;
 import org.waggle.common.storage.Storage;
 import org.waggle.driver.observe.metrics.MetricsLine;
 import org.waggle.driver.run.journal.Reports;
@@ -49,7 +50,7 @@ public final class RunTables {
     /** Returns whether a run's path equals a folder or is inside it. */
     public static boolean isInside(SparkSession spark, String run, String folder) {
         Storage storage = HadoopSettings.storage(spark);
-        return (storage.qualified(run) + "/").startsWith(storage.qualified(folder) + "/");
+        return Folders.contains(storage.qualified(folder), storage.qualified(run));
     }
 
     /** Copies the recipe, code and tables into a folder, from which the run's environment can then be loaded. */

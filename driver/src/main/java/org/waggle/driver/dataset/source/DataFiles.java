@@ -20,6 +20,7 @@ import org.apache.hadoop.fs.RawLocalFileSystem;
 import org.apache.hadoop.fs.RemoteIterator;
 import org.waggle.common.failure.FailureKind;
 import org.waggle.common.failure.RunException;
+import org.waggle.common.storage.Folders;
 import org.waggle.common.storage.MissingPath;
 import org.waggle.common.storage.Storage;
 import org.waggle.common.storage.UndecodableFile;
@@ -202,7 +203,7 @@ public record DataFiles(Storage storage, DataFormat format) {
                 ? first.getPath()
                 : first.getPath().getParent();
         for (FileStatus match : matches) {
-            while (!root.isRoot() && !(match.getPath() + "/").startsWith(root + "/")) {
+            while (!root.isRoot() && !Folders.contains(root, match.getPath())) {
                 root = root.getParent();
             }
         }

@@ -9,6 +9,7 @@ import org.waggle.common.checkpoint.CheckpointStore;
 import org.waggle.common.checkpoint.Lease;
 import org.waggle.common.checkpoint.RunFolder;
 import org.waggle.common.failure.RunException;
+import org.waggle.common.storage.Folders;
 import org.waggle.common.storage.Storage;
 import org.waggle.driver.observe.status.RunCatalog;
 import org.waggle.driver.observe.status.RunState;
@@ -95,6 +96,6 @@ record RunDeletion(RunService service, Storage storage, Path folder) {
     }
 
     private boolean isInside(Path path) {
-        return (path + "/").startsWith(folder + "/");
+        return Folders.contains(folder, path);
     }
 }

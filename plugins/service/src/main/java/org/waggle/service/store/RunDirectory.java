@@ -16,6 +16,7 @@ import org.slf4j.LoggerFactory;
 import org.waggle.common.checkpoint.RunFolder;
 import org.waggle.common.failure.RunException;
 import org.waggle.common.message.Term;
+import org.waggle.common.storage.Folders;
 import org.waggle.common.storage.Storage;
 import org.waggle.driver.observe.status.RunCatalog;
 import org.waggle.driver.observe.status.Submission;
@@ -110,7 +111,7 @@ public final class RunDirectory {
     /** Returns whether a path is or contains what all runs share: the ids, the links or the uploads. */
     public boolean holdsSharedFiles(Path path) {
         return Stream.of(ids, catalog.link(path).getParent(), new Path("file:" + Uploads.root()))
-                .anyMatch(shared -> (shared + "/").startsWith(path + "/"));
+                .anyMatch(shared -> Folders.contains(path, shared));
     }
 
     /** Returns the generation that gives a new run in a folder an id of its own. */
