@@ -55,6 +55,12 @@ public final class CheckpointStore {
         return new Path(root, "step-%06d".formatted(step));
     }
 
+    /** The inverse of {@link #folder}; empty for any other name. */
+    public static OptionalInt stepOf(Path folder) {
+        Matcher name = FOLDER.matcher(folder.getName());
+        return name.matches() ? OptionalInt.of(Integer.parseInt(name.group(1))) : OptionalInt.empty();
+    }
+
     /**
      * Creates an empty folder for a step's checkpoint, removing any files that a crashed driver left there.
      *
@@ -258,10 +264,7 @@ public final class CheckpointStore {
     }
 
     private static OptionalInt step(FileStatus status) {
-        Matcher name = FOLDER.matcher(status.getPath().getName());
-        return status.isDirectory() && name.matches()
-                ? OptionalInt.of(Integer.parseInt(name.group(1)))
-                : OptionalInt.empty();
+        return status.isDirectory() ? stepOf(status.getPath()) : OptionalInt.empty();
     }
 
     private Optional<Manifest> readable(int step, Consumer<String> warning) {

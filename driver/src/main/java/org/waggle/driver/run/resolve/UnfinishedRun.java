@@ -40,7 +40,7 @@ final class UnfinishedRun {
         if (status.state() == RunState.FINISHED || hasLastStep || hasStoppedEarly(storage, run, store)) {
             return Optional.empty();
         }
-        int step = Integer.parseInt(new Path(model).getParent().getName().replaceAll("\\D", ""));
+        int step = CheckpointStore.stepOf(new Path(model).getParent()).orElseThrow();
         return Optional.of(ModelWarning.UNFINISHED_RUN.of(
                 "the run %s has not finished (state: %s), so its model after step %d%s is used; let it finish first, or name %s to use that checkpoint on purpose"
                         .formatted(
