@@ -1,6 +1,5 @@
 package org.waggle.driver.run;
 
-import java.util.List;
 import java.util.Optional;
 import java.util.stream.Collectors;
 import org.apache.spark.api.java.JavaSparkContext;
@@ -8,16 +7,14 @@ import org.waggle.common.checkpoint.CheckpointStore;
 import org.waggle.common.checkpoint.Lease;
 import org.waggle.common.checkpoint.RunFolder;
 import org.waggle.common.failure.FailureKind;
-import org.waggle.common.failure.OneLine;
 import org.waggle.common.failure.RunException;
 import org.waggle.common.message.Term;
 import org.waggle.common.recipe.Recipe;
 import org.waggle.common.storage.Storage;
 import org.waggle.common.warning.Log;
-import org.waggle.driver.observe.metrics.MetricsLine;
 import org.waggle.driver.observe.progress.StrictWarnings;
 import org.waggle.driver.run.input.CodeUse;
-import org.waggle.driver.run.journal.Reports;
+import org.waggle.driver.run.journal.FailureSaving;
 import org.waggle.driver.run.journal.RunJournal;
 import org.waggle.driver.spark.HadoopSettings;
 import org.waggle.driver.train.recovery.LostState;
@@ -47,36 +44,9 @@ final class RunFailure {
         } catch (Exception e) {
             // Includes checked exceptions, which Scala does not declare.
             wasTraining = true;
-            if (!is(FailureKind.FENCED, e)) {
-                if (LostState.sign(e).isEmpty()) {
-                    save("last finished step", lease, journal::saveIfIntact, e);
-                }
-                save("report", lease, this::writeReport, e);
-            }
+            Runnable lastStep = LostState.sign(e).isEmpty() ? journal::saveIfIntact : () -> {};
+            new FailureSaving(storage, folder, lease, log).after(e, lastStep);
             throw e;
-        }
-    }
-
-    private void writeReport() {
-        List<MetricsLine> lines = Reports.lines(storage, folder);
-        if (!lines.isEmpty()) {
-            Reports.write(storage, folder, lines);
-        }
-    }
-
-    /** A replaced driver must not write, and a second failure must not hide the first. */
-    private void save(String what, Lease lease, Runnable saving, Exception first) {
-        try {
-            lease.check();
-            saving.run();
-        } catch (Exception second) {
-            first.addSuppressed(second);
-            log.accept("The %s could not be saved: %s"
-                    .formatted(
-                            what,
-                            OneLine.of(known(second)
-                                    .map(RunException::getMessage)
-                                    .orElseGet(() -> OneLine.ofRoot(second)))));
         }
     }
 

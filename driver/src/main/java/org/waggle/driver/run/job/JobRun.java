@@ -15,7 +15,6 @@ import org.waggle.common.checkpoint.Manifest;
 import org.waggle.common.checkpoint.RunFolder;
 import org.waggle.common.data.Seed;
 import org.waggle.common.failure.FailureKind;
-import org.waggle.common.failure.OneLine;
 import org.waggle.common.failure.RunException;
 import org.waggle.common.recipe.JobRecipe;
 import org.waggle.common.spi.Job;
@@ -30,6 +29,7 @@ import org.waggle.driver.observe.progress.StepPace;
 import org.waggle.driver.observe.status.LatestAttempt;
 import org.waggle.driver.run.input.StoredCode;
 import org.waggle.driver.run.input.StoredPaths;
+import org.waggle.driver.run.journal.FailureSaving;
 import org.waggle.driver.run.journal.Reports;
 import org.waggle.driver.run.journal.VersionHistory;
 import org.waggle.driver.spark.HadoopSettings;
@@ -137,29 +137,18 @@ public final class JobRun {
             }
         } catch (Exception e) {
             // Includes checked exceptions, which Scala does not declare.
-            saveAfter(e, checkpoints);
+            new FailureSaving(storage, folder, checkpoints.lease(), console)
+                    .after(e, () -> saveLastStep(e, checkpoints));
             throw e;
         }
     }
 
-    /** Saves the last finished step and the report, unless this driver was replaced, and says how to continue. */
-    private void saveAfter(Exception failure, JobCheckpoints checkpoints) {
-        FailureKind kind = RunException.in(failure).map(RunException::kind).orElse(FailureKind.INTERNAL);
-        if (kind == FailureKind.FENCED) {
-            return;
-        }
-        try {
-            checkpoints.lease().check();
-            unsaved.ifPresent(checkpoints::save);
-            checkpoints.store().latest().ifPresent(latest -> {
-                if (kind != FailureKind.STOPPED) {
-                    console.accept(ResumeHint.of(folder, spark).stopped(latest.step()));
-                }
-                Reports.write(storage, folder, Reports.lines(storage, folder));
-            });
-        } catch (RuntimeException second) {
-            failure.addSuppressed(second);
-            console.accept("The last finished step or the report could not be saved: " + OneLine.of(second));
+    /** Also says how to continue, unless the failure is a stop, whose message does. */
+    private void saveLastStep(Exception failure, JobCheckpoints checkpoints) {
+        unsaved.ifPresent(checkpoints::save);
+        if (!RunException.in(failure).map(RunException::kind).equals(Optional.of(FailureKind.STOPPED))) {
+            ResumeHint hint = ResumeHint.of(folder, spark);
+            checkpoints.store().latest().ifPresent(latest -> console.accept(hint.stopped(latest.step())));
         }
     }
 
