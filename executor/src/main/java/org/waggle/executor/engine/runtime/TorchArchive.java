@@ -10,6 +10,7 @@ import java.nio.file.Path;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Set;
+import java.util.regex.Pattern;
 import java.util.zip.CRC32;
 import java.util.zip.ZipEntry;
 import java.util.zip.ZipOutputStream;
@@ -27,6 +28,7 @@ public final class TorchArchive {
 
     private static final String CALLED = "api";
     private static final String CLASS = "Script";
+    private static final Pattern IMPORTED = Pattern.compile("(?m)(?<=^from )\\w+(?= import )");
 
     /**
      * A pickled instance whose only attribute is {@code training = True}; libtorch requires that attribute of every
@@ -66,13 +68,9 @@ public final class TorchArchive {
      * file name.
      */
     public static Map<String, String> script(Api api, Script architecture, Set<String> absent) {
-        Map<String, String> own = new HashMap<>(architecture.imports());
-        for (String module : own.keySet()) {
-            if (exists(module)) {
-                throw RunException.input("Invalid module: %s (the engine has one of that name; rename it)", module);
-            }
-        }
-        own.put(api.imported(), architecture.source());
+        Map<String, String> own = new HashMap<>();
+        architecture.imports().forEach((module, text) -> own.put(ownName(module), withOwnNames(text, architecture)));
+        own.put(api.imported(), withOwnNames(architecture.source(), architecture));
         own.put(CALLED, text(api.file()));
         return ScriptLinker.link(
                 CLASS,
@@ -83,6 +81,17 @@ public final class TorchArchive {
                     }
                     return text(module, absent);
                 }));
+    }
+
+    /** The engine gains modules over time, so an architecture's own may have any name, and hide those from it. */
+    private static String ownName(String module) {
+        return exists(module) ? "own_" + module : module;
+    }
+
+    private static String withOwnNames(String text, Script architecture) {
+        return IMPORTED.matcher(text)
+                .replaceAll(module ->
+                        architecture.imports().containsKey(module.group()) ? ownName(module.group()) : module.group());
     }
 
     private static boolean exists(String file) {

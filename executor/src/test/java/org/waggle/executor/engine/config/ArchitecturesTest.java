@@ -112,12 +112,4 @@ class ArchitecturesTest {
                 .isInstanceOfSatisfying(
                         RunException.class, e -> assertThat(e.kind()).isEqualTo(FailureKind.INPUT));
     }
-
-    @Test
-    void aScriptCannotReplaceAModuleOfTheEngine() {
-        Script script = new Script("mine.py", Networks.LLAMA.source(), Map.of("layers", ""));
-        assertThatThrownBy(() -> TorchRuntime.instance().script(TorchArchive.NETWORK_API, script))
-                .hasMessage(
-                        "Cannot compile mine.py: Invalid module: layers (the engine has one of that name; rename it)");
-    }
 }
