@@ -13,7 +13,6 @@ import org.waggle.common.recipe.AdapterRecipe;
 import org.waggle.common.recipe.AdapterRecipe.Lora;
 import org.waggle.common.recipe.Quantization;
 import org.waggle.common.spi.DecodingSession;
-import org.waggle.executor.engine.Activations;
 import org.waggle.executor.engine.AdapterLayout;
 import org.waggle.executor.engine.ComputeSettings;
 import org.waggle.executor.engine.DecodingSpec;
@@ -85,13 +84,13 @@ public final class GpuWorkload implements AutoCloseable {
         long tokens = memory.microBatchTokens(microBatchTokens, 1, longest);
         return memory.training(settings.activations(), tokens, settings.headChunkTokens())
                 - memory.offloaded(settings.offload(), tokens)
-                + weights.expanded(settings.activations());
+                + weights.expanded();
     }
 
     /** Returns the planned bytes of {@link #decode}, including the KV cache. */
     public double decodingBytes(int slots, int prompt, int longest) {
         KvCache cache = leanCache(slots, longest);
-        return cache.bytes() + memory.decoding(cache, prompt) + weights.expanded(Activations.RECOMPUTED);
+        return cache.bytes() + memory.decoding(cache, prompt) + weights.expanded();
     }
 
     /** Returns the smallest cache that a plan gives these slots. */

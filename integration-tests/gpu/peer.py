@@ -1,4 +1,4 @@
-"""Trains Qwen3-0.6B with transformers and PEFT on an emulated GPU, for counts.py: peer.py MODEL sft|grpo ROWS PROMPT COMPLETION.
+"""Trains a model with transformers and PEFT on an emulated GPU: peer.py MODEL sft|grpo ROWS PROMPT COMPLETION.
 
 It runs in a process of its own, on the emulator's PyTorch. Each step ends with a TorchScript call, which writes the log.
 """
@@ -19,8 +19,9 @@ torch.ops.load_library(LIBRARIES / "libnvfuser_codegen.so")
 from peft import LoraConfig, get_peft_model  # noqa: E402
 from transformers import AutoConfig, AutoModelForCausalLM  # noqa: E402
 
-# Without a mask, transformers selects FlashAttention, as for a batch without padding.
-UNMASKED = {"attention_mask": {"full_attention": None}, "use_cache": False}
+# Without a mask, transformers selects FlashAttention, as for a batch without padding. It then ignores a sliding window, whose
+# mask would cost it more.
+UNMASKED = {"attention_mask": {"full_attention": None, "sliding_attention": None}, "use_cache": False}
 
 
 def sft_loss(model, ids, completion):

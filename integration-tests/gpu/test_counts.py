@@ -1,6 +1,6 @@
 """Counts what a step asks of a GPU, beside transformers with PEFT. These are not times. `pytest -s` prints the figures.
 
-Both train the shape of Qwen3-0.6B with rank-16 LoRA on all linear layers, in bfloat16 and with gradient checkpointing.
+Both train the shapes of real models with rank-16 LoRA on all linear layers, in bfloat16 and with gradient checkpointing.
 """
 
 import os
@@ -22,17 +22,17 @@ ROWS, PROMPT, COMPLETION = 8, 500, 500
 ALTERNATING_REWARD = "def reward(completions, **kwargs):\n    return [float(i % 2) for i in range(len(completions))]\n"
 
 
-def peer_step(method):
+def peer_step(shape, method):
     """Returns the counts of transformers, which are cached because they depend on none of Waggle's code."""
     script = Path(__file__).with_name("peer.py")
     gpus = Gpus(memory_mib=(81920,), values=False)
-    arguments = [str(value) for value in (real_size("qwen3-0.6b"), method, ROWS, PROMPT, COMPLETION)]
+    arguments = [str(value) for value in (real_size(shape), method, ROWS, PROMPT, COMPLETION)]
 
     def make(out):
         subprocess.run([sys.executable, script, *arguments], env=os.environ | gpus.environment(out), check=True)
 
     libraries = [version("transformers"), version("peft"), build.site().name]
-    folder = cached(f"peer-{method}", [script, repr(gpus), *arguments, *libraries], make)
+    folder = cached(f"peer-{shape}-{method}", [script, repr(gpus), *arguments, *libraries], make)
     return Counts(Log(folder).take().of("(Java)").calls[-1:], [])
 
 
@@ -57,6 +57,12 @@ def starts_of_passes(counts):
     return [index for index, call in enumerate(counts.calls) if call.method == "forward_pass"]
 
 
+def sft_step(machine, model):
+    counts = train(machine, model, "text", PROMPT + COMPLETION, {"type": "sft", "batch-size": ROWS, "steps": 3})
+    _, second, third = starts_of_passes(counts)
+    return Counts(counts.calls[second:third], [])
+
+
 def ratios(name, ours, theirs):
     found = {}
     for what in ("launches", "traffic_bytes", "peak_bytes"):
@@ -66,23 +72,28 @@ def ratios(name, ours, theirs):
     return found
 
 
-@pytest.mark.slice
-def test_an_sft_step_does_less_work_than_transformers_in_half_the_memory(counting):
-    phase = {"type": "sft", "batch-size": ROWS, "steps": 3}
-    counts = train(counting, real_size("qwen3-0.6b"), "text", PROMPT + COMPLETION, phase)
-    _, second, third = starts_of_passes(counts)
-    found = ratios("SFT", Counts(counts.calls[second:third], []), peer_step("sft"))
-    assert found["launches"] <= 1
-    assert found["traffic_bytes"] <= 1
+@pytest.mark.parametrize("shape", [pytest.param("qwen3-0.6b", marks=pytest.mark.slice), "gemma3-1b"])
+def test_an_sft_step_does_less_work_than_transformers_in_half_the_memory(counting, shape):
+    step = sft_step(counting, real_size(shape))
+    found = ratios(f"SFT of {shape}", step, peer_step(shape, "sft"))
+    assert found["launches"] <= 0.7
+    assert found["traffic_bytes"] <= 0.7
     assert found["peak_bytes"] <= 0.5
-    assert counts.of("adapter_backward_pass").waits == 0
+    assert [call.waits for call in step.of("adapter_backward_pass", "backward_pass").calls] == [0]
+
+
+def test_the_general_path_trains_qwen3_in_at_most_a_tenth_more_work_than_the_tuned_path(counting):
+    # Without experts, Qwen3-MoE is Qwen3.
+    general = real_size("qwen3-0.6b", model_type="qwen3_moe", num_experts=0)
+    found = ratios("SFT on the general path", sft_step(counting, general), sft_step(counting, real_size("qwen3-0.6b")))
+    assert max(found.values()) <= 1.1
 
 
 def test_a_grpo_update_moves_fewer_bytes_because_its_prompt_is_computed_once(counting):
     counts = sample_and_update(counting, real_size("qwen3-0.6b"), PROMPT, COMPLETION)
     assert len(counts.of("step").calls) == COMPLETION
     (first,) = starts_of_passes(counts)
-    found = ratios("GRPO", Counts(counts.calls[first:], []), peer_step("grpo"))
+    found = ratios("GRPO", Counts(counts.calls[first:], []), peer_step("qwen3-0.6b", "grpo"))
     assert found["traffic_bytes"] <= 0.7
 
 

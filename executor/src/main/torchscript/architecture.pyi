@@ -1,6 +1,6 @@
 """What an architecture's file defines. The linker substitutes that file for this module.
 
-All tensors are float32, with a row for each of T packed tokens. A decoder mixes rows only through the engine's
+Arguments and results are float32, with a row for each of T packed tokens. A decoder mixes rows only through the engine's
 primitives, such as attend(), so the same code trains and decodes. It uses no random numbers.
 """
 

@@ -12,8 +12,10 @@ from attention_sinks import Sinks
 from batch import Batch, packed_rows
 from cached import attend_cached
 from cpu_kernels import kernel_activate, kernel_norm
+from gates import activation
 from image_attention import attend_cached_images, has_image_attention, image_attention, with_images_replaced
 from layers import norm_rows, rotate
+from norms import recorded_rms, shifted
 from packed_attention import has_packed_attention, packed_attention, packed_type
 from products import as_matrix, with_contiguous_rows
 from tape import Net, dense, has, interrupt, layer_setting, param, setting
@@ -21,32 +23,26 @@ from tape import Net, dense, has, interrupt, layer_setting, param, setting
 
 def rms(x: Tensor, net: Net, module: str, offset: float = 0.0) -> Tensor:
     """RMSNorm (arXiv:1910.07467) over the last axis, scaled by offset + weight."""
-    if has_norm_kernel(net, module):
-        return norm_by_kernel(x, net, module, "rms", offset)
-    weight = param(net, module + ".weight")
-    normalized = x * torch.rsqrt((x * x).mean(-1, keepdim=True) + setting(net, "eps"))
-    return normalized * (weight if offset == 0 else weight + offset)
+    if not net.operands.followed and has_one_row(net, module):
+        return recorded_rms(x, net, module, offset, True)
+    x, weight = x.float(), param(net, module + ".weight")
+    return x * torch.rsqrt((x * x).mean(-1, keepdim=True) + setting(net, "eps")) * shifted(weight, offset)
 
 
 def layer_norm(x: Tensor, net: Net, module: str) -> Tensor:
     """LayerNorm (arXiv:1607.06450) over the last axis, with its bias if it has one."""
-    if has_norm_kernel(net, module):
-        return norm_by_kernel(x, net, module, "layer_norm", 0.0)
+    name, eps = module + ".weight", setting(net, "eps")
+    if net.operands.kernels and has_one_row(net, module):
+        out, rows = x.new_empty(x.size()), with_contiguous_rows(norm_rows(x.detach()))
+        kernel_norm(norm_rows(out), rows, net.weights[name], net.weights.get(module + ".bias"), eps, 0.0, True)
+        return interrupt(net, "layer_norm", name, x, out, 0.0)
     bias = param(net, module + ".bias") if has(net, module + ".bias") else None
-    return F.layer_norm(x, [x.size(-1)], param(net, module + ".weight"), bias, setting(net, "eps"))
+    return F.layer_norm(x.float(), [x.size(-1)], param(net, name), bias, eps)
 
 
-def has_norm_kernel(net: Net, module: str) -> bool:
-    """The kernel takes no weight with a row for each head."""
-    return net.operands.kernels and net.weights[module + ".weight"].dim() == 1
-
-
-def norm_by_kernel(x: Tensor, net: Net, module: str, kind: str, offset: float) -> Tensor:
-    name, centered = module + ".weight", kind == "layer_norm"
-    out, rows = x.new_empty(x.size()), with_contiguous_rows(norm_rows(x.detach()))
-    bias = net.weights.get(module + ".bias") if centered else None
-    kernel_norm(norm_rows(out), rows, net.weights[name], bias, setting(net, "eps"), offset, centered)
-    return interrupt(net, kind, name, x, out, offset)
+def has_one_row(net: Net, module: str) -> bool:
+    """Only autograd takes a norm whose weight has a row for each head."""
+    return net.weights[module + ".weight"].dim() == 1
 
 
 def activate(x: Tensor, net: Net) -> Tensor:
@@ -56,11 +52,7 @@ def activate(x: Tensor, net: Net) -> Tensor:
         out = x.new_empty(x.size())
         kernel_activate(as_matrix(out), with_contiguous_rows(as_matrix(x.detach())), None, int(number))
         return interrupt(net, "activation", "", x, out, number)
-    if number == 0:
-        return F.silu(x)
-    if number == 3:
-        return F.relu(x)
-    return F.gelu(x, approximate="none" if number == 1 else "tanh")
+    return activation(x, int(number))
 
 
 def branches(x: Tensor, sizes: List[int], net: Net) -> List[Tensor]:
@@ -69,7 +61,7 @@ def branches(x: Tensor, sizes: List[int], net: Net) -> List[Tensor]:
     The backward pass then joins their gradients once, instead of padding each one to the size of x.
     """
     pieces = list(torch.split(x, sizes))
-    if net.operands.kernels and net.tape is not None:
+    if net.tape is not None and not net.operands.followed:
         return [interrupt(net, "branch", "", piece, piece.detach().clone(), float(i)) for (i, piece) in enumerate(pieces)]
     return pieces
 
@@ -114,31 +106,42 @@ def attend(q: Tensor, k: Tensor, v: Tensor, net: Net, i: int, batch: Batch, sink
 
     sinks: the full name of what Block.Builder.sinks declared, if anything.
     """
-    if has_image_attention(net):
-        return attend_with_images(q, k, v, net, i, batch)
-    how, cache = attention_of(net, i, stored_sinks(net, sinks)), batch.cache
+    return attend_joined(torch.cat([q, k, v], 1), net, i, batch, sinks, True)
+
+
+def attention_dtype(qkv: Tensor, net: Net, i: int, batch: Batch) -> torch.dtype:
+    """The dtype in which the attention of layer i reads heads [T, n, D]."""
+    packed = batch.packed
+    return net.dtype if packed is None else packed_dtype(qkv, net, i, packed)
+
+
+def packed_dtype(qkv: Tensor, net: Net, i: int, packed: PackedBatch) -> torch.dtype:
+    return packed_type(qkv.new_empty([0], dtype=net.dtype), qkv.size(2), packed, attention_of(net, i))
+
+
+def attend_joined(qkv: Tensor, net: Net, i: int, batch: Batch, sinks: str, wide: bool) -> Tensor:
+    """attend() of [T, Q + 2 K, D]. wide: see interrupt()."""
+    qkv, cache = qkv.to(attention_dtype(qkv, net, i, batch)), batch.cache
     if cache is not None:
-        return attend_cached(q.to(net.dtype), k.to(net.dtype), v.to(net.dtype), cache, how).float()
-    qkv, packed = torch.cat([q, k, v], 1), packed_rows(batch)
+        how = attention_of(net, i, stored_sinks(net, sinks))
+        q, k, v = qkv.split([how.heads, how.kv_heads, how.kv_heads], 1)
+        out = attend_cached_images(q, k, v, net, cache, how) if has_image_attention(net) else attend_cached(q, k, v, cache, how)
+        return out.float() if wide else out
+    packed = packed_rows(batch)
     if has_packed_attention(packed):
-        return attend_unpadded(qkv, net, i, packed, "causal", sinks)
-    return attend_packed(qkv, packed, how if sinks == "" else attention_of(net, i, Sinks(param(net, sinks), None)))
+        causal = attend_unpadded(qkv, net, i, packed, "causal", sinks, wide)
+    else:
+        causal = attend_packed(qkv, packed, attention_of(net, i, None if sinks == "" else Sinks(param(net, sinks), None)))
+    if not has_image_attention(net):
+        return causal
+    seen = interrupt(net, "images", "", qkv, image_attention(qkv, net, attention_of(net, i)), float(i))
+    return with_images_replaced(causal, seen, net)
 
 
-def attend_with_images(q: Tensor, k: Tensor, v: Tensor, net: Net, i: int, batch: Batch) -> Tensor:
-    """attend() in a pass with images whose tokens see each other in both directions."""
-    how, cache = attention_of(net, i), batch.cache
-    if cache is not None:
-        return attend_cached_images(q.to(net.dtype), k.to(net.dtype), v.to(net.dtype), net, cache, how)
-    qkv, packed = torch.cat([q, k, v], 1), packed_rows(batch)
-    # Converted here, so that the backward pass keeps one copy for both kinds of attention.
-    qkv = qkv.to(packed_type(qkv.new_empty([0], dtype=net.dtype), qkv.size(2), packed, how))
-    causal = attend_unpadded(qkv, net, i, packed, "causal") if has_packed_attention(packed) else attend_packed(qkv, packed, how)
-    return with_images_replaced(causal, interrupt(net, "images", "", qkv, image_attention(qkv, net, how), float(i)), net)
-
-
-def attend_unpadded(qkv: Tensor, net: Net, i: int, packed: PackedBatch, kind: str, sinks: str = "") -> Tensor:
-    """Causal or bidirectional packed_attention() of layer i: [T, Q + 2 K, D] -> [T, Q D]."""
-    how = attention_of(net, i, stored_sinks(net, sinks))
-    qkv = qkv.to(packed_type(qkv.new_empty([0], dtype=net.dtype), qkv.size(2), packed, how))
-    return interrupt(net, kind, sinks, qkv, packed_attention(qkv.detach(), packed, how, kind == "causal")[0].float(), float(i))
+def attend_unpadded(qkv: Tensor, net: Net, i: int, packed: PackedBatch, kind: str, sinks: str = "", wide: bool = True) -> Tensor:
+    """Causal or bidirectional packed_attention() of layer i: [T, Q + 2 K, D] -> [T, Q D]. wide: see interrupt()."""
+    qkv = qkv.to(packed_dtype(qkv, net, i, packed))
+    out, log_sums = packed_attention(qkv.detach(), packed, attention_of(net, i, stored_sinks(net, sinks)), kind == "causal")
+    # Only FlashAttention's backward pass reads the result.
+    saved = [out.detach(), log_sums] if log_sums.numel() > 0 else None
+    return interrupt(net, kind, sinks, qkv, out, float(i), None, saved, wide)

@@ -23,11 +23,6 @@ def is_step(batch: Batch) -> bool:
     return cache is not None and not cache.prefill and len(cache.spans) == 0
 
 
-def before_experts(x: Tensor, net: Net) -> Tensor:
-    """Returns the residual stream. Its gradients through and around the experts then go on in one pass, instead of two."""
-    return interrupt(net, "branch", "", x, x.detach().clone(), 0.0) if x.is_cuda and net.tape is not None else x
-
-
 def expert_rows(chosen: Tensor, experts: int, net: Net, module: str, step: bool) -> ExpertRows:
     """The rows for the chosen experts [T, k]. A step reads all experts, unless it would have to upload them."""
     if step and expert_part(net, module + ".0.down_proj", False).values.is_cuda:
@@ -55,7 +50,7 @@ def expert_dense(x: Tensor, rows: ExpertRows, net: Net, module: str, projection:
             y.add_(stack_of([net.weights[name + ".bias"] for name in batch.modules], rows.complete).unsqueeze(1))
     out = out.index_select(0, rows.places.flatten())
     saved = [rows.table, rows.choices, rows.places]
-    return interrupt(net, "experts", first + ".weight", x, out.float(), float(transposed), None, saved)
+    return interrupt(net, "experts", first + ".weight", x, out, float(transposed), None, saved)
 
 
 def keys_in_rows(net: Net, rows: ExpertRows) -> Optional[Tensor]:

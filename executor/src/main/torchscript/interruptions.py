@@ -1,34 +1,37 @@
-"""The backward pass of a stage whose graph is interrupted by operators that autograd cannot follow.
+"""The backward pass of a stage whose graph is interrupted by blocks with gradients of their own.
 
-These are the CPU kernels, attention and experts on a GPU, and attention within images. TorchScript has no custom autograd
-functions, so autograd stops at the output of each one, and starts again at its input.
+These are products, RMSNorm, attention, the parts of sublayers.py, and whatever else the CPU kernels compute. TorchScript has
+no custom autograd functions, so autograd stops at the output of each one, and starts again at its input.
 """
 
-from typing import List, Optional
+from typing import List, Optional, Tuple
 
 import torch
 from torch import Tensor
 
-from adapters import add_input_gradient
+from adapters import LowRank, add_input_gradient, low_rank_backward
 from batch import Batch, packed_rows
 from blocks import attention_of, stored_sinks
 from cpu_kernels import kernel_activate_backward, kernel_norm_backward
 from expert_products import experts_backward
+from gates import gated_backward
 from image_attention import image_attention_backward
 from layers import norm_rows
 from matrix import Factors, input_gradient
+from norms import rms_backward
 from packed_attention import packed_attention_backward
 from products import as_matrix, with_contiguous_rows
+from rotated_heads import rotated_heads_backward
 from shared_tensors import add_shared_gradient, stage_outputs
 from tape import (
     Graph,
     Net,
     Trained,
     Use,
-    add_adapter_gradient,
     add_weight_gradient,
     followed_uses,
     interrupts,
+    is_product,
     module_matrix,
     pull_back_uses,
     setting,
@@ -79,35 +82,71 @@ def interruption_backward(use: Use, dy: Tensor, net: Net, batch: Batch, trained:
     """Adds the gradients of an interruption's weights, and returns dL/dx."""
     assert torch.ops.aten._version(use.x) == use.version, "the input of " + use.kind + " " + use.name + " was changed in place"
     x = use.x.detach()
+    if is_product(use.kind):
+        return product_backward(use, as_matrix(dy).type_as(x), net, trained).view(x.size())
+    if use.kind == "rms":
+        return rms_backward(use, dy, net, trained)
+    if use.kind == "gate":
+        return gated_backward(use, dy)
+    if use.kind == "heads":
+        return rotated_heads_backward(use, dy, net, batch, trained)
     if use.kind in ["causal", "bidirectional"]:
         how = attention_of(net, int(use.number), stored_sinks(net, use.name, trained.gradients.get(use.name)))
-        return packed_attention_backward(x, None, dy, packed_rows(batch), how, use.kind == "causal")
+        return packed_attention_backward(x, attention_result(use), dy, packed_rows(batch), how, use.kind == "causal")
     if use.kind == "images":
         return image_attention_backward(x, dy, net, attention_of(net, int(use.number)))
-    if use.kind in ["dense", "transposed"]:
-        return product_backward(use, as_matrix(dy), net, trained).view(x.size())
     if use.kind == "experts":
         return experts_backward(use, dy, net, trained)
-    if use.kind == "branch":
-        return dy
+    return dy if use.kind == "branch" else kernel_backward(use, dy, net, trained)
+
+
+def saved_by(use: Use) -> List[Tensor]:
+    saved = use.saved
+    none: List[Tensor] = []
+    return saved if saved is not None else none
+
+
+def attention_result(use: Use) -> Optional[Tuple[Tensor, Tensor]]:
+    saved = saved_by(use)
+    return (saved[0], saved[1]) if len(saved) > 0 else None
+
+
+def kernel_backward(use: Use, dy: Tensor, net: Net, trained: Trained) -> Tensor:
+    """Returns dL/dx of an activation or a LayerNorm on the CPU kernels."""
+    x = use.x.detach()
     dx = x.new_empty(x.size())
     if use.kind == "activation":
         rows, drows = [with_contiguous_rows(as_matrix(t)) for t in [x, dy]]
         kernel_activate_backward(as_matrix(dx), None, drows, rows, None, int(use.number))
         return dx
     rows, drows = [with_contiguous_rows(norm_rows(t)) for t in [x, dy]]
-    weight, eps, centered = net.weights[use.name], setting(net, "eps"), use.kind == "layer_norm"
-    dweight, dbias = trained.gradients.get(use.name), trained.gradients.get(sibling(use, "bias")) if centered else None
-    kernel_norm_backward(norm_rows(dx), dweight, dbias, drows, rows, weight, eps, use.number, centered, False)
+    dweight, dbias = trained.gradients.get(use.name), trained.gradients.get(sibling(use, "bias"))
+    kernel_norm_backward(norm_rows(dx), dweight, dbias, drows, rows, net.weights[use.name], setting(net, "eps"), 0.0, True, False)
     return dx
 
 
 def product_backward(use: Use, dy: Tensor, net: Net, trained: Trained) -> Tensor:
-    """Returns dy W + (dy B) A for dy [R, N]."""
-    w = module_matrix(net, use.name[: -len(".weight")], use.kind)
-    dx, lora = input_gradient(dy, w), w.lora
+    """Returns dy W + (dy B) A for dy [R, N], in the dtype of the product's input."""
+    module, expanded = use.name[: -len(".weight")], saved_by(use)
+    w = module_matrix(net, module, use.kind)
+    dx, lora = dy @ expanded[0] if len(expanded) > 0 else input_gradient(dy, w), w.lora
     if use.name in trained.gradients:
         add_weight_gradient(use, dy, trained.gradients)
     if lora is not None:
-        add_input_gradient(dx, add_adapter_gradient(use, dy, trained), Factors(lora.a, lora.b, use.dropout))
+        factors = Factors(lora.a, lora.b, use.dropout)
+        dlow = low_rank_backward(as_matrix(use.x.detach()), dy, factors, adapters_of(module, net, trained))
+        add_input_gradient(dx, dlow, factors)
     return dx
+
+
+def adapters_of(module: str, net: Net, trained: Trained) -> List[LowRank]:
+    """Where the gradients of a module's adapter are added, or those of the adapters of joined modules, PARENT.A+B."""
+    parent, dot, names = module.rpartition(".")
+    gradients, first = trained.gradients, 0
+    found: List[LowRank] = []
+    for name, rows in zip(names.split("+"), net.settings.get("rows." + module, [0.0])):  # noqa: B905
+        own = parent + dot + name
+        if own + ".lora_A.weight" in gradients:
+            found.append(LowRank(first, gradients[own + ".lora_A.weight"], gradients[own + ".lora_B.weight"], trained.scale))
+        first += int(rows)
+    return found

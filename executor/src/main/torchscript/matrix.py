@@ -75,6 +75,12 @@ def expanded(w: Matrix) -> Tensor:
     return out
 
 
+def with_expanded(w: Matrix) -> Matrix:
+    """The matrix with its expanded() weight in place of its parts, so that several products share that."""
+    parts: List[Stored] = []
+    return Matrix(expanded(w), parts, w.lora, w.late_bias, False, False, None)
+
+
 def linear(x: Tensor, w: Tensor, bias: Optional[Tensor]) -> Tensor:
     if w.is_mkldnn:
         return reordered_linear(x, w, bias)

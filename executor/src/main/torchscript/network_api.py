@@ -15,7 +15,7 @@ from head import gradient_norms, head_logits
 from matrix import Matrix
 from network_decoding import append_tokens, feed_tokens, next_tokens, prefill_prompts, token_matrices
 from network_heads import lm_head, scored_rows, scores_backward, scores_forward, write_outputs
-from operands import Operands, for_decoding, without_copies
+from operands import Operands, for_decoding, with_scratch
 from recording import begin_recording, end_recording
 from sampling import Sampling
 from scoring import scored
@@ -37,7 +37,7 @@ def score(
     out: Tensor,
 ) -> None:
     """Writes the scores of forward_pass() to out."""
-    net = with_operands(network(weights, settings), without_copies(extras))
+    net = with_operands(network(weights, settings), with_scratch(extras))
     chosen = scored(selected, float(reals[0]), extras)
     batch = packed_batch(net, frequencies, unpack(plan, sizes, frequencies), types)
     final = infer(net, batch)
@@ -56,7 +56,7 @@ def teach(
     reals: Tensor,
 ) -> List[Tensor]:
     """The forward pass of a teacher, which stops before the LM head; see teacher_tensors()."""
-    net = with_operands(network(weights, settings), without_copies(extras))
+    net = with_operands(network(weights, settings), with_scratch(extras))
     final = infer(net, packed_batch(net, frequencies, unpack(plan, sizes, frequencies), types))
     return teacher_tensors(scored_rows(final, net, scored(selected, float(reals[0]), extras)), lm_head(net))
 
@@ -75,7 +75,7 @@ def head_gradient_norms(
     out: Tensor,
 ) -> None:
     """Writes the norm of each sequence's gradient with respect to the LM head to out."""
-    net = with_operands(network(weights, settings), without_copies(extras))
+    net = with_operands(network(weights, settings), with_scratch(extras))
     chosen = scored(selected, float(reals[0]), extras)
     batch = packed_batch(net, frequencies, unpack(plan, sizes, frequencies), types)
     final = infer(net, batch)
@@ -96,7 +96,7 @@ def forward_pass(
     out: Tensor,
 ) -> List[Tensor]:
     """Writes the scores to out, and returns what backward_pass() takes as saved."""
-    net = with_operands(network(weights, settings), without_copies(extras))
+    net = with_operands(network(weights, settings), with_scratch(extras))
     chosen = scored(selected, float(reals[0]), extras)
     batch = packed_batch(net, frequencies, unpack(plan, sizes, frequencies), types)
     final, saved = stages_forward(net, batch)
@@ -122,7 +122,7 @@ def backward_pass(
     reals: Tensor,
 ) -> Tensor:
     """Adds to the gradients of the trained tensors: all weights, or an adapter with any value head."""
-    net = with_operands(network(weights, settings), without_copies(extras))
+    net = with_operands(network(weights, settings), with_scratch(extras))
     chosen = scored(selected, float(reals[0]), extras)
     batch = packed_batch(net, frequencies, unpack(plan, sizes, frequencies), types)
     scores, final = saved.pop(), saved.pop()
@@ -145,7 +145,7 @@ def seeing_model(net: Net, images: Dict[str, Tensor]) -> Net:
     """decoding_model() for one call, with the extras that image_rows.py lists."""
     extras = net.operands.extras.copy()
     extras.update(images)
-    return with_operands(net, Operands(extras, net.operands.copies, net.operands.kernels, None))
+    return with_operands(net, Operands(extras, net.operands.copies, net.operands.kernels, None, False))
 
 
 def matrices(net: Net, frequencies: Tensor) -> List[Matrix]:

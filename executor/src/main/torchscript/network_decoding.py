@@ -15,7 +15,7 @@ from network_heads import lm_head
 from sampling import Sampling, sample_next
 from spans import Span, store_last
 from stages import infer
-from tape import Net, Use, module_matrix, with_tape
+from tape import Net, Use, is_product, module_matrix, with_tape
 
 
 def prefill_prompts(ids: Tensor, lengths: Tensor, pooled: bool, net: Net, frequencies: Tensor) -> List[Tensor]:
@@ -85,7 +85,7 @@ def token_matrices(net: Net, frequencies: Tensor) -> List[Matrix]:
     prefill_prompts(torch.zeros_like(one).unsqueeze(0), one, False, with_tape(net, tape), frequencies)
     found: List[Matrix] = []
     for use in tape:
-        if use.kind in ["dense", "transposed"] and use.x.numel() > 0:
+        if is_product(use.kind) and use.x.numel() > 0:
             found.append(module_matrix(net, use.name[: -len(".weight")], use.kind))
         elif use.kind == "experts":
             for batch in recorded_batches(use)[1]:

@@ -34,6 +34,7 @@ class Operands(NamedTuple):
     copies: Dict[str, Matrix]  # see add_copies(); empty unless libtorch decodes on a CPU
     kernels: bool  # the model computes with the CPU kernels, and may then hold any weight in 16 bits
     row_keys: Optional[Tensor]  # in a pass with dropout: see Dropout.rows
+    followed: bool  # autograd must follow every block, because nothing handles interruptions (tape.py)
 
 
 def without_copies(extras: Dict[str, Tensor]) -> Operands:
@@ -41,13 +42,13 @@ def without_copies(extras: Dict[str, Tensor]) -> Operands:
     keys: Optional[Tensor] = None
     if "dropout_keys" in extras:
         keys = extras["dropout_keys"].int().to(device=extras["dtype"].device, non_blocking=True)
-    return Operands(extras, copies, has_kernels(extras["dtype"]), keys)
+    return Operands(extras, copies, has_kernels(extras["dtype"]), keys, False)
 
 
 def for_libtorch(extras: Dict[str, Tensor]) -> Operands:
     """Operands that never use the CPU kernels, so that autograd can follow all products."""
     copies: Dict[str, Matrix] = {}
-    return Operands(extras, copies, False, None)
+    return Operands(extras, copies, False, None, True)
 
 
 def with_scratch(extras: Dict[str, Tensor]) -> Operands:
@@ -86,7 +87,7 @@ def for_decoding(extras: Dict[str, Tensor], copies: Dict[str, Matrix]) -> Operan
         # The given copies are shared by all adapters of the base.
         copies = copies.copy()
         copies["lm_head"] = plain(reordered(extras["head"]))
-    return Operands(own, copies, False, None)
+    return Operands(own, copies, False, None, False)
 
 
 def matrix_of(operands: Operands, name: str, weight: Tensor, transposed: bool) -> Matrix:
@@ -109,7 +110,8 @@ def matrix_of(operands: Operands, name: str, weight: Tensor, transposed: bool) -
     if operands.kernels:
         return Matrix(extras["dtype"], parts if len(parts) > 0 else [stored(whole)], lora, False, False, True, None)
     blockwise = len(parts) > 0 and len(operands.copies) > 0
-    return Matrix(whole, parts, lora, late_bias, blockwise, False, extras.get("scratch"))
+    # The scratch would give a transposed matrix another layout, and its products other bits.
+    return Matrix(whole, parts, lora, late_bias, blockwise, False, None if transposed else extras.get("scratch"))
 
 
 def head_matrix(operands: Operands, weight: Tensor) -> Matrix:

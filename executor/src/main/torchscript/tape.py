@@ -1,8 +1,10 @@
 """Weights by name, and a tape of their uses from which their gradients follow (decision 0048).
 
-No matrix is a leaf of autograd. Autograd returns dL/dy for each recorded y = x Wᵀ, and pull_back() adds dL/dW, or the
-gradient of a LoRA adapter, in place. Inputs and outputs are float32; only matrix multiplications use the weights' dtype.
-What autograd cannot follow at all is recorded as an interruption (interruptions.py).
+No matrix is a leaf of autograd. Autograd returns dL/dy for each recorded y = x Wᵀ, from which dL/dW, or the gradient of a
+LoRA adapter, is added in place. Results are float32; only matrix multiplications use the weights' dtype.
+
+In a language model, autograd does not follow the products either, nor the other blocks whose gradients are written by hand.
+They are recorded as interruptions (interruptions.py). In a TorchModule it follows everything, and pull_back() suffices.
 """
 
 from typing import Dict, List, NamedTuple, Optional
@@ -13,7 +15,7 @@ from torch import Tensor
 from adapters import LowRank, low_rank_backward
 from dropout import Dropout, dropout_keys
 from head import add_outer
-from matrix import Factors, Matrix, product
+from matrix import Factors, Matrix, product, with_expanded
 from operands import Operands, matrix_of, no_operands
 from products import add_column_sums, as_matrix
 from scoring import add_rows
@@ -91,12 +93,19 @@ def for_entries(net: Net, entries: Tensor) -> Net:
 
 
 def with_row_keys(net: Net, keys: Tensor) -> Net:
-    return with_operands(net, Operands(net.operands.extras, net.operands.copies, net.operands.kernels, keys))
+    own = net.operands
+    return with_operands(net, Operands(own.extras, own.copies, own.kernels, keys, own.followed))
 
 
 def use_kinds() -> List[str]:
     products, attention = ["dense", "transposed", "experts"], ["causal", "bidirectional", "images"]
-    return ["param", "lookup", "rms", "layer_norm", "activation", "branch", "share", "shared"] + products + attention
+    rowwise = ["rms", "layer_norm", "activation", "gate", "heads"]
+    return ["param", "lookup", "branch", "share", "shared"] + rowwise + products + attention
+
+
+def is_product(kind: str) -> bool:
+    """Whether a kind of use multiplies by one matrix."""
+    return kind in ["dense", "transposed"]
 
 
 def interrupts(use: Use) -> bool:
@@ -135,19 +144,20 @@ def lookup(ids: Tensor, net: Net, module: str) -> Tensor:
 
 def dense(x: Tensor, net: Net, module: str) -> Tensor:
     """A linear layer [..., inputs] -> [..., outputs], with its bias if it has one. Do not change x in place afterwards."""
-    return multiply(x, net, module, "dense")
+    return multiply(x, net, module, "dense", True)
 
 
 def dense_transposed(x: Tensor, net: Net, module: str) -> Tensor:
     """dense() for a matrix that is stored as [inputs, outputs]."""
-    return multiply(x, net, module, "transposed")
+    return multiply(x, net, module, "transposed", True)
 
 
 def module_matrix(net: Net, module: str, kind: str) -> Matrix:
     return matrix_of(net.operands, module, net.weights[module + ".weight"], kind == "transposed")
 
 
-def multiply(x: Tensor, net: Net, module: str, kind: str) -> Tensor:
+def multiply(x: Tensor, net: Net, module: str, kind: str, wide: bool) -> Tensor:
+    """A linear layer of a kind for which is_product(). wide: see interrupt()."""
     name = module + ".weight"
     # An adapter's classification head stays float32 in a bfloat16 model.
     x = x.to(torch.promote_types(net.dtype, net.weights[name].dtype))
@@ -158,9 +168,14 @@ def multiply(x: Tensor, net: Net, module: str, kind: str) -> Tensor:
     w, bias = module_matrix(net, module, kind), net.weights.get(module + ".bias")
     lora = w.lora
     dropout = lora.dropout if lora is not None else None
-    if w.kernels:
-        return interrupt(net, kind, name, x, product(x.detach(), w, bias), rate_of(dropout), dropout)
-    return record(net, kind, name, x, product(x, w, bias).float(), dropout)
+    if net.operands.followed:
+        return record(net, kind, name, x, product(x, w, bias).float(), dropout)
+    saved: Optional[List[Tensor]] = None
+    if x.is_cuda and net.tape is not None and len(w.parts) > 0:
+        # A layer that is computed again then uploads and dequantizes a matrix once for both directions.
+        w = with_expanded(w)
+        saved = [w.weight]
+    return interrupt(net, kind, name, x, product(x.detach(), w, bias), rate_of(dropout), dropout, saved, wide)
 
 
 def rate_of(dropout: Optional[Dropout]) -> float:
@@ -184,13 +199,18 @@ def interrupt(
     number: float,
     dropout: Optional[Dropout] = None,
     saved: Optional[List[Tensor]] = None,
+    wide: bool = True,
 ) -> Tensor:
-    """As record(), for a y that autograd has not followed from x."""
-    tape = net.tape
+    """As record(), for a y that autograd has not followed from x.
+
+    wide: y is returned in float32, and may be changed in place. Otherwise it is itself the leaf, which costs no pass over it.
+    """
+    y, tape = y.float() if wide else y, net.tape
     if tape is not None:
         source = x if x.requires_grad else x.detach().requires_grad_(True)
         version = torch.ops.aten._version(x) if torch.is_grad_enabled() else 0
-        tape.append(Use(kind, name, source, gradient_leaf(y), number, version, dropout, saved))
+        leaf = gradient_leaf(y) if wide else y.requires_grad_(True)
+        tape.append(Use(kind, name, source, leaf, number, version, dropout, saved))
     return y
 
 
@@ -251,15 +271,13 @@ def add_weight_gradient(use: Use, dy: Tensor, gradients: Dict[str, Tensor]) -> N
             add_column_sums(dbias, dy)
 
 
-def add_adapter_gradient(use: Use, dy: Tensor, trained: Trained) -> Tensor:
-    """Returns scale dy B, as low_rank_backward() does."""
-    assert use.kind in ["dense", "transposed"], use.name + " is a LoRA target, so only dense() may use it"
+def add_adapter_gradient(use: Use, dy: Tensor, trained: Trained) -> None:
+    assert is_product(use.kind), use.name + " is a LoRA target, so only dense() may use it"
     a, b = sibling(use, "lora_A.weight"), sibling(use, "lora_B.weight")
     x = as_matrix(use.x.detach())
     factors = Factors(trained.weights[a].type_as(x), (trained.weights[b] * trained.scale).type_as(x), use.dropout)
-    return low_rank_backward(
-        x, as_matrix(dy).type_as(x), factors, [LowRank(0, trained.gradients[a], trained.gradients[b], trained.scale)]
-    )
+    totals = [LowRank(0, trained.gradients[a], trained.gradients[b], trained.scale)]
+    low_rank_backward(x, as_matrix(dy).type_as(x), factors, totals)
 
 
 def sibling(use: Use, suffix: str) -> str:
@@ -275,7 +293,8 @@ def push_graph(saved: List[Tensor], graph: Graph, indices: Dict[str, int]) -> No
     """Only tensors can pass through Java between the two passes, so kinds and names become indices."""
     codes: List[float] = []
     for use in graph.tape:
-        dropout, own = use.dropout, use.saved
+        # The expanded matrices of all layers would take as much memory as an unquantized model.
+        dropout, own = use.dropout, None if is_product(use.kind) else use.saved
         if own is not None:
             saved.extend(own)
         codes.append(0.0 if own is None else float(len(own)))
@@ -294,7 +313,7 @@ def pop_graph(saved: List[Tensor], names: List[str]) -> Graph:
         version, number, index, kind = int(codes.pop()), codes.pop(), int(codes.pop()), use_kinds()[int(codes.pop())]
         leaf, source = saved.pop(), saved.pop()
         dropout: Optional[Dropout] = None
-        if number > 0 and kind in ["dense", "transposed"]:
+        if number > 0 and is_product(kind):
             dropout = Dropout(saved.pop(), saved.pop(), number)
         own = [saved.pop() for _ in range(int(codes.pop()))]
         own.reverse()

@@ -3,8 +3,9 @@
 from torch import Tensor
 
 from batch import Batch
-from blocks import attend, gated_mlp, heads, rms, rope
-from tape import Net, dense, has, lookup
+from blocks import rms
+from sublayers import feed_forward, normed, self_attention
+from tape import Net, lookup
 
 
 def embed(net: Net, batch: Batch) -> Tensor:
@@ -14,14 +15,10 @@ def embed(net: Net, batch: Batch) -> Tensor:
 
 def layer(x: Tensor, net: Net, i: int, batch: Batch) -> Tensor:
     prefix = "model.layers." + str(i) + "."
-    h = rms(x, net, prefix + "input_layernorm", 1.0)
-    q, k, v = [heads(dense(h, net, prefix + "self_attn." + name), net, i) for name in ["q_proj", "k_proj", "v_proj"]]
-    if has(net, prefix + "self_attn.q_norm.weight"):
-        q, k = rms(q, net, prefix + "self_attn.q_norm", 1.0), rms(k, net, prefix + "self_attn.k_norm", 1.0)
-    h = attend(rope(q, net, i, batch), rope(k, net, i, batch), v, net, i, batch)
-    x = x + rms(dense(h, net, prefix + "self_attn.o_proj"), net, prefix + "post_attention_layernorm", 1.0)
-    h = gated_mlp(rms(x, net, prefix + "pre_feedforward_layernorm", 1.0), net, prefix + "mlp")
-    return x + rms(h, net, prefix + "post_feedforward_layernorm", 1.0)
+    h = self_attention(normed(x, net, prefix + "input_layernorm", 1.0), net, prefix + "self_attn", i, batch, 1.0)
+    x = x + normed(h, net, prefix + "post_attention_layernorm", 1.0)
+    h = feed_forward(normed(x, net, prefix + "pre_feedforward_layernorm", 1.0), net, prefix + "mlp")
+    return x + normed(h, net, prefix + "post_feedforward_layernorm", 1.0)
 
 
 def finish(x: Tensor, net: Net, batch: Batch) -> Tensor:

@@ -4,10 +4,11 @@ import torch
 from torch import Tensor
 
 from batch import Batch
-from blocks import activate, attend, gated_mlp, heads, rms, rope
-from expert_products import before_experts, is_step
+from blocks import activate, attend, heads, rms, rope
+from expert_products import is_step
 from expert_routing import gated_mixture
 from shared_tensors import attend_and_share, attend_shared, share, shared
+from sublayers import feed_forward, normed
 from tape import Net, dense, has, layer_setting, lookup, param, setting
 
 
@@ -22,11 +23,9 @@ def embed(net: Net, batch: Batch) -> Tensor:
 
 def layer(x: Tensor, net: Net, i: int, batch: Batch) -> Tensor:
     prefix = "model.layers." + str(i) + "."
-    h = self_attention(rms(x, net, prefix + "input_layernorm"), net, prefix + "self_attn.", i, batch)
+    h = self_attention(normed(x, net, prefix + "input_layernorm"), net, prefix + "self_attn.", i, batch)
     x = x + rms(h, net, prefix + "post_attention_layernorm")
-    if setting(net, "experts_per_token") > 0:
-        x = before_experts(x, net)
-    h = gated_mlp(rms(x, net, prefix + "pre_feedforward_layernorm"), net, prefix + "mlp")
+    h = feed_forward(normed(x, net, prefix + "pre_feedforward_layernorm"), net, prefix + "mlp")
     if setting(net, "experts_per_token") > 0:
         h = rms(h, net, prefix + "post_feedforward_layernorm_1")
         h = h + rms(mixture(x, net, prefix, is_step(batch)), net, prefix + "post_feedforward_layernorm_2")

@@ -3,9 +3,10 @@
 from torch import Tensor
 
 from batch import Batch
-from blocks import activate, attend, heads, rms, rope
-from expert_products import before_experts, expert_dense, expert_rows, is_step
+from blocks import activate, rms
+from expert_products import expert_dense, expert_rows, is_step
 from expert_routing import Routed, combine, route, weighted_sum
+from sublayers import normed, self_attention
 from tape import Net, dense, dense_transposed, lookup, setting
 
 
@@ -15,10 +16,7 @@ def embed(net: Net, batch: Batch) -> Tensor:
 
 def layer(x: Tensor, net: Net, i: int, batch: Batch) -> Tensor:
     prefix = "model.layers." + str(i) + "."
-    h = rms(x, net, prefix + "input_layernorm")
-    q, k, v = [heads(dense(h, net, prefix + "self_attn." + name), net, i) for name in ["q_proj", "k_proj", "v_proj"]]
-    h = attend(rope(q, net, i, batch), rope(k, net, i, batch), v, net, i, batch, prefix + "self_attn.sinks")
-    x = before_experts(x + dense(h, net, prefix + "self_attn.o_proj"), net)
+    x = x + self_attention(normed(x, net, prefix + "input_layernorm"), net, prefix + "self_attn", i, batch)
     return x + mixture(rms(x, net, prefix + "post_attention_layernorm"), net, prefix + "mlp.", is_step(batch))
 
 

@@ -3,8 +3,9 @@
 from torch import Tensor
 
 from batch import Batch
-from blocks import attend, gated_mlp, heads, rms, rope
+from blocks import attend, heads, rms, rope
 from recurrent import causal_conv
+from sublayers import feed_forward, normed
 from tape import Net, dense, has, lookup, param
 
 
@@ -14,12 +15,12 @@ def embed(net: Net, batch: Batch) -> Tensor:
 
 def layer(x: Tensor, net: Net, i: int, batch: Batch) -> Tensor:
     prefix = "model.layers." + str(i) + "."
-    h = rms(x, net, prefix + "operator_norm")
+    h = normed(x, net, prefix + "operator_norm")
     if has(net, prefix + "conv.conv.weight"):
         x = x + gated_convolution(h, net, prefix + "conv.", batch)
     else:
         x = x + self_attention(h, net, prefix + "self_attn.", i, batch)
-    return x + gated_mlp(rms(x, net, prefix + "ffn_norm"), net, prefix + "feed_forward")
+    return x + feed_forward(normed(x, net, prefix + "ffn_norm"), net, prefix + "feed_forward")
 
 
 def finish(x: Tensor, net: Net, batch: Batch) -> Tensor:

@@ -3,7 +3,8 @@
 from torch import Tensor
 
 from batch import Batch
-from blocks import attend, gated_mlp, heads, rms, rope
+from blocks import attend, heads, rms, rope
+from sublayers import feed_forward
 from tape import Net, dense, lookup
 
 
@@ -18,7 +19,7 @@ def layer(x: Tensor, net: Net, i: int, batch: Batch) -> Tensor:
     v = heads(dense(x, net, prefix + "self_attn.v_proj"), net, i)
     h = attend(rope(q, net, i, batch), rope(k, net, i, batch), v, net, i, batch)
     x = x + rms(dense(h, net, prefix + "self_attn.o_proj"), net, prefix + "post_attention_layernorm")
-    return x + rms(gated_mlp(x, net, prefix + "mlp"), net, prefix + "post_feedforward_layernorm")
+    return x + rms(feed_forward(x, net, prefix + "mlp"), net, prefix + "post_feedforward_layernorm")
 
 
 def finish(x: Tensor, net: Net, batch: Batch) -> Tensor:

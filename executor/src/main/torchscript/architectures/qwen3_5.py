@@ -5,8 +5,9 @@ import torch.nn.functional as F
 from torch import Tensor
 
 from batch import Batch
-from blocks import activate, attend, gated_mlp, heads, rms, rope
+from blocks import activate, attend, heads, rms, rope
 from recurrent import causal_conv, delta_rule
+from sublayers import feed_forward, normed
 from tape import Net, dense, has, layer_setting, lookup, param
 
 
@@ -16,12 +17,12 @@ def embed(net: Net, batch: Batch) -> Tensor:
 
 def layer(x: Tensor, net: Net, i: int, batch: Batch) -> Tensor:
     prefix = "model.layers." + str(i) + "."
-    h = rms(x, net, prefix + "input_layernorm", 1.0)
+    h = normed(x, net, prefix + "input_layernorm", 1.0)
     if has(net, prefix + "linear_attn.A_log"):
         x = x + gated_delta_net(h, net, prefix + "linear_attn.", i, batch)
     else:
         x = x + gated_attention(h, net, prefix + "self_attn.", i, batch)
-    return x + gated_mlp(rms(x, net, prefix + "post_attention_layernorm", 1.0), net, prefix + "mlp")
+    return x + feed_forward(normed(x, net, prefix + "post_attention_layernorm", 1.0), net, prefix + "mlp")
 
 
 def finish(x: Tensor, net: Net, batch: Batch) -> Tensor:

@@ -4,10 +4,11 @@ import torch.nn.functional as F
 from torch import Tensor
 
 from batch import Batch
-from blocks import gated_mlp, rms
-from expert_products import before_experts, is_step
+from blocks import rms
+from expert_products import is_step
 from qwen3_5 import gated_attention, gated_delta_net
 from qwen3_moe import mixture
+from sublayers import feed_forward, normed
 from tape import Net, dense, has, layer_setting, lookup
 
 
@@ -17,12 +18,11 @@ def embed(net: Net, batch: Batch) -> Tensor:
 
 def layer(x: Tensor, net: Net, i: int, batch: Batch) -> Tensor:
     prefix = "model.layers." + str(i) + "."
-    h = rms(x, net, prefix + "input_layernorm", 1.0)
+    h = normed(x, net, prefix + "input_layernorm", 1.0)
     if has(net, prefix + "linear_attn.A_log"):
         x = x + gated_delta_net(h, net, prefix + "linear_attn.", i, batch)
     else:
         x = x + gated_attention(h, net, prefix + "self_attn.", i, batch)
-    x = before_experts(x, net)
     h = rms(x, net, prefix + "post_attention_layernorm", 1.0)
     routed = mixture(h, net, prefix + "mlp", int(layer_setting(net, "experts_per_token", i)), is_step(batch))
     return x + (routed + shared_expert(h, net, prefix + "mlp.shared_expert"))
@@ -36,4 +36,4 @@ def shared_expert(h: Tensor, net: Net, module: str) -> Tensor:
     """[T, H] -> [T, H]: an MLP for all tokens, weighted by a gate with one output."""
     # As in gated_delta_net(), rows of eight values keep a token's rounding independent of its batch.
     gate = F.pad(dense(h, net, module + "_gate"), [0, 7]).sigmoid()[:, :1]
-    return gate * gated_mlp(h, net, module)
+    return gate * feed_forward(h, net, module)

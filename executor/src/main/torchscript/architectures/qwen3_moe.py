@@ -3,9 +3,10 @@
 from torch import Tensor
 
 from batch import Batch
-from blocks import attend, gated_mlp, heads, rms, rope
-from expert_products import before_experts, is_step
+from blocks import rms
+from expert_products import is_step
 from expert_routing import gated_mixture
+from sublayers import feed_forward, normed, self_attention
 from tape import Net, dense, layer_setting, lookup, setting
 
 
@@ -15,16 +16,11 @@ def embed(net: Net, batch: Batch) -> Tensor:
 
 def layer(x: Tensor, net: Net, i: int, batch: Batch) -> Tensor:
     prefix = "model.layers." + str(i) + "."
-    h = rms(x, net, prefix + "input_layernorm")
-    q, k, v = [heads(dense(h, net, prefix + "self_attn." + name), net, i) for name in ["q_proj", "k_proj", "v_proj"]]
-    q, k = rms(q, net, prefix + "self_attn.q_norm"), rms(k, net, prefix + "self_attn.k_norm")
-    h = attend(rope(q, net, i, batch), rope(k, net, i, batch), v, net, i, batch)
-    x = before_experts(x + dense(h, net, prefix + "self_attn.o_proj"), net)
-    h = rms(x, net, prefix + "post_attention_layernorm")
-    per_token = int(layer_setting(net, "experts_per_token", i))
-    return x + (
-        mixture(h, net, prefix + "mlp", per_token, is_step(batch)) if per_token > 0 else gated_mlp(h, net, prefix + "mlp")
-    )
+    x = x + self_attention(normed(x, net, prefix + "input_layernorm"), net, prefix + "self_attn", i, batch)
+    norm, per_token = prefix + "post_attention_layernorm", int(layer_setting(net, "experts_per_token", i))
+    if per_token == 0:
+        return x + feed_forward(normed(x, net, norm), net, prefix + "mlp")
+    return x + mixture(rms(x, net, norm), net, prefix + "mlp", per_token, is_step(batch))
 
 
 def finish(x: Tensor, net: Net, batch: Batch) -> Tensor:

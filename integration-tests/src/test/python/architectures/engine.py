@@ -78,7 +78,7 @@ class Engine:
         shape = self._open.spec().shape()
         is_tuned = shape.getClass().getSimpleName() == "DecoderShape"
         return {
-            one.module(): str(index) if is_tuned else shape.network().nameInScript(one.name()).removesuffix(".weight")
+            one.module(): str(index) if is_tuned else shape.moduleInScript(group)
             for index, group in enumerate(shape.layout().groups())
             for one in group
             if one.isLinear()

@@ -22,6 +22,7 @@ import org.waggle.common.failure.Check;
  * @param rotary null if it rotates nothing
  * @param state float32 values of recurrent state per decoded sequence, for the memory estimate
  * @param activations float32 values per token that training keeps besides attention's, for the memory estimate
+ * @param joined indices of the weights that form one matrix with the weight before them; see {@link Builder#join}
  */
 public record Block(
         List<Weight> weights,
@@ -29,13 +30,36 @@ public record Block(
         @Nullable Attention attention,
         @Nullable Rotary rotary,
         long state,
-        long activations)
+        long activations,
+        List<Integer> joined)
         implements Serializable {
     private static final String KEYS_FROM = "attention.keys_from";
 
     public Block {
         weights = List.copyOf(weights);
         settings = Map.copyOf(settings);
+        joined = List.copyOf(joined);
+    }
+
+    /** Creates a block that joins no weights. */
+    public Block(
+            List<Weight> weights,
+            Map<String, Double> settings,
+            @Nullable Attention attention,
+            @Nullable Rotary rotary,
+            long state,
+            long activations) {
+        this(weights, settings, attention, rotary, state, activations, List.of());
+    }
+
+    /** Returns the weights in their order, in one list for each tensor that the script reads. */
+    public List<List<Weight>> groups() {
+        int[] bounds = IntStream.rangeClosed(0, weights.size())
+                .filter(index -> !joined.contains(index))
+                .toArray();
+        return IntStream.range(1, bounds.length)
+                .mapToObj(end -> weights.subList(bounds[end - 1], bounds[end]))
+                .toList();
     }
 
     /** Whether its attention has sinks; see {@link Builder#sinks}. */
@@ -52,7 +76,7 @@ public record Block(
         List<Weight> renamed = weights.stream()
                 .map(weight -> new Weight(rename.apply(weight.name()), weight.shape(), weight.role()))
                 .toList();
-        return new Block(renamed, settings, attention, rotary, state, activations);
+        return new Block(renamed, settings, attention, rotary, state, activations, joined);
     }
 
     /**
@@ -67,7 +91,7 @@ public record Block(
      * Builds a block. Weight and module names are relative to the block's prefix; module names omit {@code .weight}.
      */
     public static final class Builder {
-        /** Transformers' activation functions, numbered as in {@code activate} of blocks.py. */
+        /** Transformers' activation functions, numbered as in {@code activation} of gates.py. */
         private static final Map<String, Integer> ACTIVATIONS = Map.of(
                 "silu", 0, "swish", 0, "gelu", 1, "gelu_new", 2, "gelu_fast", 2, "gelu_pytorch_tanh", 2, "relu", 3);
 
@@ -75,6 +99,7 @@ public record Block(
 
         private final String prefix;
         private final List<Weight> weights = new ArrayList<>();
+        private final List<Integer> joined = new ArrayList<>();
         private final Map<String, Double> settings = new HashMap<>();
         private @Nullable Attention attention;
         private @Nullable Rotary rotary;
@@ -95,6 +120,31 @@ public record Block(
         /** Declares a matrix [outputs, inputs] for the script function {@code dense}. */
         public Builder linear(String module, int inputs, int outputs) {
             return add(module + ".weight", linearRole, outputs, inputs).activations((long) inputs + outputs);
+        }
+
+        /**
+         * Makes one matrix of the last {@code count} declarations, so that one product serves them all. They must be
+         * {@link #linear} layers of one module, with the same inputs and no biases. Checkpoints, adapters and the order
+         * of the weights stay the same, but the script can read them only through sublayers.py.
+         */
+        public Builder join(int count) {
+            Check.that(count >= 2 && count <= weights.size(), "join", count, "must be 2 or more declared weights");
+            int first = weights.size() - count;
+            List<Weight> parts = weights.subList(first, weights.size());
+            Check.that(
+                    parts.stream().allMatch(part -> canJoin(parts.get(0), part)),
+                    "join",
+                    parts.stream().map(Weight::name).toList(),
+                    "must be linear layers of one module with the same inputs");
+            IntStream.range(first + 1, weights.size()).forEach(joined::add);
+            // Their input is kept once.
+            return activations(-(count - 1L) * parts.get(0).shape().get(1));
+        }
+
+        private static boolean canJoin(Weight first, Weight other) {
+            return other.role() == Role.LINEAR
+                    && other.shape().get(1).equals(first.shape().get(1))
+                    && other.parent().equals(first.parent());
         }
 
         /** Declares a matrix [inputs, outputs] for the script function {@code dense_transposed}. */
@@ -234,7 +284,17 @@ public record Block(
         }
 
         Block build() {
-            return new Block(weights, settings, attention, rotary, state, Math.round(activations));
+            Block block = new Block(weights, settings, attention, rotary, state, Math.round(activations), joined);
+            block.groups().stream()
+                    .filter(group -> group.size() > 1)
+                    .flatMap(List::stream)
+                    .forEach(this::requireNoBias);
+            return block;
+        }
+
+        private void requireNoBias(Weight matrix) {
+            boolean hasBias = weights.stream().map(Weight::name).anyMatch((matrix.module() + ".bias")::equals);
+            Check.that(!hasBias, "join", matrix.name(), "must have no bias");
         }
 
         private Builder add(String name, Role role, int... extents) {

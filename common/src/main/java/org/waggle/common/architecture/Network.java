@@ -92,6 +92,13 @@ public record Network(
                 .toList();
     }
 
+    /** Returns the same weights in their {@link Block#groups}. */
+    public List<List<Weight>> groups() {
+        return Stream.concat(Stream.of(outer), layers.stream())
+                .flatMap(block -> block.groups().stream())
+                .toList();
+    }
+
     /** Converts a weight's name in the checkpoint to its name in the forward pass's script, by applying the aliases. */
     public String nameInScript(String stored) {
         String name = stored;

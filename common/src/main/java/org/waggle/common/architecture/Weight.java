@@ -50,4 +50,9 @@ public record Weight(String name, List<Integer> shape, Role role) implements Ser
     public String module() {
         return name.substring(0, Math.max(0, name.lastIndexOf('.')));
     }
+
+    /** Returns what precedes the module's own name: {@code mlp.} for {@code mlp.up_proj.weight}. */
+    public String parent() {
+        return module().substring(0, module().lastIndexOf('.') + 1);
+    }
 }

@@ -39,8 +39,19 @@ record DecoderModules(ConfigNode config, int hidden) {
         return network;
     }
 
-    /** Appends a layer with attention and its four projections. */
+    /** Appends a layer with attention and its four projections, for the script function {@code self_attention}. */
     Block.Builder layer(Network.Builder network, int index, Attention attention, RotaryEmbedding rotary) {
+        Block.Builder layer = layerUpToValues(network, index, attention, rotary);
+        // Stored optimizer states have each bias between the matrices.
+        if (!hasAttentionBias()) {
+            layer.join(3);
+        }
+        projection(layer, "o_proj", attention.queryWidth(), hidden);
+        return layer;
+    }
+
+    /** Appends a layer with attention and separate projections of its queries, keys and values. */
+    Block.Builder layerUpToValues(Network.Builder network, int index, Attention attention, RotaryEmbedding rotary) {
         if (attention.headSize() % 2 != 0) {
             throw config.unsupported("head_dim", String.valueOf(attention.headSize()), "even sizes");
         }
@@ -50,16 +61,26 @@ record DecoderModules(ConfigNode config, int hidden) {
         projection(layer, "q_proj", hidden, attention.queryWidth());
         projection(layer, "k_proj", hidden, attention.keyWidth());
         projection(layer, "v_proj", hidden, attention.keyWidth());
-        projection(layer, "o_proj", attention.queryWidth(), hidden);
         return layer;
     }
 
-    /** Declares the gate, up and down projections of a gated MLP, which the script function {@code gated_mlp} reads. */
+    /** Declares the gate, up and down projections of a gated MLP, for the script function {@code feed_forward}. */
     void gatedMlp(Block.Builder layer, String module, int intermediate) {
-        layer.linear(module + ".gate_proj", hidden, intermediate)
-                .linear(module + ".up_proj", hidden, intermediate)
-                .linear(module + ".down_proj", intermediate, hidden)
-                .activations(intermediate);
+        down(gateAndUp(layer, module, intermediate).join(2), module, intermediate);
+    }
+
+    /** As {@link #gatedMlp}, for a routed expert, whose projections the scripts read one by one. */
+    void expert(Block.Builder layer, String module, int intermediate) {
+        down(gateAndUp(layer, module, intermediate), module, intermediate);
+    }
+
+    private Block.Builder gateAndUp(Block.Builder layer, String module, int intermediate) {
+        return layer.linear(module + ".gate_proj", hidden, intermediate)
+                .linear(module + ".up_proj", hidden, intermediate);
+    }
+
+    private void down(Block.Builder layer, String module, int intermediate) {
+        layer.linear(module + ".down_proj", intermediate, hidden).activations(intermediate);
     }
 
     /**
@@ -73,8 +94,12 @@ record DecoderModules(ConfigNode config, int hidden) {
     /** Declares a matrix of {@code self_attn}, with a bias if the configuration has one. */
     void projection(Block.Builder layer, String name, int inputs, int outputs) {
         layer.linear("self_attn." + name, inputs, outputs);
-        if (config.flag("attention_bias", false)) {
+        if (hasAttentionBias()) {
             layer.bias();
         }
+    }
+
+    private boolean hasAttentionBias() {
+        return config.flag("attention_bias", false);
     }
 }

@@ -37,7 +37,7 @@ record Experts(int count, int perToken, int intermediate) {
     void declare(Block.Builder layer, DecoderModules modules) {
         layer.routed((double) perToken / count);
         for (int expert = 0; expert < count; expert++) {
-            modules.gatedMlp(layer, "mlp.experts." + expert, intermediate);
+            modules.expert(layer, "mlp.experts." + expert, intermediate);
         }
     }
 }

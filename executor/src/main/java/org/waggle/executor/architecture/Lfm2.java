@@ -56,6 +56,7 @@ record Lfm2() implements Architecture {
             layer.rmsNorm("ffn_norm", hidden)
                     .linear("feed_forward.w1", hidden, intermediate)
                     .linear("feed_forward.w3", hidden, intermediate)
+                    .join(2)
                     .linear("feed_forward.w2", intermediate, hidden)
                     .activations(intermediate);
         }

@@ -55,6 +55,7 @@ record LlamaNetwork(String modelType, LlamaFamily family, Map<String, Object> de
             linear("self_attn.q_proj", hidden, attention.queryWidth(), OptionalParameter.QUERY_KEY_VALUE_BIAS);
             linear("self_attn.k_proj", hidden, attention.keyWidth(), OptionalParameter.QUERY_KEY_VALUE_BIAS);
             linear("self_attn.v_proj", hidden, attention.keyWidth(), OptionalParameter.QUERY_KEY_VALUE_BIAS);
+            joinUnless(OptionalParameter.QUERY_KEY_VALUE_BIAS, 3);
             linear("self_attn.o_proj", attention.queryWidth(), hidden, OptionalParameter.OUTPUT_BIAS);
             if (shape.optional().contains(OptionalParameter.QUERY_NORM)) {
                 block.rmsNorm("self_attn.q_norm", attention.headSize())
@@ -64,7 +65,15 @@ record LlamaNetwork(String modelType, LlamaFamily family, Map<String, Object> de
             block.rmsNorm("post_attention_layernorm", hidden).activations(shape.intermediate());
             linear("mlp.gate_proj", hidden, shape.intermediate(), OptionalParameter.GATE_UP_BIAS);
             linear("mlp.up_proj", hidden, shape.intermediate(), OptionalParameter.GATE_UP_BIAS);
+            joinUnless(OptionalParameter.GATE_UP_BIAS, 2);
             linear("mlp.down_proj", shape.intermediate(), hidden, OptionalParameter.DOWN_BIAS);
+        }
+
+        /** Stored optimizer states have each bias between the matrices. */
+        private void joinUnless(OptionalParameter bias, int matrices) {
+            if (!shape.optional().contains(bias)) {
+                block.join(matrices);
+            }
         }
 
         private void linear(String module, int inputs, int outputs, OptionalParameter bias) {

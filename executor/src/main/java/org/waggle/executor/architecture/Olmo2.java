@@ -49,8 +49,10 @@ record Olmo2() implements Architecture {
         network.outer().setting("eps", config.number("rms_norm_eps", 1e-5)).activation(config, "hidden_act", "silu");
         for (int i = 0; i < windows.size(); i++) {
             int window = windows.get(i);
-            Block.Builder layer = modules.layer(network, i, attention.withWindow(window), window > 0 ? local : global)
-                    .rmsNorm("self_attn.q_norm", attention.queryWidth())
+            Block.Builder layer =
+                    modules.layerUpToValues(network, i, attention.withWindow(window), window > 0 ? local : global);
+            modules.projection(layer, "o_proj", attention.queryWidth(), hidden);
+            layer.rmsNorm("self_attn.q_norm", attention.queryWidth())
                     .rmsNorm("self_attn.k_norm", attention.keyWidth())
                     .rmsNorm("post_attention_layernorm", hidden)
                     .rmsNorm("post_feedforward_layernorm", hidden);

@@ -9,15 +9,16 @@ import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
 import java.nio.FloatBuffer;
 import java.nio.ShortBuffer;
+import java.util.Iterator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.atomic.LongAdder;
+import java.util.stream.IntStream;
 import org.waggle.common.data.BFloat16;
 import org.waggle.common.data.Precision;
 import org.waggle.common.failure.FailureKind;
 import org.waggle.common.failure.RunException;
-import org.waggle.executor.engine.ParameterLayout.Parameter;
 import org.waggle.executor.engine.runtime.Tensors;
 import org.waggle.executor.engine.runtime.TorchArguments;
 import org.waggle.executor.engine.runtime.TorchRuntime;
@@ -153,16 +154,24 @@ public final class FlatVector {
         }
     }
 
+    /** Like {@link #views}, but a parameter of a higher rank has its own shape. */
+    public List<PtNDArray> shaped(ParameterLayout layout, PtNDManager owner) {
+        List<PtNDArray> views = views(layout, owner);
+        return IntStream.range(0, views.size())
+                .mapToObj(i -> {
+                    List<Integer> extents = layout.groups().get(i).get(0).shape();
+                    long[] shape =
+                            extents.stream().mapToLong(Integer::longValue).toArray();
+                    return shape.length > 2 ? views.get(i).reshape(new Shape(shape)) : views.get(i);
+                })
+                .toList();
+    }
+
     /** Returns a tensor view of each parameter, by name. The parameter layout must have no fused parameters. */
     public Map<String, PtNDArray> named(ParameterLayout layout, PtNDManager owner) {
-        List<PtNDArray> views = views(layout, owner);
+        Iterator<PtNDArray> views = shaped(layout, owner).iterator();
         Map<String, PtNDArray> named = new LinkedHashMap<>();
-        for (int i = 0; i < views.size(); i++) {
-            Parameter parameter = layout.parameters().get(i);
-            Shape extents = new Shape(
-                    parameter.shape().stream().mapToLong(Integer::longValue).toArray());
-            named.put(parameter.name(), extents.dimension() > 2 ? views.get(i).reshape(extents) : views.get(i));
-        }
+        layout.parameters().forEach(parameter -> named.put(parameter.name(), views.next()));
         return named;
     }
 

@@ -88,9 +88,9 @@ record NetworkActivationMemory(NetworkShape shape, Precision precision, boolean 
         long outer = savedOnGpu(shape.network().outer());
         List<Attention> attention =
                 layers.stream().map(Block::attention).filter(Objects::nonNull).toList();
-        long matrix = shape.layout().parameters().stream()
-                .filter(Parameter::isLinear)
-                .mapToLong(Parameter::size)
+        long matrix = shape.layout().groups().stream()
+                .filter(group -> group.get(0).isLinear())
+                .mapToLong(group -> group.stream().mapToLong(Parameter::size).sum())
                 .max()
                 .orElse(0);
         return new GpuMemory.Layers(

@@ -4,6 +4,7 @@ import ai.djl.ndarray.NDList;
 import ai.djl.pytorch.engine.PtNDArray;
 import ai.djl.pytorch.engine.PtNDManager;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import org.waggle.common.failure.RunException;
@@ -12,6 +13,7 @@ import org.waggle.executor.engine.EncoderTokens;
 import org.waggle.executor.engine.FlatVector;
 import org.waggle.executor.engine.PackedTokens;
 import org.waggle.executor.engine.ParameterLayout;
+import org.waggle.executor.engine.ParameterLayout.Parameter;
 import org.waggle.executor.engine.Policy;
 import org.waggle.executor.engine.TokenBatch;
 import org.waggle.executor.engine.WeightSource;
@@ -44,19 +46,23 @@ final class NetworkPolicy extends GeneratingPolicy {
         this.script = TorchRuntime.instance()
                 .script(TorchArchive.NETWORK_API, shape.network().script())
                 .on(settings().device());
-        Map<String, PtNDArray> weights = new LinkedHashMap<>();
-        for (int i = 0; i < tensors.weights().size(); i++) {
-            weights.put(layout().parameters().get(i).name(), tensors.weights().get(i));
-        }
-        this.namedWeights = renamed(weights, shape.lmHead());
+        this.namedWeights = named(tensors.weights(), layout(), shape.lmHead());
         NetworkSettings numbers = new NetworkSettings(shape.network(), settings());
         numbers.values().forEach((key, values) -> scriptSettings.put(key, Tensors.doubles(manager, values)));
+        layout().groups().stream().filter(group -> group.size() > 1).forEach(this::describeJoined);
         float[] inverse = numbers.frequencies();
         this.frequencies = onDevice(Tensors.floats(manager, inverse, inverse.length));
         this.parameters = TorchScript.dictionary("weights", namedWeights)
                 .addAll(TorchScript.dictionary("extras", tensors.extras()));
         this.constants = TorchScript.dictionary("settings", scriptSettings).addAll(new NDList(frequencies));
         this.images = Optional.ofNullable(shape.network().images()).map(input -> new ImageTable(input, shape.hidden()));
+    }
+
+    /** Tells the script the rows of each part of a joined matrix, by which it finds those of their adapters. */
+    private void describeJoined(List<Parameter> group) {
+        double[] rows = group.stream().mapToDouble(Parameter::rows).toArray();
+        scriptSettings.put(
+                "rows." + shape.moduleInScript(group), Tensors.doubles(tensors().manager(), rows));
     }
 
     static NetworkPolicy open(NetworkShape shape, PolicyTensors tensors) {
@@ -157,24 +163,26 @@ final class NetworkPolicy extends GeneratingPolicy {
         // Only an adapter's values are read, but DJL cannot pass an empty dictionary.
         FlatVector values = adapter == null ? gradient : adapter.values();
         Optional<String> head = shape.lmHead().filter(name -> adapter == null || !adapter.untiesHead());
-        NDList trained = TorchScript.dictionary("trained", renamed(values.named(layout, owner), head));
-        return new Backward(
-                "backward_pass",
-                trained.addAll(TorchScript.dictionary("gradients", renamed(gradient.named(layout, owner), head))));
+        NDList trained = TorchScript.dictionary("trained", named(values.shaped(layout, owner), layout, head));
+        Map<String, PtNDArray> gradients = named(gradient.shaped(layout, owner), layout, head);
+        return new Backward("backward_pass", trained.addAll(TorchScript.dictionary("gradients", gradients)));
     }
 
     /**
-     * Returns parameters by their names in the script, where the one that is named {@code head} is also the LM head.
+     * Returns a tensor for each of a layout's groups by its name in the script. The parameter that is named
+     * {@code head} is also the LM head.
      */
-    private Map<String, PtNDArray> renamed(Map<String, PtNDArray> stored, Optional<String> head) {
+    private Map<String, PtNDArray> named(List<PtNDArray> views, ParameterLayout layout, Optional<String> head) {
         Map<String, PtNDArray> named = new LinkedHashMap<>();
-        stored.forEach((name, view) -> {
-            named.put(shape.network().nameInScript(name), view);
-            if (head.equals(Optional.of(name))) {
+        for (int i = 0; i < views.size(); i++) {
+            List<Parameter> group = layout.groups().get(i);
+            PtNDArray view = views.get(i);
+            named.put(shape.nameInScript(group), view);
+            if (head.equals(Optional.of(group.get(0).name()))) {
                 // A second view, because a tensor can carry only one name to the script.
                 named.put(ParameterLayout.HEAD, view.reshape(view.getShape()));
             }
-        });
+        }
         return named;
     }
 }

@@ -29,7 +29,7 @@ final class NetworkProbe {
                 vocabulary,
                 network.hidden(),
                 positions,
-                new Block(weights, outer.settings(), null, null, outer.state(), outer.activations()),
+                new Block(weights, outer.settings(), null, null, outer.state(), outer.activations(), outer.joined()),
                 network.layers().stream()
                         .limit(recurrent + 1)
                         .map(ProbeLayer::of)

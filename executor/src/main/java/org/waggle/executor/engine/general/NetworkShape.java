@@ -5,6 +5,7 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.stream.Collectors;
 import org.waggle.common.architecture.Attention;
 import org.waggle.common.architecture.Block;
 import org.waggle.common.architecture.Head;
@@ -25,7 +26,7 @@ import org.waggle.executor.engine.RowPadding;
 import org.waggle.executor.engine.TextShape;
 import org.waggle.executor.engine.WeightSource;
 import org.waggle.executor.engine.loaded.PolicyTensors;
-import org.waggle.executor.engine.loaded.WeightConvention;
+import org.waggle.executor.engine.loaded.WeightKeys;
 import org.waggle.executor.engine.runtime.CpuArithmetic;
 
 /**
@@ -111,9 +112,26 @@ public record NetworkShape(Network network, boolean hasLmHead, int values, boole
     @Override
     public ParameterLayout layout() {
         ParameterLayout.Builder layout = new ParameterLayout.Builder();
-        (network.head() instanceof Head.Classifier head ? encoderWeights(head) : decoderWeights())
-                .forEach(layout::fused);
+        if (network.head() instanceof Head.Classifier head) {
+            encoderWeights(head).forEach(layout::fused);
+        } else {
+            network.groups().forEach(group -> layout.fused(group.toArray(Weight[]::new)));
+            decoderHeads().forEach(layout::fused);
+        }
         return layout.build();
+    }
+
+    /** Returns the script's name for one of the layout's groups, such as {@code mlp.gate_proj+up_proj.weight}. */
+    String nameInScript(List<Parameter> group) {
+        if (group.size() == 1) {
+            return network.nameInScript(group.get(0).name());
+        }
+        List<Weight> parts = group.stream()
+                .map(part -> new Weight(network.nameInScript(part.name()), part.shape(), part.role()))
+                .toList();
+        return parts.stream()
+                .map(part -> part.module().substring(part.parent().length()))
+                .collect(Collectors.joining("+", parts.get(0).parent(), ".weight"));
     }
 
     @Override
@@ -162,16 +180,16 @@ public record NetworkShape(Network network, boolean hasLmHead, int values, boole
 
     @Override
     public Policy open(ComputeSettings settings, WeightSource source) {
-        return NetworkPolicy.open(this, PolicyTensors.flat(this, convention(), settings, source));
+        return NetworkPolicy.open(this, PolicyTensors.flat(this, keys(), settings, source));
     }
 
     @Override
     public Policy openFrozen(ComputeSettings settings, FrozenSource source, boolean forLora) {
-        return NetworkPolicy.open(this, PolicyTensors.frozen(this, convention(), settings, source, forLora));
+        return NetworkPolicy.open(this, PolicyTensors.frozen(this, keys(), settings, source, forLora));
     }
 
-    private List<Weight> decoderWeights() {
-        List<Weight> weights = new ArrayList<>(network.weights());
+    private List<Weight> decoderHeads() {
+        List<Weight> weights = new ArrayList<>();
         if (!tiedEmbeddings()) {
             lmHead().ifPresent(name -> weights.add(new Weight(name, List.of(vocabulary(), hidden()), Role.LM_HEAD)));
         }
@@ -195,8 +213,12 @@ public record NetworkShape(Network network, boolean hasLmHead, int values, boole
         return weights;
     }
 
-    private WeightConvention convention() {
-        return new WeightConvention(
-                (group, first) -> network.nameInScript(first.name()).replaceFirst("\\.weight$", ""), false);
+    /** Returns the script's name for one of the layout's groups, without {@code .weight}. */
+    public String moduleInScript(List<Parameter> group) {
+        return nameInScript(group).replaceFirst("\\.weight$", "");
+    }
+
+    private WeightKeys keys() {
+        return (index, group) -> moduleInScript(group);
     }
 }

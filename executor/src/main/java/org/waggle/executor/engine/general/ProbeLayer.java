@@ -12,7 +12,7 @@ import org.waggle.common.architecture.Weight.Role;
 
 /**
  * Narrows a layer's gated MLPs for {@link NetworkProbe}. They hold most of its weights, which can be gigabytes of
- * experts, and {@code gated_mlp} of blocks.py accepts any inner width.
+ * experts, and the scripts accept any inner width.
  */
 final class ProbeLayer {
     private static final int TOTAL_WIDTH = 4_096;
@@ -23,11 +23,11 @@ final class ProbeLayer {
 
     static Block of(Block layer) {
         Map<String, Set<Weight>> modules =
-                layer.weights().stream().collect(Collectors.groupingBy(ProbeLayer::parent, Collectors.toSet()));
+                layer.weights().stream().collect(Collectors.groupingBy(Weight::parent, Collectors.toSet()));
         List<Weight> gates = layer.weights().stream()
                 .filter(weight ->
                         LINEAR.contains(weight.role()) && weight.name().endsWith(".gate_proj.weight"))
-                .filter(gate -> mlp(gate, gate.shape().get(0)).equals(modules.get(parent(gate))))
+                .filter(gate -> mlp(gate, gate.shape().get(0)).equals(modules.get(gate.parent())))
                 .toList();
         Map<String, Weight> narrowed = new HashMap<>();
         for (Weight gate : gates) {
@@ -39,7 +39,13 @@ final class ProbeLayer {
                 .map(weight -> narrowed.getOrDefault(weight.name(), weight))
                 .toList();
         return new Block(
-                weights, layer.settings(), layer.attention(), layer.rotary(), layer.state(), layer.activations());
+                weights,
+                layer.settings(),
+                layer.attention(),
+                layer.rotary(),
+                layer.state(),
+                layer.activations(),
+                layer.joined());
     }
 
     private static int width(int mlps) {
@@ -56,8 +62,8 @@ final class ProbeLayer {
             int width = Math.min(width(downs.size()), down.shape().get(0));
             int hidden = down.shape().get(1);
             return Stream.of(
-                    new Weight(parent(down) + "gate_up_proj.weight", List.of(hidden, 2 * width), down.role()),
-                    new Weight(parent(down) + "gate_up_proj.bias", List.of(2 * width), Role.OTHER),
+                    new Weight(down.parent() + "gate_up_proj.weight", List.of(hidden, 2 * width), down.role()),
+                    new Weight(down.parent() + "gate_up_proj.bias", List.of(2 * width), Role.OTHER),
                     new Weight(down.name(), List.of(width, hidden), down.role()));
         });
     }
@@ -67,11 +73,7 @@ final class ProbeLayer {
         int hidden = gate.shape().get(1);
         return Set.of(
                 new Weight(gate.name(), List.of(width, hidden), gate.role()),
-                new Weight(parent(gate) + "up_proj.weight", List.of(width, hidden), gate.role()),
-                new Weight(parent(gate) + "down_proj.weight", List.of(hidden, width), gate.role()));
-    }
-
-    private static String parent(Weight weight) {
-        return weight.module().substring(0, weight.module().lastIndexOf('.') + 1);
+                new Weight(gate.parent() + "up_proj.weight", List.of(width, hidden), gate.role()),
+                new Weight(gate.parent() + "down_proj.weight", List.of(hidden, width), gate.role()));
     }
 }

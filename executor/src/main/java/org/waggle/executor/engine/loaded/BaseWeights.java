@@ -74,8 +74,7 @@ final class BaseWeights {
      * Returns this process's shared instance of the given frozen weights, loading them with {@link FrozenLoader} on
      * first use.
      */
-    static BaseWeights frozen(
-            List<List<Parameter>> groups, ComputeSettings settings, FrozenSource source, boolean expands) {
+    static BaseWeights frozen(List<List<Parameter>> groups, ComputeSettings settings, FrozenSource source) {
         Key key = new Key(
                 source.identity(), groups, settings.gpu(), settings.precision(), settings.offload() == Offload.BASE);
         synchronized (LOADING.computeIfAbsent(settings.gpu(), any -> new Object())) {
@@ -86,7 +85,7 @@ final class BaseWeights {
                 }
             }
             BaseWeights base = new BaseWeights(settings, key, manager -> {
-                FrozenLoader loader = new FrozenLoader(source, settings, expands, manager);
+                FrozenLoader loader = new FrozenLoader(source, settings, manager);
                 List<LoadedWeight> weights = loader.load(groups);
                 return new Loaded(weights, loader.mappedFiles(), Optional.empty());
             });

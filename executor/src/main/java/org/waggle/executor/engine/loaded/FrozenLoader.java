@@ -44,20 +44,14 @@ final class FrozenLoader {
     private final MappedFiles files;
     private final PtNDArray empty;
 
-    /**
-     * Creates a loader.
-     *
-     * @param expands whether a matrix in another dtype stays memory-mapped and is converted on each use. False on the
-     *     general path, where autograd would keep the converted matrices of every lane. The CPU kernels convert none.
-     * @param owner takes ownership of the loaded tensors
-     */
-    FrozenLoader(FrozenSource source, ComputeSettings settings, boolean expands, PtNDManager owner) {
+    /** Creates a loader of tensors that will belong to {@code owner}. */
+    FrozenLoader(FrozenSource source, ComputeSettings settings, PtNDManager owner) {
         this.source = source;
         this.settings = settings;
         this.computed = TorchRuntime.instance().computed(settings.precision(), settings.device());
         this.kernels = TorchRuntime.instance().usesKernels(settings.precision(), settings.device());
         this.offloads = settings.offload() == Offload.BASE;
-        this.mapsAnyType = offloads || kernels || (expands && settings.gpu().isEmpty());
+        this.mapsAnyType = offloads || settings.gpu().isEmpty();
         this.device = owner;
         this.host = owner.newSubManager(Device.cpu());
         this.regions = source.regions();

@@ -36,7 +36,7 @@ import org.waggle.executor.engine.runtime.TorchRuntime;
 public final class PolicyTensors implements AutoCloseable {
 
     private final TextShape shape;
-    private final WeightConvention convention;
+    private final WeightKeys keys;
     private final ParameterLayout layout;
     private final ComputeSettings settings;
     private final BaseWeights base;
@@ -45,9 +45,9 @@ public final class PolicyTensors implements AutoCloseable {
     private final Map<String, PtNDArray> extras = new LinkedHashMap<>();
     private @Nullable Adapter adapter;
 
-    private PolicyTensors(TextShape shape, WeightConvention convention, ComputeSettings settings, BaseWeights base) {
+    private PolicyTensors(TextShape shape, WeightKeys keys, ComputeSettings settings, BaseWeights base) {
         this.shape = shape;
-        this.convention = convention;
+        this.keys = keys;
         this.layout = shape.layout();
         this.settings = settings;
         this.base = base;
@@ -55,10 +55,9 @@ public final class PolicyTensors implements AutoCloseable {
     }
 
     /** Loads all weights into one flat vector; see {@link ModelShape#open}. */
-    public static PolicyTensors flat(
-            TextShape shape, WeightConvention convention, ComputeSettings settings, WeightSource source) {
+    public static PolicyTensors flat(TextShape shape, WeightKeys keys, ComputeSettings settings, WeightSource source) {
         BaseWeights base = BaseWeights.flat(shape.layout(), settings, source);
-        return new PolicyTensors(shape, convention, settings, base)
+        return new PolicyTensors(shape, keys, settings, base)
                 .filled(false, own -> base.weights().forEach(own::add));
     }
 
@@ -67,29 +66,23 @@ public final class PolicyTensors implements AutoCloseable {
      * {@link ModelShape#openFrozen}.
      */
     public static PolicyTensors frozen(
-            TextShape shape,
-            WeightConvention convention,
-            ComputeSettings settings,
-            FrozenSource source,
-            boolean forLora) {
+            TextShape shape, WeightKeys keys, ComputeSettings settings, FrozenSource source, boolean forLora) {
         ParameterLayout layout = shape.layout();
         List<List<Parameter>> body = layout.groups().subList(0, layout.valueHeadGroup());
         List<List<Parameter>> head =
                 layout.groups().subList(body.size(), layout.groups().size());
-        BaseWeights base = BaseWeights.frozen(body, settings, source, convention.expandsMapped());
-        return new PolicyTensors(shape, convention, settings, base).filled(forLora, own -> {
+        BaseWeights base = BaseWeights.frozen(body, settings, source);
+        return new PolicyTensors(shape, keys, settings, base).filled(forLora, own -> {
             base.weights().forEach(own::add);
             if (!head.isEmpty()) {
-                new FrozenLoader(source, settings, false, own.manager)
-                        .load(head)
-                        .forEach(own::add);
+                new FrozenLoader(source, settings, own.manager).load(head).forEach(own::add);
             }
         });
     }
 
     /** Returns tensors that share these base weights and add a LoRA adapter; see {@link Policy#adapted}. */
     public PolicyTensors adapted(Lora lora, WeightSource source) {
-        return new PolicyTensors(shape, convention, settings, base.retain()).filled(true, own -> {
+        return new PolicyTensors(shape, keys, settings, base.retain()).filled(true, own -> {
             Adapter added = new Adapter(shape, lora, settings, own.manager);
             added.values().load(source);
             own.addBody(added);
@@ -169,7 +162,7 @@ public final class PolicyTensors implements AutoCloseable {
     }
 
     private String name(int group) {
-        return convention.key().apply(group, first(group));
+        return keys.of(group, layout.groups().get(group));
     }
 
     private PtNDArray computeType() {

@@ -19,14 +19,14 @@ import org.waggle.executor.engine.decoding.GeneratingPolicy;
 import org.waggle.executor.engine.decoding.RolloutActivations;
 import org.waggle.executor.engine.loaded.Adapter;
 import org.waggle.executor.engine.loaded.PolicyTensors;
-import org.waggle.executor.engine.loaded.WeightConvention;
+import org.waggle.executor.engine.loaded.WeightKeys;
 import org.waggle.executor.engine.runtime.Tensors;
 import org.waggle.executor.engine.runtime.TorchArguments;
 import org.waggle.executor.engine.runtime.TorchScript;
 
 /** A policy on the tuned path: a Llama-like decoder with the hand-written backward pass of api.py. */
 final class DecoderPolicy extends GeneratingPolicy {
-    static final WeightConvention WEIGHTS = new WeightConvention((group, first) -> group.toString(), true);
+    static final WeightKeys WEIGHTS = (index, group) -> String.valueOf(index);
 
     private final DecoderShape shape;
     private final NDList parameters;

@@ -100,7 +100,7 @@ class ArchitecturesTest {
 
     @ParameterizedTest
     @CsvSource(delimiter = '|', textBlock = """
-        lookup(batch.ids | lookup(batch.tokens | File "mine.py", line 11
+        lookup(batch.ids | lookup(batch.tokens | File "mine.py", line 12
         def finish       | def last            | finish in stages.py (is imported from mine.py, which
         from blocks      | from bricks         | Missing value: module bricks (pass its file to Script.of)
         """)

@@ -174,8 +174,8 @@ class NetworkDecodingTest {
                 IValue matrices = policy.decoding().matrices(weights)) {
             List<IValue> each = List.of(matrices.toIValueArray());
             each.forEach(IValue::close);
-            // Two layers of four attention matrices, a router and two experts; then the LM head.
-            assertThat(each).hasSize(2 * (4 + 1 + 2 * 3) + 1);
+            // Two layers of the joined and the output projection, a router and two experts; then the LM head.
+            assertThat(each).hasSize(2 * (2 + 1 + 2 * 3) + 1);
         }
     }
 

@@ -5,9 +5,11 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.within;
 
 import java.util.Arrays;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.OptionalInt;
+import java.util.Set;
 import java.util.function.Function;
 import java.util.function.UnaryOperator;
 import java.util.stream.IntStream;
@@ -17,6 +19,9 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.MethodSource;
+import org.junit.jupiter.params.provider.ValueSource;
+import org.waggle.common.architecture.Block;
+import org.waggle.common.architecture.Network;
 import org.waggle.common.architecture.Script;
 import org.waggle.common.data.Precision;
 import org.waggle.common.data.Seed;
@@ -33,6 +38,8 @@ import org.waggle.executor.engine.TokenBatch.Family;
 import org.waggle.executor.engine.TokenDerivatives;
 import org.waggle.executor.engine.TokenScores;
 import org.waggle.executor.engine.WeightSource;
+import org.waggle.executor.engine.tuned.DecoderShape;
+import org.waggle.executor.engine.tuned.OptionalParameter;
 import org.waggle.executor.engine.tuned.TestPolicies;
 import org.waggle.executor.policy.WeightPieces;
 
@@ -42,6 +49,20 @@ class NetworkPolicyTest {
     private static final double TEMPERATURE = 0.8;
     private static final TextShape GPT2 = Networks.gpt2("").withValues(1).withValueBias();
     private static final NetworkShape LLAMA = Networks.llama(TestPolicies.EVERYTHING, Networks.LLAMA);
+    private static final DecoderShape UNBIASED = new DecoderShape(
+            37,
+            32,
+            48,
+            2,
+            4,
+            2,
+            8,
+            256,
+            TestPolicies.EVERYTHING.rotary(),
+            1e-5,
+            false,
+            Set.of(OptionalParameter.QUERY_NORM, OptionalParameter.KEY_NORM));
+    private static final NetworkShape JOINED = Networks.llama(UNBIASED, Networks.LLAMA);
 
     /** The roots are short enough for eager attention, and the branches long enough for fused attention. */
     private static final TokenBatch BATCH = TokenBatch.of(List.of(
@@ -72,6 +93,41 @@ class NetworkPolicyTest {
             assertAgree(pass(general), pass(tuned), 2e-5);
             assertAgree(pass(general, lora), pass(tuned, lora), 2e-5);
         }
+    }
+
+    @Test
+    void aScriptOfBlocksAloneHasTheScoresAndGradientsOfTheTunedPath() {
+        assertSameTraining(
+                Networks.llama(TestPolicies.EVERYTHING, Networks.LLAMA_FROM_BLOCKS), TestPolicies.EVERYTHING);
+    }
+
+    @Test
+    void aScriptMayGiveItsOwnModuleTheNameOfOneOfTheEngine() {
+        String source = Networks.LLAMA
+                .source()
+                .replace("from blocks import rms", "from norms import last")
+                .replace("return rms(", "return last(");
+        String norms = """
+                from torch import Tensor
+                from blocks import rms
+                from tape import Net
+
+                def last(x: Tensor, net: Net, module: str) -> Tensor:
+                    return rms(x, net, module)
+                """;
+        assertThat(source).contains("import last", "return last(");
+
+        assertSameTraining(
+                Networks.llama(TestPolicies.EVERYTHING, new Script("mine.py", source, Map.of("norms", norms))), LLAMA);
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {0, 1, 2, 3})
+    void joinedSublayersHaveTheScoresAndGradientsOfSeparateBlocks(int activation) {
+        assertThat(JOINED.layout().groups()).map(List::size).contains(3, 2);
+        assertSameTraining(
+                withActivation(JOINED, activation),
+                withActivation(Networks.llama(UNBIASED, Networks.LLAMA_FROM_BLOCKS), activation));
     }
 
     @Test
@@ -110,7 +166,7 @@ class NetworkPolicyTest {
     @ParameterizedTest
     @EnumSource(Precision.class)
     void scoringAndGradientCheckpointingChangeNoBit(Precision precision) {
-        for (TextShape shape : List.of(GPT2, LLAMA)) {
+        for (TextShape shape : List.of(GPT2, LLAMA, JOINED)) {
             Lora lora = new Lora(2, 3, List.of("c_fc", "q_proj"));
             try (Policy kept = open(shape, settings(Activations.KEPT, precision));
                     Policy recomputed = open(shape, settings(Activations.RECOMPUTED, precision))) {
@@ -124,7 +180,7 @@ class NetworkPolicyTest {
 
     @Test
     void aScriptThatOverwritesTheInputOfANormFailsInsteadOfGettingAWrongGradient() {
-        String source = Networks.LLAMA.source().replaceFirst("return x \\+ (gated_mlp.*)", "return x.add_($1)");
+        String source = Networks.LLAMA.source().replaceFirst("return x \\+ (feed_forward.*)", "return x.add_($1)");
         assertThat(source).isNotEqualTo(Networks.LLAMA.source());
         TextShape shape = Networks.llama(TestPolicies.EVERYTHING, new Script("in_place.py", source, Map.of()));
         try (Policy policy = open(shape, TestPolicies.ONE_THREAD)) {
@@ -158,6 +214,31 @@ class NetworkPolicyTest {
             assertThatThrownBy(() -> policy.score(TokenBatch.of(List.of(tokens(50)), new int[] {1}), 1))
                     .hasMessage("Invalid sequence: 49 tokens (must be at most 48, the model's context length)");
         }
+    }
+
+    /** Compares full fine-tuning, and an adapter that leaves out some parts of the joined matrices. */
+    private static void assertSameTraining(TextShape shape, TextShape expected) {
+        Lora lora = new Lora(2, 3, List.of("q_proj", "v_proj", "o_proj", "up_proj"));
+        try (Policy policy = open(shape, TestPolicies.ONE_THREAD);
+                Policy reference = open(expected, TestPolicies.ONE_THREAD)) {
+            assertAgree(pass(policy), pass(reference), 2e-5);
+            assertAgree(pass(policy, lora), pass(reference, lora), 2e-5);
+        }
+    }
+
+    private static NetworkShape withActivation(NetworkShape shape, int activation) {
+        Network network = shape.network();
+        Map<String, Double> settings = new HashMap<>(network.outer().settings());
+        settings.put("activation", (double) activation);
+        return NetworkShape.of(new Network(
+                network.script(),
+                network.vocabulary(),
+                network.hidden(),
+                network.maxPositions(),
+                new Block(network.outer().weights(), settings, null, null, 0, 0),
+                network.layers(),
+                network.head(),
+                network.aliases()));
     }
 
     /** Compares each parameter's gradient with a central difference along a random direction. */

@@ -15,6 +15,7 @@ import org.waggle.executor.engine.tuned.DecoderShape;
 /** Models on the general path, for tests. */
 public final class Networks {
     public static final Script LLAMA = Script.of(Networks.class, "/torchscript/architectures/llama.py");
+    public static final Script LLAMA_FROM_BLOCKS = Script.of(Networks.class, "/architectures/llama_from_blocks.py");
 
     private Networks() {}
 
@@ -34,21 +35,29 @@ public final class Networks {
         return ModelConfig.read((sizes + keys + "'model_type': 'qwen3_5_text'}").replace('\'', '"'), "config.json");
     }
 
-    /** The general path's counterpart of a tuned language model. */
+    /** The general path's counterpart of a tuned language model. {@link #LLAMA} joins matrices that have no bias. */
     public static NetworkShape llama(DecoderShape shape, Script script) {
         Network.Builder network = Network.builder(script, shape.vocabulary(), shape.hidden(), shape.maxPositions());
         network.outer()
                 .embedding("model.embed_tokens", shape.vocabulary(), shape.hidden())
                 .rmsNorm("model.norm", shape.hidden())
                 .setting("eps", shape.normEpsilon());
+        boolean joins = script.equals(LLAMA)
+                && shape.layout().parameters().stream()
+                        .noneMatch(parameter -> parameter.name().endsWith(".bias"));
         for (int i = 0; i < shape.layers(); i++) {
             String prefix = "model.layers." + i + ".";
             Block.Builder layer = network.layer("")
                     .attention(new Attention(shape.heads(), shape.keyValueHeads(), shape.headSize()))
                     .rotary(shape.rotary().inverseFrequencies(shape.headSize()), 1);
-            shape.layout().parameters().stream()
-                    .filter(parameter -> parameter.name().startsWith(prefix))
-                    .forEach(parameter -> declare(layer, parameter));
+            shape.layout().groups().stream()
+                    .filter(group -> group.get(0).name().startsWith(prefix))
+                    .forEach(group -> {
+                        group.forEach(parameter -> declare(layer, parameter));
+                        if (joins && group.size() > 1) {
+                            layer.join(group.size());
+                        }
+                    });
         }
         return NetworkShape.of(
                 network.build(new Head.LanguageModel(shape.tiedEmbeddings() ? "model.embed_tokens" : "lm_head")));

@@ -86,7 +86,7 @@ public record JudgeFootprint(
     }
 
     private double working(Device device) {
-        return (device.isGpu() ? gpuLane() : lane(device)) + weights(device).expanded(Activations.RECOMPUTED);
+        return (device.isGpu() ? gpuLane() : lane(device)) + weights(device).expanded();
     }
 
     private WeightMemory weights(Device device) {

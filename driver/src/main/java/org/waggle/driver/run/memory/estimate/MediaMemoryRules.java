@@ -4,7 +4,6 @@ import java.util.List;
 import java.util.Optional;
 import org.waggle.common.data.Precision;
 import org.waggle.common.recipe.Offload;
-import org.waggle.executor.engine.Activations;
 import org.waggle.executor.policy.MediaShape;
 import org.waggle.executor.policy.ModelSpec;
 
@@ -22,7 +21,7 @@ record MediaMemoryRules(MediaShape shape) implements MemoryRules {
     }
 
     @Override
-    public double expanded(WeightMemory weights, Activations activations) {
+    public double expanded(WeightMemory weights) {
         return 0;
     }
 

@@ -179,14 +179,14 @@ public record MemoryPlan(
                 new MemoryPart(device.isGpu() ? When.GRADIENT : When.ALWAYS, Owner.LANE, GRADIENTS, bytes, "float32")
                         .on(device),
                 ofLane("sum of a task's earlier lanes", lanesTakeTurns ? bytes : 0, "float32"),
-                ofLane("expanded base weights", rules().expanded(weights(), activations()), "at most"),
+                ofLane("expanded base weights", rules().expanded(weights()), "at most"),
                 ofLane("dropout's masks", masks(), "at most"));
     }
 
     private double masks() {
         boolean isSupervised =
                 recipe.phases().stream().anyMatch(phase -> phase.sampling().isEmpty());
-        long perToken = isSupervised ? sizes().adapter().masks(activations()) : 0;
+        long perToken = isSupervised ? sizes().adapter().masks() : 0;
         return perToken == 0
                 ? 0
                 : (double) perToken * (device.isGpu() ? gpuMicroBatchTokens() : engine().microBatchTokens());

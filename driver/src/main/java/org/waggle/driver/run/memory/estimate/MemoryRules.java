@@ -4,7 +4,6 @@ import java.util.List;
 import java.util.Optional;
 import org.waggle.common.data.Precision;
 import org.waggle.common.recipe.Offload;
-import org.waggle.executor.engine.Activations;
 import org.waggle.executor.policy.ModelSpec;
 
 /** The parts of a {@link MemoryPlan} in which text and media models differ. */
@@ -26,7 +25,7 @@ sealed interface MemoryRules permits TextMemoryRules, MediaMemoryRules {
      * Returns an upper bound on the bytes of frozen weight matrices that one lane has dequantized, converted or
      * uploaded at a time.
      */
-    double expanded(WeightMemory weights, Activations activations);
+    double expanded(WeightMemory weights);
 
     /** Returns the memory of sampling, given the tokens of the longest prompt with its completion. */
     List<MemoryPart> generation(MemoryPlan plan, int slots, int tokens);

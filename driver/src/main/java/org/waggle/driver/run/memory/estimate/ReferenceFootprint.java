@@ -22,7 +22,7 @@ record ReferenceFootprint(BaseModel base, MemoryPlan plan) {
         WeightMemory weights = new WeightMemory(base, plan.precision(), Offload.NONE, plan.device());
         List<MemoryPart> parts = new ArrayList<>();
         weights.forInference().forEach(part -> parts.add(part.named(NAME + part.what())));
-        double pass = pass(base) + weights.expanded(Activations.RECOMPUTED);
+        double pass = pass(base) + weights.expanded();
         parts.add(plan.ofLane(NAME + "forward pass", pass, "at most"));
         if (plan.recipe().phases().stream().anyMatch(PhaseRecipe::distillsItsSamples)) {
             parts.add(plan.ofRolloutLane(

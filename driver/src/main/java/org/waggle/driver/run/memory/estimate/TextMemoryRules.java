@@ -27,8 +27,8 @@ record TextMemoryRules(TextShape shape) implements MemoryRules {
     }
 
     @Override
-    public double expanded(WeightMemory weights, Activations activations) {
-        return weights.isAdapted() ? weights.expanded(activations) : 0;
+    public double expanded(WeightMemory weights) {
+        return weights.isAdapted() ? weights.expanded() : 0;
     }
 
     @Override
@@ -56,7 +56,7 @@ record TextMemoryRules(TextShape shape) implements MemoryRules {
                         "%s %d slots of %,d tokens"
                                 .formatted(isLimited ? "kv-cache-mib, for up to" : "at most:", slots, tokens)),
                 plan.ofRolloutLane("prefill and sampling", plan.device().isGpu() ? working : 0, "at most"),
-                plan.ofRolloutLane("expanded base weights", expanded(weights, Activations.RECOMPUTED), "at most"));
+                plan.ofRolloutLane("expanded base weights", expanded(weights), "at most"));
     }
 
     @Override

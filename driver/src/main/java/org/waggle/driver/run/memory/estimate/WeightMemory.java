@@ -8,9 +8,7 @@ import org.waggle.common.recipe.AdapterRecipe.Lora;
 import org.waggle.common.recipe.Offload;
 import org.waggle.driver.run.memory.estimate.MemoryPart.Owner;
 import org.waggle.driver.run.memory.estimate.MemoryPart.When;
-import org.waggle.executor.engine.Activations;
 import org.waggle.executor.engine.FourBitMatrix;
-import org.waggle.executor.engine.tuned.DecoderShape;
 import org.waggle.executor.policy.ModelSpec;
 
 /** The memory of an open model's weights. */
@@ -120,18 +118,16 @@ public record WeightMemory(BaseModel base, Precision precision, Offload offload,
     }
 
     /** Bounds the bytes of the frozen matrices that a lane has dequantized, converted or uploaded at once. */
-    public double expanded(Activations activations) {
+    public double expanded() {
         if (usesKernels()) {
             return 0;
         }
         boolean isUploaded = device.isGpu() && offload == Offload.BASE;
         ModelSizes.Matrices matrices = isUploaded || isMapped() ? sizes().linear() : sizes().quantized();
-        // On the general path, autograd keeps each matrix that it has multiplied with.
-        double values = activations == Activations.KEPT && !isTuned() ? matrices.values() : matrices.layer();
         // A layer is uploaded before the previous one is released.
         double uploaded = isUploaded ? 2 * linearBytes() * matrices.layer() / matrices.values() : 0;
         double temporary = device.isGpu() && sizes().quantized().values() > 0 ? DEQUANTIZING_BYTES : 0;
-        return values * computed().bytes() + uploaded + temporary;
+        return (double) matrices.layer() * computed().bytes() + uploaded + temporary;
     }
 
     private double linearBytes() {
@@ -146,7 +142,7 @@ public record WeightMemory(BaseModel base, Precision precision, Offload offload,
      * FrozenLoader.
      */
     private boolean isMapped() {
-        return (offload == Offload.BASE || usesKernels() || (isTuned() && !device.isGpu()))
+        return (offload == Offload.BASE || !device.isGpu())
                 && base.mappedBytes().orElse(Integer.MAX_VALUE) <= precision.bytes();
     }
 
@@ -161,10 +157,6 @@ public record WeightMemory(BaseModel base, Precision precision, Offload offload,
     /** Returns the dtype of the weights that are read into memory. */
     private Precision held() {
         return usesKernels() ? precision : computed();
-    }
-
-    private boolean isTuned() {
-        return spec().shape() instanceof DecoderShape;
     }
 
     private MemoryPart shared(When when, String what, double bytes, String remark) {

@@ -16,7 +16,6 @@ import org.waggle.driver.run.memory.estimate.Device;
 import org.waggle.driver.run.memory.estimate.JudgeFootprint;
 import org.waggle.driver.run.memory.estimate.MemoryPart;
 import org.waggle.driver.run.memory.estimate.WeightMemory;
-import org.waggle.executor.engine.Activations;
 import org.waggle.executor.engine.runtime.OutOfMemory;
 import org.waggle.executor.inference.ComponentModels;
 import org.waggle.executor.inference.InferenceModel;
@@ -60,7 +59,7 @@ public record InferencePlan(SharedGpu gpu, Precision precision, long weightBytes
                 gpu,
                 precision,
                 bytes(weights.stream().flatMap(each -> each.forInference().stream())),
-                weights.isEmpty() ? 0 : (long) weights.get(0).expanded(Activations.RECOMPUTED),
+                weights.isEmpty() ? 0 : (long) weights.get(0).expanded(),
                 new Scoring(0, false, false));
     }
 
