@@ -60,17 +60,20 @@ def test_a_layer_of_128_experts_trains_in_few_launches_and_without_unordered_sum
 
 
 @pytest.mark.parametrize("base", BASES)
-@pytest.mark.parametrize(("shape", "values"), [("qwen3-30b-a3b", 128 * 3 * 2048 * 768), ("gpt-oss-20b", 32 * 3 * 2880**2)])
-def test_a_layer_decodes_without_the_host_and_copies_no_unquantized_expert(counting, shape, values, base):
+@pytest.mark.parametrize(
+    ("shape", "windows", "values"), [("qwen3-30b-a3b", 1, 128 * 3 * 2048 * 768), ("gpt-oss-20b", 2, 32 * 3 * 2880**2)]
+)
+def test_a_layer_decodes_without_the_host_and_copies_no_unquantized_expert(counting, shape, windows, values, base):
     sampling = counting.jvm.org.waggle.common.data.SamplingSettings(1.0, 0, 1.0, 0.0, 100)
 
     def step(layers):
         with Setup(shape, layers=layers, **BASES[base]).open(counting) as workload:
             return workload.steps(3, 16, sampling)[-1]
 
-    one, two = step(1), step(2)
+    # Each size of window has a table of pages, which comes from the host.
+    fewer, more = step(windows), step(windows + 1)
 
-    print(one.table(), two.table(), sep="\n")
-    assert (two.waits, two.host_bytes) == (one.waits, one.host_bytes)
-    assert two.launches - one.launches <= (500 if base == "QLoRA" else 250)
-    assert base == "QLoRA" or 1 < (two.traffic_bytes - one.traffic_bytes) / (2 * values) < 1.3
+    print(fewer.table(), more.table(), sep="\n")
+    assert (more.waits, more.host_bytes) == (fewer.waits, fewer.host_bytes)
+    assert more.launches - fewer.launches <= (500 if base == "QLoRA" else 250)
+    assert base == "QLoRA" or 1 < (more.traffic_bytes - fewer.traffic_bytes) / (2 * values) < 1.3
