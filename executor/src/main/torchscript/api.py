@@ -271,6 +271,12 @@ def first_math(one: Tensor) -> List[Tensor]:
     return results
 
 
+def first_solution(beside: Tensor) -> Tensor:
+    """Solves a triangular system on the device of another tensor; see LinearAlgebra.java."""
+    identity = torch.eye(2, device=beside.device)
+    return torch.ops.aten.linalg_solve_triangular(identity, identity, upper=False, unitriangular=True)
+
+
 def multiplies(number: int) -> None:
     """Fails where this processor has no instructions for products of a type."""
     reordered(torch.zeros([16, 16], dtype=dtype(number)))

@@ -56,6 +56,10 @@ final class NetworkPolicy extends GeneratingPolicy {
                 .addAll(TorchScript.dictionary("extras", tensors.extras()));
         this.constants = TorchScript.dictionary("settings", scriptSettings).addAll(new NDList(frequencies));
         this.images = Optional.ofNullable(shape.network().images()).map(input -> new ImageTable(input, shape.hidden()));
+        boolean isRecurrent = shape.network().layers().stream().anyMatch(layer -> layer.state() > 0);
+        if (isRecurrent && settings().gpu().isPresent()) {
+            LinearAlgebra.load(engineScript(), frequencies);
+        }
     }
 
     /** Tells the script the rows of each part of a joined matrix, by which it finds those of their adapters. */
