@@ -15,6 +15,7 @@ import org.waggle.common.warning.Log;
 import org.waggle.driver.observe.progress.StrictWarnings;
 import org.waggle.driver.run.input.CodeUse;
 import org.waggle.driver.run.journal.FailureSaving;
+import org.waggle.driver.run.journal.Failures;
 import org.waggle.driver.run.journal.RunJournal;
 import org.waggle.driver.spark.HadoopSettings;
 import org.waggle.driver.train.recovery.LostState;
@@ -50,11 +51,6 @@ final class RunFailure {
         }
     }
 
-    /** Returns whether a failure is of a kind, however Spark has wrapped it. */
-    static boolean is(FailureKind kind, Exception failure) {
-        return known(failure).filter(own -> own.kind() == kind).isPresent();
-    }
-
     /**
      * Adds a last line on how to continue to a failure of the training loop. For a failure that is not Waggle's own,
      * which each interface explains in its way, the line is printed instead.
@@ -62,9 +58,9 @@ final class RunFailure {
      * @return empty if the failure stays as it is
      */
     Optional<RunException> withAdvice(Exception failure, Recipe recipe) {
-        Optional<RunException> own = known(failure);
+        Optional<RunException> own = Failures.known(failure);
         if (!wasTraining
-                || is(FailureKind.FENCED, failure)
+                || Failures.is(FailureKind.FENCED, failure)
                 || own.filter(known -> Term.RESUME_RUN.isIn(known.marked())).isPresent()) {
             return Optional.empty();
         }
@@ -93,7 +89,7 @@ final class RunFailure {
         if (NoServerException.in(failure).isPresent()) {
             return ". To use other servers, add " + Term.SET.of("rollouts.urls=[URL]");
         }
-        if (!is(FailureKind.INPUT, failure) || StrictWarnings.caused(failure)) {
+        if (!Failures.is(FailureKind.INPUT, failure) || StrictWarnings.caused(failure)) {
             return "";
         }
         return CodeUse.in(recipe).stream()
@@ -102,9 +98,5 @@ final class RunFailure {
                         : ". To correct the environment, add " + Term.CORRECTED_ENVIRONMENT.of())
                 .distinct()
                 .collect(Collectors.joining());
-    }
-
-    private static Optional<RunException> known(Exception failure) {
-        return NoServerException.in(failure).or(() -> RunException.in(failure));
     }
 }

@@ -37,6 +37,7 @@ import org.waggle.driver.run.input.RowCounts;
 import org.waggle.driver.run.input.RunData;
 import org.waggle.driver.run.input.RunResources;
 import org.waggle.driver.run.input.StoredCode;
+import org.waggle.driver.run.journal.Failures;
 import org.waggle.driver.run.journal.FinalReport;
 import org.waggle.driver.run.journal.Reports;
 import org.waggle.driver.run.journal.RunCheckpoints;
@@ -160,7 +161,7 @@ public final class TrainingRun {
             return finished;
         } catch (Exception e) {
             // Includes checked exceptions, which Scala does not declare.
-            if (stop.isAborting() || RunFailure.is(FailureKind.STOPPED, e)) {
+            if (stop.isAborting() || Failures.is(FailureKind.STOPPED, e)) {
                 end = RunEnd.STOPPED;
                 throw new RunException(FailureKind.STOPPED, resume.stopped(newest(store)), e);
             }

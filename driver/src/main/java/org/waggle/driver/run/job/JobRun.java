@@ -30,6 +30,7 @@ import org.waggle.driver.observe.status.LatestAttempt;
 import org.waggle.driver.run.input.StoredCode;
 import org.waggle.driver.run.input.StoredPaths;
 import org.waggle.driver.run.journal.FailureSaving;
+import org.waggle.driver.run.journal.Failures;
 import org.waggle.driver.run.journal.Reports;
 import org.waggle.driver.run.journal.VersionHistory;
 import org.waggle.driver.spark.HadoopSettings;
@@ -146,7 +147,7 @@ public final class JobRun {
     /** Also says how to continue, unless the failure is a stop, whose message does. */
     private void saveLastStep(Exception failure, JobCheckpoints checkpoints) {
         unsaved.ifPresent(checkpoints::save);
-        if (!RunException.in(failure).map(RunException::kind).equals(Optional.of(FailureKind.STOPPED))) {
+        if (!Failures.is(FailureKind.STOPPED, failure)) {
             ResumeHint hint = ResumeHint.of(folder, spark);
             checkpoints.store().latest().ifPresent(latest -> console.accept(hint.stopped(latest.step())));
         }

@@ -1,7 +1,6 @@
 package org.waggle.driver.run.journal;
 
 import java.util.List;
-import java.util.Optional;
 import org.waggle.common.checkpoint.Lease;
 import org.waggle.common.checkpoint.RunFolder;
 import org.waggle.common.failure.FailureKind;
@@ -20,7 +19,7 @@ public record FailureSaving(Storage storage, RunFolder folder, Lease lease, Log 
      * @param lastStep saves a checkpoint, if the state is intact and has none yet
      */
     public void after(Exception failure, Runnable lastStep) {
-        if (RunException.in(failure).map(RunException::kind).equals(Optional.of(FailureKind.FENCED))) {
+        if (Failures.is(FailureKind.FENCED, failure)) {
             return;
         }
         save("last finished step", lastStep, failure);
@@ -41,7 +40,7 @@ public record FailureSaving(Storage storage, RunFolder folder, Lease lease, Log 
         } catch (Exception second) {
             first.addSuppressed(second);
             String reason =
-                    RunException.in(second).map(RunException::getMessage).orElseGet(() -> OneLine.ofRoot(second));
+                    Failures.known(second).map(RunException::getMessage).orElseGet(() -> OneLine.ofRoot(second));
             log.accept("The %s could not be saved: %s".formatted(what, OneLine.of(reason)));
         }
     }
