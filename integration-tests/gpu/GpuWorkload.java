@@ -135,7 +135,10 @@ public final class GpuWorkload implements AutoCloseable {
 
     /** Returns a session with a prompt in every slot. */
     public DecodingSession session(int slots, int prompt, int longest) {
-        long limit = leanCache(slots, longest).limit();
+        return session(slots, prompt, longest, leanCache(slots, longest).limit());
+    }
+
+    private DecodingSession session(int slots, int prompt, int longest, long limit) {
         DecodingSession session = open.policy().session(new DecodingSpec(open.tokenizer(), slots, longest, limit));
         seat(session, prompt);
         return session;
@@ -149,7 +152,11 @@ public final class GpuWorkload implements AutoCloseable {
 
     /** Grows the KV cache to its full size, then refills and moves all slots, and samples with every filter. */
     public void decode(int slots, int prompt, int longest) {
-        try (DecodingSession session = session(slots, prompt, longest)) {
+        decode(slots, prompt, longest, leanCache(slots, longest).limit());
+    }
+
+    private void decode(int slots, int prompt, int longest, long limit) {
+        try (DecodingSession session = session(slots, prompt, longest, limit)) {
             fillUp(session, longest - prompt - 1, longest);
             step(session, new SamplingSettings(1, 2, 0.1, 0.1, longest, longest, List.of()));
             session.fork(
@@ -181,9 +188,9 @@ public final class GpuWorkload implements AutoCloseable {
     }
 
     /** Frees the gradient during {@link #decode}. */
-    public void decodeWithoutGradient(int slots, int prompt, int longest) {
+    public void decodeWithoutGradient(int slots, int prompt, int longest, int cacheMib) {
         sum.close();
-        decode(slots, prompt, longest);
+        decode(slots, prompt, longest, cacheMib * KvCache.MIB);
         sum = open.policy().accumulator();
     }
 

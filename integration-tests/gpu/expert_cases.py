@@ -91,7 +91,7 @@ def case(seed, form, adapter, transposed, dtype):
     expected, dout = layer.expected(x, chosen), torch.randn(chosen.numel(), shape[0])
     expected.backward(dout)
 
-    net, errors = Net(layer.weights, {}, dtype, [], without_copies(layer.extras)), {}
+    net, errors = Net(layer.weights, {}, dtype, [], without_copies(layer.extras), dtype, None), {}
     for name in ("step", "forward"):
         rows = arrange(chosen.cuda(), experts, net, MODULE, name == "step")
         errors[name] = error(forward(x.detach().cuda(), rows, net, MODULE, "down_proj", transposed), expected)

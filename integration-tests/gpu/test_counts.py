@@ -79,13 +79,13 @@ def test_an_sft_step_does_less_work_than_transformers_in_half_the_memory(countin
     assert found["launches"] <= 0.7
     assert found["traffic_bytes"] <= 0.7
     assert found["peak_bytes"] <= 0.5
-    assert [call.waits for call in step.of("adapter_backward_pass", "backward_pass").calls] == [0]
+    assert [call.waits for call in step.of("backward_pass").calls] == [0]
 
 
-def test_the_general_path_trains_qwen3_in_at_most_a_tenth_more_work_than_the_tuned_path(counting):
+def test_layers_that_are_not_standard_train_qwen3_in_at_most_a_tenth_more_work(counting):
     # Without experts, Qwen3-MoE is Qwen3.
-    general = real_size("qwen3-0.6b", model_type="qwen3_moe", num_experts=0)
-    found = ratios("SFT on the general path", sft_step(counting, general), sft_step(counting, real_size("qwen3-0.6b")))
+    other = real_size("qwen3-0.6b", model_type="qwen3_moe", num_experts=0)
+    found = ratios("SFT of Qwen3-MoE without experts", sft_step(counting, other), sft_step(counting, real_size("qwen3-0.6b")))
     assert max(found.values()) <= 1.1
 
 

@@ -22,7 +22,7 @@ from gpu.models import reference
 from gpu.recipes import LORA, QLORA, images, rl, supervised
 from support.cli import from_jsonl
 
-# The first reference model of each type, and one with the tuned path's sliding window.
+# The first reference model of each type, and one with Mistral's sliding window.
 FAMILIES = [*dict.fromkeys(next(n for n in MODELS if MODELS[n].model_type == v.model_type) for v in MODELS.values())]
 FAMILIES += ["mistral-window"]
 WRITERS = [name for name in FAMILIES if name in DECODERS]

@@ -19,7 +19,9 @@ def unordered_operators(run):
     return {note.subject for note in run.outcome.counts.notes if note.kind == "nondeterministic"}
 
 
-@pytest.mark.parametrize("model", [pytest.param("llama", marks=pytest.mark.slice), "olmo2"], ids=["tuned path", "general path"])
+@pytest.mark.parametrize(
+    "model", [pytest.param("llama", marks=pytest.mark.slice), "olmo2"], ids=["standard layers", "other layers"]
+)
 def test_by_default_no_product_is_in_float32_and_no_sum_is_unordered(computing, model):
     run = on_gpu(computing, rl(model=model, engine={"precision": "bfloat16"}))
 

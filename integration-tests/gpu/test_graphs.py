@@ -15,7 +15,7 @@ IN_FLOAT32 = {
     "QLoRA": lambda: rl(policy=QLORA, sampler=LONGER),
     "PPO with a reward model": lambda: rl("ppo", rewards={"model": reward_model("llama-classifier")}, sampler=LONGER),
     "episodes": lambda: episodes(model="qwen3-yarn"),
-    "the general path with recurrent state": lambda: rl(model="qwen3.5", sampler=LONGER),
+    "recurrent state": lambda: rl(model="qwen3.5", sampler=LONGER),
 }
 IN_BFLOAT16 = {
     "full attention": lambda: rl(model="qwen3-yarn", policy=LORA, sampler=LONGER),

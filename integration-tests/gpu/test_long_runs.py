@@ -17,7 +17,7 @@ def test_two_lanes_on_one_gpu_train_as_on_the_cpu(request, fixture):
 
     # Spark starts as many of a stage's tasks as it has cores.
     assert machine.spark.sparkContext().defaultParallelism() == 2
-    assert len(run.outcome.counts.of("adapter_backward_pass").calls) >= 2 * 3
+    assert len(run.outcome.counts.of("backward_pass").calls) >= 2 * 3
 
 
 @pytest.mark.parametrize(("fixture", "steps"), [("computing", 200), ("capturing", 60)])

@@ -114,27 +114,27 @@ def manual_cells() -> list:
     manual = (ROOT / "docs/deploy/gpu.md").read_text()
     for model, training, rest in re.findall(r"(?m)^\| (Qwen3-(?:0\.6|8)B) \| (Full|LoRA|QLoRA) \| (.*)", manual):
         for gib, cell in zip((22, 44, 79), rest.split(" | "), strict=False):
-            if found := re.match(r"(\d+) slots(?:, (\d+) tokens)?(?:, `(\w+)`)?;", cell):
+            if found := re.match(r"(\d+) slots(?: in (\d+) MiB)?(?:, (\d+) tokens)?(?:, `(\w+)`)?;", cell):
                 setup = Setup(
                     model.lower(),
                     lora=0 if training == "Full" else 16,
                     quantization="nf4" if training == "QLoRA" else "none",
-                    offload=found[3] or "none",
-                    micro_batch_tokens=int(found[2] or MICRO_BATCH_TOKENS),
+                    offload=found[4] or "none",
+                    micro_batch_tokens=int(found[3] or MICRO_BATCH_TOKENS),
                     gpu=plans.gpu_of(gib),
                 )
-                cells.append(pytest.param(setup, int(found[1]), gib, id=f"{model}-{training}-{gib}g"))
+                cells.append(pytest.param(setup, int(found[1]), int(found[2] or 0), gib, id=f"{model}-{training}-{gib}g"))
     assert len(cells) >= 10
     return cells
 
 
-@pytest.mark.parametrize(("setup", "slots", "gib"), manual_cells())
-def test_the_manuals_settings_fit_their_gpu(sized, setup, slots, gib):
+@pytest.mark.parametrize(("setup", "slots", "cache_mib", "gib"), manual_cells())
+def test_the_manuals_settings_fit_their_gpu(sized, setup, slots, cache_mib, gib):
     """Makes the engine's calls of three steps, because a whole run of these takes minutes or 100 GB of host memory."""
     completions = max(1, (setup.micro_batch_tokens - 1024) // 512)
     with setup.open(sized) as workload:
         for _ in range(STEPS):
-            rollout = workload.rollout(slots, 1024, 1536)
+            rollout = workload.rollout(slots, 1024, 1536, cache_mib)
             workload.training([(1024, [512] * completions)])
 
     assert rollout.peak_bytes > gib * GIB / 2

@@ -72,12 +72,12 @@ VARIATIONS = {
     ),
     "QLoRA with an offloaded base": lambda: supervised("dpo", model="gemma3", policy=QLORA, engine={"offload": "base"}),
     "KTO": lambda: supervised("kto", phase={"objective": {"kl-batch-size": 3}}, task={"path": dataset(LABELLED), "held-out": 0}),
-    "distillation from a teacher on the general path": lambda: distillation("mistral", "gemma2"),
+    "distillation from a teacher of another family": lambda: distillation("mistral", "gemma2"),
     "distillation into an adapter": lambda: distillation("gemma2", "mistral", policy=LORA, beta=0.5),
     "optimizer state on the host": lambda: rl(engine={"gradient-transport": "bfloat16"}),
     "weight decay": lambda: supervised("sft", phase={"optimizer": OPTIMIZER | {"weight-decay": 10}}),
     "LoRA with dropout": lambda: supervised("sft", policy=DROPOUT),
-    "LoRA with dropout on the general path": lambda: supervised("dpo", model="gemma3", policy=DROPOUT),
+    "LoRA with dropout on Gemma 3": lambda: supervised("dpo", model="gemma3", policy=DROPOUT),
     "LoRA with a trained head and embeddings": lambda: rl(policy=SAVED, phase=KL),
     "soft prefixes": lambda: rl(
         "ppo", policy=SAVED, sampler={"type": "econ-prover", "prefixes": ["1", "2"], "soft": True, "settings": {"max-tokens": 6}}

@@ -108,9 +108,9 @@ class Workload:
         counts = self._counts(lambda: self._java.decode(slots, prompt, longest))
         return Bytes(counts.peak_bytes - self._resting_bytes, self._java.decodingBytes(slots, prompt, longest))
 
-    def rollout(self, slots: int, prompt: int, longest: int) -> Counts:
-        """Decodes as `decoding` does, without the gradient, which a run frees between its updates."""
-        return self._counts(lambda: self._java.decodeWithoutGradient(slots, prompt, longest))
+    def rollout(self, slots: int, prompt: int, longest: int, cache_mib: int) -> Counts:
+        """Decodes as `decoding` does, with a limit on the cache, and without the gradient, which a run frees between updates."""
+        return self._counts(lambda: self._java.decodeWithoutGradient(slots, prompt, longest, cache_mib))
 
     def sample(self, slots: int, cached_tokens: int, prompt: int, lengths: list[int]) -> tuple[JavaObject, Counts]:
         """Samples completions of these lengths by continuous batching, in groups of eight. Returns the mean batch sizes too."""

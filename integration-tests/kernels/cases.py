@@ -133,11 +133,11 @@ def norm(draw: Draw):
 
 
 def norm_backward(draw: Draw):
-    (x, weight, settings), add = norm_arguments(draw), draw.flag()
-    dout, dx = draw.activations(*x.shape), draw.floats(*x.shape) if add else draw.output(*x.shape)
+    x, weight, settings = norm_arguments(draw)
+    dout, dx = draw.activations(*x.shape), draw.output(*x.shape)
     outputs = [dx, *(draw.floats(x.size(2)) if draw.random() < 0.7 else NONE for _ in range(2))]
     olds = [out.double().nan_to_num() for out in outputs]
-    ops.norm_backward(*outputs, dout, x, weight, *settings, add)
+    ops.norm_backward(*outputs, dout, x, weight, *settings)
 
     def expected():
         found = references.gradients(lambda *leaves: references.norm(*leaves, *settings), [x, weight, weight], dout)

@@ -34,7 +34,7 @@ def valid_arguments(operator: str) -> dict:
         "attention_backward": outputs(dq=heads, dk=keys, dv=keys, dsinks=heads[:2]) | {"dout": ones(heads)} | packed | settings,
         "cached_attention": outputs(out=heads) | {"pool": ones(2, 2, 5, 8)} | fed | settings,
         "norm": outputs(out=heads) | {"bias": ones(8)} | norm,
-        "norm_backward": outputs(dx=heads, dweight=[8], dbias=[8]) | {"dout": ones(heads), "add": False} | norm,
+        "norm_backward": outputs(dx=heads, dweight=[8], dbias=[8]) | {"dout": ones(heads)} | norm,
         "rotary_angles": outputs(cos=rows, sin=rows) | {"positions": targets, "frequencies": ones(5), "factor": 1.0},
         "rotate": outputs(out=heads) | {"x": ones(heads), "cos": ones(6, 4), "sin": ones(6, 4), "back": False},
         "activate": outputs(out=rows) | activation,

@@ -98,9 +98,7 @@ def test_a_sampled_token_has_the_scores_that_training_gives_it(seed):
 
 ROW_OPERATORS = {
     "norm": lambda out, x, y, w: ops.norm(out[:, None], x[:, None], w, w, 1e-5, 0.0, True),
-    "norm_backward": lambda out, x, y, w: ops.norm_backward(
-        out[:, None], NONE, NONE, y[:, None], x[:, None], w, 1e-5, 0.0, True, False
-    ),
+    "norm_backward": lambda out, x, y, w: ops.norm_backward(out[:, None], NONE, NONE, y[:, None], x[:, None], w, 1e-5, 0.0, True),
     "rotate": lambda out, x, y, w: ops.rotate(out[:, None], x[:, None], y, x, False),
     "activate": lambda out, x, y, w: ops.activate(out, x, y, 0),
     "activate_backward": lambda out, x, y, w: ops.activate_backward(out, torch.empty_like(out), y, x, y, 1),

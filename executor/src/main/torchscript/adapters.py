@@ -60,40 +60,6 @@ def replace_whole(weights: Tensor, adapter: Tensor, wholes: Tensor, to: torch.dt
         w.copy_(own.to(to))
 
 
-def whole_gradients(dadapter: Tensor, wholes: Tensor, weights: int) -> List[Tensor]:
-    """Where the gradients of a model's weights are added, and lastly that of its LM head; empty for frozen ones.
-
-    wholes [n, 4]: for each tensor that the adapter trains whole, its index in that list, and where it lies in the adapter.
-    """
-    found = [torch.empty([0])] * (weights + 1)
-    indices: List[int] = wholes[:, 0].tolist()
-    for index, view in zip(indices, cut(dadapter, wholes[:, 1:])):
-        found[index] = view
-    return found
-
-
-def no_adapters(layers: int) -> List[List[LowRank]]:
-    """An empty list for each matrix of the layers, of which each has four: qkv, output, gate_up, down."""
-    found: List[List[LowRank]] = []
-    for _ in range(4 * layers):
-        own: List[LowRank] = []
-        found.append(own)
-    return found
-
-
-def by_matrix(dadapter: Tensor, cuts: Tensor, rows: Tensor, scale: float, layers: int) -> List[List[LowRank]]:
-    """What is added to each matrix of the layers, in the order of no_adapters().
-
-    rows [n, 2]: the number of the matrix that cuts [n, 9] are of, and the row at which it begins.
-    """
-    found = no_adapters(layers)
-    das, dbs = cut(dadapter, cuts[:, 3:6]), cut(dadapter, cuts[:, 6:])
-    places: List[List[int]] = rows.tolist()
-    for i in range(len(places)):
-        found[places[i][0]].append(LowRank(places[i][1], das[i], dbs[i], scale))
-    return found
-
-
 def low_rank_backward(x: Tensor, dy: Tensor, factors: Factors, adapters: List[LowRank]) -> Tensor:
     """For y = x (W + scale B A)ᵀ: adds dL/dA = scale (dy B)ᵀ x and dL/dB = scale dyᵀ (x Aᵀ), and returns scale dy B.
 

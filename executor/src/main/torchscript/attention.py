@@ -14,7 +14,6 @@ import torch.nn.functional as F
 from torch import Tensor
 
 from layers import repeat_heads, soft_cap
-from model import Config
 from query_blocks import QueryBlocks, query_blocks
 from attention_sinks import Sinks, softmax_with
 
@@ -57,11 +56,6 @@ def unpack_runs(table: Tensor) -> Runs:
     slots: List[int] = table[0].tolist()
     keys: List[int] = table[1].tolist()
     return Runs(slots, keys)
-
-
-def layer_attention(config: Config, layer: int) -> Attention:
-    """The attention of a layer of a Llama-like decoder."""
-    return Attention(config.heads, config.kv_heads, config.attention_scale, config.windows[layer], 0.0, None)
 
 
 def needs_eager(how: Attention) -> bool:
@@ -170,15 +164,6 @@ def cache_mask(positions: Tensor, used: int, window: int, cache: Tensor) -> Tens
     # An idle slot's window may be past the keys in use, and an empty softmax would write NaN to its cache.
     queries = positions.clamp(max=used - 1) if window > 0 else positions
     return position_mask(queries.view(-1, 1, 1), torch.arange(used, device=cache.device), window, cache)
-
-
-def cache_masks(positions: Tensor, used: int, windows: List[int], cache: Tensor) -> Dict[int, Tensor]:
-    """cache_mask() for each distinct window."""
-    masks: Dict[int, Tensor] = {}
-    for window in windows:
-        if window not in masks:
-            masks[window] = cache_mask(positions, used, window, cache)
-    return masks
 
 
 def cache_attention(q: Tensor, k: Tensor, v: Tensor, mask: Tensor, how: Attention) -> Tensor:

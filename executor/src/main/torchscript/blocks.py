@@ -10,7 +10,7 @@ from attention import Attention, PackedBatch
 from attention import attend as attend_packed
 from attention_sinks import Sinks
 from batch import Batch, packed_rows
-from cached import attend_cached
+from cached import Cache, attend_cached
 from cpu_kernels import kernel_activate, kernel_norm
 from gates import activation
 from image_attention import attend_cached_images, has_image_attention, image_attention, with_images_replaced
@@ -18,6 +18,7 @@ from layers import norm_rows, rotate
 from norms import recorded_rms, shifted
 from packed_attention import has_packed_attention, packed_attention, packed_type
 from products import as_matrix, with_contiguous_rows
+from results import recalled, remembered
 from tape import Net, dense, has, interrupt, layer_setting, param, setting
 
 
@@ -33,7 +34,7 @@ def layer_norm(x: Tensor, net: Net, module: str) -> Tensor:
     """LayerNorm (arXiv:1607.06450) over the last axis, with its bias if it has one."""
     name, eps = module + ".weight", setting(net, "eps")
     if net.operands.kernels and has_one_row(net, module):
-        out, rows = x.new_empty(x.size()), with_contiguous_rows(norm_rows(x.detach()))
+        out, rows = x.new_empty(x.size()), norm_rows(x.detach())
         kernel_norm(norm_rows(out), rows, net.weights[name], net.weights.get(module + ".bias"), eps, 0.0, True)
         return interrupt(net, "layer_norm", name, x, out, 0.0)
     bias = param(net, module + ".bias") if has(net, module + ".bias") else None
@@ -91,12 +92,13 @@ def stored_sinks(net: Net, name: str, gradient: Optional[Tensor] = None) -> Opti
 
 
 def attention_of(net: Net, i: int, sinks: Optional[Sinks] = None) -> Attention:
+    settings = net.settings
     return Attention(
-        int(layer_setting(net, "attention.heads", i)),
-        int(layer_setting(net, "attention.kv_heads", i)),
-        layer_setting(net, "attention.scale", i),
-        int(layer_setting(net, "attention.window", i)),
-        layer_setting(net, "attention.cap", i),
+        int(settings["layer.attention.heads"][i]),
+        int(settings["layer.attention.kv_heads"][i]),
+        settings["layer.attention.scale"][i],
+        int(settings["layer.attention.window"][i]),
+        settings["layer.attention.cap"][i],
         sinks,
     )
 
@@ -106,28 +108,28 @@ def attend(q: Tensor, k: Tensor, v: Tensor, net: Net, i: int, batch: Batch, sink
 
     sinks: the full name of what Block.Builder.sinks declared, if anything.
     """
-    return attend_joined(torch.cat([q, k, v], 1), net, i, batch, sinks, True)
+    cache = batch.cache
+    if cache is None:
+        return attend_joined(torch.cat([q, k, v], 1), net, i, batch, sinks, True)
+    how = attention_of(net, i, stored_sinks(net, sinks))
+    return attend_decoded(q.to(net.dtype), k.to(net.dtype), v.to(net.dtype), net, cache, how).float()
 
 
-def attention_dtype(qkv: Tensor, net: Net, i: int, batch: Batch) -> torch.dtype:
-    """The dtype in which the attention of layer i reads heads [T, n, D]."""
-    packed = batch.packed
-    return net.dtype if packed is None else packed_dtype(qkv, net, i, packed)
+def attend_decoded(q: Tensor, k: Tensor, v: Tensor, net: Net, cache: Cache, how: Attention) -> Tensor:
+    """attend() in decoding, in the dtype of the weights."""
+    out = attend_cached_images(q, k, v, net, cache, how) if has_image_attention(net) else attend_cached(q, k, v, cache, how)
+    return remembered(out, net.results)
 
 
 def packed_dtype(qkv: Tensor, net: Net, i: int, packed: PackedBatch) -> torch.dtype:
-    return packed_type(qkv.new_empty([0], dtype=net.dtype), qkv.size(2), packed, attention_of(net, i))
+    """The dtype in which the attention of layer i reads heads [T, n, D] in training and scoring."""
+    return packed_type(net.operands.extras["dtype"], qkv.size(2), packed, attention_of(net, i))
 
 
 def attend_joined(qkv: Tensor, net: Net, i: int, batch: Batch, sinks: str, wide: bool) -> Tensor:
-    """attend() of [T, Q + 2 K, D]. wide: see interrupt()."""
-    qkv, cache = qkv.to(attention_dtype(qkv, net, i, batch)), batch.cache
-    if cache is not None:
-        how = attention_of(net, i, stored_sinks(net, sinks))
-        q, k, v = qkv.split([how.heads, how.kv_heads, how.kv_heads], 1)
-        out = attend_cached_images(q, k, v, net, cache, how) if has_image_attention(net) else attend_cached(q, k, v, cache, how)
-        return out.float() if wide else out
+    """attend() of [T, Q + 2 K, D] in training and scoring. wide: see interrupt()."""
     packed = packed_rows(batch)
+    qkv = qkv.to(packed_dtype(qkv, net, i, packed))
     if has_packed_attention(packed):
         causal = attend_unpadded(qkv, net, i, packed, "causal", sinks, wide)
     else:
@@ -140,8 +142,13 @@ def attend_joined(qkv: Tensor, net: Net, i: int, batch: Batch, sinks: str, wide:
 
 def attend_unpadded(qkv: Tensor, net: Net, i: int, packed: PackedBatch, kind: str, sinks: str = "", wide: bool = True) -> Tensor:
     """Causal or bidirectional packed_attention() of layer i: [T, Q + 2 K, D] -> [T, Q D]. wide: see interrupt()."""
-    qkv = qkv.to(packed_dtype(qkv, net, i, packed))
-    out, log_sums = packed_attention(qkv.detach(), packed, attention_of(net, i, stored_sinks(net, sinks)), kind == "causal")
-    # Only FlashAttention's backward pass reads the result.
-    saved = [out.detach(), log_sums] if log_sums.numel() > 0 else None
-    return interrupt(net, kind, sinks, qkv, out, float(i), None, saved, wide)
+    qkv, how = qkv.to(packed_dtype(qkv, net, i, packed)), attention_of(net, i, stored_sinks(net, sinks))
+    # Only FlashAttention's backward pass reads the result and its log-sum-exp.
+    is_flash = qkv.dtype != torch.float32
+    out = recalled(net.results, how.heads * qkv.size(2))
+    log_sums = recalled(net.results) if is_flash else torch.empty([0])
+    if out is None or log_sums is None:
+        out, log_sums = packed_attention(qkv.detach(), packed, how, kind == "causal")
+        for y in [out, log_sums] if is_flash else [out]:
+            remembered(y, net.results)
+    return interrupt(net, kind, sinks, qkv, out, float(i), None, [out.detach(), log_sums] if is_flash else None, wide)

@@ -29,13 +29,10 @@ def or_empty(x: Optional[Tensor]) -> Tensor:
 def kernel_product(
     out: Tensor, x: Tensor, weight: Tensor, four_bit: Optional[FourBit], bias: Optional[Tensor], transposed: bool, add: bool
 ) -> None:
-    if four_bit is None:
-        scales = torch.empty([0])
-        levels = scales
-    else:
-        # The second codes of the first 16 bytes are 0 to 15.
-        scales, levels = four_bit.scales, four_bit.levels[:16, 1:]
-    torch.ops.waggle_cpu.product(out, x, weight, scales, levels, or_empty(bias), transposed, add)
+    none = torch.empty([0])
+    # The second codes of the first 16 bytes are 0 to 15.
+    scales, levels = (none, none) if four_bit is None else (four_bit.scales, four_bit.levels[:16, 1:])
+    torch.ops.waggle_cpu.product(out, x, weight, scales, levels, none if bias is None else bias, transposed, add)
 
 
 def kernel_attention(
@@ -69,9 +66,9 @@ def kernel_norm(
 
 def kernel_norm_backward(
     dx: Tensor, dweight: Optional[Tensor], dbias: Optional[Tensor], dout: Tensor, x: Tensor, weight: Tensor,
-    eps: float, offset: float, centered: bool, add: bool,
+    eps: float, offset: float, centered: bool,
 ) -> None:  # fmt: skip
-    torch.ops.waggle_cpu.norm_backward(dx, or_empty(dweight), or_empty(dbias), dout, x, weight, eps, offset, centered, add)
+    torch.ops.waggle_cpu.norm_backward(dx, or_empty(dweight), or_empty(dbias), dout, x, weight, eps, offset, centered)
 
 
 def kernel_rotary_angles(cos: Tensor, sin: Tensor, positions: Tensor, frequencies: Tensor, factor: float) -> None:

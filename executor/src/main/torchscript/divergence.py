@@ -47,7 +47,7 @@ def teacher_in(extras: Dict[str, Tensor]) -> Optional[Teacher]:
     if "teacher_states" in extras:
         h, numbers = extras["teacher_states"], extras["teacher_numbers"]
         matrix = head_matrix(without_copies({"dtype": h.new_empty([0])}), extras["teacher_head"])
-        teacher = Teacher(h, Head(matrix, float(numbers[0]), float(numbers[1])), float(extras["teacher_beta"][0]))
+        teacher = Teacher(h, Head(matrix, float(numbers[0]), float(numbers[1]), None), float(extras["teacher_beta"][0]))
     return teacher
 
 

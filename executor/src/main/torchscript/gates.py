@@ -6,7 +6,7 @@ from torch import Tensor
 
 from cpu_kernels import has_row_kernels, kernel_activate, kernel_activate_backward
 from products import with_contiguous_rows
-from tape import Net, Use, interrupt, setting
+from tape import Net, Use, interrupt
 
 
 def activation(x: Tensor, function: int) -> Tensor:
@@ -30,14 +30,14 @@ def write_activation_gradient(dx: Tensor, dy: Tensor, x: Tensor, function: int) 
 
 def gated(gate_up: Tensor, net: Net) -> Tensor:
     """[T, 2 I] -> [T, I], with the network's activation function. The result is not wide; see interrupt()."""
-    function = int(setting(net, "activation"))
-    gate, up = gate_up.detach().chunk(2, 1)
+    function, tape = int(net.settings["activation"][0]), net.tape
+    gate, up = (gate_up if tape is None else gate_up.detach()).chunk(2, 1)
     if has_row_kernels(gate):
         out = gate.new_empty(gate.size())
         kernel_activate(out, gate, up, function)
     else:
         out = activation(gate, function).mul_(up)
-    return interrupt(net, "gate", "", gate_up, out, float(function), wide=False)
+    return out if tape is None else interrupt(net, "gate", "", gate_up, out, float(function), wide=False)
 
 
 def gated_backward(use: Use, dy: Tensor) -> Tensor:

@@ -1,10 +1,10 @@
 """The language model head: log-probabilities and entropies of tokens, and their gradient by hand.
 
 Logits are the largest tensor of all, so they exist for a chunk of tokens at a time, and the backward pass computes them
-again. L is the loss, z the logits, p = softmax(z / temperature), and ent its entropy -sum(p log p).
+again, except for one that the CPU kernels keep. L is the loss, z the logits, p = softmax(z / temperature), and ent its entropy -sum(p log p).
 """
 
-from typing import List, NamedTuple, Tuple
+from typing import List, NamedTuple, Optional, Tuple
 
 import torch
 from torch import Tensor
@@ -12,7 +12,6 @@ from torch import Tensor
 from cpu_kernels import has_row_kernels, kernel_score, kernel_score_backward
 from layers import scaled, soft_cap, temporary_values
 from matrix import Matrix, input_gradient, multiply_parts, output_count, product
-from model import Decoder
 from products import add_matmul
 
 
@@ -22,11 +21,7 @@ class Head(NamedTuple):
     matrix: Matrix  # [V, H]; see head_matrix()
     scale: float
     cap: float  # 0 for none
-
-
-def lm_head(model: Decoder) -> Head:
-    """The head of a Llama-like decoder."""
-    return Head(model.head, model.config.logit_scale, 0.0)
+    kept: Optional[Tensor]  # on the CPU kernels: where head_forward() leaves its first chunk for head_backward()
 
 
 def head_logits(h: Tensor, head: Head) -> Tensor:
@@ -40,9 +35,11 @@ def head_forward(h: Tensor, head: Head, targets: Tensor, temperature: float, chu
     if head.matrix.kernels:
         buffer = chunk_buffer(h, head, chunk)
         rows = buffer.size(0)
-        for own_h, own_targets, own_scores in zip(h.split(rows), targets.split(rows), scores.split(rows, 1)):
-            products = multiply_parts(buffer[: own_h.size(0)], own_h, head.matrix.parts, None)
-            kernel_score(own_scores, products, own_targets, head.scale, head.cap, temperature)
+        hs, own_targets, own_scores = h.split(rows), targets.split(rows), scores.split(rows, 1)
+        # The first chunk comes last, so it stays in the buffer.
+        for i in range(len(hs) - 1, -1, -1):
+            products = multiply_parts(buffer[: hs[i].size(0)], hs[i], head.matrix.parts, None)
+            kernel_score(own_scores[i], products, own_targets[i], head.scale, head.cap, temperature)
         return scores
     rows = rows_at_once(head.matrix.weight.size(0), h)
     for own_h, own_targets, own_scores in zip(h.split(chunk), targets.split(chunk), scores.split(chunk, 1)):
@@ -95,7 +92,8 @@ def head_backward(
 
 def chunk_buffer(h: Tensor, head: Head, chunk: int) -> Tensor:
     """Room for the products [rows, V] of each chunk in turn. The CPU kernels are no faster with more than 384 rows."""
-    return h.new_empty([max(1, min([h.size(0), chunk, 384])), output_count(head.matrix.parts)])
+    size, kept = [max(1, min([h.size(0), chunk, 384])), output_count(head.matrix.parts)], head.kept
+    return h.new_empty(size) if kept is None else kept.resize_(size)
 
 
 def kernel_head_backward(
@@ -103,14 +101,19 @@ def kernel_head_backward(
 ) -> Tensor:
     """head_backward() with the CPU kernels."""
     buffer = chunk_buffer(h, head, chunk)
-    rows, dh = buffer.size(0), torch.empty_like(h)
+    rows, dh, is_computed = buffer.size(0), torch.empty_like(h), head.kept is not None
     for own_h, own_dh, own_targets, own_scores, own_dscores in zip(
         h.split(rows), dh.split(rows), targets.split(rows), scores.split(rows, 1), dscores.split(rows, 1)
     ):
-        products = multiply_parts(buffer[: own_h.size(0)], own_h, head.matrix.parts, None)
+        products = buffer[: own_h.size(0)]
+        if not is_computed:
+            multiply_parts(products, own_h, head.matrix.parts, None)
+        is_computed = False
         kernel_score_backward(products, own_dscores, own_scores, products, own_targets, head.scale, head.cap, temperature)
         own_dh.copy_(input_gradient(products, head.matrix))
         add_outer(dw, products, own_h)
+    # The caller may hold the tensor until the layers are done too.
+    buffer.set_()
     return dh
 
 

@@ -28,12 +28,14 @@ from tape import (
     Net,
     Trained,
     Use,
-    add_weight_gradient,
+    add_product_gradient,
     followed_uses,
     interrupts,
     is_product,
     module_matrix,
+    product_dtype,
     pull_back_uses,
+    saved_by,
     setting,
     sibling,
 )
@@ -56,8 +58,13 @@ def stage_backward(graph: Graph, net: Net, batch: Batch, dout: Tensor, trained: 
         if dy is not None and last.kind == "shared":
             add_shared_gradient(last, dy, batch)
         elif dy is not None:
-            outs.append(last.x)
-            douts.append(interruption_backward(last, dy, net, batch, trained))
+            dlast, previous = interruption_backward(last, dy, net, batch, trained), len(found) - 1
+            if last.x is inputs[previous]:
+                # Autograd has nothing to follow between the two.
+                found[previous] = optional_sum(found[previous], dlast.type_as(last.x))
+            else:
+                outs.append(last.x)
+                douts.append(dlast)
         if len(outs) > 0 and not (len(pending) > 0 and are_independent(pending[-1], last)):
             for i, more in enumerate(pull_back_uses(followed, inputs[: len(found)], outs, douts, trained, len(pending) > 0)):
                 found[i] = optional_sum(found[i], more)
@@ -83,7 +90,7 @@ def interruption_backward(use: Use, dy: Tensor, net: Net, batch: Batch, trained:
     assert torch.ops.aten._version(use.x) == use.version, "the input of " + use.kind + " " + use.name + " was changed in place"
     x = use.x.detach()
     if is_product(use.kind):
-        return product_backward(use, as_matrix(dy).type_as(x), net, trained).view(x.size())
+        return product_backward(use, dy, net, trained).view(x.size())
     if use.kind == "rms":
         return rms_backward(use, dy, net, trained)
     if use.kind == "gate":
@@ -100,12 +107,6 @@ def interruption_backward(use: Use, dy: Tensor, net: Net, batch: Batch, trained:
     return dy if use.kind == "branch" else kernel_backward(use, dy, net, trained)
 
 
-def saved_by(use: Use) -> List[Tensor]:
-    saved = use.saved
-    none: List[Tensor] = []
-    return saved if saved is not None else none
-
-
 def attention_result(use: Use) -> Optional[Tuple[Tensor, Tensor]]:
     saved = saved_by(use)
     return (saved[0], saved[1]) if len(saved) > 0 else None
@@ -119,22 +120,23 @@ def kernel_backward(use: Use, dy: Tensor, net: Net, trained: Trained) -> Tensor:
         rows, drows = [with_contiguous_rows(as_matrix(t)) for t in [x, dy]]
         kernel_activate_backward(as_matrix(dx), None, drows, rows, None, int(use.number))
         return dx
-    rows, drows = [with_contiguous_rows(norm_rows(t)) for t in [x, dy]]
+    rows, drows = norm_rows(x), norm_rows(dy)
     dweight, dbias = trained.gradients.get(use.name), trained.gradients.get(sibling(use, "bias"))
-    kernel_norm_backward(norm_rows(dx), dweight, dbias, drows, rows, net.weights[use.name], setting(net, "eps"), 0.0, True, False)
+    kernel_norm_backward(norm_rows(dx), dweight, dbias, drows, rows, net.weights[use.name], setting(net, "eps"), 0.0, True)
     return dx
 
 
 def product_backward(use: Use, dy: Tensor, net: Net, trained: Trained) -> Tensor:
-    """Returns dy W + (dy B) A for dy [R, N], in the dtype of the product's input."""
-    module, expanded = use.name[: -len(".weight")], saved_by(use)
+    """Returns dy W + (dy B) A [R, M]. It multiplies in the dtype of the weights, even if the forward pass was more precise."""
+    module, expanded, dtype = use.name[: -len(".weight")], saved_by(use), product_dtype(net, use.name)
+    x, dy = as_matrix(use.x.detach()).to(dtype), as_matrix(dy).to(dtype)
     w = module_matrix(net, module, use.kind)
     dx, lora = dy @ expanded[0] if len(expanded) > 0 else input_gradient(dy, w), w.lora
     if use.name in trained.gradients:
-        add_weight_gradient(use, dy, trained.gradients)
+        add_product_gradient(use, x, dy, trained.gradients)
     if lora is not None:
         factors = Factors(lora.a, lora.b, use.dropout)
-        dlow = low_rank_backward(as_matrix(use.x.detach()), dy, factors, adapters_of(module, net, trained))
+        dlow = low_rank_backward(x, dy, factors, adapters_of(module, net, trained))
         add_input_gradient(dx, dlow, factors)
     return dx
 
@@ -142,9 +144,10 @@ def product_backward(use: Use, dy: Tensor, net: Net, trained: Trained) -> Tensor
 def adapters_of(module: str, net: Net, trained: Trained) -> List[LowRank]:
     """Where the gradients of a module's adapter are added, or those of the adapters of joined modules, PARENT.A+B."""
     parent, dot, names = module.rpartition(".")
-    gradients, first = trained.gradients, 0
+    gradients, first, sizes = trained.gradients, 0, net.settings.get("rows." + module, [0.0])
     found: List[LowRank] = []
-    for name, rows in zip(names.split("+"), net.settings.get("rows." + module, [0.0])):  # noqa: B905
+    # A checkpoint may store the joined matrix as one, which then has one adapter.
+    for name, rows in zip(names.split("+") if len(sizes) > 1 else [names], sizes):  # noqa: B905
         own = parent + dot + name
         if own + ".lora_A.weight" in gradients:
             found.append(LowRank(first, gradients[own + ".lora_A.weight"], gradients[own + ".lora_B.weight"], trained.scale))

@@ -1,14 +1,11 @@
-"""The pieces of a layer that training and decoding share."""
+"""Arithmetic of layers that needs no weights: normalizing, scaling and rotating."""
 
 from typing import Tuple
 
 import torch
-import torch.nn.functional as F
 from torch import Tensor
 
-from cpu_kernels import has_kernels, has_row_kernels, kernel_activate, kernel_norm, kernel_rotary_angles, kernel_rotate
-from matrix import product
-from model import Config, Layer
+from cpu_kernels import has_kernels, has_row_kernels, kernel_rotary_angles, kernel_rotate
 
 
 def temporary_values() -> int:
@@ -29,24 +26,10 @@ def normalized(x: Tensor, eps: float) -> Tuple[Tensor, Tensor]:
     return y * scale, scale
 
 
-def rms_norm(x: Tensor, weight: Tensor, eps: float) -> Tensor:
-    """RMSNorm (arXiv:1910.07467), rounded once, to the type of the weight."""
-    if has_kernels(x):
-        out = weight.new_empty(x.size())
-        kernel_norm(norm_rows(out), norm_rows(x), weight, None, eps, 0.0, False)
-        return out
-    y, _ = normalized(x, eps)
-    return y.mul_(weight) if y.dtype == weight.dtype else weighted(y, weight)
-
-
 def norm_rows(x: Tensor) -> Tensor:
-    """[..., N] as the three axes that the kernels' norms take: a view of x if that is contiguous, or has three."""
-    return x if x.dim() == 3 else x.reshape(-1, 1, x.size(-1))
-
-
-def weighted(y: Tensor, weight: Tensor) -> Tensor:
-    """y weight, computed in float32 and written in the type of the weight."""
-    return torch.mul(y, weight, out=torch.empty_like(y, dtype=weight.dtype))
+    """[..., N] as the three axes that the kernels' norms take, with contiguous rows: a view, if x is contiguous."""
+    rows = x if x.dim() == 3 else x.reshape(-1, 1, x.size(-1))
+    return rows if rows.stride(2) == 1 else rows.contiguous()
 
 
 def scaled(x: Tensor, factor: float) -> Tensor:
@@ -90,52 +73,18 @@ def rotate(x: Tensor, cos: Tensor, sin: Tensor) -> Tensor:
     return torch.cat([rotated, x[..., size:]], -1) if partial else rotated
 
 
-def rotate_back_into(out: Tensor, x: Tensor, cos: Tensor, sin: Tensor, rotates: bool) -> None:
-    """Writes rotate(x, cos, -sin) to out [T, heads, D], which may be x or of another type; or x itself in a layer that
-    does not rotate.
-
-    Unlike rotate(), it copies nothing, and autograd cannot follow it.
-    """
-    if rotates and has_row_kernels(x) and has_kernels(out):
-        kernel_rotate(out, x, cos.squeeze(1), sin.squeeze(1), True)
+def write_rotation(out: Tensor, x: Tensor, cos: Tensor, sin: Tensor, back: bool) -> None:
+    """Writes rotate() of x [T, heads, D], or the rotation back, to another tensor of any dtype. Autograd cannot follow it."""
+    if has_row_kernels(x) and has_kernels(out):
+        kernel_rotate(out, x, cos.squeeze(1), sin.squeeze(1), back)
         return
-    size = cos.size(-1) if rotates else 0
+    size = cos.size(-1)
     if size < x.size(-1):
-        out.copy_(x)
-    if size > 0:
-        y = x[..., :size]
-        crossed, halves, targets = (y * sin).chunk(2, -1), y.chunk(2, -1), out[..., :size].chunk(2, -1)
-        for half in range(2):
-            torch.addcmul(crossed[1 - half], halves[half], cos[..., : size // 2], out=targets[half])
-
-
-def head_norms(qk: Tensor, w: Layer, config: Config) -> Tensor:
-    """Queries and keys [..., Q + K, D], each head normalised where the model does so (Qwen3), and then in float32."""
-    q_norm, k_norm = w.q_norm, w.k_norm
-    if q_norm is None or k_norm is None:
-        return qk
-    if has_kernels(qk):
-        q, k = qk.split([config.heads, config.kv_heads], -2)
-        return torch.cat([rms_norm(q, q_norm.float(), config.eps), rms_norm(k, k_norm.float(), config.eps)], -2)
-    y, _ = normalized(qk, config.eps)
-    q, k = y.split([config.heads, config.kv_heads], -2)
-    q.mul_(q_norm)
-    k.mul_(k_norm)
-    return y
-
-
-def swiglu(gate_up: Tensor) -> Tensor:
-    """silu(gate) up (arXiv:2002.05202): [..., 2 I] -> [..., I]."""
-    gate, up = gate_up.chunk(2, -1)
-    if not has_row_kernels(gate_up):
-        return F.silu(gate).mul_(up)
-    out = gate.new_empty(gate.size())
-    kernel_activate(out.flatten(0, -2), gate.flatten(0, -2), up.flatten(0, -2), 0)
-    return out
-
-
-def feed_forward(x: Tensor, w: Layer) -> Tensor:
-    return product(swiglu(product(x, w.gate_up, w.gate_up_bias)), w.down, w.down_bias)
+        out[..., size:].copy_(x[..., size:])
+    y = x[..., :size]
+    straight, halves, sines, targets = (y * cos).chunk(2, -1), y.chunk(2, -1), sin.chunk(2, -1), out[..., :size].chunk(2, -1)
+    for half in range(2):
+        torch.addcmul(straight[half], halves[1 - half], sines[half], value=-1 if back else 1, out=targets[half])
 
 
 def repeat_heads(x: Tensor, times: int) -> Tensor:

@@ -9,7 +9,7 @@ from torch import Tensor
 from cpu_kernels import has_kernels, kernel_product
 from dropout import Dropout, masked, rescaled
 from onednn import reordered, reordered_linear, reordered_linear_add
-from products import add_matmul, as_matrix, matmul, with_contiguous_axis
+from products import as_matrix, with_contiguous_axis
 from stored import Stored, block_rows, expand_into, read_rows, stored, upload
 
 
@@ -37,15 +37,8 @@ def plain(weight: Tensor) -> Matrix:
     return Matrix(weight, parts, None, False, False, False, None)
 
 
-def uploaded(w: Matrix) -> Matrix:
-    """Moves an offloaded matrix to the device, so that several products share one transfer."""
-    parts = [upload(part, w.weight) for part in w.parts]
-    return Matrix(w.weight, parts, w.lora, w.late_bias, w.blockwise, w.kernels, w.scratch)
-
-
 def as_float32(w: Matrix) -> Matrix:
-    if w.weight.dtype == torch.float32:
-        return w
+    """A bfloat16 matrix for products in float32."""
     lora = w.lora
     if lora is not None:
         lora = Factors(lora.a.float(), lora.b.float(), lora.dropout)
@@ -58,6 +51,11 @@ def output_count(parts: List[Stored]) -> int:
     for part in parts:
         count += part.rows
     return count
+
+
+def outputs(w: Matrix) -> int:
+    """N, however W is held."""
+    return output_count(w.parts) if len(w.parts) > 0 else w.weight.size(0)
 
 
 def expanded(w: Matrix) -> Tensor:
@@ -109,11 +107,14 @@ def multiply_parts(out: Tensor, x: Tensor, parts: List[Stored], bias: Optional[T
 
 def kernel_linear(x: Tensor, w: Matrix, bias: Optional[Tensor]) -> Tensor:
     """product() with the CPU kernels. The result is no view, since autograd may record changes to it."""
-    out = x.new_empty(list(x.size()[:-1]) + [output_count(w.parts)])
-    rows, y, lora = with_contiguous_axis(as_matrix(x)), as_matrix(out), w.lora
+    first, lora, is_matrix = w.parts[0], w.lora, x.dim() == 2
+    out = x.new_empty(list(x.size()[:-1]) + [first.rows if len(w.parts) == 1 else output_count(w.parts)])
+    rows, y = (x, out) if is_matrix and x.stride(1) == 1 else (with_contiguous_axis(as_matrix(x)), as_matrix(out))
     multiply_parts(y, rows, w.parts, bias)
     if lora is not None:
-        add_matmul(y, rescaled(matmul(masked(rows, lora.dropout), lora.a.t()), lora.dropout), lora.b.t())
+        low, dropout = rows.new_empty([rows.size(0), lora.a.size(0)]), lora.dropout
+        kernel_product(low, rows if dropout is None else masked(rows, dropout), lora.a.t(), None, None, False, False)
+        kernel_product(y, low if dropout is None else rescaled(low, dropout), lora.b.t(), None, None, False, True)
     return out
 
 

@@ -1,11 +1,14 @@
-"""What NetworkPolicy calls: the counterpart of api.py that is compiled once for each architecture.
+"""What NetworkPolicy calls. Unlike api.py, it is compiled once for each architecture.
 
-A model comes as its weights by name, and the settings and RoPE frequencies of NetworkSettings. The weight lm_head.weight
-is the LM head even if that is tied. api.py describes the other arguments.
+A model comes as its weights by name, their extras (operands.py), and the settings and RoPE frequencies of NetworkSettings. The
+weight lm_head.weight is the LM head even if that is tied. Decoding takes what decoding_model() returns.
+
+Shapes in all files: T tokens, H hidden size, I intermediate size, V vocabulary, Q query heads, K key/value heads, D head size.
 """
 
 from typing import Dict, List
 
+import torch
 from torch import Tensor
 
 from attention import unpack, unpack_runs
@@ -15,29 +18,29 @@ from head import gradient_norms, head_logits
 from matrix import Matrix
 from network_decoding import append_tokens, feed_tokens, next_tokens, prefill_prompts, token_matrices
 from network_heads import lm_head, scored_rows, scores_backward, scores_forward, write_outputs
-from operands import Operands, for_decoding, with_scratch
+from operands import assemble, for_decoding, with_extras, with_scratch
 from recording import begin_recording, end_recording
 from sampling import Sampling
 from scoring import scored
 from spans import unpack_spans
-from stages import infer, stages_backward, stages_forward
-from tape import Net, Trained, network, with_operands
+from stages import infer, language_net, stages_backward, stages_forward
+from tape import Net, Trained, with_operands
 
 
 def score(
-    plan: Tensor,
-    sizes: Tensor,
-    selected: Tensor,
+    plan: Tensor,  # see PackedTokens
+    sizes: Tensor,  # see PackedTokens
+    selected: Tensor,  # [2, N]: tokens that predict, ids that they are to predict
     types: Tensor,  # [T]: token type ids
     weights: Dict[str, Tensor],
     extras: Dict[str, Tensor],
     settings: Dict[str, Tensor],
     frequencies: Tensor,
     reals: Tensor,  # [2]: temperature, LoRA scale
-    out: Tensor,
+    out: Tensor,  # [3 + n, N]: gets the scores of heads_forward(); see write_scores()
 ) -> None:
-    """Writes the scores of forward_pass() to out."""
-    net = with_operands(network(weights, settings), with_scratch(extras))
+    """forward_pass() for its scores alone."""
+    net = language_net(weights, settings, with_scratch(extras))
     chosen = scored(selected, float(reals[0]), extras)
     batch = packed_batch(net, frequencies, unpack(plan, sizes, frequencies), types)
     final = infer(net, batch)
@@ -56,7 +59,7 @@ def teach(
     reals: Tensor,
 ) -> List[Tensor]:
     """The forward pass of a teacher, which stops before the LM head; see teacher_tensors()."""
-    net = with_operands(network(weights, settings), with_scratch(extras))
+    net = language_net(weights, settings, with_scratch(extras))
     final = infer(net, packed_batch(net, frequencies, unpack(plan, sizes, frequencies), types))
     return teacher_tensors(scored_rows(final, net, scored(selected, float(reals[0]), extras)), lm_head(net))
 
@@ -71,11 +74,11 @@ def head_gradient_norms(
     settings: Dict[str, Tensor],
     frequencies: Tensor,
     reals: Tensor,
-    lengths: Tensor,
-    out: Tensor,
+    lengths: Tensor,  # [S]: scored tokens of each sequence
+    out: Tensor,  # [S]
 ) -> None:
     """Writes the norm of each sequence's gradient with respect to the LM head to out."""
-    net = with_operands(network(weights, settings), with_scratch(extras))
+    net = language_net(weights, settings, with_scratch(extras))
     chosen = scored(selected, float(reals[0]), extras)
     batch = packed_batch(net, frequencies, unpack(plan, sizes, frequencies), types)
     final = infer(net, batch)
@@ -96,13 +99,14 @@ def forward_pass(
     out: Tensor,
 ) -> List[Tensor]:
     """Writes the scores to out, and returns what backward_pass() takes as saved."""
-    net = with_operands(network(weights, settings), with_scratch(extras))
+    net = language_net(weights, settings, with_scratch(extras))
     chosen = scored(selected, float(reals[0]), extras)
     batch = packed_batch(net, frequencies, unpack(plan, sizes, frequencies), types)
     final, saved = stages_forward(net, batch)
+    net.operands.extras["logits"] = torch.empty([0])
     scores = scores_forward(final, net, chosen)
     write_outputs(out, scores, final, net, chosen)
-    saved.extend([final, scores])
+    saved.extend([final, scores, net.operands.extras["logits"]])
     return saved
 
 
@@ -112,40 +116,46 @@ def backward_pass(
     sizes: Tensor,
     selected: Tensor,
     types: Tensor,
-    dscores: Tensor,
+    dscores: Tensor,  # [3 + n, N]: derivatives of the loss by the scores
     weights: Dict[str, Tensor],
     extras: Dict[str, Tensor],
-    trained: Dict[str, Tensor],
     gradients: Dict[str, Tensor],
     settings: Dict[str, Tensor],
     frequencies: Tensor,
     reals: Tensor,
 ) -> Tensor:
     """Adds to the gradients of the trained tensors: all weights, or an adapter with any value head."""
-    net = with_operands(network(weights, settings), with_scratch(extras))
+    net = language_net(weights, settings, with_scratch(extras))
     chosen = scored(selected, float(reals[0]), extras)
     batch = packed_batch(net, frequencies, unpack(plan, sizes, frequencies), types)
+    net.operands.extras["logits"] = saved.pop()
     scores, final = saved.pop(), saved.pop()
     dfinal = scores_backward(final, net, chosen, scores, dscores, gradients)
-    stages_backward(net, batch, saved, dfinal, Trained(gradients, trained, float(reals[1])))
+    no_weights: Dict[str, Tensor] = {}
+    stages_backward(net, batch, saved, dfinal, Trained(gradients, no_weights, float(reals[1])))
     return dscores
 
 
-# ---- decoding: NetworkDecoding
+# ---- decoding: DecodingCalls
 
 
 def decoding_model(
     weights: Dict[str, Tensor], extras: Dict[str, Tensor], settings: Dict[str, Tensor], copies: Dict[str, Matrix]
 ) -> Net:
     """What the functions below take as net."""
-    return with_operands(network(weights, settings), for_decoding(extras, copies))
+    operands = for_decoding(extras, copies)
+    assemble(operands, weights)
+    return language_net(weights, settings, operands)
 
 
 def seeing_model(net: Net, images: Dict[str, Tensor]) -> Net:
     """decoding_model() for one call, with the extras that image_rows.py lists."""
-    extras = net.operands.extras.copy()
-    extras.update(images)
-    return with_operands(net, Operands(extras, net.operands.copies, net.operands.kernels, None, False))
+    return with_operands(net, with_extras(net.operands, images))
+
+
+def keeping_model(net: Net, activations: Tensor, first: int, count: int) -> Net:
+    """decoding_model() for one call that feeds count tokens, and keeps their activations from row first on; see reuse.py."""
+    return with_operands(net, with_extras(net.operands, {"keeps": activations.narrow(0, first, count)}))
 
 
 def matrices(net: Net, frequencies: Tensor) -> List[Matrix]:
@@ -154,19 +164,19 @@ def matrices(net: Net, frequencies: Tensor) -> List[Matrix]:
 
 
 def prefill(ids: Tensor, lengths: Tensor, pooled: bool, net: Net, frequencies: Tensor) -> List[Tensor]:
-    """Returns the prompts' cache; see slots.py."""
+    """Returns the cache (slots.py) of prompts [B, L] that are padded on the right, and have lengths [B]."""
     return prefill_prompts(ids, lengths, pooled, net, frequencies)
 
 
 def append(
-    cache: List[Tensor],
-    tokens: Tensor,
-    spans: Tensor,
-    tables: Dict[str, Tensor],
+    cache: List[Tensor],  # a session's; must have room for the tokens
+    tokens: Tensor,  # [2, T]: ids and positions, packed
+    spans: Tensor,  # [n, 4]: see Span; tokens outside them are padding
+    tables: Dict[str, Tensor],  # see slots.py
     net: Net,
     frequencies: Tensor,
 ) -> None:
-    """Adds tokens to slots, and replaces their last hidden states."""
+    """Prefills at an offset: adds tokens to slots, and replaces their last hidden states. No other slot changes."""
     append_tokens(tokens, unpack_spans(spans), tables, cache, net, frequencies)
 
 
@@ -174,19 +184,23 @@ def step(
     cache: List[Tensor],
     net: Net,
     frequencies: Tensor,
-    used: int,  # 0 to sample without feeding
-    runs: Tensor,
+    used: int,  # no position from there on is read; unless it is 0, the slots whose keep is 0 are fed first
+    runs: Tensor,  # [2, n]: see Runs; only a cache that grows needs them
     tables: Dict[str, Tensor],
-    ends: Tensor,
+    ends: Tensor,  # see Sampling, as the next four
     filters: Tensor,
     temperature: float,
     greedy: bool,
     filtered: bool,
-    feed: Tensor,
-    out: Tensor,
+    feed: Tensor,  # [5, R] for the first R slots: token, position, keep, too short, uniform
+    out: Tensor,  # [4, R]: gets the tokens drawn, and what sample() says of them
 ) -> int:
-    """Feeds and samples a token for each slot, or records that."""
+    """Feeds and draws a token for each slot.
+
+    If feed, out and the tables are on the GPU, it only records the step, and returns the number for replay_step() of api.py.
+    """
     recording = begin_recording(out) if out.is_cuda else -1
+    # float32 has all tokens and positions exactly.
     fed = feed.to(device=frequencies.device, non_blocking=True)
     how = Sampling(ends, filters, temperature, greedy, filtered)
     out.copy_(next_tokens(fed, cache, used, unpack_runs(runs), tables, net, frequencies, how))

@@ -15,7 +15,7 @@ from network_heads import lm_head
 from sampling import Sampling, sample_next
 from spans import Span, store_last
 from stages import infer
-from tape import Net, Use, is_product, module_matrix, with_tape
+from tape import Net, Use, has_standard_layers, is_product, module_matrix, with_tape
 
 
 def prefill_prompts(ids: Tensor, lengths: Tensor, pooled: bool, net: Net, frequencies: Tensor) -> List[Tensor]:
@@ -27,8 +27,9 @@ def prefill_prompts(ids: Tensor, lengths: Tensor, pooled: bool, net: Net, freque
     valid = torch.arange(L) < lengths.unsqueeze(1)
     to_rows = valid.flatten().cumsum(0) - 1
     from_rows = valid.flatten().nonzero().squeeze(1)
-    # Copies of the first token fill up to a multiple of 16: vectorized kernels round a remainder differently.
-    from_rows = torch.constant_pad_nd(from_rows, [0, -from_rows.size(0) % 16], 0)
+    if not (pooled and has_standard_layers(net)):
+        # Copies of the first token fill up to a multiple of 16: libtorch's vectorized kernels round a remainder differently.
+        from_rows = torch.constant_pad_nd(from_rows, [0, -from_rows.size(0) % 16], 0)
     ids, valid, to_rows, from_rows = [
         x.to(device=frequencies.device, non_blocking=True) for x in [ids, valid, to_rows, from_rows]
     ]
@@ -41,7 +42,7 @@ def prefill_prompts(ids: Tensor, lengths: Tensor, pooled: bool, net: Net, freque
 def append_tokens(
     tokens: Tensor, spans: List[Span], tables: Dict[str, Tensor], entries: List[Tensor], net: Net, frequencies: Tensor
 ) -> None:
-    """Feeds packed tokens to slots, as append() of api.py does."""
+    """Feeds packed tokens to slots, as append() of network_api.py does."""
     ids, positions = tokens.to(device=frequencies.device, non_blocking=True).unbind(0)
     hidden = infer(net, cached_batch(net, frequencies, ids, positions, append_cache(entries[:-1], spans, positions, tables)))
     store_last(entries[-1], hidden, spans)
@@ -55,11 +56,18 @@ def feed_tokens(
     last = entries[-1][: feed.size(1)]
     if used > 0:
         advancing = keep == 0
+        # Where a row's bits depend on no other row, idle ones are left out.
+        rows = advancing.nonzero().squeeze(1) if "pool" in tables and has_standard_layers(net) else None
+        if rows is not None:
+            ids, positions, advancing = [own.index_select(0, rows) for own in [ids, positions, advancing]]
         cache = step_cache(entries[:-1], positions, advancing, used, runs, tables)
         # An idle slot may be full, and learned embeddings have no row for its next position.
         hidden = infer(net, cached_batch(net, frequencies, ids, positions * advancing, cache))
         assert len(cache.entries) == 0, "an architecture must use the same cache entries in every call"
-        last.copy_(torch.where(cache.valid, hidden.type_as(last), last))
+        if rows is None:
+            last.copy_(torch.where(cache.valid, hidden.type_as(last), last))
+        else:
+            last.index_copy_(0, rows, hidden)
     return last
 
 
@@ -73,7 +81,7 @@ def next_tokens(
     frequencies: Tensor,
     how: Sampling,
 ) -> Tensor:
-    """One step of the first R slots, from feed [5, R] to out [4, R] as in step() of api.py."""
+    """One step of the first R slots, from feed [5, R] to out [4, R] as in step() of network_api.py."""
     last = feed_tokens(feed, entries, used, runs, tables, net, frequencies)
     return sample_next(last, lm_head(net), feed[4], feed[3].long(), how)
 

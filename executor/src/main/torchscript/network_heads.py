@@ -13,7 +13,8 @@ from tape import Net, has, setting
 
 
 def lm_head(net: Net) -> Head:
-    return Head(head_matrix(net.operands, net.weights["lm_head.weight"]), setting(net, "logit_scale"), setting(net, "logit_cap"))
+    matrix, kept = head_matrix(net.operands, net.weights["lm_head.weight"]), net.operands.extras.get("logits")
+    return Head(matrix, setting(net, "logit_scale"), setting(net, "logit_cap"), kept)
 
 
 def decoder_heads(net: Net) -> Heads:
@@ -22,7 +23,7 @@ def decoder_heads(net: Net) -> Heads:
 
 def head_gradients(net: Net, gradients: Dict[str, Tensor]) -> Heads:
     """Where the gradients of decoder_heads() are added; empty for frozen weights."""
-    return with_value_head(Head(plain(gradients.get("lm_head.weight", torch.empty([0]))), 1.0, 0.0), net, gradients)
+    return with_value_head(Head(plain(gradients.get("lm_head.weight", torch.empty([0]))), 1.0, 0.0, None), net, gradients)
 
 
 def with_value_head(lm: Optional[Head], net: Net, tensors: Dict[str, Tensor]) -> Heads:

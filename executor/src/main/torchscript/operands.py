@@ -1,17 +1,18 @@
 """Assembles a Matrix from the tensors that Java passes beside a model's weights (PolicyTensors).
 
-A call with gradients can take only tensors, so they come in one dictionary, `extras`. NAME is a module on the general
-path, and an index among the weights on the tuned path.
+A call with gradients can take only tensors, so they come in one dictionary, `extras`. NAME is a module.
 
     dtype             empty, of the dtype and device to compute in
     levels            those of FourBit for each format, [formats, 256, 2]
     lora, offload     present for a LoRA policy and its base; present if checkpointed inputs move to the host
-    reused            with reused_rows: see Reused
+    keeps, reused*    see reuse.py
     head              the LM head, if an adapter trains it or the embeddings that it was tied to
     dropout           in a pass with dropout: see matrix_dropout(); with dropout_keys: those of the tokens [T]
     NAME.a, NAME.b    see Factors
     NAME.0, NAME.1    the values of a matrix's parts, if its weight is empty
     NAME.0.scales     of a 4-bit part, with NAME.0.size: its rows, its columns and its format's index
+    zero, rms_floor.* on a GPU: see add_constants() of norms.py
+    logits            in a forward and backward pass: see Head.kept
     teacher_*         in a pass that is compared with a teacher: see teacher_in()
     image_*           in a pass that images affect: see image_rows.py
 """
@@ -35,6 +36,7 @@ class Operands(NamedTuple):
     kernels: bool  # the model computes with the CPU kernels, and may then hold any weight in 16 bits
     row_keys: Optional[Tensor]  # in a pass with dropout: see Dropout.rows
     followed: bool  # autograd must follow every block, because nothing handles interruptions (tape.py)
+    assembled: Dict[str, Matrix]  # see assemble(); empty except in decoding
 
 
 def without_copies(extras: Dict[str, Tensor]) -> Operands:
@@ -42,13 +44,13 @@ def without_copies(extras: Dict[str, Tensor]) -> Operands:
     keys: Optional[Tensor] = None
     if "dropout_keys" in extras:
         keys = extras["dropout_keys"].int().to(device=extras["dtype"].device, non_blocking=True)
-    return Operands(extras, copies, has_kernels(extras["dtype"]), keys, False)
+    return Operands(extras, copies, has_kernels(extras["dtype"]), keys, False, copies.copy())
 
 
 def for_libtorch(extras: Dict[str, Tensor]) -> Operands:
     """Operands that never use the CPU kernels, so that autograd can follow all products."""
     copies: Dict[str, Matrix] = {}
-    return Operands(extras, copies, False, None, True)
+    return Operands(extras, copies, False, None, True, copies)
 
 
 def with_scratch(extras: Dict[str, Tensor]) -> Operands:
@@ -67,9 +69,11 @@ def no_operands() -> Operands:
     return for_libtorch(extras)
 
 
-def only_head(head: Tensor) -> Operands:
-    """no_operands(), with an LM head in place of that among the weights."""
-    return for_libtorch({"head": head})
+def with_extras(operands: Operands, more: Dict[str, Tensor]) -> Operands:
+    """The operands of a decoding model for one call, which has some extras of its own."""
+    extras = operands.extras.copy()
+    extras.update(more)
+    return Operands(extras, operands.copies, operands.kernels, None, False, operands.assembled)
 
 
 def for_decoding(extras: Dict[str, Tensor], copies: Dict[str, Matrix]) -> Operands:
@@ -87,7 +91,16 @@ def for_decoding(extras: Dict[str, Tensor], copies: Dict[str, Matrix]) -> Operan
         # The given copies are shared by all adapters of the base.
         copies = copies.copy()
         copies["lm_head"] = plain(reordered(extras["head"]))
-    return Operands(own, copies, False, None, False)
+    assembled: Dict[str, Matrix] = {}
+    return Operands(own, copies, False, None, False, assembled)
+
+
+def assemble(operands: Operands, weights: Dict[str, Tensor]) -> None:
+    """Finds the matrices for dense() once, rather than for each decoded token. Experts are too many, and rarely used."""
+    for name, weight in weights.items():
+        module = name[: -len(".weight")]
+        if name.endswith(".weight") and ".experts." not in name and (weight.dim() == 2 or module + ".0" in operands.extras):
+            operands.assembled[module] = matrix_of(operands, module, weight, False)
 
 
 def matrix_of(operands: Operands, name: str, weight: Tensor, transposed: bool) -> Matrix:

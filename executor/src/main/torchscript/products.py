@@ -46,15 +46,8 @@ def add_column_sums(total: Tensor, x: Tensor) -> None:
         total.add_(x.sum(0, dtype=torch.float32))
 
 
-def plus_scaled(x: Tensor, y: Tensor, factor: float) -> Tensor:
-    """x + factor y, which may overwrite y. libtorch's own sum rounds once on some CPUs, and twice on others."""
-    if not has_kernels(y):
-        return x.add(y, alpha=factor)
-    return (y if factor == 1.0 else y.mul_(factor)).add_(x)
-
-
 def add_scaled(total: Tensor, y: Tensor, factor: float) -> None:
-    """plus_scaled() in place."""
+    """Adds factor y, and may overwrite y. libtorch's own sum rounds once on some CPUs, and twice on others."""
     if has_kernels(y):
         total.add_(y.mul_(factor))
     else:

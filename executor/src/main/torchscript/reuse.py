@@ -1,54 +1,45 @@
 """Activations that generation keeps, so that training on its samples need not repeat the forward pass (decision 0054).
 
 They are one tensor [N, layers + 1, W], with a row for each token; RolloutActivations.java knows which. A layer's part of
-it is either its input alone, or all of row_widths(). The last part begins with the input of the final norm.
+a row is its input, followed by its Results if W has room for them. The last part begins with the input of finish().
+
+They come in the extras of operands.py:
+
+    keeps         [T, layers + 1, W]: the rows that a decoding call writes, one for each of its tokens
+    reused        the whole tensor, in training and scoring
+    reused_rows   [T]: the row of each of the batch's tokens
 """
 
-from typing import List, Optional
+from typing import List
 
 import torch
 from torch import Tensor
 
-from matrix import output_count
-from model import Config, Decoder, Layer, Reused
+from tape import Net
 
 
-def keeping(model: Decoder, rows: Tensor) -> Decoder:
-    """A model whose next decoding call writes the activations of its n tokens to rows [n, layers + 1, W]."""
-    return Decoder(
-        model.embeddings, model.layers, model.norm, model.head, model.values, model.value_bias, model.frequencies,
-        model.config, model.offload, rows, None,
-    )  # fmt: skip
+def keep_stage(rows: Tensor, stage: int, tensors: List[Tensor]) -> None:
+    """Writes a stage's input [T, H] and its results to the rows of a decoding call. embed() has neither."""
+    if stage == 0:
+        return
+    own, x = rows[:, stage - 1], tensors[0]
+    if len(tensors) == 1 or own.size(1) == x.size(1):
+        own[:, : x.size(1)].copy_(x)
+    else:
+        assert sum([tensor.size(1) for tensor in tensors]) == own.size(1), "a standard layer must use each projection once"
+        torch.cat(tensors, 1, out=own)
 
 
-def row_widths(w: Layer, config: Config) -> List[int]:
-    """The widths of what Saved (training.py) has as x, qk, qkv, attended, middle and gate_up. Without head norms, qk has none."""
-    hidden, size = w.input_norm.size(0), config.head_size
-    rotated = (config.heads + config.kv_heads) * size
-    before_norms = 0 if w.q_norm is None else rotated
-    return [hidden, before_norms, rotated + config.kv_heads * size, config.heads * size, hidden, output_count(w.gate_up.parts)]
+def reuses(net: Net) -> bool:
+    """Whether generation has kept the activations of the batch."""
+    return "reused" in net.operands.extras
 
 
-def keep_input(model: Decoder, index: int, x: Tensor) -> Optional[List[Tensor]]:
-    """Keeps the input x [n, H] of a layer, if the model keeps anything.
-
-    If it keeps whole rows, this instead returns the start of one, for the layer to extend and keep_row() to write.
-    """
-    kept = model.keeps
-    if kept is None:
-        return None
-    if kept.size(2) > x.size(1) and index < len(model.layers):
-        return [x]
-    kept[:, index, : x.size(1)].copy_(x)
-    return None
-
-
-def keep_row(model: Decoder, index: int, row: Optional[List[Tensor]]) -> None:
-    kept = model.keeps
-    if kept is not None and row is not None:
-        torch.cat(row, 1, out=kept[:, index])
-
-
-def reused_rows(reused: Reused, index: int) -> Tensor:
-    """The rows [T, W] of a batch's tokens in a layer."""
-    return reused.values[:, index].index_select(0, reused.rows)
+def reused_stage(net: Net, stage: int) -> List[Tensor]:
+    """A stage's input [T, H], followed by its results in one tensor if those were kept."""
+    if stage == 0:
+        return [torch.empty([0])]
+    values, hidden = net.operands.extras["reused"], net.weights["lm_head.weight"].size(1)
+    own = values[:, stage - 1] if stage < values.size(1) else values[:, stage - 1, :hidden]
+    rows = own.index_select(0, net.operands.extras["reused_rows"])
+    return [rows] if rows.size(1) == hidden else [rows[:, :hidden], rows[:, hidden:]]

@@ -1,23 +1,20 @@
-"""From the projected queries, keys and values [T, Q + 2 K, D] to those that attention reads, and the gradient of that.
+"""From the projected queries, keys and values [T, (Q + 2 K) D] to the heads that attention reads, and the gradient of that.
 
 Query and key heads get their norms, if the module has q_norm and k_norm, and then the layer's RoPE. Both are computed in
-float32 and rounded once. Values are copied.
+float32 and rounded once.
 """
 
-from typing import List
+from typing import List, Tuple
 
 import torch
 from torch import Tensor
 
-from batch import Batch
-from layers import rotate_back_into
+from attention import Attention
+from batch import Batch, packed_rows
+from blocks import attention_of, heads, packed_dtype
+from layers import write_rotation
 from norms import write_rms, write_rms_gradient
-from tape import Net, Trained, Use, has, interrupt, layer_setting
-
-
-def head_counts(net: Net, i: int) -> List[int]:
-    """Q and K of layer i."""
-    return [int(layer_setting(net, "attention.heads", i)), int(layer_setting(net, "attention.kv_heads", i))]
+from tape import Net, Trained, Use, has, interrupt, saved_by
 
 
 def norm_names(query_norm: str) -> List[str]:
@@ -27,38 +24,52 @@ def norm_names(query_norm: str) -> List[str]:
 
 def write_rotated(out: Tensor, x: Tensor, net: Net, i: int, batch: Batch, back: bool) -> None:
     """Writes heads [T, n, D] to out, rotated by the RoPE table of layer i if it has one. The rotation back is the gradient."""
-    table = int(layer_setting(net, "rope.table", i))
+    table = int(net.settings["layer.rope.table"][i])
     if table < 0:
         out.copy_(x)
     else:
-        rotate_back_into(out, x, batch.cos[table], batch.sin[table] if back else -batch.sin[table], True)
+        write_rotation(out, x, batch.cos[table], batch.sin[table], back)
 
 
-def rotated_heads(qkv: Tensor, net: Net, module: str, i: int, batch: Batch, offset: float, dtype: torch.dtype) -> Tensor:
-    """Returns the input of layer i's attention in a dtype. It is not wide; see interrupt(). offset: that of the norms."""
-    x, counts, name = qkv.detach(), head_counts(net, i), module + ".q_norm.weight"
-    out, count = x.new_empty(x.size(), dtype=dtype), sum(counts)
-    qk, saved = x[:, :count], [torch.tensor([offset])]
-    if has(net, name):
-        parts, qk = qk.split(counts, 1), qk.new_empty(qk.size(), dtype=torch.float32)
-        for part, target, own in zip(parts, qk.split(counts, 1), norm_names(name)):  # noqa: B905
-            saved.append(write_rms(target, part, net, own, offset))
-    write_rotated(out[:, :count], qk, net, i, batch, False)
+def with_norms(qk: Tensor, net: Net, query_norm: str, how: Attention, offset: float) -> Tensor:
+    """Queries and keys [T, Q + K, D] after their norms, given the weight of the queries'."""
+    out = qk.new_empty(qk.size(), dtype=torch.float32)
+    write_rms(out, qk, net, norm_names(query_norm), offset, [how.heads, how.kv_heads])
+    return out
+
+
+def decoded_heads(
+    qkv: Tensor, net: Net, module: str, i: int, batch: Batch, offset: float, how: Attention
+) -> Tuple[Tensor, Tensor, Tensor]:
+    """In decoding: the queries [T, Q, D], keys and values [T, K, D] of layer i. offset: that of the norms."""
+    count, name = how.heads + how.kv_heads, module + ".q_norm.weight"
+    qk, v = qkv.view(qkv.size(0), count + how.kv_heads, -1).split([count, how.kv_heads], 1)
+    out = qk.new_empty(qk.size())
+    write_rotated(out, with_norms(qk, net, name, how, offset) if name in net.weights else qk, net, i, batch, False)
+    q, k = out.split([how.heads, how.kv_heads], 1)
+    return q, k, v
+
+
+def rotated_heads(qkv: Tensor, net: Net, module: str, i: int, batch: Batch, offset: float) -> Tensor:
+    """In training and scoring: the same as one tensor [T, Q + 2 K, D], which is not wide; see interrupt()."""
+    x, how, name = heads(qkv.detach(), net, i), attention_of(net, i), module + ".q_norm.weight"
+    out, count = x.new_empty(x.size(), dtype=packed_dtype(x, net, i, packed_rows(batch))), how.heads + how.kv_heads
+    qk = x[:, :count]
+    write_rotated(out[:, :count], with_norms(qk, net, name, how, offset) if has(net, name) else qk, net, i, batch, False)
     out[:, count:].copy_(x[:, count:])
-    return interrupt(net, "heads", name if has(net, name) else "", qkv, out, float(i), None, saved, False)
+    return interrupt(net, "heads", name if has(net, name) else "", qkv, out, float(i), None, [torch.tensor([offset])], False)
 
 
 def rotated_heads_backward(use: Use, dy: Tensor, net: Net, batch: Batch, trained: Trained) -> Tensor:
     """Adds the gradients of the norms in rotated_heads(), and returns dL/dqkv."""
-    x, i, saved, dy = use.x.detach(), int(use.number), use.saved, dy.contiguous()
-    assert saved is not None
-    dx, counts = x.new_empty(x.size()), head_counts(net, i)
-    count = sum(counts)
+    i, offset, dy = int(use.number), float(saved_by(use)[0]), dy.contiguous()
+    x, how = heads(use.x.detach(), net, i), attention_of(net, i)
+    dx, count = x.new_empty(x.size()), how.heads + how.kv_heads
     dx[:, count:].copy_(dy[:, count:])
     dqk = dx[:, :count] if use.name == "" else dy.new_empty(dy[:, :count].size())
     write_rotated(dqk, dy[:, :count], net, i, batch, True)
     if use.name != "":
-        targets, dparts, parts = [own[:, :count].split(counts, 1) for own in [dx, dqk, x]]
+        targets, dparts, parts = [own[:, :count].split([how.heads, how.kv_heads], 1) for own in [dx, dqk, x]]
         for j, name in enumerate(norm_names(use.name)):
-            write_rms_gradient(targets[j], dparts[j], parts[j], saved[1 + j], net, name, float(saved[0]), trained)
-    return dx
+            write_rms_gradient(targets[j], dparts[j], parts[j], net, name, offset, trained)
+    return dx.flatten(1)

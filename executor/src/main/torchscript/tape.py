@@ -15,9 +15,10 @@ from torch import Tensor
 from adapters import LowRank, low_rank_backward
 from dropout import Dropout, dropout_keys
 from head import add_outer
-from matrix import Factors, Matrix, product, with_expanded
+from matrix import Factors, Matrix, as_float32, outputs, product, with_expanded
 from operands import Operands, matrix_of, no_operands
 from products import add_column_sums, as_matrix
+from results import Results, recalled, remembered
 from scoring import add_rows
 
 
@@ -42,6 +43,8 @@ class Net(NamedTuple):
     dtype: torch.dtype  # of the weights
     tape: Optional[List[Use]]  # None unless a backward pass follows
     operands: Operands
+    heads_dtype: torch.dtype  # of the norms of sublayers.py, and of its projections of queries, keys and values
+    results: Optional[Results]  # in a standard layer whose results are kept or replayed
 
 
 class Graph(NamedTuple):
@@ -56,7 +59,7 @@ class Trained(NamedTuple):
     """Where a backward pass adds its results."""
 
     gradients: Dict[str, Tensor]  # by the name of a weight or LoRA matrix; frozen weights have none
-    weights: Dict[str, Tensor]  # by the same names; those of LoRA are MODULE.lora_A.weight and MODULE.lora_B.weight
+    weights: Dict[str, Tensor]  # MODULE.lora_A.weight and MODULE.lora_B.weight, where autograd follows the products
     scale: float  # of LoRA
 
 
@@ -67,15 +70,25 @@ def network(weights: Dict[str, Tensor], settings: Dict[str, Tensor]) -> Net:
         values: List[float] = tensor.tolist()
         numbers[key] = values
     tensors = list(weights.values())
-    return Net(weights, numbers, tensors[0].dtype, None, no_operands())
+    return Net(weights, numbers, tensors[0].dtype, None, no_operands(), tensors[0].dtype, None)
 
 
 def with_operands(net: Net, operands: Operands) -> Net:
-    return Net(net.weights, net.settings, operands.extras["dtype"].dtype, net.tape, operands)
+    dtype = operands.extras["dtype"].dtype
+    return Net(net.weights, net.settings, dtype, net.tape, operands, dtype, net.results)
 
 
 def with_tape(net: Net, tape: List[Use]) -> Net:
-    return Net(net.weights, net.settings, net.dtype, tape, net.operands)
+    return Net(net.weights, net.settings, net.dtype, tape, net.operands, net.heads_dtype, net.results)
+
+
+def with_results(net: Net, results: Results) -> Net:
+    return Net(net.weights, net.settings, net.dtype, net.tape, net.operands, net.heads_dtype, results)
+
+
+def with_dtypes(net: Net, dtype: torch.dtype, heads_dtype: torch.dtype) -> Net:
+    """A net that goes forward in more precise dtypes than that of its weights."""
+    return Net(net.weights, net.settings, dtype, net.tape, net.operands, heads_dtype, net.results)
 
 
 def for_tokens(net: Net, tokens: Tensor) -> Net:
@@ -94,7 +107,7 @@ def for_entries(net: Net, entries: Tensor) -> Net:
 
 def with_row_keys(net: Net, keys: Tensor) -> Net:
     own = net.operands
-    return with_operands(net, Operands(own.extras, own.copies, own.kernels, keys, own.followed))
+    return with_operands(net, Operands(own.extras, own.copies, own.kernels, keys, own.followed, own.assembled))
 
 
 def use_kinds() -> List[str]:
@@ -110,6 +123,17 @@ def is_product(kind: str) -> bool:
 
 def interrupts(use: Use) -> bool:
     return use.x.requires_grad
+
+
+def saved_by(use: Use) -> List[Tensor]:
+    saved = use.saved
+    none: List[Tensor] = []
+    return saved if saved is not None else none
+
+
+def has_standard_layers(net: Net) -> bool:
+    """Whether the architecture has declared Network.Builder.standardLayers."""
+    return "layers.standard" in net.settings
 
 
 def has(net: Net, name: str) -> bool:
@@ -156,12 +180,27 @@ def module_matrix(net: Net, module: str, kind: str) -> Matrix:
     return matrix_of(net.operands, module, net.weights[module + ".weight"], kind == "transposed")
 
 
+def product_dtype(net: Net, name: str) -> torch.dtype:
+    """The dtype of the products with a weight. An adapter's classification head stays float32 in a bfloat16 model."""
+    return torch.promote_types(net.dtype, net.weights[name].dtype)
+
+
 def multiply(x: Tensor, net: Net, module: str, kind: str, wide: bool) -> Tensor:
     """A linear layer of a kind for which is_product(). wide: see interrupt()."""
-    name = module + ".weight"
-    # An adapter's classification head stays float32 in a bfloat16 model.
-    x = x.to(torch.promote_types(net.dtype, net.weights[name].dtype))
-    keys = net.operands.row_keys
+    w, results = net.operands.assembled.get(module), net.results
+    if w is None or kind != "dense" or net.tape is not None:
+        return recorded_product(x, net, module, kind, wide)
+    # A decoding step of a small model spends much of its time on calls, so it makes few.
+    y = product(x.to(net.dtype), w, net.weights.get(module + ".bias"))
+    if results is not None:
+        results.tensors.append(y)
+    return y.float() if wide else y
+
+
+def recorded_product(x: Tensor, net: Net, module: str, kind: str, wide: bool) -> Tensor:
+    """multiply() in any pass."""
+    name, keys = module + ".weight", net.operands.row_keys
+    x = x.to(product_dtype(net, name))
     if keys is not None and keys.size(0) * x.size(-1) != x.numel():
         # The architecture has not said whose rows these are, so their masks depend on the batch.
         net = for_entries(net, torch.arange(x.numel() // x.size(-1)))
@@ -175,7 +214,12 @@ def multiply(x: Tensor, net: Net, module: str, kind: str, wide: bool) -> Tensor:
         # A layer that is computed again then uploads and dequantizes a matrix once for both directions.
         w = with_expanded(w)
         saved = [w.weight]
-    return interrupt(net, kind, name, x, product(x.detach(), w, bias), rate_of(dropout), dropout, saved, wide)
+    y = None if net.tape is None else recalled(net.results, outputs(w))
+    if y is None:
+        if x.dtype != w.weight.dtype:
+            w, bias = as_float32(w), bias.float() if bias is not None else None
+        y = remembered(product(x if net.tape is None else x.detach(), w, bias), net.results)
+    return interrupt(net, kind, name, x, y, rate_of(dropout), dropout, saved, wide)
 
 
 def rate_of(dropout: Optional[Dropout]) -> float:
@@ -261,14 +305,18 @@ def add_weight_gradient(use: Use, dy: Tensor, gradients: Dict[str, Tensor]) -> N
     elif use.kind == "lookup":
         add_rows(total, use.x.flatten(), as_matrix(dy))
     else:
-        x, dy = as_matrix(use.x.detach()), as_matrix(dy)
-        if use.kind == "dense":
-            add_outer(total, dy.type_as(x), x)
-        else:
-            add_outer(total, x, dy.type_as(x))
-        dbias = gradients.get(sibling(use, "bias"))
-        if dbias is not None:
-            add_column_sums(dbias, dy)
+        add_product_gradient(use, as_matrix(use.x), as_matrix(dy), gradients)
+
+
+def add_product_gradient(use: Use, x: Tensor, dy: Tensor, gradients: Dict[str, Tensor]) -> None:
+    """Adds dL/dW = dyᵀ x, multiplied in the dtype of x [R, M], and dL/dbias = sum(dy)."""
+    if use.kind == "dense":
+        add_outer(gradients[use.name], dy.type_as(x), x)
+    else:
+        add_outer(gradients[use.name], x, dy.type_as(x))
+    dbias = gradients.get(sibling(use, "bias"))
+    if dbias is not None:
+        add_column_sums(dbias, dy)
 
 
 def add_adapter_gradient(use: Use, dy: Tensor, trained: Trained) -> None:

@@ -50,7 +50,7 @@ def kernel_norm(
 
 def kernel_norm_backward(
     dx: Tensor, dweight: Optional[Tensor], dbias: Optional[Tensor], dout: Tensor, x: Tensor, weight: Tensor,
-    eps: float, offset: float, centered: bool, add: bool,
+    eps: float, offset: float, centered: bool,
 ) -> None:  # fmt: skip
     pass
 

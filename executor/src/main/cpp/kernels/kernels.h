@@ -82,7 +82,6 @@ struct NormGradient {
   Norm norm;
   Tensor dweight, dbias;  // [N] or empty; both are added to
   Tensor dout;            // [T, H, N], or bfloat16
-  bool add;               // adds to dL/dx
   float* statistics;      // [T H, 2] from the pass over rows to the pass over columns
 };
 

@@ -38,7 +38,6 @@ void norm_backward(Call& call, const Kernels& kernels) {
   a.x = same_heads(call, FLOATS, a.out);
   a.weight = call.rows(WEIGHTS, {a.out.size[2]});
   read_norm_settings(call, a);
-  g.add = call.flag();
   if (!call.ready(SEPARATE) || a.out.empty()) return;
   Scratch scratch;
   g.statistics = scratch.floats(2 * a.out.size[0] * a.out.size[1]);
@@ -104,7 +103,7 @@ const Operator NORM = {"norm(Tensor(a!) out, Tensor x, Tensor weight, Tensor bia
 
 const Operator NORM_BACKWARD = {
     "norm_backward(Tensor(a!) dx, Tensor(b!) dweight, Tensor(c!) dbias, Tensor dout, Tensor x, Tensor weight, float eps, "
-    "float offset, bool centered, bool add) -> ()",
+    "float offset, bool centered) -> ()",
     norm_backward};
 
 const Operator ROTARY_ANGLES = {

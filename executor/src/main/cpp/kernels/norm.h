@@ -71,8 +71,7 @@ void norm_input_gradient(const NormGradient& g, Thread thread) {
     float shift = a.centered ? sum(n, dh) / n : 0;
     float along = sum(n, [&](Lanes lanes) INLINE_LAMBDA { return dh(lanes) * moments.normalized(lanes.of(x)); }) / n;
     for_lanes(n, [&](Lanes lanes) INLINE_LAMBDA {
-      Floats own = (dh(lanes) - shift - moments.normalized(lanes.of(x)) * along) * moments.scale;
-      lanes.set(dx, g.add ? lanes.of(dx) + own : own);
+      lanes.set(dx, (dh(lanes) - shift - moments.normalized(lanes.of(x)) * along) * moments.scale);
     });
   }
 }

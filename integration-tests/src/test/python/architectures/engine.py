@@ -74,15 +74,9 @@ class Engine:
         return list(zip(*(zip(draw.tokens(), draw.logpPolicy(), strict=True) for draw in draws), strict=True))
 
     def matrix_names(self) -> dict[str, str]:
-        """Returns the name under which the scripts know each module's matrix: on the tuned path, the index of its group."""
+        """Returns the name under which the scripts know each module's matrix."""
         shape = self._open.spec().shape()
-        is_tuned = shape.getClass().getSimpleName() == "DecoderShape"
-        return {
-            one.module(): str(index) if is_tuned else shape.moduleInScript(group)
-            for index, group in enumerate(shape.layout().groups())
-            for one in group
-            if one.isLinear()
-        }
+        return {one.module(): shape.moduleInScript(group) for group in shape.layout().groups() for one in group if one.isLinear()}
 
     def logp(self, ids: list[int], dropout: JavaObject | None = None) -> list[float]:
         """Returns the log-probability of each token but the first."""

@@ -35,7 +35,7 @@ WORDS = script.WORDS
 
 @pytest.fixture(scope="module")
 def models(tmp_path_factory):
-    """A Llama, which takes the engine's tuned path, and a wider Gemma 2 with soft caps, which takes the general one."""
+    """A Llama, and a wider Gemma 2 with soft caps."""
     folder = tmp_path_factory.mktemp("gradients")
     llama = script.save_model(folder)
     tokenizer = AutoTokenizer.from_pretrained(llama)

@@ -17,7 +17,6 @@ from support.chat_models import CHATML
 from support.cli import SPARK, from_jsonl, to_jsonl
 from support.reference import LEARNING_RATE
 
-# Gemma 2 takes the engine's general path, and Llama the tuned one.
 pytestmark = pytest.mark.parametrize("model_type", ["llama", "gemma2"])
 ROWS = [row | {"chosen_probability": label} for row, label in zip(PREFERENCES, (1.0, 0.5, 1.0, 0.5), strict=True)]
 

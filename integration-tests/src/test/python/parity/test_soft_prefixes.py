@@ -18,7 +18,7 @@ SAMPLER = {"type": "econ-prover", "prefixes": ["<a><b>", "<d>"], "soft": True, "
 
 
 def save_model(folder, model_type):
-    """Llama's embeddings are untied and take the tuned path; Gemma's are tied and take the general one."""
+    """Llama's embeddings are untied, and Gemma's are tied."""
     family = dataclasses.replace(CHATML, model_type=model_type, markers=(*CHATML.markers, *TOKENS))
     return family.save_policy(folder / "model", ["Name a number."])
 

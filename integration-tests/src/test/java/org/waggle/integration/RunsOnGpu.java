@@ -15,16 +15,17 @@ import org.junit.jupiter.api.io.TempDir;
 import org.waggle.common.data.Precision;
 import org.waggle.common.recipe.OptimizerRecipe;
 import org.waggle.common.recipe.ScheduleRecipe;
+import org.waggle.executor.architecture.LlamaConfig;
 import org.waggle.executor.engine.Activations;
 import org.waggle.executor.engine.ComputeSettings;
 import org.waggle.executor.engine.DeviceShard;
 import org.waggle.executor.engine.DeviceValues;
 import org.waggle.executor.engine.GradientAccumulator;
+import org.waggle.executor.engine.TextShape;
 import org.waggle.executor.engine.TokenBatch;
 import org.waggle.executor.engine.TokenDerivatives;
 import org.waggle.executor.engine.TokenScores;
 import org.waggle.executor.engine.runtime.Libtorch;
-import org.waggle.executor.engine.tuned.DecoderShape;
 import org.waggle.executor.model.Model;
 import org.waggle.executor.optimizer.AdamW;
 import org.waggle.executor.optimizer.FlatRange;
@@ -35,7 +36,7 @@ import org.waggle.executor.policy.WeightPieces;
 
 /** Tests that need a GPU, its driver and a CUDA build of libtorch, and fail without them. */
 class RunsOnGpu {
-    private static final DecoderShape SHAPE = new DecoderShape(500, 64, 128, 6, 4, 2, 16, 256, 10_000, 1e-5, true);
+    private static final TextShape SHAPE = new LlamaConfig(500, 64, 128, 6, 4, 2, 16, 256, 10_000, 1e-5, true).shape();
 
     @TempDir
     private Path folder;

@@ -2,6 +2,7 @@ package org.waggle.common.architecture;
 
 import java.io.Serializable;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -72,6 +73,12 @@ public record Block(
         return settings.containsKey(KEYS_FROM);
     }
 
+    Block without(String setting) {
+        Map<String, Double> others = new HashMap<>(settings);
+        others.remove(setting);
+        return new Block(weights, others, attention, rotary, state, activations, joined);
+    }
+
     Block renamed(UnaryOperator<String> rename) {
         List<Weight> renamed = weights.stream()
                 .map(weight -> new Weight(rename.apply(weight.name()), weight.shape(), weight.role()))
@@ -124,8 +131,9 @@ public record Block(
 
         /**
          * Makes one matrix of the last {@code count} declarations, so that one product serves them all. They must be
-         * {@link #linear} layers of one module, with the same inputs and no biases. Checkpoints, adapters and the order
-         * of the weights stay the same, but the script can read them only through sublayers.py.
+         * {@link #linear} layers of one module, with the same inputs. Their biases, if any, must be declared together
+         * and joined too. Checkpoints, adapters and the order of the weights stay the same, but the script can read
+         * them only through sublayers.py.
          */
         public Builder join(int count) {
             Check.that(count >= 2 && count <= weights.size(), "join", count, "must be 2 or more declared weights");
@@ -135,16 +143,24 @@ public record Block(
                     parts.stream().allMatch(part -> canJoin(parts.get(0), part)),
                     "join",
                     parts.stream().map(Weight::name).toList(),
-                    "must be linear layers of one module with the same inputs");
+                    "must be linear layers of one module with the same inputs, or their biases");
             IntStream.range(first + 1, weights.size()).forEach(joined::add);
             // Their input is kept once.
-            return activations(-(count - 1L) * parts.get(0).shape().get(1));
+            return isBias(parts.get(0))
+                    ? this
+                    : activations(-(count - 1L) * parts.get(0).shape().get(1));
         }
 
         private static boolean canJoin(Weight first, Weight other) {
-            return other.role() == Role.LINEAR
-                    && other.shape().get(1).equals(first.shape().get(1))
+            boolean areMatrices = first.role() == Role.LINEAR
+                    && other.role() == Role.LINEAR
+                    && other.shape().get(1).equals(first.shape().get(1));
+            return (areMatrices || (isBias(first) && isBias(other)))
                     && other.parent().equals(first.parent());
+        }
+
+        private static boolean isBias(Weight weight) {
+            return weight.name().endsWith(".bias") && weight.shape().size() == 1;
         }
 
         /** Declares a matrix [inputs, outputs] for the script function {@code dense_transposed}. */
@@ -285,16 +301,18 @@ public record Block(
 
         Block build() {
             Block block = new Block(weights, settings, attention, rotary, state, Math.round(activations), joined);
-            block.groups().stream()
-                    .filter(group -> group.size() > 1)
-                    .flatMap(List::stream)
-                    .forEach(this::requireNoBias);
+            List<List<Weight>> groups = block.groups();
+            groups.stream().filter(group -> group.size() > 1).forEach(group -> requireJoinedAlike(group, groups));
             return block;
         }
 
-        private void requireNoBias(Weight matrix) {
-            boolean hasBias = weights.stream().map(Weight::name).anyMatch((matrix.module() + ".bias")::equals);
-            Check.that(!hasBias, "join", matrix.name(), "must have no bias");
+        /** A product takes one matrix and one bias, so neither may be joined in another way than the other. */
+        private static void requireJoinedAlike(List<Weight> joined, List<List<Weight>> groups) {
+            List<String> modules = joined.stream().map(Weight::module).toList();
+            boolean areAlike = groups.stream()
+                    .map(group -> group.stream().map(Weight::module).toList())
+                    .allMatch(others -> others.equals(modules) || Collections.disjoint(others, modules));
+            Check.that(areAlike, "join", modules, "must have no biases, or biases that are joined in the same way");
         }
 
         private Builder add(String name, Role role, int... extents) {

@@ -5,7 +5,6 @@ import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.waggle.common.failure.Check;
 
@@ -36,6 +35,8 @@ public record Network(
         implements ModelDefinition {
     private static final int MOST_LAYERS = 1 << 12;
     private static final String STATIC_DECODING = "decoding.static";
+    private static final String STANDARD_LAYERS = "layers.standard";
+    private static final String TRAILING_WEIGHTS = "weights.trailing";
 
     /** Replaces the substring {@code stored} of a weight's name with {@code inScript}. */
     public record Alias(String stored, String inScript) implements Serializable {}
@@ -75,9 +76,10 @@ public record Network(
         return new Network(script, vocabulary, hidden, maxPositions, outer, layers, other, aliases, images);
     }
 
-    /** Returns the same decoder, able to read images. */
+    /** Returns the same decoder, able to read images. It then has no {@link Builder#standardLayers}. */
     public Network reading(ImageInput input) {
-        return new Network(script, vocabulary, hidden, maxPositions, outer, layers, head, aliases, input);
+        Block own = outer.without(STANDARD_LAYERS);
+        return new Network(script, vocabulary, hidden, maxPositions, own, layers, head, aliases, input);
     }
 
     /** Returns whether the network has declared {@link Builder#staticDecoding}. */
@@ -85,18 +87,25 @@ public record Network(
         return outer.settings().containsKey(STATIC_DECODING);
     }
 
-    /** Returns the declared weights: the outer ones, then each layer's. */
+    /** Returns whether the network has declared {@link Builder#standardLayers}. */
+    public boolean hasStandardLayers() {
+        return outer.settings().containsKey(STANDARD_LAYERS);
+    }
+
+    /** Returns the declared weights: the outer ones, each layer's, and then any {@link Builder#trailingWeights}. */
     public List<Weight> weights() {
-        return Stream.concat(Stream.of(outer), layers.stream())
-                .flatMap(block -> block.weights().stream())
-                .toList();
+        return groups().stream().flatMap(List::stream).toList();
     }
 
     /** Returns the same weights in their {@link Block#groups}. */
     public List<List<Weight>> groups() {
-        return Stream.concat(Stream.of(outer), layers.stream())
-                .flatMap(block -> block.groups().stream())
-                .toList();
+        List<List<Weight>> groups = new ArrayList<>(outer.groups());
+        int leading = groups.size()
+                - outer.settings().getOrDefault(TRAILING_WEIGHTS, 0.0).intValue();
+        groups.addAll(
+                leading,
+                layers.stream().flatMap(layer -> layer.groups().stream()).toList());
+        return List.copyOf(groups);
     }
 
     /** Converts a weight's name in the checkpoint to its name in the forward pass's script, by applying the aliases. */
@@ -151,6 +160,25 @@ public record Network(
          */
         public Builder staticDecoding() {
             outer.setting(STATIC_DECODING, 1);
+            return this;
+        }
+
+        /**
+         * Declares that all layers have the same sizes, and call {@code self_attention} and {@code feed_forward} of
+         * sublayers.py once. Otherwise the script may only look up embeddings, normalize by {@code normed} or
+         * {@code rms}, add, and multiply by numbers. Training then keeps fewer activations, and on the CPU kernels it
+         * can reuse the rollout's. Those also decode without padding.
+         */
+        public Builder standardLayers() {
+            outer.setting(STANDARD_LAYERS, 1);
+            return this;
+        }
+
+        /** Orders the last {@code count} outer tensors after the layers' weights, rather than before them. */
+        public Builder trailingWeights(int count) {
+            int declared = outer.build().groups().size();
+            Check.that(count >= 1 && count <= declared, "trailing weights", count, "must be declared outer weights");
+            outer.setting(TRAILING_WEIGHTS, count);
             return this;
         }
 

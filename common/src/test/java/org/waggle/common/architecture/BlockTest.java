@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import java.util.List;
+import java.util.function.UnaryOperator;
 import org.junit.jupiter.api.Test;
 
 class BlockTest {
@@ -45,6 +46,17 @@ class BlockTest {
     @Test
     void aBiasOfAJoinedMatrixIsRefusedInsteadOfIgnored() {
         assertThatThrownBy(() -> gateAndUp().join(2).bias().build())
-                .hasMessageContainingAll("0.mlp.up.weight", "must have no bias");
+                .hasMessageContainingAll("0.mlp.up", "must have no biases, or biases that are joined");
+    }
+
+    @Test
+    void biasesAreJoinedOnlyTogetherWithTheirMatrices() {
+        UnaryOperator<Block.Builder> withBiases = block ->
+                block.tensor("mlp.gate.bias", 8).tensor("mlp.up.bias", 8).join(2);
+
+        assertThat(withBiases.apply(gateAndUp().join(2)).build().groups())
+                .map(List::size)
+                .containsExactly(1, 2, 2);
+        assertThatThrownBy(() -> withBiases.apply(gateAndUp()).build()).hasMessageContaining("joined in the same way");
     }
 }

@@ -80,7 +80,8 @@ enum Gemma implements Architecture {
     private static Network.Builder network(ConfigNode config, int defaultVocabulary, int maxPositions) {
         Network.Builder network =
                 modules(config).network("gemma.py", config.size("vocab_size", defaultVocabulary), maxPositions);
-        network.outer()
+        network.standardLayers()
+                .outer()
                 .setting("eps", config.number("rms_norm_eps", 1e-6))
                 .activation(config, "hidden_activation", "gelu_pytorch_tanh");
         return network;

@@ -2,7 +2,7 @@ package org.waggle.executor.architecture;
 
 import java.util.Map;
 import org.waggle.common.architecture.ConfigNode;
-import org.waggle.executor.engine.tuned.DecoderVariant.Multipliers;
+import org.waggle.executor.architecture.LlamaVariant.Multipliers;
 
 /** Granite: Llama with multipliers on embeddings, attention scores, residual branches and logits. */
 final class Granite extends LlamaFamily {

@@ -9,7 +9,7 @@ import org.waggle.common.architecture.Network;
 
 /** Idefics3 (arXiv:2408.12637) and SmolVLM (arXiv:2504.05299): a Llama that reads an image's rows like text. */
 final class Idefics3 extends VisionFamily {
-    private static final LlamaNetwork TEXT = new LlamaNetwork(
+    private static final LlamaText TEXT = new LlamaText(
             "llama",
             new Llama(),
             Map.of(

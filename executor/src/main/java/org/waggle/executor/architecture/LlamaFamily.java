@@ -7,19 +7,16 @@ import java.util.Map;
 import java.util.Set;
 import org.waggle.common.architecture.Architecture;
 import org.waggle.common.architecture.ConfigNode;
+import org.waggle.common.architecture.Network;
 import org.waggle.common.architecture.RopeConfig;
 import org.waggle.common.architecture.RotaryEmbedding;
 import org.waggle.common.architecture.SlidingWindows;
 import org.waggle.common.storage.Json;
-import org.waggle.executor.engine.tuned.DecoderShape;
-import org.waggle.executor.engine.tuned.DecoderVariant;
-import org.waggle.executor.engine.tuned.DecoderVariant.Multipliers;
-import org.waggle.executor.engine.tuned.OptionalParameter;
+import org.waggle.executor.architecture.LlamaVariant.Multipliers;
 
 /**
- * A decoder family that runs on the engine's tuned path, which has a hand-written backward pass. Its layers are
- * Llama's, apart from weight names, attention masks, RoPE tables or constants. Subclasses override the parts that
- * differ.
+ * A decoder family whose layers are Llama's, apart from weight names, attention masks, RoPE tables or constants.
+ * Subclasses override the parts that differ.
  */
 abstract class LlamaFamily implements Architecture {
     static final String POSITIONS = "max_position_embeddings";
@@ -53,12 +50,16 @@ abstract class LlamaFamily implements Architecture {
     }
 
     @Override
-    public DecoderShape read(ConfigNode stored) {
+    public Network read(ConfigNode stored) {
+        return new LlamaWeights(config(stored)).network();
+    }
+
+    LlamaConfig config(ConfigNode stored) {
         ObjectNode merged = (ObjectNode) Json.tree(defaults);
         ConfigNode config = new ConfigNode(merged.setAll((ObjectNode) stored.node()), stored.where());
         config.oneOf("hidden_act", "silu", "swish");
         int hidden = config.integer("hidden_size");
-        int layers = DecoderShape.requireLayers(config.integer("num_hidden_layers"));
+        int layers = LlamaConfig.requireLayers(config.integer("num_hidden_layers"));
         int heads = config.integer("num_attention_heads");
         int headSize = config.integer("head_dim", hidden / Math.max(heads, 1));
         RotaryEmbedding rotary = rotary(config);
@@ -67,9 +68,9 @@ abstract class LlamaFamily implements Architecture {
         List<Integer> windows = windows(config, layers).stream()
                 .map(window -> window < positions ? window : 0)
                 .toList();
-        DecoderVariant variant = new DecoderVariant(
+        LlamaVariant variant = new LlamaVariant(
                 windows, layersWithoutRope(config, layers), multipliers(config, headSize), fusesProjections());
-        return new DecoderShape(
+        return new LlamaConfig(
                 config.integer("vocab_size"),
                 hidden,
                 config.integer("intermediate_size"),
@@ -82,10 +83,7 @@ abstract class LlamaFamily implements Architecture {
                 config.number("rms_norm_eps", 1e-6),
                 config.flag("tie_word_embeddings", false),
                 optional(config),
-                variant,
-                true,
-                0,
-                false);
+                variant);
     }
 
     /** Returns the optional parameters of each layer: biases, and per-head query and key norms. */

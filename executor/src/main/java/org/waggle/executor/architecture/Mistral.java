@@ -5,7 +5,6 @@ import java.util.Map;
 import java.util.Set;
 import org.waggle.common.architecture.ConfigNode;
 import org.waggle.common.architecture.SlidingWindows;
-import org.waggle.executor.engine.tuned.OptionalParameter;
 
 /**
  * Mistral (arXiv:2310.06825): no biases, and a sliding window in all layers or those that {@code layer_types} selects.

@@ -8,7 +8,6 @@ import org.waggle.common.architecture.ConfigNode;
 import org.waggle.common.architecture.RopeConfig;
 import org.waggle.common.architecture.RotaryEmbedding;
 import org.waggle.common.architecture.SlidingWindows;
-import org.waggle.executor.engine.tuned.OptionalParameter;
 
 /**
  * Phi-3, Phi-3.5 and Phi-4 (arXiv:2404.14219): fused projections, and optionally a window, partial RoPE and LongRoPE.

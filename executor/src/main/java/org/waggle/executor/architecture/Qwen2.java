@@ -4,7 +4,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import org.waggle.common.architecture.ConfigNode;
-import org.waggle.executor.engine.tuned.OptionalParameter;
 
 /** Qwen2 and Qwen2.5 (arXiv:2407.10671): queries, keys and values always have biases. */
 final class Qwen2 extends LlamaFamily {

@@ -13,7 +13,7 @@ final class Qwen25Vl extends VisionFamily {
     private static final String TYPE = "qwen2_5_vl";
     private static final String TIED = "tie_word_embeddings";
 
-    private static final LlamaNetwork TEXT = new LlamaNetwork(
+    private static final LlamaText TEXT = new LlamaText(
             "qwen2_5_vl_text",
             new Qwen2(),
             Map.of(

@@ -4,7 +4,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import org.waggle.common.architecture.ConfigNode;
-import org.waggle.executor.engine.tuned.OptionalParameter;
 
 /** Qwen3 (arXiv:2505.09388): queries and keys are normalized per head. */
 final class Qwen3 extends LlamaFamily {
@@ -15,8 +14,7 @@ final class Qwen3 extends LlamaFamily {
     @Override
     Set<OptionalParameter> optional(ConfigNode config) {
         Set<OptionalParameter> optional = attentionBiases(config);
-        optional.add(OptionalParameter.QUERY_NORM);
-        optional.add(OptionalParameter.KEY_NORM);
+        optional.add(OptionalParameter.HEAD_NORMS);
         return optional;
     }
 

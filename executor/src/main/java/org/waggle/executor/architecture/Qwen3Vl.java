@@ -12,7 +12,7 @@ final class Qwen3Vl extends VisionFamily {
     private static final String DEEPSTACK = "deepstack_visual_indexes";
     private static final int DEFAULT_DEEP_LAYERS = 3;
 
-    private static final LlamaNetwork TEXT = new LlamaNetwork(
+    private static final LlamaText TEXT = new LlamaText(
             "qwen3_vl_text",
             new Qwen3(),
             Map.of(

@@ -142,16 +142,6 @@ public final class AdapterLayout {
     }
 
     /**
-     * Returns, for each adapted base matrix, the index of the fused matrix that contains it and its first row there,
-     * [targets * 2]. See {@link ParameterLayout#place}.
-     */
-    public long[] places(ParameterLayout ofBase) {
-        return targets.stream()
-                .flatMapToLong(target -> LongStream.of(ofBase.place(target.base())))
-                .toArray();
-    }
-
-    /**
      * Returns three numbers per target, [targets * 3]: the index of its fused parameter group in the base model, the
      * index of its first output within that group, and the group's total outputs.
      */

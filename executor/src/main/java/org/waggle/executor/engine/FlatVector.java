@@ -158,13 +158,16 @@ public final class FlatVector {
     public List<PtNDArray> shaped(ParameterLayout layout, PtNDManager owner) {
         List<PtNDArray> views = views(layout, owner);
         return IntStream.range(0, views.size())
-                .mapToObj(i -> {
-                    List<Integer> extents = layout.groups().get(i).get(0).shape();
-                    long[] shape =
-                            extents.stream().mapToLong(Integer::longValue).toArray();
-                    return shape.length > 2 ? views.get(i).reshape(new Shape(shape)) : views.get(i);
-                })
+                .mapToObj(i -> views.get(i).reshape(inScript(layout.groups().get(i), views.get(i))))
                 .toList();
+    }
+
+    /** Returns the shape in which scripts take a group's tensor: its own, but a convolution kernel has all its axes. */
+    public static Shape inScript(List<ParameterLayout.Parameter> group, PtNDArray tensor) {
+        List<Integer> extents = group.get(0).shape();
+        return extents.size() > 2
+                ? new Shape(extents.stream().mapToLong(Integer::longValue).toArray())
+                : tensor.getShape();
     }
 
     /** Returns a tensor view of each parameter, by name. The parameter layout must have no fused parameters. */

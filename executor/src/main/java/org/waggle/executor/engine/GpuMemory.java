@@ -43,7 +43,7 @@ public final class GpuMemory {
     private final ExpertMemory experts;
 
     /**
-     * The layers' memory use, which differs between the tuned and the general path.
+     * The layers' memory use.
      *
      * @param count number of layers
      * @param saved bytes per token that all layers save without gradient checkpointing
@@ -165,7 +165,7 @@ public final class GpuMemory {
                 + 2 * rows * cache.bytesPerSlot();
         long step = rows * (perToken + stepRow());
         long layer = Math.max(rowAttention(session), pagedAttention(session));
-        // Several layers are copied when slots move.
+        // Moving slots and sharing pages copy parts of the cache.
         long moved = Math.min(cache.cache(slots, tokens), TEMPORARY_VALUES * precision.bytes());
         // An append attends, and updates recurrent state, for one span at a time.
         long append = PrefillLimits.maxAppendTokens(slots, tokens) * perToken

@@ -8,7 +8,7 @@ import java.util.Arrays;
  * multiple of 16, and for attention over a KV cache whose length is not a multiple of 32.
  *
  * <p>Two limits remain, which only an isolated session avoids: see {@link #fewRows} and {@link #attentionClass}.
- * Llama-like models need no padding on the CPU kernels.
+ * Standard layers need no padding on the CPU kernels.
  */
 public final class Padding {
     private static final int MANY_ROWS = 128;

@@ -10,9 +10,6 @@ import org.waggle.common.architecture.Weight.Role;
 
 /** The offsets of a model's parameters in one flat vector. Names and shapes are those of Hugging Face. */
 public final class ParameterLayout {
-    /** Name of the embeddings in a checkpoint. */
-    public static final String EMBEDDINGS = "model.embed_tokens.weight";
-
     /** Name of an untied LM head in a checkpoint. */
     public static final String HEAD = "lm_head.weight";
 
@@ -137,22 +134,6 @@ public final class ParameterLayout {
     /** Returns (offset, rows, columns) for each tensor of the script's weight list, [n * 3]; a vector has 0 columns. */
     public long[] cuts() {
         return cuts.stream().flatMapToLong(Arrays::stream).toArray();
-    }
-
-    /**
-     * Locates a layer's matrix among the fused matrices, of which each layer has four. Returns the index of the fused
-     * matrix that contains it, and the row at which it starts.
-     */
-    long[] place(Parameter matrix) {
-        // Start at -2 to skip the embedding matrix.
-        long number = -2;
-        for (long[] cut : cuts) {
-            number += cut[2] > 0 ? 1 : 0;
-            if (matrix.offset() < cut[0] + cut[1] * cut[2] && cut[2] > 0) {
-                return new long[] {number, (matrix.offset() - cut[0]) / cut[2]};
-            }
-        }
-        throw new IllegalArgumentException("Invalid matrix: " + matrix.name());
     }
 
     /** Appends parameters in the order of the flat vector. */

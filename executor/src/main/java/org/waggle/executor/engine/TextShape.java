@@ -2,10 +2,9 @@ package org.waggle.executor.engine;
 
 import java.util.List;
 import java.util.Optional;
-import org.waggle.common.architecture.ModelDefinition;
 
 /** The shape of a model that reads tokens: a language model or a classifier. */
-public interface TextShape extends ModelShape, ModelDefinition {
+public interface TextShape extends ModelShape {
     /** Returns the number of token ids. */
     int vocabulary();
 
@@ -22,9 +21,7 @@ public interface TextShape extends ModelShape, ModelDefinition {
     boolean tiedEmbeddings();
 
     /** Returns the name of the embeddings if they serve as the LM head. */
-    default Optional<String> tiedHead() {
-        return hasLmHead() && tiedEmbeddings() ? Optional.of(ParameterLayout.EMBEDDINGS) : Optional.empty();
-    }
+    Optional<String> tiedHead();
 
     /** Returns whether attention is bidirectional. Such a model classifies whole sequences, and shares no prompts. */
     default boolean isEncoder() {

@@ -13,7 +13,7 @@ import org.waggle.executor.engine.ParameterLayout;
 import org.waggle.executor.engine.ParameterLayout.Parameter;
 import org.waggle.executor.engine.TextShape;
 import org.waggle.executor.engine.config.ClassifierConfig;
-import org.waggle.executor.engine.general.NetworkShape;
+import org.waggle.executor.engine.network.NetworkShape;
 import org.waggle.executor.model.storage.StoredTensors;
 import org.waggle.executor.model.storage.StoredWeights;
 import org.waggle.executor.policy.InitialWeights;

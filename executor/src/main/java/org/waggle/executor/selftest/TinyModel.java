@@ -11,12 +11,12 @@ import org.waggle.common.data.Seed;
 import org.waggle.common.recipe.AdapterRecipe.Lora;
 import org.waggle.common.recipe.Offload;
 import org.waggle.common.recipe.Quantization;
+import org.waggle.executor.architecture.LlamaConfig;
 import org.waggle.executor.engine.Activations;
 import org.waggle.executor.engine.ComputeSettings;
 import org.waggle.executor.engine.ParameterLayout.Parameter;
 import org.waggle.executor.engine.TextShape;
 import org.waggle.executor.engine.config.ModelConfig;
-import org.waggle.executor.engine.tuned.DecoderShape;
 import org.waggle.executor.model.storage.FrozenWeights;
 import org.waggle.executor.policy.DummyModel;
 import org.waggle.executor.policy.ModelSpec;
@@ -55,7 +55,7 @@ record TinyModel(String name, ModelSpec spec, Activations activations, Offload o
      * runs. That model's sequences share pages, and start new ones at 1,024 tokens.
      */
     static List<TinyModel> of(OptionalInt gpu) {
-        ModelSpec wide = specOf(new DecoderShape(VOCABULARY, 64, 128, 1, 2, 1, 128, 2048, 10_000, 1e-5, false));
+        ModelSpec wide = specOf(new LlamaConfig(VOCABULARY, 64, 128, 1, 2, 1, 128, 2048, 10_000, 1e-5, false).shape());
         TinyModel lengthy = new TinyModel("Llama with long sequences", wide, Activations.KEPT, Offload.NONE, 1006);
         return gpu.isEmpty()
                 ? all()
@@ -63,11 +63,11 @@ record TinyModel(String name, ModelSpec spec, Activations activations, Offload o
     }
 
     /**
-     * Returns the test models, which cover the engine's tuned and general paths. The Llama has five layers, because a
-     * CPU always trains the outer four in float32.
+     * Returns the test models, which cover standard layers and others. The Llama has five layers, because a CPU always
+     * trains the outer four in float32.
      */
     static List<TinyModel> all() {
-        ModelSpec llama = specOf(new DecoderShape(VOCABULARY, 64, 128, 5, 4, 2, 32, 64, 10_000, 1e-5, false));
+        ModelSpec llama = specOf(new LlamaConfig(VOCABULARY, 64, 128, 5, 4, 2, 32, 64, 10_000, 1e-5, false).shape());
         ModelSpec gpt2 = specOf(ModelConfig.read(GPT2, "the self-test"));
         ModelSpec qwen = specOf(ModelConfig.read(QWEN35, "the self-test"));
         ModelSpec adapted = withLora(llama, "q_proj", "v_proj", "down_proj");

@@ -2,14 +2,19 @@ package org.waggle.executor.architecture;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.junit.jupiter.api.Assertions.assertDoesNotThrow;
 
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.waggle.common.architecture.ConfigNode;
 import org.waggle.common.architecture.RopeScaling;
+import org.waggle.common.architecture.RotaryEmbedding;
 import org.waggle.common.failure.RunException;
+import org.waggle.common.storage.Json;
+import org.waggle.executor.engine.GoldenTensors;
+import org.waggle.executor.engine.config.Architectures;
 import org.waggle.executor.engine.config.ModelConfig;
-import org.waggle.executor.engine.tuned.DecoderShape;
 
 /** Expected values are those of transformers' config classes. */
 class LlamaFamilyTest {
@@ -33,7 +38,7 @@ class LlamaFamilyTest {
     @CsvSource({"llama, 64, 2048", "mistral, 8, 131072", "qwen2, 32, 32768", "smollm3, 4, 32768", "phi3, 64, 4096"})
     void anAbsentKeyHasTheFamilysDefaultButNullDoesNot(String type, int keyValueHeads, int positions) {
         assertThat(read(type, "'use_cache': true"))
-                .extracting(DecoderShape::keyValueHeads, DecoderShape::maxPositions)
+                .extracting(LlamaConfig::keyValueHeads, LlamaConfig::maxPositions)
                 .containsExactly(keyValueHeads, positions);
         assertThat(read(type, "'num_key_value_heads': null").keyValueHeads()).isEqualTo(64);
     }
@@ -41,7 +46,7 @@ class LlamaFamilyTest {
     @ParameterizedTest
     @CsvSource({"longrope", "su", "yarn"})
     void longRopeEndsAtTheOriginalContextLength(String name) {
-        DecoderShape shape = read(
+        LlamaConfig shape = read(
                 "phi3",
                 "'max_position_embeddings': 131072, 'rope_scaling': {'type': '%s', 'short_factor': [1, 2]}"
                         .formatted(name));
@@ -72,17 +77,50 @@ class LlamaFamilyTest {
             granite | 'logits_scaling': 0 | logits_scaling is 0 (must be > 0)
             """)
     void aSettingThatCannotBeComputedIsNamed(String type, String keys, String message) {
-        assertThatThrownBy(() -> read(type, keys))
+        assertThatThrownBy(() -> ModelConfig.read(json(type, keys), "config.json"))
                 .isInstanceOf(RunException.class)
                 .hasMessageStartingWith("Cannot read config.json: ")
                 .hasMessageContaining(message);
     }
 
-    private static DecoderShape read(String type, String keys) {
-        String json = """
+    @Test
+    void biasesAndStretchedRotaryEmbeddingsAreRead() {
+        LlamaConfig config = golden("llama-untied-llama3-rope-biased");
+        assertThat(config.rotary()).isEqualTo(new RotaryEmbedding(500000, new RopeScaling.Llama3(8, 1, 4, 64)));
+        assertThat(config.optional())
+                .containsExactlyInAnyOrder(
+                        OptionalParameter.QUERY_KEY_VALUE_BIAS,
+                        OptionalParameter.OUTPUT_BIAS,
+                        OptionalParameter.GATE_UP_BIAS,
+                        OptionalParameter.DOWN_BIAS);
+        assertThat(golden("llama-linear-rope-wide-head").rotary())
+                .isEqualTo(new RotaryEmbedding(10000, new RopeScaling.Linear(2)));
+    }
+
+    @Test
+    void theFamiliesDifferInWhatTheyAlwaysHave() {
+        assertThat(golden("qwen2").optional()).containsExactly(OptionalParameter.QUERY_KEY_VALUE_BIAS);
+        assertThat(golden("qwen3").optional()).containsExactly(OptionalParameter.HEAD_NORMS);
+        assertThat(read("qwen3", "'use_cache': true").headSize()).isEqualTo(128);
+    }
+
+    private static LlamaConfig golden(String model) {
+        return read(GoldenTensors.text("models/" + model + "/config.json"));
+    }
+
+    private static LlamaConfig read(String type, String keys) {
+        return read(json(type, keys));
+    }
+
+    private static LlamaConfig read(String json) {
+        ConfigNode config = new ConfigNode(assertDoesNotThrow(() -> Json.parse(json)), "config.json");
+        return ((LlamaFamily) Architectures.of(config)).config(config);
+    }
+
+    private static String json(String type, String keys) {
+        return """
                 {'model_type': '%s', 'vocab_size': 9, 'hidden_size': 256, 'intermediate_size': 12,
                  'num_hidden_layers': 4, 'num_attention_heads': 64, %s}
-                """.formatted(type, keys);
-        return (DecoderShape) ModelConfig.read(json.replace('\'', '"'), "config.json");
+                """.formatted(type, keys).replace('\'', '"');
     }
 }

@@ -11,7 +11,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.waggle.common.architecture.ImageInput;
 import org.waggle.common.failure.RunException;
 import org.waggle.executor.engine.config.ModelConfig;
-import org.waggle.executor.engine.general.NetworkShape;
+import org.waggle.executor.engine.network.NetworkShape;
 
 class VisionFamilyTest {
     private static NetworkShape read(String type, String keys) {

@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import org.junit.jupiter.api.Test;
 import org.waggle.common.data.Precision;
-import org.waggle.executor.engine.tuned.DecoderShape;
+import org.waggle.executor.architecture.LlamaConfig;
 
 /** What decoding is said to hold. */
 class DecodingMemoryTest {
@@ -26,6 +26,8 @@ class DecodingMemoryTest {
     }
 
     private static DecodingMemory memory(boolean tied, Precision precision) {
-        return new DecoderShape(100, 8, 16, 3, 2, 1, 4, 32, 10000, 1e-5, tied).decodingMemory(precision);
+        return new LlamaConfig(100, 8, 16, 3, 2, 1, 4, 32, 10000, 1e-5, tied)
+                .shape()
+                .decodingMemory(precision);
     }
 }

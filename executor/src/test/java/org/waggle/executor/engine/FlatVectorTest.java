@@ -10,8 +10,8 @@ import java.nio.ByteOrder;
 import org.junit.jupiter.api.Test;
 import org.waggle.common.data.BFloat16;
 import org.waggle.common.data.Precision;
+import org.waggle.executor.engine.network.TestPolicies;
 import org.waggle.executor.engine.runtime.TorchRuntime;
-import org.waggle.executor.engine.tuned.TestPolicies;
 
 /** Vectors whose values are held in a wider type than they come in, as on processors without bfloat16. */
 class FlatVectorTest {

@@ -9,7 +9,6 @@ import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.EnumSet;
 import java.util.List;
 import java.util.OptionalInt;
 import java.util.Set;
@@ -19,8 +18,9 @@ import java.util.stream.Stream;
 import org.waggle.common.architecture.RopeScaling;
 import org.waggle.common.architecture.RotaryEmbedding;
 import org.waggle.common.data.Precision;
-import org.waggle.executor.engine.tuned.DecoderShape;
-import org.waggle.executor.engine.tuned.OptionalParameter;
+import org.waggle.executor.architecture.LlamaConfig;
+import org.waggle.executor.architecture.LlamaVariant;
+import org.waggle.executor.architecture.OptionalParameter;
 
 /** Measures what forward passes keep, in a separate process so that other tests do not affect its memory. */
 final class GradientPassProcess {
@@ -39,12 +39,11 @@ final class GradientPassProcess {
 
     private GradientPassProcess() {}
 
-    static DecoderShape shape(boolean headNorms) {
-        Set<OptionalParameter> optional = headNorms
-                ? EnumSet.of(OptionalParameter.QUERY_NORM, OptionalParameter.KEY_NORM)
-                : EnumSet.noneOf(OptionalParameter.class);
+    static LlamaConfig config(boolean headNorms, int layers) {
+        Set<OptionalParameter> optional = headNorms ? Set.of(OptionalParameter.HEAD_NORMS) : Set.of();
         RotaryEmbedding rotary = new RotaryEmbedding(10000, new RopeScaling.None());
-        return new DecoderShape(64, 256, 704, 8, 8, 2, 32, LENGTH, rotary, 1e-5, true, optional);
+        return new LlamaConfig(
+                64, 256, 704, layers, 8, 2, 32, LENGTH, rotary, 1e-5, true, optional, LlamaVariant.llama(layers, 32));
     }
 
     /** Returns the resident bytes that {@link #TOKENS} more tokens add between the forward and backward pass. */

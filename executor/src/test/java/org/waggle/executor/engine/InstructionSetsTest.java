@@ -17,9 +17,9 @@ import org.waggle.common.recipe.AdapterRecipe.Lora;
 import org.waggle.common.spi.DecodingSession;
 import org.waggle.executor.OldestCpu;
 import org.waggle.executor.engine.config.ModelConfig;
-import org.waggle.executor.engine.general.Networks;
+import org.waggle.executor.engine.network.Networks;
+import org.waggle.executor.engine.network.TestPolicies;
 import org.waggle.executor.engine.runtime.TorchRuntime;
-import org.waggle.executor.engine.tuned.TestPolicies;
 import org.waggle.executor.model.lora.LoraTargets;
 import org.waggle.executor.tokenizer.Tokenizer;
 

@@ -5,23 +5,23 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import ai.djl.Device;
 import java.nio.ByteBuffer;
+import java.util.ArrayList;
 import java.util.List;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.waggle.common.architecture.Weight.Role;
 import org.waggle.common.data.Precision;
 import org.waggle.common.failure.RunException;
+import org.waggle.executor.architecture.LlamaConfig;
 import org.waggle.executor.engine.config.ModelConfig;
+import org.waggle.executor.engine.network.TestPolicies;
 import org.waggle.executor.engine.runtime.TorchRuntime;
-import org.waggle.executor.engine.tuned.DecoderLayout;
-import org.waggle.executor.engine.tuned.DecoderShape;
-import org.waggle.executor.engine.tuned.OptionalParameter;
-import org.waggle.executor.engine.tuned.TestPolicies;
 
 /** The flat vector of parameters. */
 class ParameterLayoutTest {
-    private static final DecoderShape UNTIED = new DecoderShape(10, 8, 6, 2, 4, 2, 4, 32, 10000, 1e-5, false);
+    private static final TextShape UNTIED = new LlamaConfig(10, 8, 6, 2, 4, 2, 4, 32, 10000, 1e-5, false).shape();
 
     @Test
     void parametersLieOneAfterTheOther() {
@@ -39,8 +39,7 @@ class ParameterLayoutTest {
     @ValueSource(strings = {"llama-tied", "llama-untied-llama3-rope-biased", "llama-linear-rope-wide-head", "qwen3"})
     void namesAndShapesAreThoseOfTheReferenceModel(String model) {
         GoldenTensors golden = GoldenTensors.open("models/" + model + "/model.safetensors");
-        DecoderShape shape =
-                (DecoderShape) ModelConfig.read(GoldenTensors.text("models/" + model + "/config.json"), "config.json");
+        TextShape shape = ModelConfig.read(GoldenTensors.text("models/" + model + "/config.json"), "config.json");
         for (ParameterLayout.Parameter parameter : shape.layout().parameters()) {
             assertThat(parameter.shape())
                     .as(parameter.name())
@@ -52,13 +51,26 @@ class ParameterLayoutTest {
     }
 
     @Test
-    void optionalParametersFollowTheOthersOfTheirLayer() {
-        DecoderLayout layout = new DecoderLayout(TestPolicies.EVERYTHING);
-        assertThat(layout.layerStride()).isEqualTo(12);
-        assertThat(OptionalParameter.values()).extracting(layout::indexInLayer).containsExactly(6, 7, 8, 9, 10, 11);
-        assertThat(OptionalParameter.values())
-                .extracting(new DecoderLayout(UNTIED)::indexInLayer)
-                .containsOnly(0);
+    void aLlamaHasTheOrderOfReleasedOptimizerStates() {
+        List<String> layer = Stream.of("""
+                input_layernorm.weight self_attn.q_proj.weight self_attn.k_proj.weight self_attn.v_proj.weight
+                self_attn.o_proj.weight post_attention_layernorm.weight
+                mlp.gate_proj.weight mlp.up_proj.weight mlp.down_proj.weight
+                self_attn.q_proj.bias self_attn.k_proj.bias self_attn.v_proj.bias self_attn.o_proj.bias
+                mlp.gate_proj.bias mlp.up_proj.bias mlp.down_proj.bias self_attn.q_norm.weight self_attn.k_norm.weight
+                """.split("\\s+")).toList();
+        List<String> expected = new ArrayList<>(List.of("model.embed_tokens.weight"));
+        layer.forEach(name -> expected.add("model.layers.0." + name));
+        layer.forEach(name -> expected.add("model.layers.1." + name));
+        expected.addAll(List.of("model.norm.weight", "lm_head.weight", "score.weight", "score.bias"));
+
+        assertThat(TestPolicies.EVERYTHING
+                        .withValues(1)
+                        .withValueBias()
+                        .layout()
+                        .parameters())
+                .map(ParameterLayout.Parameter::name)
+                .isEqualTo(expected);
     }
 
     @Test
@@ -76,7 +88,7 @@ class ParameterLayoutTest {
 
     @Test
     void tiedEmbeddingsHaveNoHead() {
-        DecoderShape tied = new DecoderShape(10, 8, 6, 2, 4, 2, 4, 32, 10000, 1e-5, true);
+        TextShape tied = new LlamaConfig(10, 8, 6, 2, 4, 2, 4, 32, 10000, 1e-5, true).shape();
         assertThat(tied.layout().parameters())
                 .extracting(ParameterLayout.Parameter::name)
                 .doesNotContain("lm_head.weight");

@@ -14,11 +14,11 @@ import org.waggle.common.data.SamplingSettings;
 import org.waggle.common.data.ScoredGroup;
 import org.waggle.common.data.Seed;
 import org.waggle.executor.Examples;
+import org.waggle.executor.architecture.LlamaConfig;
 import org.waggle.executor.engine.ComputeSettings;
 import org.waggle.executor.engine.Policy;
 import org.waggle.executor.engine.TextShape;
 import org.waggle.executor.engine.TokenBatch;
-import org.waggle.executor.engine.tuned.DecoderShape;
 import org.waggle.executor.gradient.InitialLogProbs;
 import org.waggle.executor.policy.DummyModel;
 import org.waggle.executor.policy.ModelSpec;
@@ -29,7 +29,7 @@ import org.waggle.executor.policy.WeightPieces;
 
 class DriftTest {
     private static final Drift DRIFT = new Drift(new MeanScore(1, 3, Examples.CHANNEL, Examples.SAMPLING));
-    private static final TextShape SHAPE = new DecoderShape(10, 8, 8, 1, 2, 2, 4, 32, 10_000, 1e-5, false);
+    private static final TextShape SHAPE = new LlamaConfig(10, 8, 8, 1, 2, 2, 4, 32, 10_000, 1e-5, false).shape();
 
     /** Completions of 1, 2 and 3 tokens, each with probability 1 under the policy. */
     private static final ScoredGroup SCORED = Examples.scored(0, 1, 0.5);

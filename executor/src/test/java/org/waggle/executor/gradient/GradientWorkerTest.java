@@ -20,14 +20,15 @@ import org.waggle.common.data.TrainingSequence;
 import org.waggle.common.data.WeightedSums;
 import org.waggle.common.recipe.CorrectionRecipe;
 import org.waggle.common.spi.Objective;
+import org.waggle.executor.architecture.LlamaConfig;
 import org.waggle.executor.engine.DeviceValues;
 import org.waggle.executor.engine.GradientAccumulator;
 import org.waggle.executor.engine.Policy;
+import org.waggle.executor.engine.TextShape;
 import org.waggle.executor.engine.TokenBatch;
 import org.waggle.executor.engine.TokenLoss;
 import org.waggle.executor.engine.TokenScores;
-import org.waggle.executor.engine.tuned.DecoderShape;
-import org.waggle.executor.engine.tuned.TestPolicies;
+import org.waggle.executor.engine.network.TestPolicies;
 import org.waggle.executor.guard.Guarded;
 import org.waggle.executor.objective.Aggregation;
 import org.waggle.executor.objective.ClippedRatio;
@@ -43,7 +44,7 @@ class GradientWorkerTest {
     private static final int TOKENS = 5;
     private static final Aggregation MEAN = Aggregation.TOKEN_MEAN;
     private static final Objective GRPO = new ClippedRatio(MEAN, 0.2, 0.2, 0, false);
-    private static final DecoderShape SHAPE = new DecoderShape(37, 32, 48, 2, 4, 2, 8, 256, 10000, 1e-5, true);
+    private static final TextShape SHAPE = new LlamaConfig(37, 32, 48, 2, 4, 2, 8, 256, 10000, 1e-5, true).shape();
     private static final Policy POLICY = TestPolicies.random(SHAPE, 0.3);
 
     /** Only the second group has advantages, and one of its completions has none. */

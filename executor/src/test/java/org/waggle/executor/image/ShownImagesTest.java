@@ -41,9 +41,9 @@ import org.waggle.common.weights.SafetensorsWriter;
 import org.waggle.common.weights.TensorSpec;
 import org.waggle.common.weights.WeightFiles;
 import org.waggle.executor.Examples;
+import org.waggle.executor.architecture.LlamaConfig;
 import org.waggle.executor.engine.ComputeSettings;
 import org.waggle.executor.engine.TextShape;
-import org.waggle.executor.engine.tuned.DecoderShape;
 import org.waggle.executor.gradient.BehaviourPolicy;
 import org.waggle.executor.gradient.DemonstrationWorker;
 import org.waggle.executor.gradient.GradientNorms;
@@ -69,7 +69,7 @@ import org.waggle.executor.sampler.PlainSampler;
 
 @ExtendWith(TinyVision.Installed.class)
 class ShownImagesTest {
-    private static final TextShape SHAPE = new DecoderShape(100, 8, 8, 1, 2, 2, 4, 256, 10_000, 1e-5, false);
+    private static final TextShape SHAPE = new LlamaConfig(100, 8, 8, 1, 2, 2, 4, 256, 10_000, 1e-5, false).shape();
     private static final Guarded<Task> TASK = Guarded.of(new Pictures(), 600);
     private static final Seed SEED = new Seed(0);
 

@@ -29,8 +29,9 @@ import org.waggle.common.recipe.FailedReward;
 import org.waggle.common.recipe.PromptRecipe;
 import org.waggle.common.spi.CompletionReward;
 import org.waggle.executor.Examples;
+import org.waggle.executor.architecture.LlamaConfig;
 import org.waggle.executor.composer.WeightedSum;
-import org.waggle.executor.engine.tuned.DecoderShape;
+import org.waggle.executor.engine.TextShape;
 import org.waggle.executor.guard.Guarded;
 import org.waggle.executor.policy.ModelSpec;
 import org.waggle.executor.prompt.ChatTemplate;
@@ -51,7 +52,7 @@ class ExchangeWorkerTest {
                 Tokenizer.RULES_FILE, CHARACTERS.rules(),
                 Tokenizer.CONFIG_FILE, CHARACTERS.config(64),
                 ChatTemplate.FILE, "{% for m in messages %}<{{ m.role[:2] }}>{{ m.content }}{% endfor %}!");
-        DecoderShape shape = new DecoderShape(11, 12, 10, 2, 2, 2, 6, 32, 10000, 1e-5, true);
+        TextShape shape = new LlamaConfig(11, 12, 10, 2, 2, 2, 6, 32, 10000, 1e-5, true).shape();
         return new ModelSpec("policy", shape, files, prompts, new AdapterRecipe.None());
     }
 

@@ -31,7 +31,7 @@ import org.waggle.driver.train.stage.InitialStage;
 import org.waggle.driver.train.stage.SampleStore;
 import org.waggle.driver.train.stage.UpdateStage;
 import org.waggle.executor.engine.ActivationReuse;
-import org.waggle.executor.engine.loaded.GradientMemory;
+import org.waggle.executor.engine.loaded.SparePool;
 import org.waggle.executor.model.Model;
 import org.waggle.executor.policy.PolicyCache;
 import org.waggle.executor.vllm.Fleet;
@@ -143,7 +143,7 @@ public record Session(
         clock.close();
         RunRdds.release(context.spark(), context.run());
         PolicyCache.shared().forget(context.run());
-        GradientMemory.free();
+        SparePool.freeAll();
         context.storageStrategy().free();
         context.code().close();
         context.nodes().destroy();

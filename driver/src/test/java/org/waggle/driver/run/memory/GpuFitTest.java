@@ -229,7 +229,8 @@ class GpuFitTest {
 
     private static String cell(PlacedRun run) {
         EngineRecipe engine = run.recipe().engine();
-        String generation = engine.offload() == Offload.BASE ? "vLLM" : engine.slots() + " slots";
+        String cache = engine.kvCacheMib() == 0 ? "" : " in %d MiB".formatted(engine.kvCacheMib());
+        String generation = engine.offload() == Offload.BASE ? "vLLM" : engine.slots() + " slots" + cache;
         String tokens = engine.microBatchTokens() == 8192 ? "" : ", %d tokens".formatted(engine.microBatchTokens());
         String offload = engine.offload() == Offload.NONE
                 ? ""

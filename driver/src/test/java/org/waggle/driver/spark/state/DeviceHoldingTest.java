@@ -16,13 +16,13 @@ import org.waggle.common.data.Precision;
 import org.waggle.common.data.WeightedSums;
 import org.waggle.common.recipe.GradientTransport;
 import org.waggle.driver.spark.KryoTypes;
+import org.waggle.executor.architecture.LlamaConfig;
 import org.waggle.executor.engine.ComputeSettings;
 import org.waggle.executor.engine.DeviceShard;
 import org.waggle.executor.engine.DeviceValues;
 import org.waggle.executor.engine.GradientAccumulator;
 import org.waggle.executor.engine.TokenBatch;
 import org.waggle.executor.engine.TokenDerivatives;
-import org.waggle.executor.engine.tuned.DecoderShape;
 import org.waggle.executor.model.Model;
 import org.waggle.executor.optimizer.GradientValues;
 import org.waggle.executor.policy.DummyModel;
@@ -76,7 +76,8 @@ class DeviceHoldingTest {
     /** The shuffle collects all of a lane's shards first, so they must not be copies. */
     @Test
     void aGradientShardStaysOnItsDeviceUntilTheShuffleWritesIt() {
-        Model model = Model.of(DummyModel.of(new DecoderShape(64, 32, 64, 1, 2, 2, 16, 64, 10_000, 1e-5, false)));
+        Model model =
+                Model.of(DummyModel.of(new LlamaConfig(64, 32, 64, 1, 2, 2, 16, 64, 10_000, 1e-5, false).shape()));
         int size = (int) model.spec().parameters();
         try (OpenPolicy open = OpenPolicy.of(
                         model.spec(),

@@ -7,13 +7,12 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import java.util.List;
 import org.waggle.common.architecture.Architecture;
 import org.waggle.common.architecture.ConfigNode;
-import org.waggle.common.architecture.ModelDefinition;
 import org.waggle.common.architecture.Multimodal;
 import org.waggle.common.architecture.Network;
 import org.waggle.common.failure.RunException;
+import org.waggle.executor.architecture.LlamaConfig;
 import org.waggle.executor.engine.TextShape;
-import org.waggle.executor.engine.general.NetworkShape;
-import org.waggle.executor.engine.tuned.DecoderShape;
+import org.waggle.executor.engine.network.NetworkShape;
 
 /**
  * Converts between a {@link TextShape} and the {@code config.json} of Hugging Face transformers 4 or 5. Unsupported
@@ -48,7 +47,7 @@ public final class ModelConfig {
      * @param endOfSequence id of the EOS token
      * @param padding id of the padding token
      */
-    public static String write(DecoderShape shape, int endOfSequence, int padding) {
+    public static String write(LlamaConfig shape, int endOfSequence, int padding) {
         double theta = shape.rotary().theta();
         ObjectNode config = JSON.createObjectNode();
         config.putArray("architectures").add("LlamaForCausalLM");
@@ -113,8 +112,7 @@ public final class ModelConfig {
     private static TextShape shape(ConfigNode config) {
         Architecture architecture = Architectures.of(config);
         QuantizationConfig.requireSupported(config);
-        ModelDefinition model = architecture.read(config);
-        TextShape shape = model instanceof Network network ? NetworkShape.of(network) : (TextShape) model;
+        TextShape shape = NetworkShape.of((Network) architecture.read(config));
         QuantizationConfig.requireLayersFor(config, shape);
         // Transformers honors these two keys in every architecture.
         if (!(architecture instanceof LayerOverrides)) {

@@ -1,8 +1,8 @@
 package org.waggle.executor.engine.config;
 
 import org.waggle.common.recipe.ModelRecipe.RandomLlama;
+import org.waggle.executor.architecture.LlamaConfig;
 import org.waggle.executor.engine.TextShape;
-import org.waggle.executor.engine.tuned.DecoderShape;
 
 /**
  * A Llama that is defined by its sizes instead of a model folder.
@@ -15,11 +15,11 @@ public record PlainLlama(RandomLlama recipe, int vocabulary) {
 
     /** The shape of SmolLM2-135M, for benchmarks without a download. */
     public static final TextShape SMOL_LM2 =
-            new DecoderShape(49_152, 576, 1_536, 30, 9, 3, 64, 8_192, 100_000, NORM_EPSILON, true);
+            new LlamaConfig(49_152, 576, 1_536, 30, 9, 3, 64, 8_192, 100_000, NORM_EPSILON, true).shape();
 
     /** Returns the language model's shape. */
     public TextShape shape() {
-        return decoder();
+        return decoder().shape();
     }
 
     /** Returns the content of {@code config.json} with these special token ids. */
@@ -27,8 +27,8 @@ public record PlainLlama(RandomLlama recipe, int vocabulary) {
         return ModelConfig.write(decoder(), endOfSequence, padding);
     }
 
-    private DecoderShape decoder() {
-        return new DecoderShape(
+    private LlamaConfig decoder() {
+        return new LlamaConfig(
                 vocabulary,
                 recipe.hiddenSize(),
                 recipe.intermediateSize(),

@@ -44,7 +44,7 @@ sealed class CachedDecoding implements DecodingSession permits PagedDecoding {
         this.policy = policy;
         this.tokenizer = spec.tokenizer();
         this.form = cache.form();
-        this.batching = policy.decoding().batching(form);
+        this.batching = policy.batching(form);
         this.slots = spec.slots();
         this.maxLength = spec.maxLength();
         this.fewRows = Padding.fewRows(policy.shape().layout());
@@ -56,7 +56,7 @@ sealed class CachedDecoding implements DecodingSession permits PagedDecoding {
 
     /** Opens a session with empty slots, in the fastest form. */
     static CachedDecoding open(GeneratingPolicy policy, DecodingSpec spec) {
-        return open(policy, policy.decoding().form(), spec);
+        return open(policy, DecodingForm.fastest(policy), spec);
     }
 
     static CachedDecoding open(GeneratingPolicy policy, DecodingForm form, DecodingSpec spec) {
@@ -77,7 +77,7 @@ sealed class CachedDecoding implements DecodingSession permits PagedDecoding {
             return PagedDecoding.of(policy, spec, size);
         }
         int slots = form == DecodingForm.FIXED ? size.wholeSlots() : spec.slots();
-        SlotTable table = new SlotTable(policy.decoding().batching(form).rows(slots));
+        SlotTable table = new SlotTable(policy.batching(form).rows(slots));
         return new CachedDecoding(
                 policy,
                 new DecodingSpec(spec.tokenizer(), slots, maxLength),

@@ -51,7 +51,7 @@ final class ComputedPrompts implements DecodingSession.Prefix {
         this.form = form;
         this.prompts = prompts.stream().map(int[]::clone).toList();
         this.manager = policy.scope();
-        this.parts = policy.decoding().batching(form) == Batching.EXACT ? packedParts() : paddedParts(isolated);
+        this.parts = policy.batching(form) == Batching.EXACT ? packedParts() : paddedParts(isolated);
     }
 
     /** Fills each pass with prompts of any lengths. The script computes none of the padding of its input. */

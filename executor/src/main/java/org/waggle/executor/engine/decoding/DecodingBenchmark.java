@@ -29,7 +29,7 @@ public record DecodingBenchmark(int sequences, int promptTokens, int tokens) {
     /** How a lane decodes. */
     record Mode(DecodingForm form, boolean allowsGraphs) {
         static Mode of(GeneratingPolicy policy, boolean allowsGraphs) {
-            return new Mode(policy.decoding().form(), allowsGraphs);
+            return new Mode(DecodingForm.fastest(policy), allowsGraphs);
         }
     }
 

@@ -3,12 +3,12 @@ package org.waggle.executor.engine.decoding;
 /** The layout of a session's KV cache. */
 public enum DecodingForm {
     /**
-     * With the CPU kernels, on both engine paths. Each layer has a pool [2, KV heads, places, head size] that holds
-     * each distinct prompt once, and each slot's own tokens; see {@link KeyPool}.
+     * With the CPU kernels. Each layer has a pool [2, KV heads, places, head size] that holds each distinct prompt
+     * once, and each slot's own tokens; see {@link KeyPool}.
      */
     POOLED,
     /**
-     * On other CPUs. The cache [2 * layers, slots, KV heads, positions, head size] doubles its positions as sequences
+     * On other CPUs. Each layer's cache [2, slots, KV heads, positions, head size] doubles its positions as sequences
      * grow. Allocating the maximum length would leave gaps between rows, which hurts CPU cache locality.
      */
     GROWING,

@@ -16,10 +16,7 @@ import org.waggle.executor.engine.runtime.TorchArguments;
 import org.waggle.executor.engine.runtime.TorchRuntime;
 import org.waggle.executor.engine.runtime.TorchScript;
 
-/**
- * A policy that can open decoding sessions. It is the base class of both the Llama-like (tuned) and the general policy
- * implementation.
- */
+/** A policy that can open decoding sessions. */
 public abstract class GeneratingPolicy extends TorchPolicy {
     private final DecodingModel decodingModel = new DecodingModel(this);
 
@@ -36,8 +33,24 @@ public abstract class GeneratingPolicy extends TorchPolicy {
         throw RunException.input("Cannot benchmark the model: it is not a decoder");
     }
 
+    /** Appends the weights, extras and settings. The LM head is {@code lm_head.weight} even if it is tied. */
+    protected abstract TorchArguments network(TorchArguments arguments);
+
+    /** Returns the inverse frequencies of RoPE, on the policy's device. */
+    protected abstract PtNDArray frequencies();
+
+    /** Returns whether the architecture has declared {@code standardLayers}. */
+    protected abstract boolean hasStandardLayers();
+
     /** Returns the calls that decode with this policy. */
-    protected abstract DecodingPath decoding();
+    DecodingCalls decoding() {
+        return new DecodingCalls(this);
+    }
+
+    /** Returns how batches are shaped for a cache of this form. Other layers may call any of libtorch's operators. */
+    Batching batching(DecodingForm form) {
+        return form == DecodingForm.POOLED && hasStandardLayers() ? Batching.EXACT : Batching.PADDED;
+    }
 
     @Override
     public <S> S session(SessionSpec<S> spec) {
@@ -62,28 +75,23 @@ public abstract class GeneratingPolicy extends TorchPolicy {
         return decodingModel;
     }
 
-    /** Returns a decoding model that carries the images of one call; the caller closes it. */
-    IValue seeingModel(TorchArguments modelAndImages) {
-        return script().value(settings().decodingThreads(), "seeing_model", modelAndImages);
-    }
-
     /** Returns api.py, on the policy's device. */
     protected TorchScript engineScript() {
         return TorchRuntime.instance().script().on(settings().device());
     }
 
     /** Calls a method of api.py on the decoding threads. */
-    public void decode(String method, TorchArguments arguments) {
+    void decode(String method, TorchArguments arguments) {
         engineScript().run(settings().decodingThreads(), method, arguments);
     }
 
     /** As {@link #decode}; the caller closes the result. */
-    public IValue decodedValue(String method, TorchArguments arguments) {
+    IValue decodedValue(String method, TorchArguments arguments) {
         return engineScript().value(settings().decodingThreads(), method, arguments);
     }
 
     /** As {@link #decode}; the returned tensors belong to the owner. */
-    public List<PtNDArray> decoded(String method, TorchArguments arguments, PtNDManager owner) {
+    List<PtNDArray> decoded(String method, TorchArguments arguments, PtNDManager owner) {
         return engineScript().tensors(settings().decodingThreads(), method, arguments, owner);
     }
 }

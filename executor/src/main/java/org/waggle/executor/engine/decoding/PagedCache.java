@@ -82,10 +82,8 @@ final class PagedCache extends SlotCache {
     /** Seats slots that are not resident. Those whose prompt finds no room stay so. */
     @Override
     void seat(List<PtNDArray> prefilled, List<int[]> prompts, int[] rows, int[] slots) {
-        try (PtNDManager scope = policy.scope();
-                TorchArguments arguments = new TorchArguments()) {
-            List<PtNDArray> layers = policy.decoded("layer_entries", arguments.list(prefilled), scope);
-            super.seat(layers, prompts, rows, slots);
+        try (PtNDManager scope = policy.scope()) {
+            super.seat(prefilled, prompts, rows, slots);
             copyShared(scope);
             Map<PagePool, IntStream.Builder> copies = new LinkedHashMap<>();
             pools.values().forEach(pool -> copies.put(pool, IntStream.builder()));
@@ -98,7 +96,8 @@ final class PagedCache extends SlotCache {
                     share(new int[] {first}, new int[] {slots[i]});
                 }
             }
-            copies.forEach((pool, tokens) -> fill(pool, layers, tokens.build().toArray(), scope));
+            copies.forEach(
+                    (pool, tokens) -> fill(pool, prefilled, tokens.build().toArray(), scope));
         }
     }
 

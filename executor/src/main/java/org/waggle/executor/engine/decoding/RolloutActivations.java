@@ -1,6 +1,8 @@
 package org.waggle.executor.engine.decoding;
 
+import ai.djl.Device;
 import ai.djl.ndarray.types.DataType;
+import ai.djl.ndarray.types.Shape;
 import ai.djl.pytorch.engine.PtNDArray;
 import ai.djl.pytorch.engine.PtNDManager;
 import java.util.Arrays;
@@ -9,7 +11,9 @@ import java.util.OptionalInt;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import org.waggle.executor.engine.TokenBatch;
+import org.waggle.executor.engine.loaded.SparePool;
 import org.waggle.executor.engine.runtime.Tensors;
+import org.waggle.executor.engine.runtime.TorchRuntime;
 
 /**
  * The activations that a policy's sessions have computed, found by their tokens (reuse.py). The CPU kernels give a
@@ -17,17 +21,22 @@ import org.waggle.executor.engine.runtime.Tensors;
  *
  * <p>Rows are never freed or rewritten, and a row is found only after it has been written. Thread-safe.
  */
-public final class RolloutActivations {
+public final class RolloutActivations implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(RolloutActivations.class);
+    private static final SparePool<PtNDArray> SPARE =
+            SparePool.of(values -> values.getManager().close());
 
     private final PtNDArray values;
     private final int capacity;
     private final TokenTree tree = new TokenTree();
     private int used;
 
-    /** Reserves memory, which belongs to {@code owner}. The system provides its pages only as rows are written. */
-    public RolloutActivations(PtNDManager owner, int layers, int tokens, long width) {
-        this.values = Tensors.empty(owner, DataType.FLOAT32, tokens, layers + 1L, width);
+    /** Takes the memory of a closed instance, or reserves some, whose pages the system provides as rows are written. */
+    public RolloutActivations(int layers, int tokens, long width) {
+        Shape shape = new Shape(tokens, layers + 1L, width);
+        this.values = SPARE.take(
+                shape,
+                () -> Tensors.empty(TorchRuntime.instance().manager(Device.cpu()), DataType.FLOAT32, shape.getShape()));
         this.capacity = tokens;
     }
 
@@ -75,5 +84,11 @@ public final class RolloutActivations {
     /** Makes rows that have been written available; see {@link TokenTree#add}. */
     synchronized int add(int parent, int[] tokens, int firstRow) {
         return tree.add(parent, tokens, firstRow);
+    }
+
+    /** Passes the memory on. Call it once, when no session or batch uses the rows. */
+    @Override
+    public void close() {
+        SPARE.giveBack(values.getShape(), values);
     }
 }

@@ -100,13 +100,14 @@ final class SessionModel implements AutoCloseable {
         }
         int row = first.getAsInt();
         try (TorchArguments arguments = new TorchArguments();
-                IValue keeping = policy.decodedValue(
-                        "keeping_model",
-                        arguments
-                                .shared(model)
-                                .tensor(kept.values())
-                                .integer(row)
-                                .integer(count))) {
+                IValue keeping = policy.decoding()
+                        .value(
+                                "keeping_model",
+                                arguments
+                                        .shared(model)
+                                        .tensor(kept.values())
+                                        .integer(row)
+                                        .integer(count))) {
             T result = call.apply(keeping);
             for (Fed each : fed) {
                 advance(each, kept.add(node(each), each.tokens(), row));

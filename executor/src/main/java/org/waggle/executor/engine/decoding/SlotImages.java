@@ -46,7 +46,8 @@ final class SlotImages {
         }
         try (PtNDManager scope = policy.scope();
                 TorchArguments arguments = new TorchArguments();
-                IValue seeing = policy.seeingModel(arguments.shared(model).dictionary(pass.extras(scope)))) {
+                IValue seeing = policy.decoding()
+                        .value("seeing_model", arguments.shared(model).dictionary(pass.extras(scope)))) {
             return call.apply(seeing);
         }
     }

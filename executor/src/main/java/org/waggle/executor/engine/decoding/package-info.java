@@ -1,4 +1,4 @@
-/** Generation with a KV cache, on both the tuned and the general path. */
+/** Generation with a KV cache. */
 @NullMarked
 package org.waggle.executor.engine.decoding;
 

@@ -166,29 +166,6 @@ public final class Adapter {
         }
     }
 
-    /**
-     * Returns the script's arguments for the adapter's gradient: the gradient, the offsets and shapes of the targets,
-     * the location of each base matrix W, and the table of fully trained parameters.
-     */
-    public NDList forGradient(FlatVector gradient, ParameterLayout base, PtNDManager owner) {
-        long[] rows = layout.places(base);
-        PtNDArray places = Tensors.longs(owner, rows, rows.length / 2, 2);
-        long[] table = layout.wholes().stream()
-                .flatMapToLong(whole -> indices(whole.base(), base)
-                        .flatMap(index -> LongStream.concat(LongStream.of(index), cut(whole))))
-                .toArray();
-        return new NDList(gradient.tensor(), cuts, places, Tensors.longs(owner, table, table.length / 4, 4));
-    }
-
-    /** Returns the places of a fully trained parameter in the list of {@code whole_gradients} in adapters.py. */
-    private LongStream indices(Parameter parameter, ParameterLayout base) {
-        LongStream group =
-                LongStream.of(base.groups().indexOf(List.of(parameter))).filter(index -> index >= 0);
-        return isHead(parameter)
-                ? LongStream.concat(group, LongStream.of(base.groups().size()))
-                : group;
-    }
-
     /** Returns the LoRA scaling factor of the product B A. */
     double scale() {
         return scale;

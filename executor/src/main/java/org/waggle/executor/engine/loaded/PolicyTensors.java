@@ -10,6 +10,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.Consumer;
+import java.util.function.Function;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 import org.waggle.common.architecture.Weight.Role;
@@ -36,7 +37,7 @@ import org.waggle.executor.engine.runtime.TorchRuntime;
 public final class PolicyTensors implements AutoCloseable {
 
     private final TextShape shape;
-    private final WeightKeys keys;
+    private final Function<List<Parameter>, String> keys;
     private final ParameterLayout layout;
     private final ComputeSettings settings;
     private final BaseWeights base;
@@ -45,7 +46,8 @@ public final class PolicyTensors implements AutoCloseable {
     private final Map<String, PtNDArray> extras = new LinkedHashMap<>();
     private @Nullable Adapter adapter;
 
-    private PolicyTensors(TextShape shape, WeightKeys keys, ComputeSettings settings, BaseWeights base) {
+    private PolicyTensors(
+            TextShape shape, Function<List<Parameter>, String> keys, ComputeSettings settings, BaseWeights base) {
         this.shape = shape;
         this.keys = keys;
         this.layout = shape.layout();
@@ -54,8 +56,13 @@ public final class PolicyTensors implements AutoCloseable {
         this.manager = TorchRuntime.instance().manager(settings.device());
     }
 
-    /** Loads all weights into one flat vector; see {@link ModelShape#open}. */
-    public static PolicyTensors flat(TextShape shape, WeightKeys keys, ComputeSettings settings, WeightSource source) {
+    /**
+     * Loads all weights into one flat vector; see {@link ModelShape#open}.
+     *
+     * @param keys gives each of the {@link ParameterLayout#groups} its name in the extras
+     */
+    public static PolicyTensors flat(
+            TextShape shape, Function<List<Parameter>, String> keys, ComputeSettings settings, WeightSource source) {
         BaseWeights base = BaseWeights.flat(shape.layout(), settings, source);
         return new PolicyTensors(shape, keys, settings, base)
                 .filled(false, own -> base.weights().forEach(own::add));
@@ -66,7 +73,11 @@ public final class PolicyTensors implements AutoCloseable {
      * {@link ModelShape#openFrozen}.
      */
     public static PolicyTensors frozen(
-            TextShape shape, WeightKeys keys, ComputeSettings settings, FrozenSource source, boolean forLora) {
+            TextShape shape,
+            Function<List<Parameter>, String> keys,
+            ComputeSettings settings,
+            FrozenSource source,
+            boolean forLora) {
         ParameterLayout layout = shape.layout();
         List<List<Parameter>> body = layout.groups().subList(0, layout.valueHeadGroup());
         List<List<Parameter>> head =
@@ -141,10 +152,7 @@ public final class PolicyTensors implements AutoCloseable {
     private void add(LoadedWeight loaded) {
         int group = weights.size();
         loaded.parts().forEach((suffix, part) -> extras.put(name(group) + suffix, view(part, part.getShape())));
-        List<Integer> extents = first(group).shape();
-        Shape kernel = new Shape(extents.stream().mapToLong(Integer::longValue).toArray());
-        weights.add(view(
-                loaded.weight(), extents.size() > 2 ? kernel : loaded.weight().getShape()));
+        weights.add(view(loaded.weight(), FlatVector.inScript(layout.groups().get(group), loaded.weight())));
     }
 
     /**
@@ -162,7 +170,7 @@ public final class PolicyTensors implements AutoCloseable {
     }
 
     private String name(int group) {
-        return keys.of(group, layout.groups().get(group));
+        return keys.apply(layout.groups().get(group));
     }
 
     private PtNDArray computeType() {

@@ -23,13 +23,13 @@ import org.waggle.executor.engine.runtime.TorchScript;
 final class TorchGradient implements GradientAccumulator {
     private final TorchPolicy policy;
     private final GradientSum sum;
-    private final TorchPolicy.Backward backward;
+    private final NDList gradients;
 
     /** Creates an accumulator with a zero gradient. */
     TorchGradient(TorchPolicy policy) {
         this.policy = policy;
         this.sum = new GradientSum(policy.settings(), policy.trained());
-        this.backward = policy.backward(sum.values(), sum.manager());
+        this.gradients = policy.gradients(sum.values(), sum.manager());
     }
 
     @Override
@@ -54,7 +54,7 @@ final class TorchGradient implements GradientAccumulator {
                             .addAll(tokens)
                             .addAll(new NDList(derivatives))
                             .addAll(parameters)
-                            .addAll(backward.trained())
+                            .addAll(gradients)
                             .addAll(settings),
                     scope);
             return scores;
@@ -75,7 +75,7 @@ final class TorchGradient implements GradientAccumulator {
         TorchScript script = compute.gpu().isPresent() && compute.deterministic()
                 ? policy.script().deterministic()
                 : policy.script();
-        script.withGradients(compute.threads(), backward.method(), inputs, scope);
+        script.withGradients(compute.threads(), "backward_pass", inputs, scope);
     }
 
     @Override

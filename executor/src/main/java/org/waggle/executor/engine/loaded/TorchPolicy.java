@@ -41,14 +41,6 @@ public abstract class TorchPolicy implements Policy {
     private final ComputeSettings settings;
     private final PolicyTensors tensors;
 
-    /**
-     * How a backward pass is called.
-     *
-     * @param method the script's method
-     * @param trained its arguments between {@link #parameters} and {@link #constants}, which receive the gradient
-     */
-    public record Backward(String method, NDList trained) {}
-
     protected TorchPolicy(PolicyTensors tensors) {
         this.tensors = tensors;
         this.settings = tensors.settings();
@@ -65,7 +57,7 @@ public abstract class TorchPolicy implements Policy {
     }
 
     /** Returns the script that scores and trains this policy. */
-    protected abstract TorchScript script();
+    public abstract TorchScript script();
 
     /** Validates a batch, and returns the script's arguments for it. */
     protected abstract NDList tokens(TokenBatch batch, PtNDManager scope);
@@ -126,10 +118,10 @@ public abstract class TorchPolicy implements Policy {
     protected abstract PtNDArray reals(PtNDManager scope, double temperature);
 
     /**
-     * Returns the script call for backward passes that accumulate into {@code gradient}, a vector of length
-     * {@link #trained}.
+     * Returns the arguments of {@code backward_pass} between {@link #parameters} and {@link #constants}: views of
+     * {@code gradient}, a vector of length {@link #trained}.
      */
-    protected abstract Backward backward(FlatVector gradient, PtNDManager owner);
+    protected abstract NDList gradients(FlatVector gradient, PtNDManager owner);
 
     @Override
     public abstract TextShape shape();

@@ -20,7 +20,7 @@ import org.waggle.common.failure.RunException;
 
 /** Builds a TorchScript archive without weights: the engine's linked Python files, and an instance of their class. */
 public final class TorchArchive {
-    /** The API that language models on the general path call. */
+    /** The API that language models call. */
     public static final Api NETWORK_API = new Api("network_api", "architecture");
 
     /** The API that {@code TorchModule} calls. */

@@ -19,10 +19,10 @@ import org.waggle.common.spi.Plugin;
 import org.waggle.executor.architecture.ArchitecturePlugin;
 import org.waggle.executor.engine.ParameterLayout.Parameter;
 import org.waggle.executor.engine.TextShape;
-import org.waggle.executor.engine.general.Networks;
+import org.waggle.executor.engine.network.Networks;
+import org.waggle.executor.engine.network.TestPolicies;
 import org.waggle.executor.engine.runtime.TorchArchive;
 import org.waggle.executor.engine.runtime.TorchRuntime;
-import org.waggle.executor.engine.tuned.TestPolicies;
 
 /** Registering, configuring and compiling architectures. */
 class ArchitecturesTest {
@@ -42,7 +42,8 @@ class ArchitecturesTest {
 
         @Override
         public Network read(ConfigNode config) {
-            return Networks.llama(TestPolicies.EVERYTHING, Networks.LLAMA).network();
+            return Networks.llama(TestPolicies.EVERYTHING_CONFIG, Networks.LLAMA)
+                    .network();
         }
     }
 
@@ -100,7 +101,7 @@ class ArchitecturesTest {
 
     @ParameterizedTest
     @CsvSource(delimiter = '|', textBlock = """
-        lookup(batch.ids | lookup(batch.tokens | File "mine.py", line 12
+        lookup(batch.ids | lookup(batch.tokens | File "mine.py", line 13
         def finish       | def last            | finish in stages.py (is imported from mine.py, which
         from blocks      | from bricks         | Missing value: module bricks (pass its file to Script.of)
         """)

@@ -8,16 +8,14 @@ import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
-import org.waggle.common.architecture.RopeScaling;
-import org.waggle.common.architecture.RotaryEmbedding;
 import org.waggle.common.failure.RunException;
+import org.waggle.executor.architecture.LlamaConfig;
 import org.waggle.executor.engine.GoldenTensors;
-import org.waggle.executor.engine.tuned.DecoderShape;
-import org.waggle.executor.engine.tuned.OptionalParameter;
+import org.waggle.executor.engine.TextShape;
 
 /** config.json of Hugging Face. */
 class ModelConfigTest {
-    private static final DecoderShape GOLDEN = new DecoderShape(408, 64, 128, 3, 4, 2, 16, 512, 10000, 1e-5, true);
+    private static final TextShape GOLDEN = new LlamaConfig(408, 64, 128, 3, 4, 2, 16, 512, 10000, 1e-5, true).shape();
 
     @Test
     void theStyleOfTransformersFiveIsRead() {
@@ -32,38 +30,14 @@ class ModelConfigTest {
                  "rope_theta": 500000.0, "rope_scaling": null, "torch_dtype": "bfloat16"}
                 """;
         assertThat(ModelConfig.read(json, "config.json"))
-                .isEqualTo(new DecoderShape(9, 8, 12, 1, 2, 2, 4, 64, 500000, 1e-6, false));
+                .isEqualTo(new LlamaConfig(9, 8, 12, 1, 2, 2, 4, 64, 500000, 1e-6, false).shape());
     }
 
     @Test
     void whatIsWrittenIsReadBack() {
-        DecoderShape shape = new DecoderShape(16, 12, 10, 2, 4, 2, 6, 32, 5000, 1e-5, false);
-        assertThat(ModelConfig.read(ModelConfig.write(shape, 1, 0), "config.json"))
-                .isEqualTo(shape);
-    }
-
-    @Test
-    void biasesAndStretchedRotaryEmbeddingsAreRead() {
-        DecoderShape shape = golden("llama-untied-llama3-rope-biased");
-        assertThat(shape.rotary()).isEqualTo(new RotaryEmbedding(500000, new RopeScaling.Llama3(8, 1, 4, 64)));
-        assertThat(shape.optional())
-                .containsExactlyInAnyOrder(
-                        OptionalParameter.QUERY_KEY_VALUE_BIAS,
-                        OptionalParameter.OUTPUT_BIAS,
-                        OptionalParameter.GATE_UP_BIAS,
-                        OptionalParameter.DOWN_BIAS);
-        assertThat(golden("llama-linear-rope-wide-head").rotary())
-                .isEqualTo(new RotaryEmbedding(10000, new RopeScaling.Linear(2)));
-    }
-
-    @Test
-    void theFamiliesDifferInWhatTheyAlwaysHave() {
-        assertThat(golden("qwen2").optional()).containsExactly(OptionalParameter.QUERY_KEY_VALUE_BIAS);
-        assertThat(golden("qwen3").optional())
-                .containsExactlyInAnyOrder(OptionalParameter.QUERY_NORM, OptionalParameter.KEY_NORM);
-        assertThat(((DecoderShape) ModelConfig.read(json("qwen3").replace("\"head_dim\": 32,", ""), "config.json"))
-                        .headSize())
-                .isEqualTo(128);
+        LlamaConfig config = new LlamaConfig(16, 12, 10, 2, 4, 2, 6, 32, 5000, 1e-5, false);
+        assertThat(ModelConfig.read(ModelConfig.write(config, 1, 0), "config.json"))
+                .isEqualTo(config.shape());
     }
 
     @Test
@@ -118,8 +92,8 @@ class ModelConfigTest {
                 .hasMessageStartingWith("Cannot read m/config.json: " + message);
     }
 
-    private static DecoderShape golden(String model) {
-        return (DecoderShape) ModelConfig.read(json(model), "config.json");
+    private static TextShape golden(String model) {
+        return ModelConfig.read(json(model), "config.json");
     }
 
     private static String json(String model) {

@@ -2,6 +2,7 @@ package org.waggle.executor.engine.decoding;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import ai.djl.pytorch.engine.PtNDArray;
 import ai.djl.pytorch.engine.PtNDManager;
 import java.nio.FloatBuffer;
 import java.util.ArrayList;
@@ -32,12 +33,13 @@ import org.waggle.executor.engine.TokenBatch;
 import org.waggle.executor.engine.TokenBatch.Family;
 import org.waggle.executor.engine.TokenDerivatives;
 import org.waggle.executor.engine.TokenScores;
+import org.waggle.executor.engine.config.ModelConfig;
 import org.waggle.executor.engine.decoding.GroupSchedule.Sample;
-import org.waggle.executor.engine.general.Networks;
+import org.waggle.executor.engine.network.Networks;
+import org.waggle.executor.engine.network.TestPolicies;
 import org.waggle.executor.engine.runtime.CpuArithmetic;
 import org.waggle.executor.engine.runtime.Tensors;
 import org.waggle.executor.engine.runtime.TorchRuntime;
-import org.waggle.executor.engine.tuned.TestPolicies;
 import org.waggle.executor.model.lora.LoraTargets;
 import org.waggle.executor.tokenizer.Tokenizer;
 
@@ -48,6 +50,11 @@ class ActivationReuseTest {
     private static final int MAX_LENGTH = 140;
     private static final int ROOM = 4000;
     private static final int[] SLOTS = {0, 1, 2, 3};
+    private static final TextShape GEMMA3 = ModelConfig.read("""
+            {"model_type": "gemma3_text", "vocab_size": 37, "hidden_size": 32, "intermediate_size": 48,
+             "num_hidden_layers": 2, "num_attention_heads": 4, "num_key_value_heads": 2, "head_dim": 8,
+             "sliding_window": 5, "sliding_window_pattern": 2, "attention_bias": true}
+            """, "config.json");
 
     /** The tokens of {@link #twoGroups}: all prompts of the schedule, and all but the last token of each completion. */
     private static final int GROUP_TOKENS = 167 + 4 * 7;
@@ -62,6 +69,7 @@ class ActivationReuseTest {
             for (boolean hasLora : new boolean[] {false, true}) {
                 cases.add(Arguments.of(Named.of("biases and head norms", TestPolicies.EVERYTHING), extent, hasLora));
                 cases.add(Arguments.of(Named.of("windows and multipliers", TestPolicies.VARIANT), extent, hasLora));
+                cases.add(Arguments.of(Named.of("Gemma 3 with separate projections", GEMMA3), extent, hasLora));
             }
         }
         return cases;
@@ -118,7 +126,7 @@ class ActivationReuseTest {
             assertThat(results(policy, batch)[1]).doesNotContain(Float.NaN);
             assertThat(results(policy, batch)[2]).contains(Float.NaN);
 
-            spoil(policy, TestPolicies.VARIANT.layers());
+            spoil(policy, TestPolicies.VARIANT.network().layers().size());
             assertThat(results(policy, batch)[0]).containsOnly(Float.NaN);
         }
     }
@@ -156,6 +164,27 @@ class ActivationReuseTest {
             twoGroups(policy);
 
             assertThat(kept(policy).reserve(1)).hasValue(GROUP_TOKENS);
+        }
+    }
+
+    @Test
+    void theNextPolicyTakesOverTheMemoryButNoneOfTheActivations() {
+        ActivationReuse reuse = new ActivationReuse(Extent.ALL, GROUP_TOKENS);
+        PtNDArray memory;
+        TokenBatch earlier;
+        try (GeneratingPolicy policy = open(TestPolicies.VARIANT, false)) {
+            policy.keepActivations(reuse);
+            earlier = twoGroups(policy);
+            memory = kept(policy).values();
+        }
+        try (GeneratingPolicy policy = open(TestPolicies.VARIANT, true);
+                GeneratingPolicy plain = open(TestPolicies.VARIANT, true)) {
+            policy.keepActivations(reuse);
+
+            assertThat(kept(policy).values() == memory).isTrue();
+            assertThat(isKept(policy, earlier)).isFalse();
+            TokenBatch batch = twoGroups(policy);
+            assertThat(results(policy, batch)).isDeepEqualTo(results(plain, batch));
         }
     }
 

@@ -22,6 +22,7 @@ import org.waggle.common.data.SamplingSettings;
 import org.waggle.common.data.Seed;
 import org.waggle.common.failure.RunException;
 import org.waggle.common.spi.DecodingSession;
+import org.waggle.executor.architecture.LlamaConfig;
 import org.waggle.executor.engine.ComputeSettings;
 import org.waggle.executor.engine.DecodingSpec;
 import org.waggle.executor.engine.Policy;
@@ -30,13 +31,12 @@ import org.waggle.executor.engine.TextShape;
 import org.waggle.executor.engine.TokenBatch;
 import org.waggle.executor.engine.WeightSource;
 import org.waggle.executor.engine.decoding.RandomSchedule.Play;
-import org.waggle.executor.engine.general.Networks;
+import org.waggle.executor.engine.network.Networks;
+import org.waggle.executor.engine.network.TestPolicies;
 import org.waggle.executor.engine.runtime.TorchRuntime;
-import org.waggle.executor.engine.tuned.DecoderShape;
-import org.waggle.executor.engine.tuned.TestPolicies;
 import org.waggle.executor.tokenizer.Tokenizer;
 
-/** Prefill at an offset, on both paths and in each cache layout. */
+/** Prefill at an offset, in standard and other layers, and in each cache layout. */
 @Tag("slow")
 class AppendTest {
     private static final Tokenizer TOKENIZER = TestPolicies.goldenTokenizer();
@@ -88,7 +88,7 @@ class AppendTest {
     void bfloat16StaysCloseToFloat32(TextShape shape, DecodingForm form) {
         try (GeneratingPolicy policy = open(shape, Precision.BFLOAT16)) {
             // A CPU with bfloat16 instructions does not decode with the kernels in this precision.
-            DecodingForm own = form == DecodingForm.POOLED ? policy.decoding().form() : form;
+            DecodingForm own = form == DecodingForm.POOLED ? DecodingForm.fastest(policy) : form;
             assertMatchesScoring(policy, play(policy, own, 4, 0, new int[][] {{5, 20, 3}, {9, 2}}), 0.15f);
         }
     }
@@ -96,8 +96,8 @@ class AppendTest {
     /** With four or more query heads for each key head, rounding depends on padding; with fewer, on the thread. */
     static List<Named<TextShape>> groupedHeads() {
         return List.of(
-                Named.of("groups of 7", new DecoderShape(37, 32, 48, 1, 7, 1, 64, 2048, 10000, 1e-5, true)),
-                Named.of("groups of 3", new DecoderShape(37, 32, 48, 1, 9, 3, 64, 2048, 10000, 1e-5, true)),
+                Named.of("groups of 7", new LlamaConfig(37, 32, 48, 1, 7, 1, 64, 2048, 10000, 1e-5, true).shape()),
+                Named.of("groups of 3", new LlamaConfig(37, 32, 48, 1, 9, 3, 64, 2048, 10000, 1e-5, true).shape()),
                 NetworkDecodingTest.family(
                         "gemma2",
                         "'num_key_value_heads': 1, 'head_dim': 16, 'sliding_window': 150, 'attn_logit_softcapping':"
@@ -130,7 +130,7 @@ class AppendTest {
 
     static List<Named<TextShape>> wide() {
         return List.of(
-                Named.of("tuned", DecodingTest.WIDE),
+                Named.of("llama", DecodingTest.WIDE),
                 Named.of(
                         "qwen3.5",
                         Networks.qwen35("'hidden_size': 1024, 'intermediate_size': 64, 'num_hidden_layers': 2,")));

@@ -9,8 +9,8 @@ import org.junit.jupiter.params.provider.MethodSource;
 import org.waggle.common.data.Precision;
 import org.waggle.executor.engine.DecodingMemory;
 import org.waggle.executor.engine.TextShape;
-import org.waggle.executor.engine.general.Networks;
-import org.waggle.executor.engine.tuned.TestPolicies;
+import org.waggle.executor.engine.network.Networks;
+import org.waggle.executor.engine.network.TestPolicies;
 
 /** The bytes of a session's tensors, in the form that a policy decodes with. */
 class CacheSizeTest {
@@ -47,7 +47,7 @@ class CacheSizeTest {
 
     /** Returns the size of a cache, without its last hidden states, once all slots have grown to a length. */
     private static long bytes(GeneratingPolicy policy, List<int[]> prompts, int length) {
-        DecodingForm form = policy.decoding().form();
+        DecodingForm form = DecodingForm.fastest(policy);
         int[] slots = IntStream.range(0, SLOTS).toArray();
         int[] rows = IntStream.of(slots).map(slot -> slot % prompts.size()).toArray();
         SlotTable table = new SlotTable(SLOTS);

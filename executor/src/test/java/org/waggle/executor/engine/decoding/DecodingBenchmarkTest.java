@@ -15,8 +15,8 @@ import java.util.stream.LongStream;
 import org.junit.jupiter.api.Test;
 import org.waggle.common.failure.RunException;
 import org.waggle.executor.engine.LaneTimer;
+import org.waggle.executor.engine.network.TestPolicies;
 import org.waggle.executor.engine.runtime.TorchArguments;
-import org.waggle.executor.engine.tuned.TestPolicies;
 import org.waggle.executor.tokenizer.Tokenizer;
 
 /** What {@code waggle bench} measures with. */
@@ -51,8 +51,12 @@ class DecodingBenchmarkTest {
                     .isZero();
             assertThat(benchmark.difference(
                             policy, tokenizer, growing, new DecodingBenchmark.Mode(DecodingForm.PAGED, false)))
-                    .isPositive()
                     .isLessThan(1e-5);
+            // Only the CPU kernels attend in a way that rounds differently.
+            DecodingBenchmark.Mode fastest = DecodingBenchmark.Mode.of(policy, false);
+            assertThat(benchmark.difference(policy, tokenizer, growing, fastest))
+                    .isLessThan(1e-5)
+                    .matches(difference -> difference > 0 == policy.usesKernels());
         }
     }
 

@@ -18,24 +18,27 @@ import org.waggle.common.data.SamplingSettings;
 import org.waggle.common.data.Seed;
 import org.waggle.common.failure.RunException;
 import org.waggle.common.spi.DecodingSession;
+import org.waggle.executor.architecture.LlamaConfig;
 import org.waggle.executor.engine.DecodingSpec;
+import org.waggle.executor.engine.TextShape;
 import org.waggle.executor.engine.TokenBatch;
 import org.waggle.executor.engine.TokenScores;
-import org.waggle.executor.engine.tuned.DecoderShape;
-import org.waggle.executor.engine.tuned.TestPolicies;
+import org.waggle.executor.engine.network.TestPolicies;
 import org.waggle.executor.tokenizer.Tokenizer;
 
 /** Generation with a cache. */
 @Tag("slow")
 class DecodingTest {
-    private static final DecoderShape SMALL = new DecoderShape(37, 32, 48, 2, 4, 2, 8, 256, 10000, 1e-5, true);
-    private static final DecoderShape WIDE_HEAD = new DecoderShape(37, 32, 48, 2, 2, 1, 24, 256, 10000, 1e-5, false);
-    private static final DecoderShape EACH_ITS_OWN = new DecoderShape(37, 64, 96, 2, 4, 4, 16, 256, 10000, 1e-5, true);
-    static final DecoderShape WIDE = new DecoderShape(37, 576, 480, 1, 2, 1, 64, 256, 10000, 1e-5, true);
+    private static final TextShape SMALL = new LlamaConfig(37, 32, 48, 2, 4, 2, 8, 256, 10000, 1e-5, true).shape();
+    private static final TextShape WIDE_HEAD =
+            new LlamaConfig(37, 32, 48, 2, 2, 1, 24, 256, 10000, 1e-5, false).shape();
+    private static final TextShape EACH_ITS_OWN =
+            new LlamaConfig(37, 64, 96, 2, 4, 4, 16, 256, 10000, 1e-5, true).shape();
+    static final TextShape WIDE = new LlamaConfig(37, 576, 480, 1, 2, 1, 64, 256, 10000, 1e-5, true).shape();
     private static final SamplingSettings SETTINGS = new SamplingSettings(0.9, 0, 1, 0, 40);
     private static final SamplingSettings FILTERED = new SamplingSettings(1.1, 20, 0.9, 0.02, 40);
 
-    static List<DecoderShape> shapes() {
+    static List<TextShape> shapes() {
         return List.of(SMALL, WIDE_HEAD, EACH_ITS_OWN, TestPolicies.EVERYTHING, TestPolicies.VARIANT);
     }
 
@@ -48,7 +51,7 @@ class DecodingTest {
 
     @ParameterizedTest
     @MethodSource("shapes")
-    void aSequenceHasTheSameBitsAloneAndAmongOthers(DecoderShape shape) {
+    void aSequenceHasTheSameBitsAloneAndAmongOthers(TextShape shape) {
         try (GeneratingPolicy policy = TestPolicies.random(shape, 0.3)) {
             Text alone = completions(policy, 1, SETTINGS).get(0);
             for (int batch : new int[] {2, 3, 5, 8, 13, 33, 64, 128}) {
@@ -61,7 +64,7 @@ class DecodingTest {
 
     @ParameterizedTest
     @MethodSource("shapes")
-    void aCriticChangesNothingOfWhatIsDrawn(DecoderShape shape) {
+    void aCriticChangesNothingOfWhatIsDrawn(TextShape shape) {
         try (GeneratingPolicy policy = TestPolicies.random(shape, 0.3);
                 GeneratingPolicy withCritic =
                         TestPolicies.random(shape.withValues(1).withValueBias(), 0.3)) {
@@ -100,7 +103,7 @@ class DecodingTest {
 
     @ParameterizedTest
     @MethodSource("shapes")
-    void logProbabilitiesOfTheCacheAreThoseOfTheWholeSequence(DecoderShape shape) {
+    void logProbabilitiesOfTheCacheAreThoseOfTheWholeSequence(TextShape shape) {
         try (GeneratingPolicy policy = TestPolicies.random(shape, 0.3)) {
             List<Text> texts = completions(policy, 5, FILTERED);
             for (int i = 0; i < texts.size(); i++) {
@@ -124,7 +127,7 @@ class DecodingTest {
     /** On a CPU too: only where the numbers lie, and which operators make them, is a GPU's. */
     @ParameterizedTest
     @MethodSource("shapes")
-    void aPagedCacheGivesTheSameCompletions(DecoderShape shape) {
+    void aPagedCacheGivesTheSameCompletions(TextShape shape) {
         List<int[]> prompts =
                 IntStream.range(0, 9).mapToObj(DecodingTest::prompt).toList();
         try (GeneratingPolicy policy = TestPolicies.random(shape, 0.3);
@@ -276,7 +279,7 @@ class DecodingTest {
     /** Steps all sequences; the i-th stops after 6 + 5 i mod 30 tokens, so that slots are gathered on the way. */
     private static List<Text> complete(
             GeneratingPolicy policy, Tokenizer tokenizer, List<int[]> prompts, SamplingSettings settings) {
-        return complete(policy, tokenizer, policy.decoding().form(), prompts, settings);
+        return complete(policy, tokenizer, DecodingForm.fastest(policy), prompts, settings);
     }
 
     private static List<Text> complete(

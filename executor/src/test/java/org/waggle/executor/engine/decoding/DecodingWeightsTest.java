@@ -6,15 +6,16 @@ import ai.djl.Device;
 import ai.djl.pytorch.engine.PtNDManager;
 import java.util.Set;
 import org.junit.jupiter.api.Test;
+import org.waggle.executor.architecture.LlamaConfig;
+import org.waggle.executor.engine.TextShape;
+import org.waggle.executor.engine.network.TestPolicies;
 import org.waggle.executor.engine.runtime.TorchArchive;
 import org.waggle.executor.engine.runtime.TorchRuntime;
 import org.waggle.executor.engine.runtime.TorchScript;
-import org.waggle.executor.engine.tuned.DecoderShape;
-import org.waggle.executor.engine.tuned.TestPolicies;
 
 /** Reordered weights: their life, and platforms that lack them. */
 class DecodingWeightsTest {
-    private static final DecoderShape SHAPE = new DecoderShape(37, 32, 48, 2, 4, 2, 8, 256, 10000, 1e-5, true);
+    private static final TextShape SHAPE = new LlamaConfig(37, 32, 48, 2, 4, 2, 8, 256, 10000, 1e-5, true).shape();
 
     @Test
     void sessionsShareOneCopyUntilTheLastOneCloses() {

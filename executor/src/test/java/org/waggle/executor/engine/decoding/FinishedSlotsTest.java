@@ -10,15 +10,16 @@ import org.junit.jupiter.api.Test;
 import org.waggle.common.data.SamplingSettings;
 import org.waggle.common.data.Seed;
 import org.waggle.common.spi.DecodingSession;
+import org.waggle.executor.architecture.LlamaConfig;
 import org.waggle.executor.engine.DecodingSpec;
-import org.waggle.executor.engine.tuned.DecoderShape;
-import org.waggle.executor.engine.tuned.TestPolicies;
+import org.waggle.executor.engine.TextShape;
+import org.waggle.executor.engine.network.TestPolicies;
 import org.waggle.executor.tokenizer.Tokenizer;
 
 @Tag("slow")
 class FinishedSlotsTest {
     private static final int SLOTS = 24;
-    private static final DecoderShape SHAPE = new DecoderShape(37, 32, 48, 2, 4, 2, 8, 256, 10000, 1e-5, true);
+    private static final TextShape SHAPE = new LlamaConfig(37, 32, 48, 2, 4, 2, 8, 256, 10000, 1e-5, true).shape();
     private static final SamplingSettings SETTINGS = new SamplingSettings(0.9, 0, 1, 0, 40);
 
     @Test

@@ -19,7 +19,7 @@ import org.waggle.executor.engine.GoldenLogits;
 import org.waggle.executor.engine.GoldenTensors;
 import org.waggle.executor.engine.TokenBatch;
 import org.waggle.executor.engine.TokenScores;
-import org.waggle.executor.engine.tuned.TestPolicies;
+import org.waggle.executor.engine.network.TestPolicies;
 import org.waggle.executor.tokenizer.Tokenizer;
 
 /** The forward pass against transformers, float32. */

@@ -19,10 +19,10 @@ import org.waggle.common.spi.DecodingSession.Draw;
 import org.waggle.executor.engine.DecodingSpec;
 import org.waggle.executor.engine.TextShape;
 import org.waggle.executor.engine.TokenBatch;
-import org.waggle.executor.engine.tuned.TestPolicies;
+import org.waggle.executor.engine.network.TestPolicies;
 import org.waggle.executor.tokenizer.Tokenizer;
 
-/** Fork, peek and bias, on both paths and in each cache layout. */
+/** Fork, peek and bias, in standard and other layers, and in each cache layout. */
 class GuidanceTest {
     private static final String MODELS = "org.waggle.executor.engine.decoding.AppendTest#models";
     private static final Tokenizer TOKENIZER = TestPolicies.goldenTokenizer();
@@ -77,8 +77,8 @@ class GuidanceTest {
         SamplingSettings filtered = new SamplingSettings(0.7, 9, 0.9, 0.01, 2, 20, List.of());
         Bias zero = new Bias(new int[] {4, 5}, new float[2], false);
         try (GeneratingPolicy policy = TestPolicies.golden();
-                DecodingSession plain = seated(policy, policy.decoding().form());
-                DecodingSession guided = seated(policy, policy.decoding().form())) {
+                DecodingSession plain = seated(policy, DecodingForm.fastest(policy));
+                DecodingSession guided = seated(policy, DecodingForm.fastest(policy))) {
             for (int step = 0; step < 6; step++) {
                 float[] uniforms = {(float) new Seed(step).uniform(), 0.5f};
                 SamplingSettings settings = step < 3 ? filtered : SETTINGS;
@@ -95,7 +95,7 @@ class GuidanceTest {
     @Test
     void aBiasMultipliesProbabilitiesAndRenormalizes() {
         try (GeneratingPolicy policy = TestPolicies.golden();
-                DecodingSession session = seated(policy, policy.decoding().form())) {
+                DecodingSession session = seated(policy, DecodingForm.fastest(policy))) {
             Candidates top =
                     session.peek(new int[] {0}, 2, List.of(NO_TOKENS), 0.9).get(0);
             double first = Math.exp(top.logp()[0]);
@@ -122,7 +122,7 @@ class GuidanceTest {
     @Test
     void invalidSlotsAndTokensAreRefused() {
         try (GeneratingPolicy policy = TestPolicies.golden();
-                DecodingSession session = seated(policy, policy.decoding().form())) {
+                DecodingSession session = seated(policy, DecodingForm.fastest(policy))) {
             assertThatThrownBy(() -> session.fork(new int[] {4}, new int[] {0}))
                     .hasMessage("Invalid slot: 4 (must be occupied)");
             assertThatThrownBy(() -> session.fork(BOTH, new int[] {2, 2}))

@@ -3,10 +3,10 @@ package org.waggle.executor.engine.decoding;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.within;
-import static org.waggle.executor.engine.general.ImageExamples.GEMMA3;
-import static org.waggle.executor.engine.general.ImageExamples.QWEN3_VL;
-import static org.waggle.executor.engine.general.ImageExamples.join;
-import static org.waggle.executor.engine.general.ImageExamples.text;
+import static org.waggle.executor.engine.network.ImageExamples.GEMMA3;
+import static org.waggle.executor.engine.network.ImageExamples.QWEN3_VL;
+import static org.waggle.executor.engine.network.ImageExamples.join;
+import static org.waggle.executor.engine.network.ImageExamples.text;
 
 import java.util.Arrays;
 import java.util.List;
@@ -25,8 +25,8 @@ import org.waggle.executor.engine.Policy;
 import org.waggle.executor.engine.PrefillLimits;
 import org.waggle.executor.engine.TextShape;
 import org.waggle.executor.engine.TokenBatch;
-import org.waggle.executor.engine.general.ImageExamples;
-import org.waggle.executor.engine.tuned.TestPolicies;
+import org.waggle.executor.engine.network.ImageExamples;
+import org.waggle.executor.engine.network.TestPolicies;
 import org.waggle.executor.tokenizer.Tokenizer;
 
 /** Cached decoding with images, compared with scoring whole sequences. */
@@ -45,8 +45,7 @@ class ImageDecodingTest {
         Checked(TextShape shape, DecodingForm wanted) {
             this.policy = ImageExamples.of(shape).open(shape, Activations.KEPT);
             GeneratingPolicy generating = (GeneratingPolicy) policy;
-            DecodingForm form =
-                    wanted == DecodingForm.POOLED ? generating.decoding().form() : wanted;
+            DecodingForm form = wanted == DecodingForm.POOLED ? DecodingForm.fastest(generating) : wanted;
             this.session = CachedDecoding.open(generating, form, new DecodingSpec(TOKENIZER, SLOTS, 400));
         }
 

@@ -27,12 +27,12 @@ import org.waggle.executor.engine.Policy;
 import org.waggle.executor.engine.TextShape;
 import org.waggle.executor.engine.TokenBatch;
 import org.waggle.executor.engine.config.ModelConfig;
-import org.waggle.executor.engine.general.Networks;
-import org.waggle.executor.engine.tuned.TestPolicies;
+import org.waggle.executor.engine.network.Networks;
+import org.waggle.executor.engine.network.TestPolicies;
 import org.waggle.executor.policy.WeightPieces;
 import org.waggle.executor.tokenizer.Tokenizer;
 
-/** Cached decoding on the general path, compared with scoring whole sequences. */
+/** Cached decoding of several architectures, compared with scoring whole sequences. */
 class NetworkDecodingTest {
     private static final SamplingSettings SETTINGS = new SamplingSettings(0.9, 20, 0.95, 0, 40);
     private static final Tokenizer TOKENIZER = TestPolicies.goldenTokenizer();

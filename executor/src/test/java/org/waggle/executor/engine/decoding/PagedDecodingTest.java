@@ -27,8 +27,8 @@ import org.waggle.executor.engine.EmbeddedImage;
 import org.waggle.executor.engine.PageLayout;
 import org.waggle.executor.engine.Policy.ShownImages;
 import org.waggle.executor.engine.TextShape;
-import org.waggle.executor.engine.general.ImageExamples;
-import org.waggle.executor.engine.tuned.TestPolicies;
+import org.waggle.executor.engine.network.ImageExamples;
+import org.waggle.executor.engine.network.TestPolicies;
 import org.waggle.executor.sampler.ContinuousBatch;
 import org.waggle.executor.tokenizer.Tokenizer;
 
@@ -41,7 +41,7 @@ class PagedDecodingTest {
     static Stream<Named<TextShape>> shapes() {
         return Stream.concat(
                 Stream.of(
-                        Named.<TextShape>of("windows on the tuned path", TestPolicies.VARIANT),
+                        Named.<TextShape>of("windows in standard layers", TestPolicies.VARIANT),
                         NetworkDecodingTest.family("gemma3_text", "'sliding_window': 40, 'sliding_window_pattern': 2")),
                 NetworkDecodingTest.shapes().stream());
     }

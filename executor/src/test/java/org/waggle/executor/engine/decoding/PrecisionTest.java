@@ -17,33 +17,34 @@ import org.waggle.common.data.Precision;
 import org.waggle.common.data.SamplingSettings;
 import org.waggle.common.recipe.AdapterRecipe.Lora;
 import org.waggle.common.spi.DecodingSession;
+import org.waggle.executor.architecture.LlamaConfig;
 import org.waggle.executor.engine.Activations;
 import org.waggle.executor.engine.AdapterLayout;
 import org.waggle.executor.engine.ComputeSettings;
 import org.waggle.executor.engine.DecodingSpec;
 import org.waggle.executor.engine.GradientAccumulator;
 import org.waggle.executor.engine.Policy;
+import org.waggle.executor.engine.TextShape;
 import org.waggle.executor.engine.TokenBatch;
 import org.waggle.executor.engine.TokenDerivatives;
+import org.waggle.executor.engine.network.TestPolicies;
 import org.waggle.executor.engine.runtime.Libtorch;
-import org.waggle.executor.engine.tuned.DecoderShape;
-import org.waggle.executor.engine.tuned.TestPolicies;
 import org.waggle.executor.tokenizer.Tokenizer;
 
 /** Computing in bfloat16, beside float32 with the same, rounded weights. */
 class PrecisionTest {
     private static final ComputeSettings HALF =
             new ComputeSettings(OptionalInt.empty(), 1, 1, 7, Activations.KEPT, Precision.BFLOAT16);
-    private static final DecoderShape PLAIN = new DecoderShape(37, 32, 48, 2, 4, 2, 8, 256, 10000, 1e-5, true);
+    private static final TextShape PLAIN = new LlamaConfig(37, 32, 48, 2, 4, 2, 8, 256, 10000, 1e-5, true).shape();
     private static final int[] IDS = IntStream.range(0, 40).map(i -> i * 7 % 37).toArray();
 
-    static List<DecoderShape> shapes() {
+    static List<TextShape> shapes() {
         return List.of(PLAIN, TestPolicies.EVERYTHING, TestPolicies.VARIANT);
     }
 
     @ParameterizedTest
     @MethodSource("shapes")
-    void logProbabilitiesAreNearThoseOfFloat32(DecoderShape shape) {
+    void logProbabilitiesAreNearThoseOfFloat32(TextShape shape) {
         float[] full = logp(shape, TestPolicies.ONE_THREAD);
         float[] half = logp(shape, HALF);
         double sum = 0;
@@ -56,7 +57,7 @@ class PrecisionTest {
 
     @ParameterizedTest
     @MethodSource("shapes")
-    void gradientsAreFloat32AndPointWhereThoseOfFloat32Do(DecoderShape shape) {
+    void gradientsAreFloat32AndPointWhereThoseOfFloat32Do(TextShape shape) {
         float[] full = gradient(shape, TestPolicies.ONE_THREAD);
         float[] half = gradient(shape, HALF);
         double product = 0;
@@ -73,7 +74,7 @@ class PrecisionTest {
 
     @ParameterizedTest
     @MethodSource("shapes")
-    void whatIsDrawnThroughTheCacheIsScoredNearly(DecoderShape shape) {
+    void whatIsDrawnThroughTheCacheIsScoredNearly(TextShape shape) {
         int[] prompt = {3, 1, 4, 1, 5};
         int[] tokens = Arrays.copyOf(prompt, 25);
         float[] drawn = new float[20];
@@ -131,13 +132,13 @@ class PrecisionTest {
         return merged;
     }
 
-    private static float[] logp(DecoderShape shape, ComputeSettings settings) {
+    private static float[] logp(TextShape shape, ComputeSettings settings) {
         try (GeneratingPolicy policy = open(shape, settings)) {
             return policy.score(TokenBatch.of(List.of(IDS), new int[] {1}), 1).logp();
         }
     }
 
-    private static float[] gradient(DecoderShape shape, ComputeSettings settings) {
+    private static float[] gradient(TextShape shape, ComputeSettings settings) {
         try (GeneratingPolicy policy = open(shape, settings);
                 GradientAccumulator sum = policy.accumulator()) {
             TokenBatch batch = TokenBatch.of(List.of(IDS), new int[] {1});
@@ -152,11 +153,11 @@ class PrecisionTest {
         }
     }
 
-    private static GeneratingPolicy open(DecoderShape shape, ComputeSettings settings) {
+    private static GeneratingPolicy open(TextShape shape, ComputeSettings settings) {
         return open(shape, TestPolicies.randomValues(shape, 0.2), settings);
     }
 
-    private static GeneratingPolicy open(DecoderShape shape, float[] values, ComputeSettings settings) {
+    private static GeneratingPolicy open(TextShape shape, float[] values, ComputeSettings settings) {
         boolean half = settings.precision() == Precision.BFLOAT16;
         ByteBuffer bytes = ByteBuffer.allocate(
                         values.length * settings.precision().bytes())

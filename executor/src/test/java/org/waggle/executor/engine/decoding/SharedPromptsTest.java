@@ -18,15 +18,15 @@ import org.junit.jupiter.params.provider.MethodSource;
 import org.waggle.common.data.Precision;
 import org.waggle.common.data.Seed;
 import org.waggle.common.spi.DecodingSession;
+import org.waggle.executor.architecture.LlamaConfig;
 import org.waggle.executor.engine.ComputeSettings;
 import org.waggle.executor.engine.DecodingSpec;
 import org.waggle.executor.engine.TextShape;
 import org.waggle.executor.engine.TokenBatch;
 import org.waggle.executor.engine.TokenScores;
 import org.waggle.executor.engine.decoding.GroupSchedule.Sample;
-import org.waggle.executor.engine.general.Networks;
-import org.waggle.executor.engine.tuned.DecoderShape;
-import org.waggle.executor.engine.tuned.TestPolicies;
+import org.waggle.executor.engine.network.Networks;
+import org.waggle.executor.engine.network.TestPolicies;
 import org.waggle.executor.tokenizer.Tokenizer;
 
 /** Slots that share prompts, against scoring each sequence alone. With the CPU kernels, the bits are the same. */
@@ -96,7 +96,7 @@ class SharedPromptsTest {
     /** libtorch would split a sum over a lone row of a large vocabulary among its threads. */
     @Test
     void aPeekHasTheSameBitsAloneAndAmongOthersOnTwoThreads() {
-        TextShape shape = new DecoderShape(70_000, 8, 8, 1, 1, 1, 8, 256, 10000, 1e-5, true);
+        TextShape shape = new LlamaConfig(70_000, 8, 8, 1, 1, 1, 8, 256, 10000, 1e-5, true).shape();
         float[] values = Networks.values(shape.layout().parameters());
         try (GeneratingPolicy policy =
                         GeneratingPolicy.of(shape.open(ComputeSettings.cpu(2, 512), TestPolicies.source(values)));

@@ -15,18 +15,19 @@ import org.junit.jupiter.api.Test;
 import org.waggle.common.data.SamplingSettings;
 import org.waggle.common.data.Seed;
 import org.waggle.common.spi.DecodingSession;
+import org.waggle.executor.architecture.LlamaConfig;
 import org.waggle.executor.engine.DecodingSpec;
 import org.waggle.executor.engine.GradientAccumulator;
+import org.waggle.executor.engine.TextShape;
 import org.waggle.executor.engine.TokenBatch;
 import org.waggle.executor.engine.TokenDerivatives;
 import org.waggle.executor.engine.TokenScores;
-import org.waggle.executor.engine.tuned.DecoderShape;
-import org.waggle.executor.engine.tuned.TestPolicies;
+import org.waggle.executor.engine.network.TestPolicies;
 import org.waggle.executor.tokenizer.Tokenizer;
 
 /** Same work, same bits: over calls, and with several threads on one policy. */
 class SideBySideTest {
-    private static final DecoderShape SHAPE = new DecoderShape(37, 64, 96, 3, 4, 2, 16, 128, 10000, 1e-5, true);
+    private static final TextShape SHAPE = new LlamaConfig(37, 64, 96, 3, 4, 2, 16, 128, 10000, 1e-5, true).shape();
     private static final int ROUNDS = 4;
 
     /** What one task computed. */

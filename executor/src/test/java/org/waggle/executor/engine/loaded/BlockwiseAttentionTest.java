@@ -27,9 +27,9 @@ import org.waggle.executor.engine.TokenDerivatives;
 import org.waggle.executor.engine.TokenScores;
 import org.waggle.executor.engine.WeightSource;
 import org.waggle.executor.engine.config.ModelConfig;
-import org.waggle.executor.engine.general.ImageExamples;
-import org.waggle.executor.engine.general.Networks;
-import org.waggle.executor.engine.tuned.TestPolicies;
+import org.waggle.executor.engine.network.ImageExamples;
+import org.waggle.executor.engine.network.Networks;
+import org.waggle.executor.engine.network.TestPolicies;
 
 /** The CUDA branches of scoring and training against the CPU's, on random mixes of lengths. */
 @Tag("slow")
@@ -40,8 +40,8 @@ class BlockwiseAttentionTest {
 
     static Stream<Named<TextShape>> shapes() {
         return Stream.of(
-                Named.of("tuned critic", TestPolicies.EVERYTHING.withValues(1)),
-                Named.of("tuned with windows", TestPolicies.VARIANT),
+                Named.of("Llama critic", TestPolicies.EVERYTHING.withValues(1)),
+                Named.of("Llama with windows", TestPolicies.VARIANT),
                 Named.of("gated attention", Networks.qwen35("")),
                 Named.of("window and soft caps", read("""
                         'model_type': 'gemma2', 'num_key_value_heads': 2, 'head_dim': 8, 'query_pre_attn_scalar': 8,

@@ -18,8 +18,8 @@ import org.waggle.executor.engine.SessionSpec;
 import org.waggle.executor.engine.TextShape;
 import org.waggle.executor.engine.TokenBatch;
 import org.waggle.executor.engine.WeightSource;
-import org.waggle.executor.engine.general.NetworkShape;
 import org.waggle.executor.engine.image.ImageTable;
+import org.waggle.executor.engine.network.NetworkShape;
 import org.waggle.executor.engine.runtime.TorchArchive;
 import org.waggle.executor.engine.runtime.TorchArguments;
 import org.waggle.executor.engine.runtime.TorchRuntime;
@@ -39,13 +39,10 @@ final class CudaBranches extends TorchPolicy {
     }
 
     @Override
-    protected TorchScript script() {
+    public TorchScript script() {
         return SCRIPTS.computeIfAbsent(policy.script(), original -> {
-            Map<String, String> files = new HashMap<>(
-                    shape() instanceof NetworkShape general
-                            ? TorchArchive.script(
-                                    TorchArchive.NETWORK_API, general.network().script(), ABSENT)
-                            : TorchArchive.script(ABSENT));
+            Map<String, String> files = new HashMap<>(TorchArchive.script(
+                    TorchArchive.NETWORK_API, ((NetworkShape) shape()).network().script(), ABSENT));
             files.replaceAll((name, text) -> text.replace(".is_cuda", ".is_cpu"));
             files.compute("query_blocks", (name, text) -> replaced(text, "return 512", "return 7"));
             files.compute("layers", (name, text) -> replaced(text, "return 1 << 25", "return 400"));
@@ -109,7 +106,7 @@ final class CudaBranches extends TorchPolicy {
     }
 
     @Override
-    protected Backward backward(FlatVector gradient, PtNDManager owner) {
-        return policy.backward(gradient, owner);
+    protected NDList gradients(FlatVector gradient, PtNDManager owner) {
+        return policy.gradients(gradient, owner);
     }
 }

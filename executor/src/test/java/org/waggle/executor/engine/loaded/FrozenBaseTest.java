@@ -44,6 +44,9 @@ import org.waggle.common.weights.Dtype;
 import org.waggle.common.weights.TensorSpec;
 import org.waggle.common.weights.WeightFiles;
 import org.waggle.common.weights.WeightFilesWriter;
+import org.waggle.executor.architecture.LlamaConfig;
+import org.waggle.executor.architecture.LlamaVariant;
+import org.waggle.executor.architecture.OptionalParameter;
 import org.waggle.executor.engine.Activations;
 import org.waggle.executor.engine.AdapterLayout;
 import org.waggle.executor.engine.ComputeSettings;
@@ -56,10 +59,8 @@ import org.waggle.executor.engine.TextShape;
 import org.waggle.executor.engine.TokenBatch;
 import org.waggle.executor.engine.TokenDerivatives;
 import org.waggle.executor.engine.TokenScores;
-import org.waggle.executor.engine.general.Networks;
-import org.waggle.executor.engine.tuned.DecoderShape;
-import org.waggle.executor.engine.tuned.OptionalParameter;
-import org.waggle.executor.engine.tuned.TestPolicies;
+import org.waggle.executor.engine.network.Networks;
+import org.waggle.executor.engine.network.TestPolicies;
 import org.waggle.executor.model.lora.LoraTargets;
 import org.waggle.executor.model.storage.FrozenWeights;
 import org.waggle.executor.model.storage.StoredWeights;
@@ -85,21 +86,23 @@ class FrozenBaseTest {
 
     static Stream<Named<TextShape>> shapes() {
         // Six layers, since the outer four compute in float32. Blocks of NF4 span its rows.
-        DecoderShape tuned = new DecoderShape(
-                37,
-                36,
-                50,
-                6,
-                4,
-                2,
-                8,
-                64,
-                TestPolicies.EVERYTHING.rotary(),
-                1e-5,
-                false,
-                Set.of(OptionalParameter.values()));
+        TextShape llama = new LlamaConfig(
+                        37,
+                        36,
+                        50,
+                        6,
+                        4,
+                        2,
+                        8,
+                        64,
+                        TestPolicies.EVERYTHING_CONFIG.rotary(),
+                        1e-5,
+                        false,
+                        Set.of(OptionalParameter.values()),
+                        LlamaVariant.llama(6, 8))
+                .shape();
         return Stream.of(
-                Named.of("tuned", tuned.withValues(1)),
+                Named.of("llama", llama.withValues(1)),
                 Named.of("gpt2", Networks.gpt2("").withValues(1)),
                 Named.of("qwen3.5", Networks.qwen35("")));
     }
@@ -198,7 +201,7 @@ class FrozenBaseTest {
     @ParameterizedTest
     @EnumSource(Precision.class)
     void anIsolatedSequenceHasTheSameBitsInAnyBatch(Precision precision) {
-        TextShape wide = new DecoderShape(37, 576, 1536, 1, 9, 3, 64, 64, 10000, 1e-5, true);
+        TextShape wide = new LlamaConfig(37, 576, 1536, 1, 9, 3, 64, 64, 10000, 1e-5, true).shape();
         FrozenSource source = saved(wide, Dtype.BF16, name -> name.contains("mlp"));
         try (Policy base = wide.openFrozen(settings(precision, Offload.NONE), source, true);
                 Policy policy = adapted(base, 0.1f)) {

@@ -7,7 +7,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.waggle.executor.engine.ComputeSettings;
-import org.waggle.executor.engine.tuned.TestPolicies;
+import org.waggle.executor.engine.network.TestPolicies;
 
 /** Vectors of gradients between their uses. */
 class GradientMemoryTest {
@@ -16,7 +16,7 @@ class GradientMemoryTest {
     @BeforeEach
     @AfterEach
     void free() {
-        GradientMemory.free();
+        SparePool.freeAll();
     }
 
     @Test

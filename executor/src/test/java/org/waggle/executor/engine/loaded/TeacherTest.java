@@ -25,10 +25,10 @@ import org.waggle.executor.engine.TokenBatch.Family;
 import org.waggle.executor.engine.TokenDerivatives;
 import org.waggle.executor.engine.TokenScores;
 import org.waggle.executor.engine.config.ModelConfig;
-import org.waggle.executor.engine.general.Networks;
-import org.waggle.executor.engine.tuned.TestPolicies;
+import org.waggle.executor.engine.network.Networks;
+import org.waggle.executor.engine.network.TestPolicies;
 
-/** The comparison with a teacher, between both paths of the engine, on the CPU's and on the CUDA branches. */
+/** The comparison with a teacher, between two architectures, on the CPU's and on the CUDA branches. */
 @Tag("slow")
 class TeacherTest {
     private static final int VOCABULARY = 37;
@@ -37,15 +37,15 @@ class TeacherTest {
     private static final TokenBatch BATCH = TokenBatch.of(List.of(
             new Family(PROMPT, List.of(new int[] {5, 1, 30, 8, 8}, new int[] {36})),
             new Family(new int[] {4}, List.of(new int[] {2, 11, 0, 17}))));
-    private static final Named<TextShape> TUNED = Named.of(
-            "tuned with scaled logits", read("'model_type': 'granite', 'hidden_size': 32, 'logits_scaling': 0.5"));
-    private static final Named<TextShape> GENERAL = Named.of("general with a soft cap", read("""
+    private static final Named<TextShape> SCALED =
+            Named.of("scaled logits", read("'model_type': 'granite', 'hidden_size': 32, 'logits_scaling': 0.5"));
+    private static final Named<TextShape> CAPPED = Named.of("a soft cap", read("""
             'model_type': 'gemma2', 'hidden_size': 24, 'head_dim': 8, 'query_pre_attn_scalar': 8, 'final_logit_softcapping': 3.0
             """));
 
     static Stream<Arguments> cases() {
         return Stream.of(0.0, 0.3, 1.0)
-                .flatMap(beta -> Stream.of(Arguments.of(TUNED, GENERAL, beta), Arguments.of(GENERAL, TUNED, beta)));
+                .flatMap(beta -> Stream.of(Arguments.of(SCALED, CAPPED, beta), Arguments.of(CAPPED, SCALED, beta)));
     }
 
     /** Scoring every token of the vocabulary after one prompt gives both whole distributions, without a teacher. */

@@ -11,12 +11,14 @@ import org.waggle.common.recipe.GradientCheckpointing;
 import org.waggle.common.recipe.GradientTransport;
 import org.waggle.common.recipe.Offload;
 import org.waggle.common.recipe.PlacementRecipe;
-import org.waggle.executor.engine.tuned.DecoderShape;
+import org.waggle.executor.architecture.LlamaConfig;
+import org.waggle.executor.engine.TextShape;
 import org.waggle.executor.policy.DummyModel;
 
 /** What a person is told of sampling. */
 class BatchInvarianceStageTest {
-    private static final DecoderShape SHAPE = new DecoderShape(20_000, 192, 320, 12, 6, 2, 32, 16, 10_000, 1e-5, true);
+    private static final TextShape SHAPE =
+            new LlamaConfig(20_000, 192, 320, 12, 6, 2, 32, 16, 10_000, 1e-5, true).shape();
 
     private static EngineRecipe engine(Precision precision) {
         return new EngineRecipe(

@@ -1,0 +1,121 @@
+package org.waggle.executor.engine.network;
+
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.TreeMap;
+import java.util.function.IntPredicate;
+import java.util.stream.IntStream;
+import org.waggle.common.architecture.Attention;
+import org.waggle.common.architecture.Block;
+import org.waggle.common.architecture.Block.Rotary;
+import org.waggle.common.architecture.Head;
+import org.waggle.common.architecture.ImageInput;
+import org.waggle.common.architecture.Network;
+import org.waggle.common.data.Precision;
+import org.waggle.common.failure.RunException;
+import org.waggle.executor.engine.ComputeSettings;
+import org.waggle.executor.engine.runtime.TorchRuntime;
+
+/**
+ * A network's settings and the engine's own, as the scripts read them: arrays by name. A name that starts with
+ * {@code layer.} has one value for each layer.
+ */
+public final class NetworkSettings {
+    private final Network network;
+    private final List<Rotary> tables;
+    private final Map<String, double[]> values = new TreeMap<>();
+
+    public NetworkSettings(Network network, ComputeSettings compute) {
+        this.network = network;
+        this.tables = network.layers().stream()
+                .map(Block::rotary)
+                .filter(Objects::nonNull)
+                .distinct()
+                .toList();
+        int layers = network.layers().size();
+        for (int i = 0; i < layers; i++) {
+            for (Map.Entry<String, Double> setting :
+                    ofLayer(network.layers().get(i)).entrySet()) {
+                values.computeIfAbsent("layer." + setting.getKey(), key -> new double[layers])[i] = setting.getValue();
+            }
+        }
+        put("layers", layers);
+        if (network.hasStandardLayers() && isBfloat16OnCpu(compute)) {
+            put("layer.float32.all", flags(layers, layer -> StandardActivationMemory.isOuter(layer, layers)));
+            put(
+                    "layer.float32.heads",
+                    flags(layers, layer -> TorchRuntime.instance().widensHeads()));
+        }
+        put("head.chunk", compute.headChunkTokens());
+        put("head.encoder", network.head() instanceof Head.Classifier ? 1 : 0);
+        put(
+                "rope.sizes",
+                tables.stream().mapToDouble(table -> table.frequencies().size()).toArray());
+        put("rope.factors", tables.stream().mapToDouble(Rotary::factor).toArray());
+        ImageInput images = network.images();
+        if (images != null) {
+            put(
+                    "rope.axes",
+                    images.rotaryAxes().stream().mapToDouble(axis -> axis).toArray());
+        }
+        if (network.head() instanceof Head.LanguageModel head) {
+            put("logit_scale", head.logitScale());
+            put("logit_cap", head.softCap());
+        }
+        network.outer().settings().forEach(this::put);
+        values.putIfAbsent("activation", new double[1]);
+    }
+
+    /** Returns the script's argument {@code settings}. */
+    public Map<String, double[]> values() {
+        return values;
+    }
+
+    /** Returns the inverse frequencies of the distinct RoPE tables, concatenated. */
+    public float[] frequencies() {
+        List<Float> all =
+                tables.stream().flatMap(table -> table.frequencies().stream()).toList();
+        float[] frequencies = new float[all.size()];
+        for (int i = 0; i < frequencies.length; i++) {
+            frequencies[i] = all.get(i);
+        }
+        return frequencies;
+    }
+
+    /** Some products of standard layers then go forward in float32 (decision 0031). */
+    private static boolean isBfloat16OnCpu(ComputeSettings compute) {
+        return compute.gpu().isEmpty()
+                && TorchRuntime.instance().arithmetic().computed(compute.precision()) == Precision.BFLOAT16;
+    }
+
+    private static double[] flags(int layers, IntPredicate isSet) {
+        return IntStream.range(0, layers)
+                .mapToDouble(layer -> isSet.test(layer) ? 1 : 0)
+                .toArray();
+    }
+
+    private Map<String, Double> ofLayer(Block layer) {
+        Map<String, Double> settings = new HashMap<>(layer.settings());
+        settings.put("rope.table", layer.rotary() == null ? -1.0 : tables.indexOf(layer.rotary()));
+        Attention attention = layer.attention();
+        if (attention != null) {
+            settings.put("attention.heads", (double) attention.heads());
+            settings.put("attention.kv_heads", (double) attention.keyValueHeads());
+            settings.put("attention.head_size", (double) attention.headSize());
+            settings.put("attention.scale", attention.scale());
+            settings.put("attention.window", (double) attention.window());
+            settings.put("attention.cap", attention.softCap());
+        }
+        return settings;
+    }
+
+    private void put(String key, double... numbers) {
+        if (values.put(key, numbers) != null) {
+            throw RunException.input(
+                    "Invalid setting of %s: %s (the engine sets it; use another name)",
+                    network.script().name(), key);
+        }
+    }
+}

@@ -1,0 +1,5 @@
+/** Models that an architecture's forward script computes: their shapes, policies and memory estimates. */
+@NullMarked
+package org.waggle.executor.engine.network;
+
+import org.jspecify.annotations.NullMarked;
