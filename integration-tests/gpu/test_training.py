@@ -170,8 +170,8 @@ def test_a_local_judge_writes_what_it_does_on_the_cpu(computing):
 
     actual, expected = computing.train(recipe, gpu=GPU), on_cpu(computing, recipe)
 
-    # The policy and the judge each have a KV cache on the GPU.
-    assert [call.launches > 0 for call in actual.outcome.counts.of("empty_cache").calls] == [True, True]
+    # The policy has one KV cache on the GPU, and the others are the judge's.
+    assert sum(call.launches > 0 for call in actual.outcome.counts.of("empty_cache").calls) > 1
     assert completions(actual, "extra") == completions(expected, "extra")
     assert len({str(row["extra"]) for row in completions(expected, "extra")}) > 1
 
