@@ -203,7 +203,7 @@ class ModelSourceTest {
         open("acme/qwen3");
         set("HF_HUB_OFFLINE", "True");
 
-        assertThat(open("acme/qwen3").spec().shape()).hasFieldOrPropertyWithValue("layers", 3);
+        assertThat(open("acme/qwen3").spec().text().vocabulary()).isEqualTo(409);
         assertThatThrownBy(() -> open("acme/qwen3@v2")).hasMessageContaining("HF_HUB_OFFLINE disables downloads");
         assertThat(calls()).hasSize(2);
     }
