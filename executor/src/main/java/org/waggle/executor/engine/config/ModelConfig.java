@@ -10,7 +10,6 @@ import org.waggle.common.architecture.ConfigNode;
 import org.waggle.common.architecture.Multimodal;
 import org.waggle.common.architecture.Network;
 import org.waggle.common.failure.RunException;
-import org.waggle.executor.architecture.LlamaConfig;
 import org.waggle.executor.engine.TextShape;
 import org.waggle.executor.engine.network.NetworkShape;
 
@@ -38,43 +37,6 @@ public final class ModelConfig {
         } catch (IllegalArgumentException | ArithmeticException e) {
             throw RunException.input("Cannot read %s: %s", where, String.valueOf(e.getMessage()));
         }
-    }
-
-    /**
-     * Returns the configuration of a plain Llama, readable by transformers 4 and 5.
-     *
-     * @param shape a shape with default rotary embeddings and none of the optional parameters
-     * @param endOfSequence id of the EOS token
-     * @param padding id of the padding token
-     */
-    public static String write(LlamaConfig shape, int endOfSequence, int padding) {
-        double theta = shape.rotary().theta();
-        ObjectNode config = JSON.createObjectNode();
-        config.putArray("architectures").add("LlamaForCausalLM");
-        config.put("model_type", "llama")
-                .put("attention_bias", false)
-                .put("attention_dropout", 0.0)
-                .putNull("bos_token_id")
-                .put("dtype", "float32")
-                .put("torch_dtype", "float32")
-                .put("eos_token_id", endOfSequence)
-                .put("head_dim", shape.headSize())
-                .put("hidden_act", "silu")
-                .put("hidden_size", shape.hidden())
-                .put("intermediate_size", shape.intermediate())
-                .put("max_position_embeddings", shape.maxPositions())
-                .put("mlp_bias", false)
-                .put("num_attention_heads", shape.heads())
-                .put("num_hidden_layers", shape.layers())
-                .put("num_key_value_heads", shape.keyValueHeads())
-                .put("pad_token_id", padding)
-                .put("rms_norm_eps", shape.normEpsilon())
-                .put("rope_theta", theta)
-                .put("tie_word_embeddings", shape.tiedEmbeddings())
-                .put("use_cache", true)
-                .put("vocab_size", shape.vocabulary());
-        config.putObject("rope_parameters").put("rope_theta", theta).put("rope_type", "default");
-        return config.toPrettyString() + "\n";
     }
 
     /** Returns the configuration with another weight dtype; unchanged unless it declares a different one. */

@@ -9,7 +9,9 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.waggle.common.failure.RunException;
+import org.waggle.common.recipe.ModelRecipe.RandomLlama;
 import org.waggle.executor.architecture.LlamaConfig;
+import org.waggle.executor.architecture.PlainLlama;
 import org.waggle.executor.engine.GoldenTensors;
 import org.waggle.executor.engine.TextShape;
 
@@ -35,9 +37,8 @@ class ModelConfigTest {
 
     @Test
     void whatIsWrittenIsReadBack() {
-        LlamaConfig config = new LlamaConfig(16, 12, 10, 2, 4, 2, 6, 32, 5000, 1e-5, false);
-        assertThat(ModelConfig.read(ModelConfig.write(config, 1, 0), "config.json"))
-                .isEqualTo(config.shape());
+        PlainLlama llama = new PlainLlama(new RandomLlama("01", 24, 10, 2, 4, 2, 32, 5000, false, 0.02, ""), 16);
+        assertThat(ModelConfig.read(llama.config(1, 0), "config.json")).isEqualTo(llama.shape());
     }
 
     @Test

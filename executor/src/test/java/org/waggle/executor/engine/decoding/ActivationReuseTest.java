@@ -2,7 +2,6 @@ package org.waggle.executor.engine.decoding;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import ai.djl.pytorch.engine.PtNDArray;
 import ai.djl.pytorch.engine.PtNDManager;
 import java.nio.FloatBuffer;
 import java.util.ArrayList;
@@ -170,18 +169,18 @@ class ActivationReuseTest {
     @Test
     void theNextPolicyTakesOverTheMemoryButNoneOfTheActivations() {
         ActivationReuse reuse = new ActivationReuse(Extent.ALL, GROUP_TOKENS);
-        PtNDArray memory;
+        long handle;
         TokenBatch earlier;
         try (GeneratingPolicy policy = open(TestPolicies.VARIANT, false)) {
             policy.keepActivations(reuse);
             earlier = twoGroups(policy);
-            memory = kept(policy).values();
+            handle = kept(policy).values().getHandle();
         }
         try (GeneratingPolicy policy = open(TestPolicies.VARIANT, true);
                 GeneratingPolicy plain = open(TestPolicies.VARIANT, true)) {
             policy.keepActivations(reuse);
 
-            assertThat(kept(policy).values() == memory).isTrue();
+            assertThat(kept(policy).values().getHandle()).isEqualTo(handle);
             assertThat(isKept(policy, earlier)).isFalse();
             TokenBatch batch = twoGroups(policy);
             assertThat(results(policy, batch)).isDeepEqualTo(results(plain, batch));
