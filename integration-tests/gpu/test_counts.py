@@ -105,4 +105,4 @@ def test_a_decoding_step_launches_few_kernels_for_each_layer(counting):
 
     per_layer = (launches(3) - launches(1)) / 2
     print(f"Decoding: {per_layer} launches per layer")
-    assert per_layer <= 41
+    assert per_layer <= 39

@@ -22,7 +22,7 @@ def launches_per_layer(machine, shape, **options):
 
 
 @pytest.mark.slice
-@pytest.mark.parametrize(("shape", "options", "most"), [("tiny", {}, 26), ("qwen3-0.6b", {"lora": 16}, 41)])
+@pytest.mark.parametrize(("shape", "options", "most"), [("tiny", {}, 26), ("qwen3-0.6b", {"lora": 16}, 39)])
 def test_a_layer_launches_few_kernels_in_a_step(counting, shape, options, most):
     assert 0 < launches_per_layer(counting, shape, **options) <= most
 

@@ -115,9 +115,11 @@ def attend(q: Tensor, k: Tensor, v: Tensor, net: Net, i: int, batch: Batch, sink
     return attend_decoded(q.to(net.dtype), k.to(net.dtype), v.to(net.dtype), net, cache, how).float()
 
 
-def attend_decoded(q: Tensor, k: Tensor, v: Tensor, net: Net, cache: Cache, how: Attention) -> Tensor:
-    """attend() in decoding, in the dtype of the weights."""
-    out = attend_cached_images(q, k, v, net, cache, how) if has_image_attention(net) else attend_cached(q, k, v, cache, how)
+def attend_decoded(
+    q: Tensor, k: Tensor, v: Tensor, net: Net, cache: Cache, how: Attention, kv: Optional[Tensor] = None
+) -> Tensor:
+    """attend() in decoding, in the dtype of the weights. kv: see attend_pages()."""
+    out = attend_cached_images(q, k, v, net, cache, how) if has_image_attention(net) else attend_cached(q, k, v, cache, how, kv)
     return remembered(out, net.results)
 
 

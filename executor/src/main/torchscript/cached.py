@@ -104,8 +104,8 @@ def attend_fed(q: Tensor, k: Tensor, v: Tensor, pool: Tensor, keys: Tensor, fed:
     return out.new_zeros([q.size(0), out.size(1)]).index_copy_(0, fed, out)
 
 
-def attend_cached(q: Tensor, k: Tensor, v: Tensor, cache: Cache, how: Attention) -> Tensor:
-    """Stores keys and values [T, K, D], and returns the causal attention [T, Q D] of the queries [T, Q, D]."""
+def attend_cached(q: Tensor, k: Tensor, v: Tensor, cache: Cache, how: Attention, kv: Optional[Tensor] = None) -> Tensor:
+    """Stores keys and values [T, K, D], and returns the causal attention [T, Q D] of q [T, Q, D]. kv: see attend_pages()."""
     prompts, pooled = cache.prompts, cache.keys
     if prompts is not None:
         return attend_prompts(q, k, v, cache.entries, prompts, how)
@@ -119,7 +119,7 @@ def attend_cached(q: Tensor, k: Tensor, v: Tensor, cache: Cache, how: Attention)
     if is_paged(entry) and len(cache.spans) > 0:
         return attend_page_spans(q, k, v, entry, cache.pages, cache.spans, how)
     if is_paged(entry):
-        return attend_pages(q, k, v, entry, cache.pages, cache.positions, how)
+        return attend_pages(q, k, v, entry, cache.pages, cache.positions, how, kv)
     if len(cache.spans) > 0:
         return attend_spans(q, k, v, entry, cache.spans, how)
     B, K, D = k.size()

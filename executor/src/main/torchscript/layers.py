@@ -74,7 +74,10 @@ def rotate(x: Tensor, cos: Tensor, sin: Tensor) -> Tensor:
 
 
 def write_rotation(out: Tensor, x: Tensor, cos: Tensor, sin: Tensor, back: bool) -> None:
-    """Writes rotate() of x [T, heads, D], or the rotation back, to another tensor of any dtype. Autograd cannot follow it."""
+    """Writes rotate() of x [T, heads, D], or the rotation back, to out in any dtype. Autograd cannot follow it.
+
+    Only on the CPU kernels may out be x.
+    """
     if has_row_kernels(x) and has_kernels(out):
         kernel_rotate(out, x, cos.squeeze(1), sin.squeeze(1), back)
         return
@@ -85,6 +88,21 @@ def write_rotation(out: Tensor, x: Tensor, cos: Tensor, sin: Tensor, back: bool)
     straight, halves, sines, targets = (y * cos).chunk(2, -1), y.chunk(2, -1), sin.chunk(2, -1), out[..., :size].chunk(2, -1)
     for half in range(2):
         torch.addcmul(straight[half], halves[1 - half], sines[half], value=-1 if back else 1, out=targets[half])
+
+
+def rotation_matrices(cos: Tensor, sin: Tensor) -> Tensor:
+    """The tables of rotary_angles() for T tokens as a matrix for each pair of features: [T, 1, 2 inputs, 2 outputs, n]."""
+    same, minus_and_plus = cos.chunk(2, -1)[0], sin.chunk(2, -1)
+    return torch.cat([same, minus_and_plus[1], minus_and_plus[0], same], -1).view(cos.size(0), 1, 2, 2, -1)
+
+
+def write_matrix_rotation(out: Tensor, x: Tensor, matrices: Tensor) -> None:
+    """write_rotation() for decoding: it launches a kernel less but moves more bytes, and out may be x."""
+    size = 2 * matrices.size(-1)
+    if size < x.size(-1) and out is not x:
+        out[..., size:].copy_(x[..., size:])
+    terms = torch.unflatten(x[..., :size], 2, [2, 1, -1]) * matrices
+    torch.add(terms[:, :, 0], terms[:, :, 1], out=torch.unflatten(out[..., :size], 2, [2, -1]))
 
 
 def repeat_heads(x: Tensor, times: int) -> Tensor:

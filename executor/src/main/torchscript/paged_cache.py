@@ -8,7 +8,7 @@ libtorch's FlashAttention takes no table, but its sequences may start anywhere. 
 its own, and a softmax over their log-sum-exps joins the results.
 """
 
-from typing import Dict, List, NamedTuple
+from typing import Dict, List, NamedTuple, Optional
 
 import torch
 from torch import Tensor
@@ -67,15 +67,30 @@ def page_reads(table: Tensor, positions: Tensor, size: int, how: Attention) -> P
     return PageReads(table, own, written, queries.int(), starts.int(), lengths.flatten().int(), (lengths == 0).unsqueeze(2))
 
 
-def attend_pages(q: Tensor, k: Tensor, v: Tensor, pages: Tensor, tables: PageTables, positions: Tensor, how: Attention) -> Tensor:
-    """A step: writes k and v [R, K, D] at positions [R], and returns the attention [R, Q D] of q [R, Q, D]."""
+def attend_pages(
+    q: Tensor,
+    k: Tensor,
+    v: Tensor,
+    pages: Tensor,
+    tables: PageTables,
+    positions: Tensor,
+    how: Attention,
+    kv: Optional[Tensor] = None,
+) -> Tensor:
+    """A step: writes k and v [R, K, D] at positions [R], and returns the attention [R, Q D] of q [R, Q, D].
+
+    kv [R, 2 K, D]: both, if they lie side by side, so that one kernel writes them.
+    """
     key = str(how.window) + " " + str(how.heads // how.kv_heads)
     if key not in tables.reads:
         tables.reads[key] = page_reads(tables.by_window[str(how.window)], positions, pages.size(1), how)
     reads = tables.reads[key]
-    keys, values = by_place(pages, how).unbind(1)
-    keys.index_copy_(0, reads.written, k)
-    values.index_copy_(0, reads.written, v)
+    places = by_place(pages, how)
+    if kv is None:
+        places[:, 0].index_copy_(0, reads.written, k)
+        places[:, 1].index_copy_(0, reads.written, v)
+    else:
+        places.flatten(1, 2).index_copy_(0, reads.written, kv)
     # A CUDA grid has room for 65,535 sequences.
     if q.is_cuda and how.cap == 0 and reads.table.numel() < 1 << 16 and has_flash(q.size(2), q):
         return flash_pages(q, pages, reads, how)

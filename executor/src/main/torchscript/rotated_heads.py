@@ -4,7 +4,7 @@ Query and key heads get their norms, if the module has q_norm and k_norm, and th
 float32 and rounded once.
 """
 
-from typing import List, Tuple
+from typing import List
 
 import torch
 from torch import Tensor
@@ -12,7 +12,7 @@ from torch import Tensor
 from attention import Attention
 from batch import Batch, packed_rows
 from blocks import attention_of, heads, packed_dtype
-from layers import write_rotation
+from layers import write_matrix_rotation, write_rotation
 from norms import write_rms, write_rms_gradient
 from tape import Net, Trained, Use, has, interrupt, saved_by
 
@@ -27,6 +27,8 @@ def write_rotated(out: Tensor, x: Tensor, net: Net, i: int, batch: Batch, back: 
     table = int(net.settings["layer.rope.table"][i])
     if table < 0:
         out.copy_(x)
+    elif len(batch.matrices) > 0:
+        write_matrix_rotation(out, x, batch.matrices[table])
     else:
         write_rotation(out, x, batch.cos[table], batch.sin[table], back)
 
@@ -38,20 +40,17 @@ def with_norms(qk: Tensor, net: Net, query_norm: str, how: Attention, offset: fl
     return out
 
 
-def decoded_heads(
-    qkv: Tensor, net: Net, module: str, i: int, batch: Batch, offset: float, how: Attention
-) -> Tuple[Tensor, Tensor, Tensor]:
-    """In decoding: the queries [T, Q, D], keys and values [T, K, D] of layer i. offset: that of the norms."""
+def decoded_heads(qkv: Tensor, net: Net, module: str, i: int, batch: Batch, offset: float, how: Attention) -> Tensor:
+    """In decoding: the heads [T, Q + 2 K, D] of layer i, in place of qkv unless that is kept. offset: that of the norms."""
     count, name = how.heads + how.kv_heads, module + ".q_norm.weight"
-    qk, v = qkv.view(qkv.size(0), count + how.kv_heads, -1).split([count, how.kv_heads], 1)
-    out = qk.new_empty(qk.size())
-    write_rotated(out, with_norms(qk, net, name, how, offset) if name in net.weights else qk, net, i, batch, False)
-    q, k = out.split([how.heads, how.kv_heads], 1)
-    return q, k, v
+    out = (qkv if net.results is None else qkv.clone()).view(qkv.size(0), count + how.kv_heads, -1)
+    qk = out[:, :count]
+    write_rotated(qk, with_norms(qk, net, name, how, offset) if name in net.weights else qk, net, i, batch, False)
+    return out
 
 
 def rotated_heads(qkv: Tensor, net: Net, module: str, i: int, batch: Batch, offset: float) -> Tensor:
-    """In training and scoring: the same as one tensor [T, Q + 2 K, D], which is not wide; see interrupt()."""
+    """In training and scoring: the same as a new tensor, which is not wide; see interrupt()."""
     x, how, name = heads(qkv.detach(), net, i), attention_of(net, i), module + ".q_norm.weight"
     out, count = x.new_empty(x.size(), dtype=packed_dtype(x, net, i, packed_rows(batch))), how.heads + how.kv_heads
     qk = x[:, :count]

@@ -33,8 +33,9 @@ def self_attention(x: Tensor, net: Net, module: str, i: int, batch: Batch, offse
         attended = attend_joined(rotated_heads(qkv, net, module, i, batch, offset), net, i, batch, sinks, False)
     else:
         how = attention_of(net, i, None if sinks == "" else stored_sinks(net, sinks))
-        q, k, v = decoded_heads(qkv, net, module, i, batch, offset, how)
-        attended = attend_decoded(q, k, v, net, cache, how)
+        qkv = decoded_heads(qkv, net, module, i, batch, offset, how)
+        q, k, v = qkv.split([how.heads, how.kv_heads, how.kv_heads], 1)
+        attended = attend_decoded(q, k, v, net, cache, how, qkv[:, how.heads :])
     return multiply(attended, net, module + ".o_proj", "dense", False)
 
 
