@@ -52,7 +52,7 @@ def settings(wide_heads: bool) -> dict[str, list[float]]:
     outer = {"layers": LAYERS, "layers.standard": 1, "eps": 1e-5, "activation": 0, "embedding_scale": 1, "residual_scale": 1}
     outer |= {"head.chunk": 7, "head.encoder": 0, "logit_scale": 0.5, "logit_cap": 0, "rope.sizes": D // 2, "rope.factors": 1}
     layer = {"attention.heads": Q, "attention.kv_heads": K, "attention.head_size": D, "attention.scale": D**-0.5}
-    layer |= {"float32.heads": wide_heads}
+    layer |= {"attention.window": 0, "attention.cap": 0, "rope.table": 0, "float32.heads": wide_heads}
     found = {key: [value] for key, value in outer.items()} | {f"layer.{key}": [value] * LAYERS for key, value in layer.items()}
     return found | {"layer.float32.all": [1, 1, 0, 0, 1, 1]}
 
