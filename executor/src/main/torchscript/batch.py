@@ -8,7 +8,6 @@ from torch import Tensor
 from attention import PackedBatch
 from cached import Cache
 from image_rows import embeddable_ids, multimodal_angles
-from layers import rotation_matrices
 from tape import Net
 
 
@@ -26,7 +25,7 @@ class Batch(NamedTuple):
     types: Tensor  # [T]: an encoder's token type ids; 0 in a decoder
     cos: List[Tensor]  # one for each RoPE table; see rotary_angles()
     sin: List[Tensor]
-    matrices: List[Tensor]  # the same as rotation_matrices(), where libtorch decodes
+    matrices: Dict[int, Tensor]  # rotation_matrices() by table, filled on first use where libtorch decodes
     packed: Optional[PackedBatch]  # in training and scoring
     cache: Optional[Cache]  # in decoding
     shared: Shared
@@ -40,14 +39,14 @@ def nothing_shared() -> Shared:
 def packed_batch(net: Net, frequencies: Tensor, packed: PackedBatch, types: Tensor) -> Batch:
     cos, sin = rotary_tables(net, frequencies, packed.positions)
     types = types.to(device=frequencies.device, non_blocking=True)
-    none: List[Tensor] = []
+    none: Dict[int, Tensor] = {}
     return Batch(embeddable_ids(packed.ids, net), packed.positions, types, cos, sin, none, packed, None, nothing_shared())
 
 
 def cached_batch(net: Net, frequencies: Tensor, ids: Tensor, positions: Tensor, cache: Cache) -> Batch:
     cos, sin = rotary_tables(net, frequencies, positions)
-    matrices = [rotation_matrices(cos[table], sin[table]) for table in range(0 if net.operands.kernels else len(cos))]
-    return Batch(embeddable_ids(ids, net), positions, torch.zeros_like(ids), cos, sin, matrices, None, cache, nothing_shared())
+    none: Dict[int, Tensor] = {}
+    return Batch(embeddable_ids(ids, net), positions, torch.zeros_like(ids), cos, sin, none, None, cache, nothing_shared())
 
 
 def packed_rows(batch: Batch) -> PackedBatch:

@@ -110,7 +110,8 @@ def attend(q: Tensor, k: Tensor, v: Tensor, net: Net, i: int, batch: Batch, sink
     """
     cache = batch.cache
     if cache is None:
-        return attend_joined(torch.cat([q, k, v], 1), net, i, batch, sinks, True)
+        qkv = torch.cat([q, k, v], 1)
+        return attend_joined(qkv.to(packed_dtype(qkv, net, i, packed_rows(batch))), net, i, batch, sinks, True)
     how = attention_of(net, i, stored_sinks(net, sinks))
     return attend_decoded(q.to(net.dtype), k.to(net.dtype), v.to(net.dtype), net, cache, how).float()
 
@@ -129,9 +130,8 @@ def packed_dtype(qkv: Tensor, net: Net, i: int, packed: PackedBatch) -> torch.dt
 
 
 def attend_joined(qkv: Tensor, net: Net, i: int, batch: Batch, sinks: str, wide: bool) -> Tensor:
-    """attend() of [T, Q + 2 K, D] in training and scoring. wide: see interrupt()."""
+    """attend() in training and scoring, of [T, Q + 2 K, D] in the packed_dtype(). wide: see interrupt()."""
     packed = packed_rows(batch)
-    qkv = qkv.to(packed_dtype(qkv, net, i, packed))
     if has_packed_attention(packed):
         causal = attend_unpadded(qkv, net, i, packed, "causal", sinks, wide)
     else:

@@ -1,7 +1,8 @@
 """The language model head: log-probabilities and entropies of tokens, and their gradient by hand.
 
 Logits are the largest tensor of all, so they exist for a chunk of tokens at a time, and the backward pass computes them
-again, except for one that the CPU kernels keep. L is the loss, z the logits, p = softmax(z / temperature), and ent its entropy -sum(p log p).
+again, except for one that the CPU kernels keep. L is the loss, z the logits, p = softmax(z / temperature), and ent its
+entropy -sum(p log p).
 """
 
 from typing import List, NamedTuple, Optional, Tuple

@@ -16,11 +16,11 @@ from batch import packed_batch
 from divergence import teacher_tensors
 from head import gradient_norms, head_logits
 from matrix import Matrix
-from network_decoding import append_tokens, feed_tokens, next_tokens, prefill_prompts, token_matrices
+from network_decoding import append_tokens, feed_tokens, prefill_prompts, token_matrices
 from network_heads import lm_head, scored_rows, scores_backward, scores_forward, write_outputs
 from operands import assemble, for_decoding, with_extras, with_scratch
 from recording import begin_recording, end_recording
-from sampling import Sampling
+from sampling import Sampling, sample_next
 from scoring import scored
 from spans import unpack_spans
 from stages import infer, language_net, stages_backward, stages_forward
@@ -163,9 +163,9 @@ def matrices(net: Net, frequencies: Tensor) -> List[Matrix]:
     return token_matrices(net, frequencies)
 
 
-def prefill(ids: Tensor, lengths: Tensor, pooled: bool, net: Net, frequencies: Tensor) -> List[Tensor]:
-    """Returns the cache (slots.py) of prompts [B, L] that are padded on the right, and have lengths [B]."""
-    return prefill_prompts(ids, lengths, pooled, net, frequencies)
+def prefill(ids: Tensor, lengths: Tensor, pooled: bool, exact: bool, net: Net, frequencies: Tensor) -> List[Tensor]:
+    """Returns the cache (slots.py) of prompts [B, L] that are padded on the right, and have lengths [B]. exact: see step()."""
+    return prefill_prompts(ids, lengths, pooled, exact, net, frequencies)
 
 
 def append(
@@ -184,6 +184,7 @@ def step(
     cache: List[Tensor],
     net: Net,
     frequencies: Tensor,
+    exact: bool,  # Batching.EXACT: a row has the same bits in any batch, so nothing is padded
     used: int,  # no position from there on is read; unless it is 0, the slots whose keep is 0 are fed first
     runs: Tensor,  # [2, n]: see Runs; only a cache that grows needs them
     tables: Dict[str, Tensor],
@@ -203,7 +204,8 @@ def step(
     # float32 has all tokens and positions exactly.
     fed = feed.to(device=frequencies.device, non_blocking=True)
     how = Sampling(ends, filters, temperature, greedy, filtered)
-    out.copy_(next_tokens(fed, cache, used, unpack_runs(runs), tables, net, frequencies, how))
+    last = feed_tokens(fed, cache, exact, used, unpack_runs(runs), tables, net, frequencies)
+    out.copy_(sample_next(last, lm_head(net), fed[4], fed[3].long(), how))
     if out.is_cuda:
         end_recording(recording)
     return recording
@@ -213,6 +215,7 @@ def next_logits(
     cache: List[Tensor],
     net: Net,
     frequencies: Tensor,
+    exact: bool,
     used: int,
     runs: Tensor,
     tables: Dict[str, Tensor],
@@ -220,4 +223,4 @@ def next_logits(
 ) -> Tensor:
     """Feeds as step() does, and returns float32 logits [R, V] instead of sampling."""
     fed = feed.to(device=frequencies.device, non_blocking=True)
-    return head_logits(feed_tokens(fed, cache, used, unpack_runs(runs), tables, net, frequencies), lm_head(net))
+    return head_logits(feed_tokens(fed, cache, exact, used, unpack_runs(runs), tables, net, frequencies), lm_head(net))

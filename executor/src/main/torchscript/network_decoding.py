@@ -12,13 +12,12 @@ from expert_products import recorded_batches
 from key_pool import prompt_table
 from matrix import Matrix
 from network_heads import lm_head
-from sampling import Sampling, sample_next
 from spans import Span, store_last
 from stages import infer
-from tape import Net, Use, has_standard_layers, is_product, module_matrix, with_tape
+from tape import Net, Use, is_product, module_matrix, with_tape
 
 
-def prefill_prompts(ids: Tensor, lengths: Tensor, pooled: bool, net: Net, frequencies: Tensor) -> List[Tensor]:
+def prefill_prompts(ids: Tensor, lengths: Tensor, pooled: bool, exact: bool, net: Net, frequencies: Tensor) -> List[Tensor]:
     """Returns the cache (slots.py) of right-padded prompts [B, L] with lengths [B], both on the CPU.
 
     Only attention computes the padding, so no position exceeds a prompt's length.
@@ -27,7 +26,7 @@ def prefill_prompts(ids: Tensor, lengths: Tensor, pooled: bool, net: Net, freque
     valid = torch.arange(L) < lengths.unsqueeze(1)
     to_rows = valid.flatten().cumsum(0) - 1
     from_rows = valid.flatten().nonzero().squeeze(1)
-    if not (pooled and has_standard_layers(net)):
+    if not exact:
         # Copies of the first token fill up to a multiple of 16: libtorch's vectorized kernels round a remainder differently.
         from_rows = torch.constant_pad_nd(from_rows, [0, -from_rows.size(0) % 16], 0)
     ids, valid, to_rows, from_rows = [
@@ -49,7 +48,14 @@ def append_tokens(
 
 
 def feed_tokens(
-    feed: Tensor, entries: List[Tensor], used: int, runs: Runs, tables: Dict[str, Tensor], net: Net, frequencies: Tensor
+    feed: Tensor,
+    entries: List[Tensor],
+    exact: bool,
+    used: int,
+    runs: Runs,
+    tables: Dict[str, Tensor],
+    net: Net,
+    frequencies: Tensor,
 ) -> Tensor:
     """Feeds the first R slots unless used is 0, and returns the hidden states [R, H] that predict their next tokens."""
     ids, positions, keep = feed[:3].long().unbind(0)
@@ -57,7 +63,7 @@ def feed_tokens(
     if used > 0:
         advancing = keep == 0
         # Where a row's bits depend on no other row, idle ones are left out.
-        rows = advancing.nonzero().squeeze(1) if "pool" in tables and has_standard_layers(net) else None
+        rows = advancing.nonzero().squeeze(1) if exact else None
         if rows is not None:
             ids, positions, advancing = [own.index_select(0, rows) for own in [ids, positions, advancing]]
         cache = step_cache(entries[:-1], positions, advancing, used, runs, tables)
@@ -71,26 +77,11 @@ def feed_tokens(
     return last
 
 
-def next_tokens(
-    feed: Tensor,
-    entries: List[Tensor],
-    used: int,
-    runs: Runs,
-    tables: Dict[str, Tensor],
-    net: Net,
-    frequencies: Tensor,
-    how: Sampling,
-) -> Tensor:
-    """One step of the first R slots, from feed [5, R] to out [4, R] as in step() of network_api.py."""
-    last = feed_tokens(feed, entries, used, runs, tables, net, frequencies)
-    return sample_next(last, lm_head(net), feed[4], feed[3].long(), how)
-
-
 def token_matrices(net: Net, frequencies: Tensor) -> List[Matrix]:
     """The matrices [outputs, inputs] that one token is multiplied by: only its own experts', and the LM head last."""
     tape: List[Use] = []
     one = torch.ones([1]).long()
-    prefill_prompts(torch.zeros_like(one).unsqueeze(0), one, False, with_tape(net, tape), frequencies)
+    prefill_prompts(torch.zeros_like(one).unsqueeze(0), one, False, False, with_tape(net, tape), frequencies)
     found: List[Matrix] = []
     for use in tape:
         if is_product(use.kind) and use.x.numel() > 0:

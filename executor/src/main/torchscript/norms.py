@@ -51,10 +51,8 @@ def add_constants(net: Net) -> None:
     like = extras["dtype"]
     if like.is_cuda and "eps" in net.settings:
         extras["zero"] = like.new_zeros([1], dtype=torch.float32)
-        for weight in net.weights.values():
-            key = "rms_floor." + str(weight.size(0))
-            if weight.dim() == 1 and key not in extras:
-                extras[key] = torch.full_like(extras["zero"], (weight.size(0) * setting(net, "eps")) ** 0.5)
+        for size in net.settings["norm.sizes"]:
+            extras["rms_floor." + str(int(size))] = torch.full_like(extras["zero"], (size * setting(net, "eps")) ** 0.5)
 
 
 def write_rms_gradient(dx: Tensor, dy: Tensor, x: Tensor, net: Net, name: str, offset: float, trained: Trained) -> None:

@@ -12,7 +12,7 @@ from torch import Tensor
 from attention import Attention
 from batch import Batch, packed_rows
 from blocks import attention_of, heads, packed_dtype
-from layers import write_matrix_rotation, write_rotation
+from layers import rotation_matrices, write_matrix_rotation, write_rotation
 from norms import write_rms, write_rms_gradient
 from tape import Net, Trained, Use, has, interrupt, saved_by
 
@@ -27,7 +27,9 @@ def write_rotated(out: Tensor, x: Tensor, net: Net, i: int, batch: Batch, back: 
     table = int(net.settings["layer.rope.table"][i])
     if table < 0:
         out.copy_(x)
-    elif len(batch.matrices) > 0:
+    elif not net.operands.kernels and batch.cache is not None:
+        if table not in batch.matrices:
+            batch.matrices[table] = rotation_matrices(batch.cos[table], batch.sin[table])
         write_matrix_rotation(out, x, batch.matrices[table])
     else:
         write_rotation(out, x, batch.cos[table], batch.sin[table], back)

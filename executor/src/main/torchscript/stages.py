@@ -90,12 +90,13 @@ def stages_forward(net: Net, batch: Batch) -> Tuple[Tensor, List[Tensor]]:
     With autograd disabled, that is each stage's input (gradient checkpointing). Otherwise standard layers also keep their
     Results, and other stages their graphs. Then come the number of tensors of each stage without a graph, and what stages share.
     """
-    keeps, indices = torch.is_grad_enabled(), weight_indices(net.weights)
+    keeps = torch.is_grad_enabled()
+    indices = weight_indices(net.weights) if keeps and not has_standard_layers(net) else None
     saved: List[Tensor] = []
     counts: List[float] = []
     first, x = first_stage(net)
     for stage in range(first, stage_count(net)):
-        if keeps and not has_standard_layers(net):
+        if indices is not None:
             graph = record_stage(x, net, stage, batch)
             push_graph(saved, graph, indices)
             x = graph.out
@@ -111,10 +112,11 @@ def stages_forward(net: Net, batch: Batch) -> Tuple[Tensor, List[Tensor]]:
 
 def stages_backward(net: Net, batch: Batch, saved: List[Tensor], dout: Tensor, trained: Trained) -> None:
     """Adds the gradients of all stages, given that of the output of finish(). Empties saved."""
-    names = sorted(net.weights.keys())
     pop_shared(saved, batch)
     table = saved.pop()
     counts: List[float] = table.tolist()
+    none: List[str] = []
+    names = sorted(net.weights.keys()) if len(counts) == 0 else none
     for stage in range(stage_count(net) - 1, -1, -1):
         dout = stage_backward(stage_graph(saved, counts, names, net, stage, batch), net, batch, dout, trained)
 

@@ -182,7 +182,10 @@ public record Network(
             return this;
         }
 
-        /** Returns the network, after validating that no two weights have the same name. */
+        /**
+         * Returns the network, after validating that no two weights have the same name, and that any
+         * {@link #standardLayers} have attention and the same sizes.
+         */
         public Network build(Head head) {
             List<Block> blocks = layers.stream().map(Block.Builder::build).toList();
             Network network =
@@ -192,7 +195,25 @@ public record Network(
                 Check.that(
                         names.add(network.nameInScript(weight.name())), "weight", weight.name(), "is declared twice");
             }
+            if (network.hasStandardLayers()) {
+                requireStandard(blocks);
+            }
             return network;
+        }
+
+        private static void requireStandard(List<Block> blocks) {
+            for (int i = 0; i < blocks.size(); i++) {
+                boolean isAlike = shapes(blocks.get(i)).equals(shapes(blocks.get(0)));
+                Check.that(
+                        blocks.get(i).attention() != null && isAlike,
+                        "standard layer",
+                        i,
+                        "must have attention, and weights of the same shapes as layer 0");
+            }
+        }
+
+        private static List<List<Integer>> shapes(Block layer) {
+            return layer.weights().stream().map(Weight::shape).toList();
         }
     }
 }

@@ -15,7 +15,7 @@ import org.waggle.common.architecture.Script;
  * @param hidden width of the residual stream
  */
 record DecoderModules(ConfigNode config, int hidden) {
-    private static final String EMBEDDINGS = "model.embed_tokens";
+    static final String EMBEDDINGS = "model.embed_tokens";
     private static final String SCRIPTS = "/torchscript/architectures/";
 
     /** Reads a file of the built-in architectures' folder, and the files of that folder that it imports. */
@@ -33,6 +33,11 @@ record DecoderModules(ConfigNode config, int hidden) {
 
     /** As {@link #network(String, int, int)}, for a script with imports. */
     Network.Builder network(Script script, int vocabulary, int maxPositions) {
+        return network(script, vocabulary, hidden, maxPositions);
+    }
+
+    /** As {@link #network(Script, int, int)}, for sizes that need not come from a file. */
+    static Network.Builder network(Script script, int vocabulary, int hidden, int maxPositions) {
         Network.Builder network =
                 Network.builder(script, vocabulary, hidden, maxPositions).staticDecoding();
         network.outer().embedding(EMBEDDINGS, vocabulary, hidden).rmsNorm("model.norm", hidden);

@@ -13,8 +13,6 @@ import org.waggle.executor.architecture.LlamaVariant.Multipliers;
  * which differs between a language model and the text model of a multimodal family.
  */
 record LlamaWeights(LlamaConfig config) {
-    private static final String EMBEDDINGS = "model.embed_tokens";
-
     private record Linear(String module, int inputs, int outputs) {}
 
     /** Linear layers that read the same input, and the optional parameter that gives them biases. */
@@ -33,12 +31,9 @@ record LlamaWeights(LlamaConfig config) {
     private Network.Builder start(Consumer<Block.Builder> weights) {
         LlamaVariant variant = config.variant();
         Multipliers multipliers = variant.multipliers();
-        Network.Builder network = Network.builder(
-                        DecoderModules.script("llama.py"), config.vocabulary(), config.hidden(), config.maxPositions())
-                .staticDecoding();
+        Network.Builder network = DecoderModules.network(
+                DecoderModules.script("llama.py"), config.vocabulary(), config.hidden(), config.maxPositions());
         network.outer()
-                .embedding(EMBEDDINGS, config.vocabulary(), config.hidden())
-                .rmsNorm("model.norm", config.hidden())
                 .setting("eps", config.normEpsilon())
                 .setting("embedding_scale", multipliers.embedding())
                 .setting("residual_scale", multipliers.residual());
@@ -59,7 +54,7 @@ record LlamaWeights(LlamaConfig config) {
     }
 
     private Network build(Network.Builder network) {
-        String head = config.tiedEmbeddings() ? EMBEDDINGS : "lm_head";
+        String head = config.tiedEmbeddings() ? DecoderModules.EMBEDDINGS : "lm_head";
         return network.build(
                 new Head.LanguageModel(head, config.variant().multipliers().logits(), 0));
     }

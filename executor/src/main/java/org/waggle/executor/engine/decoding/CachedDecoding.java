@@ -51,7 +51,7 @@ sealed class CachedDecoding implements DecodingSession permits PagedDecoding {
         this.table = table;
         this.model = new SessionModel(policy, table);
         this.cache = cache;
-        this.step = new DecodingStep(policy, model, cache, tokenizer.ends());
+        this.step = new DecodingStep(policy, model, cache, batching, tokenizer.ends());
     }
 
     /** Opens a session with empty slots, in the fastest form. */

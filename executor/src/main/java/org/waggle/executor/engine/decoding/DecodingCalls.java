@@ -38,7 +38,11 @@ record DecodingCalls(GeneratingPolicy policy) {
      */
     List<PtNDArray> prefill(IValue model, PtNDArray ids, PtNDArray lengths, DecodingForm form, PtNDManager owner) {
         try (TorchArguments arguments = new TorchArguments()) {
-            arguments.tensor(ids).tensor(lengths).flag(form == DecodingForm.POOLED);
+            arguments
+                    .tensor(ids)
+                    .tensor(lengths)
+                    .flag(form == DecodingForm.POOLED)
+                    .flag(policy.batching(form) == Batching.EXACT);
             return policy.script().tensors(threads(), "prefill", model(arguments, model), owner);
         }
     }
@@ -58,8 +62,8 @@ record DecodingCalls(GeneratingPolicy policy) {
     }
 
     /** Returns the leading arguments of {@link #step} and {@link #logits}. */
-    TorchArguments stepArguments(IValue model, List<PtNDArray> cache) {
-        return model(new TorchArguments().list(cache), model);
+    TorchArguments stepArguments(IValue model, List<PtNDArray> cache, Batching batching) {
+        return model(new TorchArguments().list(cache), model).flag(batching == Batching.EXACT);
     }
 
     /** Runs or captures a step, and returns the number of any CUDA graph. */

@@ -27,6 +27,7 @@ final class DecodingStep implements AutoCloseable {
     private final GeneratingPolicy policy;
     private final SessionModel model;
     private final SlotCache cache;
+    private final Batching batching;
     private final PtNDManager manager;
     private final PtNDArray ends;
     private final PtNDArray none;
@@ -71,10 +72,11 @@ final class DecodingStep implements AutoCloseable {
     }
 
     /** Creates the step of a session whose completions stop at the tokens in {@code ends}. */
-    DecodingStep(GeneratingPolicy policy, SessionModel model, SlotCache cache, int[] ends) {
+    DecodingStep(GeneratingPolicy policy, SessionModel model, SlotCache cache, Batching batching, int[] ends) {
         this.policy = policy;
         this.model = model;
         this.cache = cache;
+        this.batching = batching;
         this.manager = policy.scope();
         this.ends = policy.onDevice(Tensors.longs(manager, ends, ends.length));
         this.none = policy.onDevice(Tensors.longs(manager, new int[0], 0));
@@ -145,7 +147,7 @@ final class DecodingStep implements AutoCloseable {
     private TorchArguments feeding(
             Order order, int used, IValue weights, Map<String, PtNDArray> tables, PtNDManager scope) {
         return policy.decoding()
-                .stepArguments(weights, cache.entriesFrom(order.firstRow(), scope))
+                .stepArguments(weights, cache.entriesFrom(order.firstRow(), scope), batching)
                 .integer(used)
                 .tensor(Tensors.longs(scope, order.runs(), 2, order.runs().length / 2))
                 .dictionary(tables);

@@ -5,7 +5,6 @@ import java.util.LongSummaryStatistics;
 import java.util.Objects;
 import org.waggle.common.architecture.Attention;
 import org.waggle.common.architecture.Block;
-import org.waggle.common.architecture.Head;
 import org.waggle.common.architecture.ImageInput;
 import org.waggle.common.data.Precision;
 import org.waggle.executor.engine.ActivationMemory;
@@ -36,7 +35,8 @@ record NetworkActivationMemory(NetworkShape shape, Precision precision, boolean 
     @Override
     public long layers(Activations activations, long tokens) {
         LongSummaryStatistics layers = shape.network().layers().stream()
-                .mapToLong(layer -> layer.activations() + scores(layer, tokens))
+                .mapToLong(layer ->
+                        layer.activations() + (kernels ? 0 : scores(layer, Math.min(tokens, shape.maxPositions()))))
                 .summaryStatistics();
         long kept = switch (activations) {
             case KEPT -> layers.getSum();
@@ -75,7 +75,7 @@ record NetworkActivationMemory(NetworkShape shape, Precision precision, boolean 
 
     @Override
     public long head(long tokens) {
-        return shape.hasLmHead() ? tokens * shape.vocabulary() * precision.bytes() : 0;
+        return tokens * shape.logits() * precision.bytes();
     }
 
     /**
@@ -102,7 +102,7 @@ record NetworkActivationMemory(NetworkShape shape, Precision precision, boolean 
                 attention.stream().mapToInt(Attention::heads).max().orElse(0),
                 attention.stream().mapToInt(Attention::headSize).max().orElse(0),
                 attention.stream().mapToLong(Attention::keyWidth).max().orElse(0),
-                shape.network().head() instanceof Head.LanguageModel head && head.softCap() > 0);
+                shape.capsLogits());
     }
 
     /**
@@ -115,16 +115,16 @@ record NetworkActivationMemory(NetworkShape shape, Precision precision, boolean 
         return Float.BYTES * (block.activations() + qkv + block.state() / TOKENS_PER_STATE);
     }
 
-    /** Returns the attention scores that a layer keeps per token. The CPU kernels compute them again. */
-    long scores(Block layer, long tokens) {
+    /** Returns the scores per token that libtorch's attention keeps in a layer. The CPU kernels keep none. */
+    static long scores(Block layer, long keys) {
         Attention attention = layer.attention();
-        if (attention == null || kernels) {
+        if (attention == null) {
             return 0;
         }
         // A soft cap rules out fused attention, and keeps the scores both after tanh and after softmax. So do
         // sinks, which keep the weights with and without their own.
         return attention.softCap() > 0 || layer.hasSinks()
-                ? 2L * attention.heads() * Math.min(tokens, shape.maxPositions())
+                ? 2L * attention.heads() * keys
                 : SCORES * attention.queryWidth();
     }
 }

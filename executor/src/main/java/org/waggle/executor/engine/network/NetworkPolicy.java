@@ -142,8 +142,7 @@ final class NetworkPolicy extends GeneratingPolicy {
     @Override
     protected NDList tokens(TokenBatch batch, PtNDManager scope) {
         requireReadable(batch.tokens());
-        // Standard layers have no table of positions that could end.
-        if (batch.longest() > shape.maxPositions() && !hasStandardLayers()) {
+        if (batch.longest() > shape.maxPositions() && shape.hasLearnedPositions()) {
             throw RunException.input(
                     "Invalid sequence: %d tokens (must be at most %d, the model's context length)",
                     batch.longest(), shape.maxPositions());

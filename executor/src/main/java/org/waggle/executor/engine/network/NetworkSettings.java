@@ -48,6 +48,7 @@ public final class NetworkSettings {
                     "layer.float32.heads",
                     flags(layers, layer -> TorchRuntime.instance().widensHeads()));
         }
+        put("norm.sizes", normSizes());
         put("head.chunk", compute.headChunkTokens());
         put("head.encoder", network.head() instanceof Head.Classifier ? 1 : 0);
         put(
@@ -88,6 +89,15 @@ public final class NetworkSettings {
     private static boolean isBfloat16OnCpu(ComputeSettings compute) {
         return compute.gpu().isEmpty()
                 && TorchRuntime.instance().arithmetic().computed(compute.precision()) == Precision.BFLOAT16;
+    }
+
+    /** Returns the sizes that a norm may have: those of all vectors. */
+    private double[] normSizes() {
+        return network.weights().stream()
+                .filter(weight -> weight.shape().size() == 1)
+                .mapToDouble(weight -> weight.shape().get(0))
+                .distinct()
+                .toArray();
     }
 
     private static double[] flags(int layers, IntPredicate isSet) {

@@ -81,6 +81,21 @@ public record NetworkShape(Network network, boolean hasLmHead, int values, boole
                 network.outer().weights().stream().map(Weight::name).anyMatch(name::equals));
     }
 
+    /** Returns whether positions come from a table, which ends at {@link #maxPositions}. RoPE has any position. */
+    boolean hasLearnedPositions() {
+        return network.layers().stream().allMatch(layer -> layer.rotary() == null);
+    }
+
+    /** Returns the number of one token's logits; 0 without an LM head. */
+    long logits() {
+        return hasLmHead ? vocabulary() : 0;
+    }
+
+    /** Returns whether the logits have a soft cap. */
+    boolean capsLogits() {
+        return network.head() instanceof Head.LanguageModel head && head.softCap() > 0;
+    }
+
     /** Returns the name of the LM head's weight, tied or not. */
     public Optional<String> lmHead() {
         return hasLmHead && network.head() instanceof Head.LanguageModel head

@@ -5,7 +5,6 @@ import java.util.Objects;
 import java.util.stream.Stream;
 import org.waggle.common.architecture.Attention;
 import org.waggle.common.architecture.Block;
-import org.waggle.common.architecture.Head;
 import org.waggle.common.architecture.Weight;
 import org.waggle.common.architecture.Weight.Role;
 import org.waggle.common.data.Precision;
@@ -65,7 +64,7 @@ record StandardActivationMemory(NetworkShape shape, Precision precision, boolean
 
     @Override
     public long head(long tokens) {
-        return shape.hasLmHead() ? tokens * shape.vocabulary() * precision.bytes() : 0;
+        return tokens * shape.logits() * precision.bytes();
     }
 
     /** Returns the layers' memory use on a GPU, where attention's input and output are in float32 at most. */
@@ -84,7 +83,7 @@ record StandardActivationMemory(NetworkShape shape, Precision precision, boolean
                 attention().heads(),
                 attention().headSize(),
                 attention().keyWidth(),
-                shape.network().head() instanceof Head.LanguageModel head && head.softCap() > 0);
+                shape.capsLogits());
     }
 
     /** Returns the bytes that a layer keeps per token, if the results of its other products have this element size. */
@@ -98,7 +97,8 @@ record StandardActivationMemory(NetworkShape shape, Precision precision, boolean
      */
     private long repeated(long size) {
         long norms = layer().weights().stream()
-                .filter(weight -> weight.name().endsWith("layernorm.weight"))
+                .filter(weight -> weight.shape().equals(List.of(shape.hidden())))
+                .filter(weight -> !weight.name().endsWith(".bias"))
                 .count();
         return size * (norms * shape.hidden() + gateAndUp() / 2) + FLOAT * qkv() + 2 * stream();
     }
@@ -108,7 +108,7 @@ record StandardActivationMemory(NetworkShape shape, Precision precision, boolean
      * as many gradients.
      */
     private long libtorchAttention(long tokens) {
-        long scores = new NetworkActivationMemory(shape, precision, kernels).scores(layer(), tokens);
+        long scores = NetworkActivationMemory.scores(layer(), Math.min(tokens, shape.maxPositions()));
         return kernels ? 0 : (qkv() + scores) * 3 / 2;
     }
 

@@ -205,6 +205,16 @@ class NetworkPolicyTest {
         }
     }
 
+    @Test
+    void rotaryPositionsGoOnBeyondTheContextLengthWhateverTheLayers() {
+        TokenBatch batch = TokenBatch.of(List.of(tokens(LLAMA.maxPositions() + 2)), new int[] {1});
+        for (TextShape shape : List.of(LLAMA, TestPolicies.EVERYTHING)) {
+            try (Policy policy = open(shape, TestPolicies.ONE_THREAD)) {
+                assertThat(policy.score(batch, 1).logp()).hasSize(LLAMA.maxPositions() + 1);
+            }
+        }
+    }
+
     /** Compares full fine-tuning, and an adapter that leaves out some parts of the joined matrices. */
     private static void assertSameTraining(TextShape shape, TextShape expected) {
         Lora lora = new Lora(2, 3, List.of("q_proj", "v_proj", "o_proj", "up_proj"));
