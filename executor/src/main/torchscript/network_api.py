@@ -1,4 +1,4 @@
-"""What NetworkPolicy calls. Unlike api.py, it is compiled once for each architecture.
+"""What TorchPolicy and DecodingCalls call. Unlike api.py, it is compiled once for each architecture.
 
 A model comes as its weights by name, their extras (operands.py), and the settings and RoPE frequencies of NetworkSettings. The
 weight lm_head.weight is the LM head even if that is tied. Decoding takes what decoding_model() returns.

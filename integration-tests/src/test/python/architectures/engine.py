@@ -76,7 +76,8 @@ class Engine:
     def matrix_names(self) -> dict[str, str]:
         """Returns the name under which the scripts know each module's matrix."""
         shape = self._open.spec().shape()
-        return {one.module(): shape.moduleInScript(group) for group in shape.layout().groups() for one in group if one.isLinear()}
+        names = self._engine.loaded.ScriptNames(shape.network())
+        return {one.module(): names.module(group) for group in shape.layout().groups() for one in group if one.isLinear()}
 
     def logp(self, ids: list[int], dropout: JavaObject | None = None) -> list[float]:
         """Returns the log-probability of each token but the first."""

@@ -13,6 +13,11 @@ public interface ActivationMemory {
         return 0;
     }
 
+    /** Returns the float32 values of {@link #reused} in one layer; see reuse.py. */
+    default long reusedWidth(ActivationReuse.Extent extent) {
+        return 0;
+    }
+
     /** Returns the bytes of temporary float32 copies of weights; 0 for a float32 model. */
     long widened();
 

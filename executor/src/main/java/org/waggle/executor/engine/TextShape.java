@@ -2,9 +2,13 @@ package org.waggle.executor.engine;
 
 import java.util.List;
 import java.util.Optional;
+import org.waggle.common.architecture.Network;
 
 /** The shape of a model that reads tokens: a language model or a classifier. */
 public interface TextShape extends ModelShape {
+    /** Returns the forward pass, and the weights and settings that it reads. */
+    Network network();
+
     /** Returns the number of token ids. */
     int vocabulary();
 
@@ -16,6 +20,9 @@ public interface TextShape extends ModelShape {
 
     /** Returns whether the model can generate; a classifier cannot. */
     boolean hasLmHead();
+
+    /** Returns the name of the LM head's weight, tied or not. */
+    Optional<String> lmHead();
 
     /** Returns whether the LM head shares the weights of the embeddings. */
     boolean tiedEmbeddings();

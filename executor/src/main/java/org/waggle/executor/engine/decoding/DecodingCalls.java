@@ -13,7 +13,9 @@ record DecodingCalls(GeneratingPolicy policy) {
     /** Returns the model value that the other methods take, given the result of {@code decoding_copies} in api.py. */
     IValue model(IValue copies) {
         try (TorchArguments arguments = new TorchArguments()) {
-            return value("decoding_model", policy.network(arguments).shared(copies));
+            return value(
+                    "decoding_model",
+                    policy.model().appendTo(arguments, Map.of()).shared(copies));
         }
     }
 
@@ -81,7 +83,7 @@ record DecodingCalls(GeneratingPolicy policy) {
     }
 
     private TorchArguments model(TorchArguments arguments, IValue model) {
-        return arguments.shared(model).tensor(policy.frequencies());
+        return arguments.shared(model).tensor(policy.model().frequencies());
     }
 
     private int threads() {

@@ -4,12 +4,18 @@ import ai.djl.pytorch.engine.PtNDArray;
 import ai.djl.pytorch.engine.PtNDManager;
 import ai.djl.pytorch.jni.IValue;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import org.jspecify.annotations.Nullable;
 import org.waggle.common.failure.RunException;
+import org.waggle.common.recipe.AdapterRecipe.Lora;
+import org.waggle.executor.engine.ActivationReuse;
 import org.waggle.executor.engine.DecodingMemory;
 import org.waggle.executor.engine.DecodingSpec;
 import org.waggle.executor.engine.Policy;
 import org.waggle.executor.engine.SessionSpec;
+import org.waggle.executor.engine.TokenBatch;
+import org.waggle.executor.engine.WeightSource;
 import org.waggle.executor.engine.loaded.PolicyTensors;
 import org.waggle.executor.engine.loaded.TorchPolicy;
 import org.waggle.executor.engine.runtime.TorchArguments;
@@ -17,12 +23,22 @@ import org.waggle.executor.engine.runtime.TorchRuntime;
 import org.waggle.executor.engine.runtime.TorchScript;
 
 /** A policy that can open decoding sessions. */
-public abstract class GeneratingPolicy extends TorchPolicy {
+public final class GeneratingPolicy extends TorchPolicy {
     private final DecodingModel decodingModel = new DecodingModel(this);
+    private volatile @Nullable RolloutActivations rolloutActivations;
 
-    /** Takes ownership of the tensors. */
-    protected GeneratingPolicy(PolicyTensors tensors) {
+    private GeneratingPolicy(PolicyTensors tensors) {
         super(tensors);
+    }
+
+    /** Creates a policy that owns the tensors. Closes them if that fails. */
+    public static GeneratingPolicy open(PolicyTensors tensors) {
+        try {
+            return new GeneratingPolicy(tensors);
+        } catch (RuntimeException e) {
+            tensors.close();
+            throw e;
+        }
     }
 
     /** Casts a policy to this class for benchmarks of the engine's internals, or throws if it is not a decoder. */
@@ -33,14 +49,10 @@ public abstract class GeneratingPolicy extends TorchPolicy {
         throw RunException.input("Cannot benchmark the model: it is not a decoder");
     }
 
-    /** Appends the weights, extras and settings. The LM head is {@code lm_head.weight} even if it is tied. */
-    protected abstract TorchArguments network(TorchArguments arguments);
-
-    /** Returns the inverse frequencies of RoPE, on the policy's device. */
-    protected abstract PtNDArray frequencies();
-
-    /** Returns whether the architecture has declared {@code standardLayers}. */
-    protected abstract boolean hasStandardLayers();
+    @Override
+    public Policy adapted(Lora lora, WeightSource source) {
+        return open(tensors().adapted(lora, source));
+    }
 
     /** Returns the calls that decode with this policy. */
     DecodingCalls decoding() {
@@ -49,7 +61,7 @@ public abstract class GeneratingPolicy extends TorchPolicy {
 
     /** Returns how batches are shaped for a cache of this form. Other layers may call any of libtorch's operators. */
     Batching batching(DecodingForm form) {
-        return form == DecodingForm.POOLED && hasStandardLayers() ? Batching.EXACT : Batching.PADDED;
+        return form == DecodingForm.POOLED && shape().network().hasStandardLayers() ? Batching.EXACT : Batching.PADDED;
     }
 
     @Override
@@ -63,8 +75,34 @@ public abstract class GeneratingPolicy extends TorchPolicy {
     }
 
     /** Returns where sessions keep their activations; empty unless they were asked to, and this policy can. */
-    protected Optional<RolloutActivations> rolloutActivations() {
-        return Optional.empty();
+    Optional<RolloutActivations> rolloutActivations() {
+        return Optional.ofNullable(rolloutActivations);
+    }
+
+    @Override
+    public synchronized void keepActivations(ActivationReuse reuse) {
+        if (rolloutActivations != null || !usesKernels()) {
+            return;
+        }
+        long width = shape().activationMemory(
+                        settings().precision(), TorchRuntime.instance().arithmetic())
+                .reusedWidth(reuse.extent());
+        if (width > 0) {
+            rolloutActivations =
+                    new RolloutActivations(shape().network().layers().size(), reuse.tokens(), width);
+        }
+    }
+
+    @Override
+    protected Map<String, PtNDArray> reused(TokenBatch batch, PtNDManager scope) {
+        return rolloutActivations().map(kept -> kept.extras(batch, scope)).orElse(Map.of());
+    }
+
+    @Override
+    public synchronized void close() {
+        rolloutActivations().ifPresent(RolloutActivations::close);
+        rolloutActivations = null;
+        super.close();
     }
 
     DecodingMemory decodingMemory() {
@@ -76,7 +114,7 @@ public abstract class GeneratingPolicy extends TorchPolicy {
     }
 
     /** Returns api.py, on the policy's device. */
-    protected TorchScript engineScript() {
+    TorchScript engineScript() {
         return TorchRuntime.instance().script().on(settings().device());
     }
 

@@ -10,7 +10,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.Consumer;
-import java.util.function.Function;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 import org.waggle.common.architecture.Weight.Role;
@@ -37,7 +36,7 @@ import org.waggle.executor.engine.runtime.TorchRuntime;
 public final class PolicyTensors implements AutoCloseable {
 
     private final TextShape shape;
-    private final Function<List<Parameter>, String> keys;
+    private final ScriptNames names;
     private final ParameterLayout layout;
     private final ComputeSettings settings;
     private final BaseWeights base;
@@ -46,25 +45,19 @@ public final class PolicyTensors implements AutoCloseable {
     private final Map<String, PtNDArray> extras = new LinkedHashMap<>();
     private @Nullable Adapter adapter;
 
-    private PolicyTensors(
-            TextShape shape, Function<List<Parameter>, String> keys, ComputeSettings settings, BaseWeights base) {
+    private PolicyTensors(TextShape shape, ComputeSettings settings, BaseWeights base) {
         this.shape = shape;
-        this.keys = keys;
+        this.names = new ScriptNames(shape.network());
         this.layout = shape.layout();
         this.settings = settings;
         this.base = base;
         this.manager = TorchRuntime.instance().manager(settings.device());
     }
 
-    /**
-     * Loads all weights into one flat vector; see {@link ModelShape#open}.
-     *
-     * @param keys gives each of the {@link ParameterLayout#groups} its name in the extras
-     */
-    public static PolicyTensors flat(
-            TextShape shape, Function<List<Parameter>, String> keys, ComputeSettings settings, WeightSource source) {
+    /** Loads all weights into one flat vector; see {@link ModelShape#open}. */
+    public static PolicyTensors flat(TextShape shape, ComputeSettings settings, WeightSource source) {
         BaseWeights base = BaseWeights.flat(shape.layout(), settings, source);
-        return new PolicyTensors(shape, keys, settings, base)
+        return new PolicyTensors(shape, settings, base)
                 .filled(false, own -> base.weights().forEach(own::add));
     }
 
@@ -73,17 +66,13 @@ public final class PolicyTensors implements AutoCloseable {
      * {@link ModelShape#openFrozen}.
      */
     public static PolicyTensors frozen(
-            TextShape shape,
-            Function<List<Parameter>, String> keys,
-            ComputeSettings settings,
-            FrozenSource source,
-            boolean forLora) {
+            TextShape shape, ComputeSettings settings, FrozenSource source, boolean forLora) {
         ParameterLayout layout = shape.layout();
         List<List<Parameter>> body = layout.groups().subList(0, layout.valueHeadGroup());
         List<List<Parameter>> head =
                 layout.groups().subList(body.size(), layout.groups().size());
         BaseWeights base = BaseWeights.frozen(body, settings, source);
-        return new PolicyTensors(shape, keys, settings, base).filled(forLora, own -> {
+        return new PolicyTensors(shape, settings, base).filled(forLora, own -> {
             base.weights().forEach(own::add);
             if (!head.isEmpty()) {
                 new FrozenLoader(source, settings, own.manager).load(head).forEach(own::add);
@@ -93,7 +82,7 @@ public final class PolicyTensors implements AutoCloseable {
 
     /** Returns tensors that share these base weights and add a LoRA adapter; see {@link Policy#adapted}. */
     public PolicyTensors adapted(Lora lora, WeightSource source) {
-        return new PolicyTensors(shape, keys, settings, base.retain()).filled(true, own -> {
+        return new PolicyTensors(shape, settings, base.retain()).filled(true, own -> {
             Adapter added = new Adapter(shape, lora, settings, own.manager);
             added.values().load(source);
             own.addBody(added);
@@ -170,7 +159,7 @@ public final class PolicyTensors implements AutoCloseable {
     }
 
     private String name(int group) {
-        return keys.apply(layout.groups().get(group));
+        return names.module(layout.groups().get(group));
     }
 
     private PtNDArray computeType() {
@@ -210,6 +199,10 @@ public final class PolicyTensors implements AutoCloseable {
     /** See {@link Policy#trainedWeights}. */
     WeightSource trainedWeights() {
         return (adapter == null ? base.vector() : adapter.values()).asSource();
+    }
+
+    TextShape shape() {
+        return shape;
     }
 
     ParameterLayout layout() {

@@ -29,7 +29,7 @@ final class TorchGradient implements GradientAccumulator {
     TorchGradient(TorchPolicy policy) {
         this.policy = policy;
         this.sum = new GradientSum(policy.settings(), policy.trained());
-        this.gradients = policy.gradients(sum.values(), sum.manager());
+        this.gradients = policy.model().gradients(sum.values(), sum.manager());
     }
 
     @Override
@@ -41,9 +41,10 @@ final class TorchGradient implements GradientAccumulator {
     public TokenScores add(TokenBatch batch, double temperature, TokenLoss loss) {
         try (PtNDManager scope = policy.scope()) {
             NDList tokens = policy.tokens(batch, scope);
-            NDList settings = new NDList(policy.constants()).addAll(new NDList(policy.reals(scope, temperature)));
+            NDList settings =
+                    policy.model().constants().addAll(new NDList(policy.model().reals(scope, temperature)));
             PtNDArray out = policy.scores(scope, batch);
-            NDList parameters = policy.parameters(batch, scope);
+            NDList parameters = policy.model().parameters(policy.extras(batch, scope));
             NDList inputs = new NDList(tokens).addAll(parameters).addAll(settings);
             List<PtNDArray> kept = forward(new NDList(inputs).addAll(new NDList(out)), scope);
             kept.forEach(tensor -> tensor.setName("kept[]"));

@@ -9,18 +9,17 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.function.Function;
 import java.util.stream.LongStream;
-import org.jspecify.annotations.Nullable;
+import org.waggle.common.architecture.Network;
 import org.waggle.common.data.TrainingSequence;
 import org.waggle.common.failure.Check;
 import org.waggle.common.failure.RunException;
 import org.waggle.executor.engine.ComputeSettings;
-import org.waggle.executor.engine.Dropout;
 import org.waggle.executor.engine.EmbeddedImage;
-import org.waggle.executor.engine.FlatVector;
+import org.waggle.executor.engine.EncoderTokens;
 import org.waggle.executor.engine.GradientAccumulator;
 import org.waggle.executor.engine.ImageIds;
+import org.waggle.executor.engine.PackedTokens;
 import org.waggle.executor.engine.ParameterLayout;
 import org.waggle.executor.engine.Policy;
 import org.waggle.executor.engine.SequenceCost;
@@ -32,6 +31,7 @@ import org.waggle.executor.engine.WeightSource;
 import org.waggle.executor.engine.image.ImageTable;
 import org.waggle.executor.engine.image.PassImages;
 import org.waggle.executor.engine.runtime.Tensors;
+import org.waggle.executor.engine.runtime.TorchArchive;
 import org.waggle.executor.engine.runtime.TorchArguments;
 import org.waggle.executor.engine.runtime.TorchRuntime;
 import org.waggle.executor.engine.runtime.TorchScript;
@@ -40,45 +40,42 @@ import org.waggle.executor.engine.runtime.TorchScript;
 public abstract class TorchPolicy implements Policy {
     private final ComputeSettings settings;
     private final PolicyTensors tensors;
+    private final ModelArguments model;
+    private final TorchScript script;
+    private final Optional<ImageTable> images;
 
+    /** Takes ownership of the tensors. */
     protected TorchPolicy(PolicyTensors tensors) {
+        Network network = tensors.shape().network();
         this.tensors = tensors;
         this.settings = tensors.settings();
-    }
-
-    /** Creates a policy that owns the tensors. Closes the tensors if creating the policy fails. */
-    protected static <P extends TorchPolicy> P open(PolicyTensors tensors, Function<PolicyTensors, P> create) {
-        try {
-            return create.apply(tensors);
-        } catch (RuntimeException e) {
-            tensors.close();
-            throw e;
+        this.model = new ModelArguments(tensors);
+        this.script = TorchRuntime.instance()
+                .script(TorchArchive.NETWORK_API, network.script())
+                .on(settings.device());
+        this.images = Optional.ofNullable(network.images()).map(input -> new ImageTable(input, network.hidden()));
+        boolean isRecurrent = network.layers().stream().anyMatch(layer -> layer.state() > 0);
+        if (isRecurrent && settings.gpu().isPresent()) {
+            LinearAlgebra.load(TorchRuntime.instance().script().on(settings.device()), model.frequencies());
         }
     }
 
-    /** Returns the script that scores and trains this policy. */
-    public abstract TorchScript script();
+    /** Returns network_api.py for this policy's architecture, on its device. */
+    public TorchScript script() {
+        return script;
+    }
 
-    /** Validates a batch, and returns the script's arguments for it. */
-    protected abstract NDList tokens(TokenBatch batch, PtNDManager scope);
+    /** Returns the model as that script takes it. */
+    public ModelArguments model() {
+        return model;
+    }
 
-    /** Returns the weights and extras, named for {@link TorchScript#withGradients}. */
-    protected abstract NDList parameters();
-
-    /**
-     * Returns the model's script arguments other than {@link #parameters}, named for {@link TorchScript#withGradients}.
-     */
-    protected abstract NDList constants();
-
-    /** Appends the weights, some extras and {@link #constants} for a call without gradients. */
-    protected abstract TorchArguments model(TorchArguments arguments, Map<String, PtNDArray> extras);
-
-    /** Returns the entries that a batch adds to the script's {@code extras}. */
-    protected abstract Map<String, PtNDArray> extras(TokenBatch batch, PtNDManager scope);
+    /** Returns the extras with which a batch skips its forward pass (reuse.py); empty if it cannot. */
+    protected abstract Map<String, PtNDArray> reused(TokenBatch batch, PtNDManager scope);
 
     /** Returns the images that this policy is being shown; empty if it reads none. */
     public Optional<ImageTable> images() {
-        return Optional.empty();
+        return images;
     }
 
     @Override
@@ -90,41 +87,58 @@ public abstract class TorchPolicy implements Policy {
         return images().map(table -> PassImages.of(batch, table).extras(scope)).orElse(Map.of());
     }
 
-    private TorchArguments model(TorchArguments arguments, TokenBatch batch, PtNDManager scope) {
-        Map<String, PtNDArray> extras = new HashMap<>(tensors.extras());
-        extras.putAll(extras(batch, scope));
+    /** Returns the entries that a batch adds to the script's {@code extras}. */
+    Map<String, PtNDArray> extras(TokenBatch batch, PtNDManager scope) {
+        Map<String, PtNDArray> extras =
+                new HashMap<>(batch.dropout().isOn() ? dropout(batch, scope) : reused(batch, scope));
         extras.putAll(imageExtras(batch, scope));
         extras.putAll(TeacherExtras.of(batch, scope));
-        return model(arguments, extras);
+        return extras;
     }
 
-    /** Like {@link #parameters()} for the passes over a batch, with that batch's extras. */
-    NDList parameters(TokenBatch batch, PtNDManager scope) {
-        return new NDList(parameters())
-                .addAll(TorchScript.dictionary("extras", extras(batch, scope)))
-                .addAll(TorchScript.dictionary("extras", imageExtras(batch, scope)))
-                .addAll(TorchScript.dictionary("extras", TeacherExtras.of(batch, scope)));
-    }
-
-    /** Returns the extras of a pass with dropout, over the tokens of a packed plan with these sizes. */
-    protected static Map<String, PtNDArray> dropout(Dropout dropout, int[] plan, int[] sizes, PtNDManager scope) {
-        int[] keys = dropout.keys(plan, sizes);
+    private Map<String, PtNDArray> dropout(TokenBatch batch, PtNDManager scope) {
+        PackedTokens encoded = shape().isEncoder() ? EncoderTokens.of(batch).packed() : null;
+        int[] keys = encoded == null
+                ? batch.dropout().keys(batch.plan(), batch.sizes())
+                : batch.dropout().keys(encoded.plan(), encoded.sizes());
         return Map.of(
-                "dropout", Tensors.doubles(scope, dropout.settings()),
+                "dropout", Tensors.doubles(scope, batch.dropout().settings()),
                 "dropout_keys", Tensors.longs(scope, keys, keys.length));
     }
 
-    /** Returns the script's argument {@code reals}: floating-point settings, including the temperature. */
-    protected abstract PtNDArray reals(PtNDManager scope, double temperature);
+    /** Validates a batch, and returns the script's arguments for its tokens. */
+    NDList tokens(TokenBatch batch, PtNDManager scope) {
+        requireReadable(batch.tokens());
+        if (batch.longest() > shape().maxPositions() && hasLearnedPositions()) {
+            throw RunException.input(
+                    "Invalid sequence: %d tokens (must be at most %d, the model's context length)",
+                    batch.longest(), shape().maxPositions());
+        }
+        EncoderTokens encoded = shape().isEncoder() ? EncoderTokens.of(batch) : null;
+        NDList tokens = encoded == null
+                ? packed(scope, batch.plan(), batch.sizes(), batch.selection())
+                : packed(scope, encoded.packed().plan(), encoded.packed().sizes(), encoded.selection());
+        int[] types = encoded == null ? new int[batch.computed()] : encoded.types();
+        tokens.add(Tensors.longs(scope, types, types.length));
+        return tokens;
+    }
 
-    /**
-     * Returns the arguments of {@code backward_pass} between {@link #parameters} and {@link #constants}: views of
-     * {@code gradient}, a vector of length {@link #trained}.
-     */
-    protected abstract NDList gradients(FlatVector gradient, PtNDManager owner);
+    /** A table of positions ends, whereas RoPE has any position. */
+    private boolean hasLearnedPositions() {
+        return shape().network().layers().stream().allMatch(layer -> layer.rotary() == null);
+    }
+
+    /** Appends the leading arguments of a forward pass without gradients, from {@code plan} to {@code reals}. */
+    private TorchArguments pass(
+            TorchArguments arguments, NDList tokens, Map<String, PtNDArray> extras, PtNDArray reals) {
+        tokens.forEach(tensor -> arguments.tensor((PtNDArray) tensor));
+        return model.appendTo(arguments, extras).tensor(model.frequencies()).tensor(reals);
+    }
 
     @Override
-    public abstract TextShape shape();
+    public TextShape shape() {
+        return tensors.shape();
+    }
 
     @Override
     public ParameterLayout layout() {
@@ -142,8 +156,8 @@ public abstract class TorchPolicy implements Policy {
         try (PtNDManager scope = scope();
                 TorchArguments arguments = new TorchArguments()) {
             PtNDArray out = scores(scope, batch);
-            tokens(batch, scope).forEach(tensor -> arguments.tensor((PtNDArray) tensor));
-            model(arguments, batch, scope).tensor(reals(scope, temperature)).tensor(out);
+            pass(arguments, tokens(batch, scope), extras(batch, scope), model.reals(scope, temperature))
+                    .tensor(out);
             forward().run(settings.threads(), "score", arguments);
             return scores(out, batch);
         }
@@ -156,9 +170,7 @@ public abstract class TorchPolicy implements Policy {
         try (PtNDManager scope = scope();
                 TorchArguments arguments = new TorchArguments()) {
             PtNDArray out = Tensors.empty(scope, DataType.FLOAT32, lengths.length);
-            tokens(batch, scope).forEach(tensor -> arguments.tensor((PtNDArray) tensor));
-            model(arguments, batch, scope)
-                    .tensor(reals(scope, temperature))
+            pass(arguments, tokens(batch, scope), extras(batch, scope), model.reals(scope, temperature))
                     .tensor(Tensors.longs(scope, lengths, lengths.length))
                     .tensor(out);
             script().run(settings.threads(), "head_gradient_norms", arguments);
@@ -172,10 +184,7 @@ public abstract class TorchPolicy implements Policy {
     List<PtNDArray> teach(TokenBatch batch, PtNDManager scope) {
         tensors.requireUnchanged();
         try (TorchArguments arguments = new TorchArguments()) {
-            tokens(batch, scope).forEach(tensor -> arguments.tensor((PtNDArray) tensor));
-            Map<String, PtNDArray> extras = new HashMap<>(tensors.extras());
-            extras.putAll(imageExtras(batch, scope));
-            model(arguments, extras).tensor(reals(scope, 1));
+            pass(arguments, tokens(batch, scope), imageExtras(batch, scope), model.reals(scope, 1));
             return forward().tensors(settings.threads(), "teach", arguments, scope);
         }
     }
@@ -201,12 +210,7 @@ public abstract class TorchPolicy implements Policy {
         return tensors;
     }
 
-    protected double adapterScale() {
-        Adapter adapter = adapter();
-        return adapter == null ? 0 : adapter.scale();
-    }
-
-    protected static NDList packed(PtNDManager scope, int[] plan, int[] sizes, int[] selection) {
+    private static NDList packed(PtNDManager scope, int[] plan, int[] sizes, int[] selection) {
         return new NDList(
                 Tensors.longs(scope, plan, plan.length),
                 Tensors.longs(scope, sizes, sizes.length),
@@ -223,11 +227,6 @@ public abstract class TorchPolicy implements Policy {
         return TorchRuntime.instance().usesKernels(settings.precision(), settings.device());
     }
 
-    /** Returns the adapter that is trained; null in full fine-tuning. */
-    protected @Nullable Adapter adapter() {
-        return tensors.adapter();
-    }
-
     /** Returns a new tensor manager on the policy's device. */
     public PtNDManager scope() {
         return TorchRuntime.instance().manager(settings.device());
@@ -235,7 +234,7 @@ public abstract class TorchPolicy implements Policy {
 
     /** Returns the number of trainable parameters. */
     long trained() {
-        Adapter adapter = adapter();
+        Adapter adapter = tensors.adapter();
         return adapter == null ? layout().size() : adapter.layout().size();
     }
 

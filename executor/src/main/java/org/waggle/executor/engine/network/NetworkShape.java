@@ -5,7 +5,6 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
-import java.util.stream.Collectors;
 import org.waggle.common.architecture.Attention;
 import org.waggle.common.architecture.Block;
 import org.waggle.common.architecture.Head;
@@ -25,6 +24,7 @@ import org.waggle.executor.engine.Policy;
 import org.waggle.executor.engine.RowPadding;
 import org.waggle.executor.engine.TextShape;
 import org.waggle.executor.engine.WeightSource;
+import org.waggle.executor.engine.decoding.GeneratingPolicy;
 import org.waggle.executor.engine.loaded.PolicyTensors;
 import org.waggle.executor.engine.runtime.CpuArithmetic;
 
@@ -81,11 +81,6 @@ public record NetworkShape(Network network, boolean hasLmHead, int values, boole
                 network.outer().weights().stream().map(Weight::name).anyMatch(name::equals));
     }
 
-    /** Returns whether positions come from a table, which ends at {@link #maxPositions}. RoPE has any position. */
-    boolean hasLearnedPositions() {
-        return network.layers().stream().allMatch(layer -> layer.rotary() == null);
-    }
-
     /** Returns the number of one token's logits; 0 without an LM head. */
     long logits() {
         return hasLmHead ? vocabulary() : 0;
@@ -96,7 +91,7 @@ public record NetworkShape(Network network, boolean hasLmHead, int values, boole
         return network.head() instanceof Head.LanguageModel head && head.softCap() > 0;
     }
 
-    /** Returns the name of the LM head's weight, tied or not. */
+    @Override
     public Optional<String> lmHead() {
         return hasLmHead && network.head() instanceof Head.LanguageModel head
                 ? Optional.of(head.module() + ".weight")
@@ -133,23 +128,6 @@ public record NetworkShape(Network network, boolean hasLmHead, int values, boole
             decoderHeads().forEach(layout::fused);
         }
         return layout.build();
-    }
-
-    /** Returns the script's name for one of the layout's groups, such as {@code mlp.gate_proj+up_proj.weight}. */
-    String nameInScript(List<Parameter> group) {
-        if (group.size() == 1) {
-            return network.nameInScript(group.get(0).name());
-        }
-        List<Weight> parts = group.stream()
-                .map(part -> new Weight(network.nameInScript(part.name()), part.shape(), part.role()))
-                .toList();
-        Weight first = parts.get(0);
-        return parts.stream()
-                .map(part -> part.module().substring(part.parent().length()))
-                .collect(Collectors.joining(
-                        "+",
-                        first.parent(),
-                        first.name().substring(first.module().length())));
     }
 
     @Override
@@ -203,12 +181,12 @@ public record NetworkShape(Network network, boolean hasLmHead, int values, boole
 
     @Override
     public Policy open(ComputeSettings settings, WeightSource source) {
-        return NetworkPolicy.open(this, PolicyTensors.flat(this, this::moduleInScript, settings, source));
+        return GeneratingPolicy.open(PolicyTensors.flat(this, settings, source));
     }
 
     @Override
     public Policy openFrozen(ComputeSettings settings, FrozenSource source, boolean forLora) {
-        return NetworkPolicy.open(this, PolicyTensors.frozen(this, this::moduleInScript, settings, source, forLora));
+        return GeneratingPolicy.open(PolicyTensors.frozen(this, settings, source, forLora));
     }
 
     private List<Weight> decoderHeads() {
@@ -234,10 +212,5 @@ public record NetworkShape(Network network, boolean hasLmHead, int values, boole
         weights.add(new Weight(head.module() + ".weight", List.of(values, head.inputs()), Role.CLASSIFIER));
         weights.add(new Weight(head.module() + ".bias", List.of(values), Role.CLASSIFIER));
         return weights;
-    }
-
-    /** Returns the script's name for one of the layout's groups, without {@code .weight}. */
-    public String moduleInScript(List<Parameter> group) {
-        return nameInScript(group).replaceFirst("\\.weight$", "");
     }
 }

@@ -12,6 +12,7 @@ import org.waggle.executor.engine.ActivationMemory;
 import org.waggle.executor.engine.ActivationReuse;
 import org.waggle.executor.engine.Activations;
 import org.waggle.executor.engine.GpuMemory;
+import org.waggle.executor.engine.loaded.NetworkSettings;
 
 /**
  * Estimates the bytes that a gradient pass over standard layers needs besides weights and accumulated gradient. Such a
@@ -24,16 +25,9 @@ import org.waggle.executor.engine.GpuMemory;
 record StandardActivationMemory(NetworkShape shape, Precision precision, boolean kernels) implements ActivationMemory {
     private static final long FLOAT = Float.BYTES;
 
-    /** The number of layers at each end of the model that a CPU always computes in float32. */
-    private static final int OUTER = 2;
-
-    static boolean isOuter(int layer, int layers) {
-        return layer < OUTER || layer >= layers - OUTER;
-    }
-
     @Override
     public long layers(Activations activations, long tokens) {
-        int outer = Math.min(2 * OUTER, count());
+        int outer = Math.min(2 * NetworkSettings.FLOAT32_LAYERS, count());
         long kept = switch (activations) {
             case KEPT -> outer * kept(FLOAT) + (count() - outer) * kept(precision.bytes());
             case RECOMPUTED -> count() * stream() + kept(FLOAT);
@@ -43,11 +37,14 @@ record StandardActivationMemory(NetworkShape shape, Precision precision, boolean
 
     @Override
     public long reused(ActivationReuse.Extent extent) {
-        return kernels && precision == Precision.FLOAT32 ? (count() + 1) * reusedWidth(extent) * FLOAT : 0;
+        return (count() + 1) * reusedWidth(extent) * FLOAT;
     }
 
-    /** Returns the values per token and layer that generation keeps; see reuse.py. */
-    long reusedWidth(ActivationReuse.Extent extent) {
+    @Override
+    public long reusedWidth(ActivationReuse.Extent extent) {
+        if (!kernels || precision != Precision.FLOAT32) {
+            return 0;
+        }
         return switch (extent) {
             case ALL -> kept(FLOAT) / FLOAT;
             case LAYER_INPUTS -> shape.hidden();

@@ -1,4 +1,4 @@
-/** Models that an architecture's forward script computes: their shapes, policies and memory estimates. */
+/** Models that an architecture's forward script computes: their shapes and memory estimates. */
 @NullMarked
 package org.waggle.executor.engine.network;
 

@@ -3,7 +3,6 @@ package org.waggle.executor.engine.loaded;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import ai.djl.Device;
-import ai.djl.ndarray.NDList;
 import ai.djl.pytorch.engine.PtNDArray;
 import ai.djl.pytorch.engine.PtNDManager;
 import java.util.HashMap;
@@ -12,16 +11,12 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import org.waggle.common.recipe.AdapterRecipe.Lora;
-import org.waggle.executor.engine.FlatVector;
 import org.waggle.executor.engine.Policy;
 import org.waggle.executor.engine.SessionSpec;
-import org.waggle.executor.engine.TextShape;
 import org.waggle.executor.engine.TokenBatch;
 import org.waggle.executor.engine.WeightSource;
 import org.waggle.executor.engine.image.ImageTable;
-import org.waggle.executor.engine.network.NetworkShape;
 import org.waggle.executor.engine.runtime.TorchArchive;
-import org.waggle.executor.engine.runtime.TorchArguments;
 import org.waggle.executor.engine.runtime.TorchRuntime;
 import org.waggle.executor.engine.runtime.TorchScript;
 
@@ -42,7 +37,7 @@ final class CudaBranches extends TorchPolicy {
     public TorchScript script() {
         return SCRIPTS.computeIfAbsent(policy.script(), original -> {
             Map<String, String> files = new HashMap<>(TorchArchive.script(
-                    TorchArchive.NETWORK_API, ((NetworkShape) shape()).network().script(), ABSENT));
+                    TorchArchive.NETWORK_API, shape().network().script(), ABSENT));
             files.replaceAll((name, text) -> text.replace(".is_cuda", ".is_cpu"));
             files.compute("query_blocks", (name, text) -> replaced(text, "return 512", "return 7"));
             files.compute("layers", (name, text) -> replaced(text, "return 1 << 25", "return 400"));
@@ -61,11 +56,6 @@ final class CudaBranches extends TorchPolicy {
     }
 
     @Override
-    public TextShape shape() {
-        return policy.shape();
-    }
-
-    @Override
     public <S> S session(SessionSpec<S> spec) {
         return policy.session(spec);
     }
@@ -76,37 +66,7 @@ final class CudaBranches extends TorchPolicy {
     }
 
     @Override
-    protected NDList tokens(TokenBatch batch, PtNDManager scope) {
-        return policy.tokens(batch, scope);
-    }
-
-    @Override
-    protected NDList parameters() {
-        return policy.parameters();
-    }
-
-    @Override
-    protected NDList constants() {
-        return policy.constants();
-    }
-
-    @Override
-    protected TorchArguments model(TorchArguments arguments, Map<String, PtNDArray> extras) {
-        return policy.model(arguments, extras);
-    }
-
-    @Override
-    protected Map<String, PtNDArray> extras(TokenBatch batch, PtNDManager scope) {
-        return policy.extras(batch, scope);
-    }
-
-    @Override
-    protected PtNDArray reals(PtNDManager scope, double temperature) {
-        return policy.reals(scope, temperature);
-    }
-
-    @Override
-    protected NDList gradients(FlatVector gradient, PtNDManager owner) {
-        return policy.gradients(gradient, owner);
+    protected Map<String, PtNDArray> reused(TokenBatch batch, PtNDManager scope) {
+        return Map.of();
     }
 }

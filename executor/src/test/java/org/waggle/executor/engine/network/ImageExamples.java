@@ -85,8 +85,7 @@ public record ImageExamples(EmbeddedImage wide, EmbeddedImage tall, EmbeddedImag
     }
 
     private static EmbeddedImage image(TextShape shape, String name, int height, int width) {
-        ImageInput input =
-                Objects.requireNonNull(((NetworkShape) shape).network().images());
+        ImageInput input = Objects.requireNonNull(shape.network().images());
         float[][] rows = new float[height * width][shape.hidden() * (1 + input.deepLayers())];
         for (int row = 0; row < rows.length; row++) {
             for (int i = 0; i < rows[row].length; i++) {

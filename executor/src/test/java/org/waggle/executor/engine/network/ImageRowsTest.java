@@ -166,7 +166,7 @@ class ImageRowsTest {
 
     @Test
     void theMemoryEstimateCountsTheRowsOfEveryStage() {
-        Network network = ((NetworkShape) QWEN3_VL).network();
+        Network network = QWEN3_VL.network();
         TextShape blind = NetworkShape.of(new Network(
                 network.script(),
                 37,

@@ -1,4 +1,4 @@
-package org.waggle.executor.engine.network;
+package org.waggle.executor.engine.loaded;
 
 import ai.djl.pytorch.engine.PtNDArray;
 import org.waggle.executor.engine.runtime.TorchArguments;

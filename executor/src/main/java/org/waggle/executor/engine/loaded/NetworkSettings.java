@@ -1,4 +1,4 @@
-package org.waggle.executor.engine.network;
+package org.waggle.executor.engine.loaded;
 
 import java.util.HashMap;
 import java.util.List;
@@ -23,11 +23,14 @@ import org.waggle.executor.engine.runtime.TorchRuntime;
  * {@code layer.} has one value for each layer.
  */
 public final class NetworkSettings {
+    /** The number of standard layers at each end of the model that a CPU always computes in float32. */
+    public static final int FLOAT32_LAYERS = 2;
+
     private final Network network;
     private final List<Rotary> tables;
     private final Map<String, double[]> values = new TreeMap<>();
 
-    public NetworkSettings(Network network, ComputeSettings compute) {
+    NetworkSettings(Network network, ComputeSettings compute) {
         this.network = network;
         this.tables = network.layers().stream()
                 .map(Block::rotary)
@@ -43,7 +46,9 @@ public final class NetworkSettings {
         }
         put("layers", layers);
         if (network.hasStandardLayers() && isBfloat16OnCpu(compute)) {
-            put("layer.float32.all", flags(layers, layer -> StandardActivationMemory.isOuter(layer, layers)));
+            put(
+                    "layer.float32.all",
+                    flags(layers, layer -> layer < FLOAT32_LAYERS || layer >= layers - FLOAT32_LAYERS));
             put(
                     "layer.float32.heads",
                     flags(layers, layer -> TorchRuntime.instance().widensHeads()));
@@ -70,12 +75,12 @@ public final class NetworkSettings {
     }
 
     /** Returns the script's argument {@code settings}. */
-    public Map<String, double[]> values() {
+    Map<String, double[]> values() {
         return values;
     }
 
     /** Returns the inverse frequencies of the distinct RoPE tables, concatenated. */
-    public float[] frequencies() {
+    float[] frequencies() {
         List<Float> all =
                 tables.stream().flatMap(table -> table.frequencies().stream()).toList();
         float[] frequencies = new float[all.size()];
