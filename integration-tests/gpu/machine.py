@@ -107,10 +107,16 @@ def machine(gpus: Gpus, folder: Path, master: str = "local[1]") -> Iterator[Mach
 
 @contextmanager
 def cluster(
-    driver: SharedJvm, executors: int, gpus_each: int, folder: Path, settings: Mapping[str, str] | None = None
+    driver: SharedJvm,
+    executors: int,
+    gpus_each: int,
+    folder: Path,
+    settings: Mapping[str, str] | None = None,
+    *,
+    gpu_mib: int = 23028,
 ) -> Iterator[Machine]:
     """Starts executors with a core for each of their GPUs, which compute in full float32. Each logs to a file of its own."""
-    variables = Gpus(memory_mib=(23028,) * gpus_each, tf32=False).environment(folder / "log")
+    variables = Gpus(memory_mib=(gpu_mib,) * gpus_each, tf32=False).environment(folder / "log")
     # The workers are threads of the driver, so they would discover its GPUs.
     discovery = folder / "gpus.sh"
     discovery.write_text(f"#!/bin/sh\nCUDA_EMULATOR_GPUS={gpus_each} exec '{ROOT}/deploy/gpus.sh'\n")

@@ -59,6 +59,13 @@ def supervised(method: str, *, phase: Row | None = None, **options: object) -> R
     return recipe({"type": method, "batch-size": 6, **(phase or {})}, **options)
 
 
+def distillation(model: str | Path, teacher: str | Path, beta: float = 1, **options: object) -> Row:
+    folder = reference(teacher) if isinstance(teacher, str) else teacher
+    keys = {"allocator": 1, "problems": 6, "objective": {"beta": beta}, "reference": {"model": str(folder)}}
+    validation = {"loss": "always", "examples": 4}
+    return rl("distillation", phase=keys, model=model, rewards={}, validation=validation, **options)
+
+
 def episodes(**options: object) -> Row:
     turns = {"max-turns": 3, "max-turn-tokens": 3}
     return rl(sampler={"settings": {"max-tokens": 128}}, task="maze", environment="maze", episodes=turns, **options)

@@ -15,8 +15,7 @@ from gpu.comparison import (
     on_gpu,
 )
 from gpu.machine import Machine
-from gpu.models import reference
-from gpu.recipes import FILTERS, KL, LORA, OPTIMIZER, QLORA, SHORT, dataset, episodes, images, reward_model, rl, supervised
+from gpu.recipes import FILTERS, KL, LORA, OPTIMIZER, QLORA, SHORT, dataset, distillation, episodes, images, reward_model, rl, supervised
 from support.cli import ROOT
 
 PICTURES = {"type": "image-folder", "path": ROOT / "recipes/data/subject"}
@@ -28,12 +27,6 @@ LABELS = ["yes", "no", "dog", "the", "12"]
 
 def clip():
     return {"clip": {"type": "clip", "model": image_models.clip()}}
-
-
-def distillation(model: str, teacher: str, beta: float = 1, **options):
-    keys = {"allocator": 1, "problems": 6, "objective": {"beta": beta}, "reference": {"model": str(reference(teacher))}}
-    validation = {"loss": "always", "examples": 4}
-    return rl("distillation", phase=keys, model=model, rewards={}, validation=validation, **options)
 
 
 PHASE_TYPES = {

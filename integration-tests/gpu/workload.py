@@ -64,7 +64,7 @@ class Setup:
         _define_classes(machine)
         common, engine = machine.jvm.org.waggle.common, machine.jvm.org.waggle.executor.engine
         settings = engine.ComputeSettings(
-            machine.jvm.java.util.OptionalInt.of(self.gpu),
+            machine.jvm.java.util.Collections.singletonList(self.gpu),
             1,
             1,
             self.head_chunk_tokens,

@@ -22,6 +22,7 @@ class Gpus:
         virtual_memory: without, the allocator's expandable segments fail, as on some virtual GPUs.
         tf32: without, Waggle is told to multiply in full float32, which can be compared closely with the CPU.
         graphs: builds and loads the CUDA graph extension.
+        delay_ms: each call of a script first waits for a random time up to this.
     """
 
     memory_mib: tuple[int, ...] = (23028,)
@@ -32,6 +33,7 @@ class Gpus:
     virtual_memory: bool = True
     tf32: bool = True
     graphs: bool = False
+    delay_ms: int = 0
 
     def hardware(self, log: Path | None = None) -> dict[str, str]:
         """Returns the variables of the GPUs and their driver, for a PyTorch that `build.install_under` has prepared."""
@@ -41,6 +43,7 @@ class Gpus:
             "CONTEXT_MIB": self.context_mib,
             "VALUES": int(self.values),
             "CAPABILITY": self.capability,
+            "DELAY_MS": self.delay_ms,
             "KERNELS": int(self.kernels),
             "VIRTUAL_MEMORY": int(self.virtual_memory),
         }

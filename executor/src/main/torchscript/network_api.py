@@ -3,6 +3,8 @@
 A model comes as its weights by name, their extras (operands.py), and the settings and RoPE frequencies of NetworkSettings. The
 weight lm_head.weight is the LM head even if that is tied. Decoding takes what decoding_model() returns.
 
+Of a model that is divided among GPUs, each part takes its own weights (parts.py). pass_on() runs the parts before the last.
+
 Shapes in all files: T tokens, H hidden size, I intermediate size, V vocabulary, Q query heads, K key/value heads, D head size.
 """
 
@@ -19,12 +21,30 @@ from matrix import Matrix
 from network_decoding import append_tokens, feed_tokens, prefill_prompts, token_matrices
 from network_heads import lm_head, scored_rows, scores_backward, scores_forward, write_outputs
 from operands import assemble, for_decoding, with_extras, with_scratch
+from parts import is_first_part, is_last_part, received, sent
 from recording import begin_recording, end_recording
 from sampling import Sampling, sample_next
 from scoring import scored
 from spans import unpack_spans
 from stages import infer, language_net, stages_backward, stages_forward
 from tape import Net, Trained, with_operands
+
+
+def pass_on(
+    plan: Tensor,
+    sizes: Tensor,
+    selected: Tensor,
+    types: Tensor,
+    weights: Dict[str, Tensor],
+    extras: Dict[str, Tensor],
+    settings: Dict[str, Tensor],
+    frequencies: Tensor,
+    reals: Tensor,
+) -> List[Tensor]:
+    """Takes the arguments of the next three functions, and returns what this part sends to the next."""
+    net = language_net(weights, settings, with_scratch(extras))
+    batch = packed_batch(net, frequencies, unpack(plan, sizes, frequencies), types)
+    return sent(infer(net, batch), batch.shared.values)
 
 
 def score(
@@ -98,11 +118,17 @@ def forward_pass(
     reals: Tensor,
     out: Tensor,
 ) -> List[Tensor]:
-    """Writes the scores to out, and returns what backward_pass() takes as saved."""
+    """Writes the scores to out, and returns what backward_pass() takes as saved.
+
+    A part before the last writes none. It appends what it sends, and then the number of those tensors.
+    """
     net = language_net(weights, settings, with_scratch(extras))
-    chosen = scored(selected, float(reals[0]), extras)
     batch = packed_batch(net, frequencies, unpack(plan, sizes, frequencies), types)
     final, saved = stages_forward(net, batch)
+    if not is_last_part(net):
+        tensors = sent(final, batch.shared.values)
+        return saved + tensors + [torch.tensor([len(tensors)])]
+    chosen = scored(selected, float(reals[0]), extras)
     net.operands.extras["logits"] = torch.empty([0])
     scores = scores_forward(final, net, chosen)
     write_outputs(out, scores, final, net, chosen)
@@ -123,17 +149,22 @@ def backward_pass(
     settings: Dict[str, Tensor],
     frequencies: Tensor,
     reals: Tensor,
-) -> Tensor:
-    """Adds to the gradients of the trained tensors: all weights, or an adapter with any value head."""
+) -> List[Tensor]:
+    """Adds to the gradients of the trained tensors: all weights, or an adapter with any value head.
+
+    Returns what this part sends to the previous one. Only the last part reads dscores.
+    """
     net = language_net(weights, settings, with_scratch(extras))
-    chosen = scored(selected, float(reals[0]), extras)
     batch = packed_batch(net, frequencies, unpack(plan, sizes, frequencies), types)
-    net.operands.extras["logits"] = saved.pop()
-    scores, final = saved.pop(), saved.pop()
-    dfinal = scores_backward(final, net, chosen, scores, dscores, gradients)
+    if is_last_part(net):
+        net.operands.extras["logits"] = saved.pop()
+        scores, final = saved.pop(), saved.pop()
+        dout = scores_backward(final, net, scored(selected, float(reals[0]), extras), scores, dscores, gradients)
+    else:
+        dout = received(net, batch.shared.gradients)
     no_weights: Dict[str, Tensor] = {}
-    stages_backward(net, batch, saved, dfinal, Trained(gradients, no_weights, float(reals[1])))
-    return dscores
+    dx = stages_backward(net, batch, saved, dout, Trained(gradients, no_weights, float(reals[1])))
+    return [dscores] if is_first_part(net) else sent(dx, batch.shared.gradients)
 
 
 # ---- decoding: DecodingCalls

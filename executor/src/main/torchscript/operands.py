@@ -14,6 +14,7 @@ A call with gradients can take only tensors, so they come in one dictionary, `ex
     zero, rms_floor.* on a GPU: see add_constants() of norms.py
     logits            in a forward and backward pass: see Head.kept
     teacher_*         in a pass that is compared with a teacher: see teacher_in()
+    received.*        in a part of a divided model: see parts.py
     image_*           in a pass that images affect: see image_rows.py
 """
 

@@ -1,7 +1,8 @@
 """Tensors that one stage computes and later stages read, such as another layer's keys and values.
 
 Each is held once for the whole pass, also with gradient checkpointing. Stages are differentiated in reverse order, so all
-readers have added to its gradient before the stage that shared it needs the sum.
+readers have added to its gradient before the stage that shared it needs the sum. What comes from another part of a divided model
+is in host memory (parts.py).
 """
 
 from typing import List, Tuple
@@ -24,7 +25,7 @@ def share(x: Tensor, key: int, net: Net, batch: Batch) -> None:
 
 def shared(key: int, net: Net, batch: Batch) -> Tensor:
     """The tensor that an earlier stage gave to share(). Do not change it in place."""
-    x, tape = batch.shared.values[key], net.tape
+    x, tape = batch.shared.values[key].to(device=batch.ids.device, non_blocking=True), net.tape
     if tape is not None:
         x = x.detach().requires_grad_(True)
         tape.append(Use("shared", "", x, x, float(key), 0, None, None))
@@ -59,14 +60,14 @@ def stage_outputs(graph: Graph, dout: Tensor, batch: Batch) -> Tuple[List[Tensor
     for use in graph.tape:
         if use.kind == "share" and int(use.number) in batch.shared.gradients:
             outs.append(use.x)
-            douts.append(batch.shared.gradients.pop(int(use.number)))
+            douts.append(batch.shared.gradients.pop(int(use.number)).to(device=use.x.device, non_blocking=True))
     return outs, douts
 
 
 def add_shared_gradient(use: Use, dy: Tensor, batch: Batch) -> None:
     """Adds the gradient of one call of shared()."""
     key, gradients = int(use.number), batch.shared.gradients
-    gradients[key] = gradients[key] + dy if key in gradients else dy
+    gradients[key] = gradients[key].to(device=dy.device, non_blocking=True) + dy if key in gradients else dy
 
 
 def push_shared(saved: List[Tensor], batch: Batch) -> None:

@@ -1,4 +1,7 @@
-"""The forward and backward pass of any architecture, with one autograd graph per stage: embed, each layer, finish."""
+"""The forward and backward pass of any architecture, with one autograd graph per stage: embed, each layer, finish.
+
+A pass covers all stages, or those of one part (parts.py).
+"""
 
 from typing import Dict, List, Tuple
 
@@ -11,6 +14,7 @@ from image_rows import with_image_rows
 from interruptions import stage_backward
 from norms import add_constants
 from operands import Operands
+from parts import is_first_part, is_last_part, move_to_host, own_stages, received, stage_count
 from results import Results
 from reuse import keep_stage, reused_stage, reuses
 from shared_tensors import pop_shared, push_shared
@@ -24,7 +28,6 @@ from tape import (
     network,
     pop_graph,
     push_graph,
-    setting,
     weight_indices,
     with_dtypes,
     with_operands,
@@ -40,12 +43,10 @@ def language_net(weights: Dict[str, Tensor], settings: Dict[str, Tensor], operan
     return net
 
 
-def stage_count(net: Net) -> int:
-    return int(setting(net, "layers")) + 2
-
-
-def first_stage(net: Net) -> Tuple[int, Tensor]:
+def first_stage(net: Net, batch: Batch) -> Tuple[int, Tensor]:
     """Where a forward pass starts, and its input there: at finish() if generation has kept the activations."""
+    if not is_first_part(net):
+        return own_stages(net)[0], received(net, batch.shared.values)
     stage = stage_count(net) - 1 if reuses(net) else 0
     return stage, reused_stage(net, stage)[0]
 
@@ -67,10 +68,10 @@ def run_stage(x: Tensor, net: Net, stage: int, batch: Batch) -> Tensor:
 
 
 def infer(net: Net, batch: Batch) -> Tensor:
-    """Returns the output of finish(). It keeps only what reuse.py asks for."""
-    first, x = first_stage(net)
+    """Returns the output of the last stage. It keeps only what reuse.py asks for."""
+    first, x = first_stage(net, batch)
     rows = net.operands.extras.get("keeps")
-    for stage in range(first, stage_count(net)):
+    for stage in range(first, own_stages(net)[1]):
         kept = [x]
         x = run_stage(x, net if rows is None else with_results(net, Results(kept, False)), stage, batch)
         if rows is not None:
@@ -85,7 +86,7 @@ def record_stage(x: Tensor, net: Net, stage: int, batch: Batch) -> Graph:
 
 
 def stages_forward(net: Net, batch: Batch) -> Tuple[Tensor, List[Tensor]]:
-    """Returns the output of finish(), and what stages_backward() needs.
+    """Returns the output of the last stage, and what stages_backward() needs.
 
     With autograd disabled, that is each stage's input (gradient checkpointing). Otherwise standard layers also keep their
     Results, and other stages their graphs. Then come the number of tensors of each stage without a graph, and what stages share.
@@ -94,8 +95,8 @@ def stages_forward(net: Net, batch: Batch) -> Tuple[Tensor, List[Tensor]]:
     indices = weight_indices(net.weights) if keeps and not has_standard_layers(net) else None
     saved: List[Tensor] = []
     counts: List[float] = []
-    first, x = first_stage(net)
-    for stage in range(first, stage_count(net)):
+    first, x = first_stage(net, batch)
+    for stage in range(first, own_stages(net)[1]):
         if indices is not None:
             graph = record_stage(x, net, stage, batch)
             push_graph(saved, graph, indices)
@@ -106,19 +107,24 @@ def stages_forward(net: Net, batch: Batch) -> Tuple[Tensor, List[Tensor]]:
             saved.extend(kept)
             counts.append(float(len(kept)))
     saved.append(torch.tensor(counts))
+    if not is_last_part(net):
+        # The GPU goes on with other micro-batches before this one comes back.
+        move_to_host(batch.shared.values)
     push_shared(saved, batch)
     return x.detach(), saved
 
 
-def stages_backward(net: Net, batch: Batch, saved: List[Tensor], dout: Tensor, trained: Trained) -> None:
-    """Adds the gradients of all stages, given that of the output of finish(). Empties saved."""
+def stages_backward(net: Net, batch: Batch, saved: List[Tensor], dout: Tensor, trained: Trained) -> Tensor:
+    """Adds the stages' gradients, given that of the last one's output, and returns that of the first one's input. Empties saved."""
     pop_shared(saved, batch)
     table = saved.pop()
     counts: List[float] = table.tolist()
     none: List[str] = []
     names = sorted(net.weights.keys()) if len(counts) == 0 else none
-    for stage in range(stage_count(net) - 1, -1, -1):
+    first, end = own_stages(net)
+    for stage in range(end - 1, first - 1, -1):
         dout = stage_backward(stage_graph(saved, counts, names, net, stage, batch), net, batch, dout, trained)
+    return dout
 
 
 def stage_graph(saved: List[Tensor], counts: List[float], names: List[str], net: Net, stage: int, batch: Batch) -> Graph:

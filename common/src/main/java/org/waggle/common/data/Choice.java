@@ -24,11 +24,13 @@ public enum Choice {
     /** Modules that LoRA adapts. */
     LORA_TARGETS("the model's linear layers except heads and routers, or those that the given rule selects"),
     /** Number of gradient or rollout lanes. */
-    LANES("one per GPU, or one per 8 cores of a CPU executor"),
+    LANES("one per GPU, or per gpus-per-lane for gradients, or one per 8 cores of a CPU executor"),
     /** Threads per lane. */
     THREADS("an executor's cores divided by its lanes"),
+    /** GPUs among which a gradient lane divides the model. */
+    GPUS_PER_LANE("the fewest with which the run fits, among the divisors of an executor's GPUs"),
     /** Gradient lanes per Spark task. */
-    LANES_PER_TASK("an executor's GPUs under static allocation, else 1"),
+    LANES_PER_TASK("the lanes of an executor's GPUs under static allocation, else 1"),
     /** Number of weight shards. */
     SHARDS(
             "one per 16 million parameters, or per 1.6 billion with an adapter, rounded up to a multiple of the executors"),

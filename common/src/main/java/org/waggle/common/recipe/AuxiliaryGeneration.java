@@ -9,12 +9,13 @@ import org.waggle.common.spi.Resources;
 /**
  * Decides where generation other than training rollouts runs, such as for evaluators and previews. An offloaded base
  * model would be uploaded to the GPU again for every token, so with {@code engine.offload: base} nothing decodes on the
- * executors.
+ * executors. Nor does a model that is divided among GPUs if it has servers, since it may not fit one GPU.
  */
 public record AuxiliaryGeneration(Recipe recipe) {
     /** Returns whether evaluators and previews sample from the vLLM servers. */
     public boolean evaluatesOnServers() {
-        return recipe.rollouts() instanceof RolloutsRecipe.Vllm && (offloadsBase() || !samples(recipe.phases()));
+        return recipe.rollouts() instanceof RolloutsRecipe.Vllm
+                && (offloadsBase() || recipe.engine().gpusPerLane() > 1 || !samples(recipe.phases()));
     }
 
     /** Returns whether evaluators and previews decode on the executors. */

@@ -23,6 +23,14 @@ public record EngineRecipe(
 
         @Later
         @Default("1")
+        @Auto(Choice.GPUS_PER_LANE)
+        @Doc(
+                "Number of an executor's GPUs among which a gradient lane divides a language model's layers, so that a larger"
+                        + " model fits. Rollouts still need a whole copy on each GPU, or vLLM. Defaults to auto if lanes is auto.")
+        int gpusPerLane,
+
+        @Later
+        @Default("1")
         @Auto(Choice.LANES_PER_TASK)
         @Doc("Number of gradient lanes in one Spark task, which sums their gradients on its GPUs before the shuffle."
                 + " With fewer GPUs, the lanes take turns. Defaults to auto if lanes is auto.")
@@ -114,6 +122,7 @@ public record EngineRecipe(
     public EngineRecipe {
         Check.that(lanes >= 1, "lanes", lanes, "must be >= 1");
         Check.that(threadsPerLane >= 1, "threads-per-lane", threadsPerLane, "must be >= 1");
+        Check.that(gpusPerLane >= 1, "gpus-per-lane", gpusPerLane, "must be >= 1");
         Check.that(lanesPerTask >= 1, "lanes-per-task", lanesPerTask, "must be >= 1");
         Check.that(rolloutLanes >= 1, "rollout-lanes", rolloutLanes, "must be >= 1");
         Check.that(threadsPerRolloutLane >= 1, "threads-per-rollout-lane", threadsPerRolloutLane, "must be >= 1");

@@ -12,7 +12,7 @@ public final class IdleGpus {
      * Returns why a run that computes on GPUs leaves some of a process's idle, with the remedy; empty if it does not.
      *
      * @param visible the number of GPUs that the driver sees
-     * @param lanes the gradient lanes of all nodes
+     * @param lanes the gradient lanes of all nodes, times the GPUs of each
      */
     public static String explain(SparkConf conf, int visible, int lanes) {
         boolean oneProcess = SparkSessions.isOneProcess(conf);
@@ -22,7 +22,7 @@ public final class IdleGpus {
         }
         int gpus = TaskGpus.perProcess(conf);
         if (oneProcess && lanes < gpus) {
-            return "only %d of the %d GPUs can compute gradients, one for each lane (a run keeps the lanes that it began with; a new one without engine.lanes uses all)"
+            return "only %d of the %d GPUs can compute gradients, those of the lanes (a run keeps the lanes that it began with; a new one without engine.lanes uses all)"
                     .formatted(lanes, gpus);
         }
         int cpus = conf.getInt("spark.task.cpus", 1);

@@ -27,7 +27,7 @@ public record LaneSpread(Recipe recipe, SparkConf conf, int executors) {
     /** Returns how to use the executors or GPUs that no lane uses; empty if there are none. */
     public Optional<String> advice() {
         // Dynamic allocation releases what is idle.
-        return ConfiguredCluster.isDynamic(conf) || busyLanes() >= devices()
+        return ConfiguredCluster.isDynamic(conf) || busyDevices() >= devices()
                 ? Optional.empty()
                 : Optional.of(
                         "start a new run with engine.lanes and engine.rollout-lanes set to %d, or use fewer executors"
@@ -37,7 +37,7 @@ public record LaneSpread(Recipe recipe, SparkConf conf, int executors) {
     /** Returns a warning if executors or GPUs would be idle. */
     public Optional<Warning> hint() {
         return advice().map(advice -> SetupWarning.IDLE_EXECUTORS.of("the lanes use only %d of %s; %s"
-                .formatted(busyLanes(), counted(devices(), gpus() == 0 ? "executor" : "GPU"), advice)));
+                .formatted(busyDevices(), counted(devices(), gpus() == 0 ? "executor" : "GPU"), advice)));
     }
 
     /** Reports when a run starts or resumes, after so many finished steps. */
@@ -56,15 +56,19 @@ public record LaneSpread(Recipe recipe, SparkConf conf, int executors) {
         }
     }
 
-    /** Returns the most lanes that have work at once. */
-    private int busyLanes() {
+    /** Returns the most executors or GPUs that have work at once. */
+    private int busyDevices() {
         boolean samples =
                 recipe.phases().stream().anyMatch(phase -> phase.sampling().isPresent());
         if (samples && recipe.rollouts().staleness() > 0) {
-            return nodes() * (engine().lanes() + engine().rolloutLanes());
+            return nodes() * (gradientDevices() + engine().rolloutLanes());
         }
         boolean generates = samples && !(recipe.rollouts() instanceof RolloutsRecipe.Vllm);
-        return nodes() * Math.max(engine().lanes(), generates ? engine().rolloutLanes() : 0);
+        return nodes() * Math.max(gradientDevices(), generates ? engine().rolloutLanes() : 0);
+    }
+
+    private int gradientDevices() {
+        return engine().lanes() * Math.min(engine().gpusPerLane(), TaskGpus.perProcess(conf));
     }
 
     private int devices() {

@@ -4,6 +4,7 @@ import java.util.Collections;
 import java.util.List;
 import java.util.OptionalInt;
 import java.util.concurrent.Callable;
+import java.util.function.Supplier;
 import java.util.stream.LongStream;
 import org.apache.spark.SparkConf;
 import org.apache.spark.SparkContext;
@@ -43,8 +44,9 @@ public final class TaskGpus {
      *
      * @param addresses the assigned GPUs; in local mode empty, unless {@link #with} gave some
      * @param partition the task's partition, which chooses among the requested GPUs in local mode
+     * @param span how many of them its models are divided among
      */
-    private record Claim(List<String> addresses, int partition) {
+    private record Claim(List<String> addresses, int partition, int span) {
         static Claim current() {
             Claim inherited = INHERITED.get();
             if (inherited != null) {
@@ -52,12 +54,12 @@ public final class TaskGpus {
             }
             TaskContext task = TaskContext.get();
             if (task == null) {
-                return new Claim(List.of(), 0);
+                return new Claim(List.of(), 0, 1);
             }
             // Every task that computes on a GPU asks for it here.
             BrokenGpu.watch(task);
             ResourceInformation gpu = task.resourcesJMap().get("gpu");
-            return new Claim(gpu == null ? List.of() : List.of(gpu.addresses()), task.partitionId());
+            return new Claim(gpu == null ? List.of() : List.of(gpu.addresses()), task.partitionId(), 1);
         }
 
         <R> Callable<R> around(Callable<R> work) {
@@ -103,9 +105,24 @@ public final class TaskGpus {
                 : Math.max(1, (int) (1 / conf.getDouble(TASK_AMOUNT, 1)));
     }
 
-    /** Wraps {@code work} so that it uses the given GPUs, whether or not its thread has a Spark task. */
+    /**
+     * Wraps {@code work} so that it divides its models among the given GPUs, whether or not its thread has a Spark
+     * task.
+     */
     public static <R> Callable<R> with(List<String> addresses, Callable<R> work) {
-        return new Claim(addresses, 0).around(work);
+        return new Claim(addresses, 0, Math.max(1, addresses.size())).around(work);
+    }
+
+    /** Runs work on the calling thread, which then divides its models among so many GPUs. */
+    static <R> R spanning(int span, Supplier<R> work) {
+        Claim own = Claim.current();
+        Claim before = INHERITED.get();
+        INHERITED.set(new Claim(own.addresses(), own.partition(), span));
+        try {
+            return work.get();
+        } finally {
+            INHERITED.set(before);
+        }
     }
 
     /** Wraps {@code work} so that it uses the calling thread's GPUs on any other thread. */
@@ -133,28 +150,41 @@ public final class TaskGpus {
     }
 
     /**
-     * Returns the current task's GPU: the first that Spark assigned or, in local mode and without a session, the
+     * Returns the current task's GPU: the lowest that Spark assigned or, in local mode and without a session, the
      * requested one whose turn it is.
      *
      * @return empty to use the CPU, including when libtorch cannot use the assigned GPU
      */
     public static OptionalInt ofTask() {
-        return ofLanes(1).stream().mapToInt(Integer::parseInt).findFirst();
+        return ofLane().stream().mapToInt(Integer::intValue).findFirst();
+    }
+
+    /** Returns the GPUs among which the calling thread divides its models, starting with {@link #ofTask}. */
+    public static List<Integer> ofLane() {
+        return ofLanes(1, Claim.current().span()).stream().findFirst().orElse(List.of());
     }
 
     /**
-     * Returns a GPU's address for each lane of the current task, to pass to {@link #with}. Addresses repeat if there
-     * are fewer GPUs than lanes.
+     * Returns the GPUs of each lane of the current task, to pass to {@link #with}. They repeat if there are too few for
+     * all lanes.
      *
      * @param lanes the number of lanes per task of the stage
+     * @param span the GPUs per lane
      * @return empty to use the CPU
      */
-    public static List<String> ofLanes(int lanes) {
-        List<Integer> usable = usable();
-        Claim claim = Claim.current();
-        long first = claim.addresses().isEmpty() ? (long) claim.partition() * lanes : 0;
-        return LongStream.range(first, usable.isEmpty() ? first : first + lanes)
-                .mapToObj(lane -> usable.get((int) (lane % usable.size())).toString())
+    public static List<List<Integer>> ofLanes(int lanes, int span) {
+        // Spark lists a task's GPUs in any order, but a lane should find its parts where they were.
+        List<Integer> usable =
+                addresses().isEmpty() ? usable() : usable().stream().sorted().toList();
+        if (usable.isEmpty()) {
+            return List.of();
+        }
+        int each = Math.min(span, usable.size());
+        long first = addresses().isEmpty() ? (long) Claim.current().partition() * lanes : 0;
+        return LongStream.range(first, first + lanes)
+                .mapToInt(lane -> (int) (lane % (usable.size() / each)) * each)
+                .mapToObj(start -> usable.subList(start, start + each))
+                .map(List::copyOf)
                 .toList();
     }
 

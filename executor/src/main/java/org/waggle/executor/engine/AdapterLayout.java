@@ -12,6 +12,7 @@ import org.waggle.common.architecture.Weight;
 import org.waggle.common.architecture.Weight.Role;
 import org.waggle.common.recipe.AdapterRecipe.Lora;
 import org.waggle.executor.engine.ParameterLayout.Parameter;
+import org.waggle.executor.optimizer.FlatRange;
 
 /**
  * The layout of a LoRA adapter's parameters in one flat float32 vector: A and then B for each target, in the order of
@@ -44,6 +45,7 @@ public final class AdapterLayout {
 
     private final List<Target> targets = new ArrayList<>();
     private final List<Whole> wholes = new ArrayList<>();
+    private final List<FlatRange> ranges = new ArrayList<>();
     private long size;
 
     private AdapterLayout() {}
@@ -59,6 +61,33 @@ public final class AdapterLayout {
         saved.copied().forEach(parameter -> layout.addWhole(parameter, saved.nameOfCopy(parameter)));
         parameters.stream().filter(Parameter::isValueHead).forEach(head -> layout.addWhole(head, head.name()));
         return layout;
+    }
+
+    /** Returns the layout of a vector that holds only what adapts one part of the model. */
+    public AdapterLayout within(ModelPart part) {
+        Set<Parameter> held = Set.copyOf(part.layout().parameters());
+        AdapterLayout own = new AdapterLayout();
+        targets.stream()
+                .filter(target -> held.contains(target.base()))
+                .forEach(target ->
+                        own.targets.add(new Target(target.base(), own.moved(target.a()), own.moved(target.b()))));
+        wholes.stream()
+                // The copy of a tied LM head has no parameter of its own in the base.
+                .filter(whole -> whole.base().role() == Role.LM_HEAD ? part.isLast() : held.contains(whole.base()))
+                .forEach(whole -> own.wholes.add(new Whole(whole.base(), own.moved(whole.own()))));
+        return own;
+    }
+
+    private Parameter moved(Parameter parameter) {
+        Parameter here = new Parameter(parameter.name(), parameter.shape(), size, parameter.role());
+        ranges.add(parameter.range());
+        size += parameter.size();
+        return here;
+    }
+
+    /** Returns where the parameters of a layout from {@link #within} are in the whole adapter's vector. */
+    public List<FlatRange> ranges() {
+        return List.copyOf(ranges);
     }
 
     private static boolean isTarget(String module, Lora lora) {

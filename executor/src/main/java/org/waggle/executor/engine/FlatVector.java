@@ -13,7 +13,6 @@ import java.util.Iterator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.concurrent.atomic.LongAdder;
 import java.util.stream.IntStream;
 import org.waggle.common.data.BFloat16;
 import org.waggle.common.data.Precision;
@@ -71,6 +70,11 @@ public final class FlatVector {
         return values;
     }
 
+    /** Returns the manager that owns the values. */
+    public PtNDManager manager() {
+        return manager;
+    }
+
     /** Returns the dtype in which the values are stored. */
     public Precision precision() {
         return precision;
@@ -83,23 +87,15 @@ public final class FlatVector {
         }
     }
 
-    /** Copies a buffer to an offset, and returns the number of values copied. */
-    int fill(long offset, ByteBuffer piece) {
-        int width = precision.bytes();
-        int count = piece.remaining() / width;
+    /** Copies a buffer of whole values to an offset. */
+    void fill(long offset, ByteBuffer piece) {
+        int count = piece.remaining() / precision.bytes();
         check(offset, offset + count);
-        if (piece.remaining() % width != 0) {
-            throw new IllegalArgumentException(
-                    "Invalid piece: %d bytes (must be a multiple of %d)".formatted(piece.remaining(), width));
-        }
-        if (count > 0) {
-            copy(offset, count, piece);
-        }
-        return count;
+        copy(offset, count, piece);
     }
 
-    /** Copies device values to an offset, rounded to the precision, and returns their count. */
-    int fill(long offset, DeviceValues values) {
+    /** Copies device values to an offset, rounded to the precision. */
+    void fill(long offset, DeviceValues values) {
         check(offset, offset + values.length());
         try (PtNDManager scope = scope();
                 TorchArguments arguments = new TorchArguments()) {
@@ -109,40 +105,20 @@ public final class FlatVector {
                     .integer(Tensors.dtypeCode(precision));
             run("round_copy", arguments);
         }
-        return values.length();
     }
 
     /** Sets all values from a source, which must provide each exactly once. */
     public void load(WeightSource source) {
-        LongAdder filled = new LongAdder();
-        source.copyTo(new WeightSource.Sink() {
-            @Override
-            public void fill(long offset, ByteBuffer piece) {
-                filled.add(FlatVector.this.fill(offset, piece));
-            }
-
-            @Override
-            public boolean copy(long offset, DeviceValues there) {
-                filled.add(FlatVector.this.fill(offset, there));
-                return true;
-            }
-
-            @Override
-            public void copy(FlatVector whole) {
-                copyOf(whole);
-                filled.add(whole.size);
-            }
-        });
-        if (filled.sum() != size) {
-            throw new RunException(
-                    FailureKind.INTERNAL,
-                    "Cannot open the policy: its source gave %d values (must be %d)".formatted(filled.sum(), size));
-        }
+        undivided().load(source);
     }
 
     /** Returns these values as the source of another vector of the same size and precision, on any device. */
     public WeightSource asSource() {
-        return sink -> sink.copy(this);
+        return undivided().asSource();
+    }
+
+    private DividedVector undivided() {
+        return new DividedVector(VectorDivision.whole(size), List.of(this));
     }
 
     /** Returns a view of rank 1 or 2 for each fused parameter group of a layout. */
@@ -218,10 +194,11 @@ public final class FlatVector {
         manager.close();
     }
 
-    /** Copies the values of another vector of the same size, precision and dtype into this one. */
-    public void copyOf(FlatVector other) {
-        try (TorchArguments arguments = new TorchArguments()) {
-            run("copy", arguments.tensor(values).tensor(other.values));
+    /** Copies {@code count} values, from index {@code from} of a vector of the same precision, to an offset. */
+    public void copy(long offset, FlatVector source, long from, long count) {
+        try (PtNDManager scope = scope();
+                TorchArguments arguments = new TorchArguments()) {
+            run("copy", arguments.tensor(piece(offset, count, scope)).tensor(source.piece(from, count, scope)));
         }
     }
 
@@ -234,7 +211,6 @@ public final class FlatVector {
                 Tensors.bytes(place).put(piece);
             } else {
                 widen(piece.duplicate().order(ByteOrder.LITTLE_ENDIAN).asShortBuffer(), Tensors.floats(place));
-                piece.position(piece.limit());
             }
         }
     }

@@ -88,6 +88,29 @@ public final class GpuMemory {
         this.experts = ExpertMemory.of(shape.layout(), precision);
     }
 
+    /**
+     * Returns the bounds for the passes on one GPU of a divided model.
+     *
+     * @param waiting the most micro-batches that have gone forward through a part, but not yet back; the last part has
+     *     only one
+     */
+    public GpuMemory of(ModelPart part, int waiting) {
+        int batches = part.isLast() ? 1 : waiting;
+        Layers own = new Layers(
+                batches * part.layers(),
+                batches * Math.min(layers.saved(), (part.layers() + 1) * layers.working()),
+                layers.working(),
+                layers.inference(),
+                layers.weights(),
+                layers.heads(),
+                layers.headSize(),
+                layers.keyWidth(),
+                layers.capsLogits());
+        boolean hasLmHead = widths.hasLmHead() && part.isLast();
+        return new GpuMemory(
+                shape, precision, own, new Widths(widths.hidden(), widths.vocabulary(), widths.values(), hasLmHead));
+    }
+
     /** Returns the memory sizes of the KV cache. This class's other memory estimates do not include the cache. */
     public DecodingMemory cache() {
         return cache;
@@ -130,13 +153,36 @@ public final class GpuMemory {
             case KEPT -> layers.saved();
             case RECOMPUTED -> layers.count() * stream();
         };
+        return tokens * saved + temporary(tokens, headChunkTokens);
+    }
+
+    /** Returns the part of {@link #training} that no pass leaves behind, and that another model's pass can thus use. */
+    public long temporary(long tokens, int headChunkTokens) {
+        // The GPU and the lengths decide which kind of attention runs.
+        long attention = Math.max(blockwiseAttention(tokens), flashBackward(tokens));
+        long head = Math.max(head(Math.min(tokens, headChunkTokens)), gradientNorms(tokens));
+        return pass(tokens, layers.working(), attention, head);
+    }
+
+    /** Returns an upper bound on the GPU bytes of scoring a micro-batch with a model that is not trained. */
+    public long scoring(long tokens, int headChunkTokens) {
+        return pass(tokens, layers.inference(), blockwiseAttention(tokens), head(Math.min(tokens, headChunkTokens)));
+    }
+
+    private long pass(long tokens, long layerPerToken, long attention, long head) {
         // The final norm's input and output, the scored rows, their gradients, and temporaries.
         long outer = 8 * stream() + INDICES + 4 * FLOAT * widths.values();
-        // The GPU and the lengths decide which kind of attention runs.
-        long attention = Math.max(tokens * attention(Math.min(tokens, BLOCK_QUERIES)), flashBackward(tokens));
-        long layer = tokens * layers.working() + Math.max(attention, experts.stacks()) + layers.weights();
-        long head = widths.hasLmHead() ? Math.max(head(Math.min(tokens, headChunkTokens)), gradientNorms(tokens)) : 0;
-        return tokens * (saved + outer) + Math.max(layer, head + tokens * layers.inference());
+        long layer = tokens * layerPerToken + Math.max(attention, experts.stacks()) + layers.weights();
+        return tokens * outer + Math.max(layer, (widths.hasLmHead() ? head : 0) + tokens * layers.inference());
+    }
+
+    private long blockwiseAttention(long tokens) {
+        return tokens * attention(Math.min(tokens, BLOCK_QUERIES));
+    }
+
+    /** Returns the bytes of a micro-batch's hidden states between two layers. */
+    public long hiddenStates(long tokens) {
+        return tokens * stream();
     }
 
     /**

@@ -1,10 +1,13 @@
 package org.waggle.executor.engine;
 
 import java.nio.FloatBuffer;
+import java.util.Iterator;
+import java.util.List;
 
 /**
  * The sum of a policy's gradients over batches: a flat float32 vector in the {@link ParameterLayout}, or in the
- * {@link AdapterLayout} if an adapter is trained. Not thread-safe, but a policy's accumulators may run concurrently.
+ * {@link AdapterLayout} if an adapter is trained. Batches may be added at the same time only if each has its
+ * {@link TokenBatch#turn}. A policy's accumulators may run concurrently.
  */
 public interface GradientAccumulator extends AutoCloseable {
     /** Returns the policy that is differentiated. */
@@ -23,25 +26,24 @@ public interface GradientAccumulator extends AutoCloseable {
      * Adds another accumulator's sum to this one, elementwise in float32. Between two GPUs, the values are copied
      * directly and in small pieces.
      *
-     * @param other of the same model, on any device; it stays unchanged
+     * @param other of the same model, divided in the same way, on any devices; it stays unchanged
      */
     default void add(GradientAccumulator other) {
         if (other.size() != size()) {
             throw new IllegalArgumentException(
                     "Invalid gradient: %d values (must be %d)".formatted(other.size(), size()));
         }
-        for (long from = 0; from < size(); from += Integer.MAX_VALUE) {
-            long to = Math.min(size(), from + Integer.MAX_VALUE);
-            onDevice(from, to).add(other.onDevice(from, to));
-        }
+        Iterator<DeviceValues> others = other.pieces(0, size()).iterator();
+        pieces(0, size()).forEach(piece -> piece.add(others.next()));
     }
 
     /** Zeroes the range [from, to) of the sum. */
     default void zero(long from, long to) {
-        for (long first = from; first < to; first += Integer.MAX_VALUE) {
-            onDevice(first, Math.min(to, first + Integer.MAX_VALUE)).zero();
-        }
+        pieces(from, to).forEach(DeviceValues::zero);
     }
+
+    /** Returns the range [from, to) of the sum where it is, without a copy. Valid until this accumulator is closed. */
+    List<DeviceValues> pieces(long from, long to);
 
     /** Returns the number of values. */
     long size();
@@ -50,7 +52,8 @@ public interface GradientAccumulator extends AutoCloseable {
     FloatBuffer slice(long from, long to);
 
     /**
-     * Returns the range [from, to) of the sum on the device that computed it. Valid until this accumulator is closed.
+     * Returns the range [from, to) of the sum on the device that computed it; a range that spans GPUs is copied to the
+     * first. Valid until this accumulator is closed.
      */
     DeviceValues onDevice(long from, long to);
 

@@ -4,9 +4,11 @@ import java.io.Serializable;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import java.util.function.Predicate;
 import java.util.regex.Pattern;
 import org.waggle.common.architecture.Weight;
 import org.waggle.common.architecture.Weight.Role;
+import org.waggle.executor.optimizer.FlatRange;
 
 /** The offsets of a model's parameters in one flat vector. Names and shapes are those of Hugging Face. */
 public final class ParameterLayout {
@@ -33,6 +35,11 @@ public final class ParameterLayout {
         /** Number of values. */
         public long size() {
             return shape.stream().mapToLong(Integer::longValue).reduce(1, (a, b) -> a * b);
+        }
+
+        /** Returns its place in the flat vector. */
+        FlatRange range() {
+            return new FlatRange(offset, offset + size());
         }
 
         /**
@@ -123,6 +130,21 @@ public final class ParameterLayout {
         return size;
     }
 
+    /**
+     * Returns the layout of a vector that holds only some groups, one after another. Their parameters keep the offsets
+     * that they have here, whereas {@link #size} and {@link #cuts} describe that vector.
+     */
+    ParameterLayout select(Predicate<List<Parameter>> isHeld) {
+        Builder selected = new Builder();
+        groups.stream().filter(isHeld).forEach(selected::append);
+        return selected.build();
+    }
+
+    /** Returns where the parameters are in the whole model's vector. */
+    public List<FlatRange> ranges() {
+        return parameters.stream().map(Parameter::range).toList();
+    }
+
     /** Returns the number of values in matrices. */
     public long matrixSize() {
         return parameters.stream()
@@ -150,19 +172,23 @@ public final class ParameterLayout {
 
         /** Appends parameters that differ only in their first extent, and that scripts use as one tensor. */
         public Builder fused(Weight... parts) {
+            List<Parameter> group = new ArrayList<>();
             long offset = size;
-            long rows = 0;
-            long columns = 0;
             for (Weight part : parts) {
-                Parameter parameter = new Parameter(part.name(), part.shape(), size, part.role());
-                parameters.add(parameter);
-                size += parameter.size();
-                rows += parameter.rows();
-                columns = parameter.columns();
+                Parameter parameter = new Parameter(part.name(), part.shape(), offset, part.role());
+                group.add(parameter);
+                offset += parameter.size();
             }
-            groups.add(List.copyOf(parameters.subList(parameters.size() - parts.length, parameters.size())));
-            cuts.add(new long[] {offset, rows, columns});
+            append(List.copyOf(group));
             return this;
+        }
+
+        private void append(List<Parameter> group) {
+            long rows = group.stream().mapToLong(Parameter::rows).sum();
+            parameters.addAll(group);
+            groups.add(group);
+            cuts.add(new long[] {size, rows, group.get(0).columns()});
+            size += group.stream().mapToLong(Parameter::size).sum();
         }
 
         /** Returns the layout of the parameters appended so far. */

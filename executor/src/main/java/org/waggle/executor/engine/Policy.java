@@ -85,6 +85,11 @@ public interface Policy extends AutoCloseable {
     /** Opens a zeroed gradient accumulator, which the caller closes. */
     GradientAccumulator accumulator();
 
+    /** Returns the number of devices among which the weights are divided. A divided policy opens no session. */
+    default int parts() {
+        return 1;
+    }
+
     /** Returns how much of a micro-batch's token budget a sequence uses. */
     SequenceCost cost(TrainingSequence sequence);
 

@@ -23,6 +23,7 @@ public final class TokenBatch {
     private final boolean returnsHiddenStates;
     private final Optional<Teacher> teacher;
     private final Dropout dropout;
+    private final Turn turn;
 
     /**
      * Completions that share a prompt.
@@ -61,10 +62,16 @@ public final class TokenBatch {
         this.returnsHiddenStates = false;
         this.teacher = Optional.empty();
         this.dropout = Dropout.NONE;
+        this.turn = Turn.ALONE;
     }
 
     private TokenBatch(
-            TokenBatch tokens, Source source, boolean returnsHiddenStates, Optional<Teacher> teacher, Dropout dropout) {
+            TokenBatch tokens,
+            Source source,
+            boolean returnsHiddenStates,
+            Optional<Teacher> teacher,
+            Dropout dropout,
+            Turn turn) {
         this.families = tokens.families;
         this.plan = tokens.plan;
         this.sizes = tokens.sizes;
@@ -74,6 +81,7 @@ public final class TokenBatch {
         this.returnsHiddenStates = returnsHiddenStates;
         this.teacher = teacher;
         this.dropout = dropout;
+        this.turn = turn;
     }
 
     /**
@@ -81,12 +89,22 @@ public final class TokenBatch {
      * than token ids.
      */
     public TokenBatch with(Source other) {
-        return new TokenBatch(this, other, returnsHiddenStates, teacher, dropout);
+        return new TokenBatch(this, other, returnsHiddenStates, teacher, dropout, turn);
     }
 
     /** Returns a copy of this batch whose passes apply dropout to the inputs of a text model's adapter. */
     public TokenBatch with(Dropout other) {
-        return new TokenBatch(this, source, returnsHiddenStates, teacher, other);
+        return new TokenBatch(this, source, returnsHiddenStates, teacher, other, turn);
+    }
+
+    /** Returns a copy of this batch that adds its gradient in this turn. */
+    public TokenBatch with(Turn other) {
+        return new TokenBatch(this, source, returnsHiddenStates, teacher, dropout, other);
+    }
+
+    /** Returns the batch's place among those that run at the same time. */
+    public Turn turn() {
+        return turn;
     }
 
     /** Returns the dropout of this batch's passes. */
@@ -99,12 +117,12 @@ public final class TokenBatch {
      * hidden states to {@link TokenScores#values}, and backpropagates their derivatives.
      */
     public TokenBatch withHiddenStates() {
-        return new TokenBatch(this, source, true, teacher, dropout);
+        return new TokenBatch(this, source, true, teacher, dropout, turn);
     }
 
     /** Returns a copy of this batch whose scores include {@link TokenScores#teacher}. Only language models take it. */
     public TokenBatch withTeacher(Teacher other) {
-        return new TokenBatch(this, source, returnsHiddenStates, Optional.of(other), dropout);
+        return new TokenBatch(this, source, returnsHiddenStates, Optional.of(other), dropout, turn);
     }
 
     /** Returns the model that the policy is compared with on this batch, if any. */

@@ -27,8 +27,11 @@ public interface WeightSource {
             return false;
         }
 
-        /** Copies all values from a vector of the same size and precision, on any device. Only a vector's sink can. */
-        default void copy(FlatVector whole) {
+        /**
+         * Copies {@code count} values, from index {@code from} of a vector of the same precision on any device. Only a
+         * vector's sink can.
+         */
+        default void copy(long offset, FlatVector source, long from, long count) {
             throw new UnsupportedOperationException("This sink accepts only bytes");
         }
     }

@@ -4,7 +4,6 @@ import java.io.Serializable;
 import java.util.List;
 import org.waggle.common.data.Completion;
 import org.waggle.common.data.Group;
-import org.waggle.common.data.TrainingItem;
 import org.waggle.common.data.TrainingSequence;
 import org.waggle.executor.policy.OpenPolicy;
 
@@ -25,8 +24,7 @@ public record GradientNorms(int microBatchTokens) implements Serializable {
     private float[] norms(OpenPolicy policy, List<Group> groups) {
         List<TrainingSequence> sequences = SampledSequences.of(groups);
         float[] norms = new float[sequences.size()];
-        for (List<TrainingItem> micro :
-                new MicroBatches(microBatchTokens, policy.policy()::cost).splitEach(sequences)) {
+        MicroBatches.forEach(microBatchTokens, policy.policy(), sequences, micro -> {
             int[] lengths = micro.stream()
                     .mapToInt(item -> item.sequences().get(0).tokens().length)
                     .toArray();
@@ -37,7 +35,7 @@ public record GradientNorms(int microBatchTokens) implements Serializable {
             for (int i = 0; i < own.length; i++) {
                 norms[micro.get(i).samples()[0]] = own[i];
             }
-        }
+        });
         return norms;
     }
 }

@@ -33,7 +33,8 @@ import org.waggle.executor.objective.UnpairedObjective;
 import org.waggle.executor.policy.OpenPolicy;
 
 /**
- * Computes the gradient of one lane: micro-batch by micro-batch, in a fixed order.
+ * Computes the gradient of one lane: micro-batch by micro-batch, in a fixed order. On several GPUs their passes
+ * overlap, but their losses are still computed one at a time and in that order.
  *
  * <p>Groups whose gradient is exactly zero get no backward pass. They still count in the {@code totals}, and are scored
  * for the metrics, such as the entropy.
@@ -145,19 +146,23 @@ public record GradientWorker(
     }
 
     private WeightedSums evaluate(List<TrainingItem> items, Models models) {
-        return run(items, models, (tokens, loss) -> loss.at(models.policy().score(tokens, temperature)));
+        return run(items, models, (tokens, loss) -> {
+            TokenScores scores = models.policy().score(tokens, temperature);
+            tokens.turn().inOrder(models.policy(), () -> loss.at(scores));
+        });
     }
 
     private WeightedSums run(List<TrainingItem> items, Models models, BiConsumer<TokenBatch, TokenLoss> pass) {
         WeightedSums sums = new WeightedSums();
         WeightedSums predictions = new WeightedSums();
         Policy policy = models.policy();
-        for (List<TrainingItem> micro : new MicroBatches(microBatchTokens, policy::cost).split(items)) {
+        Pipeline.run(policy.parts(), new MicroBatches(microBatchTokens, policy::cost).split(items), (micro, turn) -> {
             MicroBatch batch = objective.component().readsHiddenStates()
                     ? MicroBatch.withHiddenStates(micro, policy.shape().asText())
                     : new MicroBatch(micro, objective.component().values());
-            models.seeing(batch, () -> run(batch, models.reference(), pass, sums, predictions));
-        }
+            BiConsumer<TokenBatch, TokenLoss> inTurn = (tokens, loss) -> pass.accept(tokens.with(turn), loss);
+            models.seeing(batch, () -> run(batch, models.reference(), inTurn, sums, predictions));
+        });
         // An objective may report the entropy itself.
         predictions.sums().forEach((name, sum) -> sums.sums().putIfAbsent(name, sum));
         return sums;

@@ -35,8 +35,7 @@ public record InitialLogProbs(OpenPolicy initial, int microBatchTokens) {
 
     private double[] logp(List<TrainingSequence> sequences, double temperature) {
         double[] sums = new double[sequences.size()];
-        for (List<TrainingItem> micro :
-                new MicroBatches(microBatchTokens, initial.policy()::cost).splitEach(sequences)) {
+        MicroBatches.forEach(microBatchTokens, initial.policy(), sequences, micro -> {
             float[] logp =
                     new MicroBatch(micro, 0).scoredBy(initial, temperature).logp();
             int from = 0;
@@ -47,7 +46,7 @@ public record InitialLogProbs(OpenPolicy initial, int microBatchTokens) {
                 }
                 from += trained.length;
             }
-        }
+        });
         return sums;
     }
 }

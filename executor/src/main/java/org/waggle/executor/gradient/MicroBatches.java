@@ -4,12 +4,14 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Comparator;
 import java.util.List;
+import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.stream.IntStream;
 import org.waggle.common.data.GroupId;
 import org.waggle.common.data.TrainingItem;
 import org.waggle.common.data.TrainingSequence;
 import org.waggle.common.failure.Check;
+import org.waggle.executor.engine.Policy;
 import org.waggle.executor.engine.SequenceCost;
 import org.waggle.executor.engine.TokenBatch;
 
@@ -72,6 +74,16 @@ public record MicroBatches(int tokens, Function<TrainingSequence, SequenceCost> 
         return split(IntStream.range(0, sequences.size())
                 .mapToObj(index -> new TrainingItem(ALONE, new int[] {index}, List.of(sequences.get(index)), 1, 1))
                 .toList());
+    }
+
+    /**
+     * Passes each micro-batch of {@link #splitEach} to work that scores it with a policy. If that policy is divided
+     * among GPUs, several calls run at once.
+     */
+    static void forEach(
+            int tokens, Policy policy, List<TrainingSequence> sequences, Consumer<List<TrainingItem>> work) {
+        List<List<TrainingItem>> batches = new MicroBatches(tokens, policy::cost).splitEach(sequences);
+        Pipeline.run(policy.parts(), batches, (batch, turn) -> work.accept(batch));
     }
 
     /**

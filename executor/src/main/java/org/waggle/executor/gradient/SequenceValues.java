@@ -32,7 +32,7 @@ public record SequenceValues(int microBatchTokens) {
     private float[][][] of(
             OpenPolicy judge, List<TrainingSequence> sequences, Function<List<TrainingItem>, MicroBatch> batch) {
         float[][][] values = new float[sequences.size()][][];
-        for (List<TrainingItem> micro : new MicroBatches(microBatchTokens, judge.policy()::cost).splitEach(sequences)) {
+        MicroBatches.forEach(microBatchTokens, judge.policy(), sequences, micro -> {
             float[][] scores = batch.apply(micro).scoredBy(judge, 1).values();
             int from = 0;
             for (TrainingItem item : micro) {
@@ -43,7 +43,7 @@ public record SequenceValues(int microBatchTokens) {
                 }
                 from = to;
             }
-        }
+        });
         return values;
     }
 }

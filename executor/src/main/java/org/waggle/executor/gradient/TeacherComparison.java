@@ -31,8 +31,7 @@ public record TeacherComparison(OpenPolicy teacher, double beta, int microBatchT
         double temperature = groups.get(0).settings().scoringTemperature();
         double[] divergences = new double[sequences.size()];
         double[] entropies = new double[sequences.size()];
-        for (List<TrainingItem> micro :
-                new MicroBatches(microBatchTokens, policy.policy()::cost).splitEach(sequences)) {
+        MicroBatches.forEach(microBatchTokens, policy.policy(), sequences, micro -> {
             TokenScores scores = scores(policy, new MicroBatch(micro, 0), temperature);
             int from = 0;
             for (TrainingItem item : micro) {
@@ -42,7 +41,7 @@ public record TeacherComparison(OpenPolicy teacher, double beta, int microBatchT
                 entropies[item.samples()[0]] = MicroBatch.trainedSum(scores.entropy(), from, sequence);
                 from += sequence.tokens().length;
             }
-        }
+        });
         return SampledSequences.noted(
                 groups,
                 (index, completion) -> completion

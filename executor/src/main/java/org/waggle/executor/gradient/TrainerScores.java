@@ -57,8 +57,7 @@ public record TrainerScores(int microBatchTokens) implements Serializable {
     /** Returns log-probabilities and entropies, [sequences]. */
     TokenScores[] score(OpenPolicy policy, List<TrainingSequence> sequences, double temperature) {
         TokenScores[] each = new TokenScores[sequences.size()];
-        for (List<TrainingItem> micro :
-                new MicroBatches(microBatchTokens, policy.policy()::cost).splitEach(sequences)) {
+        MicroBatches.forEach(microBatchTokens, policy.policy(), sequences, micro -> {
             TokenScores all = new MicroBatch(micro, 0).scoredBy(policy, temperature);
             int from = 0;
             for (TrainingItem item : micro) {
@@ -70,7 +69,7 @@ public record TrainerScores(int microBatchTokens) implements Serializable {
                         new float[0][]);
                 from = to;
             }
-        }
+        });
         return each;
     }
 }

@@ -26,6 +26,13 @@ public record ComponentModels(Object root) {
         return declared().findAny().isEmpty();
     }
 
+    /** Returns whether there are reward models, but no LLM judge, which needs a whole copy to generate. */
+    public boolean areDivisible() {
+        List<LoadedModel> models = LoadedModel.of(root);
+        return !models.isEmpty()
+                && models.stream().allMatch(each -> each.model().answer() == JudgeModel.Answer.VALUES);
+    }
+
     /**
      * Returns the declared models that are not a {@link LoadedModel}, such as image encoders. Equal components share
      * one model.

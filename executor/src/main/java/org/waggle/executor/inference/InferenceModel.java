@@ -1,6 +1,7 @@
 package org.waggle.executor.inference;
 
 import java.io.Serializable;
+import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
@@ -9,6 +10,7 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 import org.waggle.common.data.Precision;
 import org.waggle.common.failure.RunException;
+import org.waggle.common.recipe.Offload;
 import org.waggle.common.recipe.PromptRecipe;
 import org.waggle.common.recipe.Quantization;
 import org.waggle.common.recipe.resolve.CompletionLimits;
@@ -138,6 +140,12 @@ public record InferenceModel(
      * @param threads CPU threads of one call
      */
     public OpenPolicy open(OptionalInt gpu, int threads) {
-        return model.open(new ComputeSettings(gpu, threads, threads, HEAD_CHUNK_TOKENS, Activations.KEPT, precision));
+        return open(gpu.stream().boxed().toList(), threads);
+    }
+
+    /** Like {@link #open(OptionalInt, int)}. A model that is divided among several GPUs can only score. */
+    OpenPolicy open(List<Integer> gpus, int threads) {
+        return model.open(new ComputeSettings(
+                gpus, threads, threads, HEAD_CHUNK_TOKENS, Activations.KEPT, precision, Offload.NONE, true));
     }
 }

@@ -1,6 +1,6 @@
 package org.waggle.executor.inference;
 
-import java.util.OptionalInt;
+import java.util.List;
 import java.util.function.Function;
 import org.waggle.common.storage.Storage;
 import org.waggle.executor.model.storage.ModelHost;
@@ -23,18 +23,19 @@ public record SharedModels(ModelHost host, PolicyCache cache) {
     }
 
     /**
-     * Returns a model on the calling task's device, loading it on first use.
+     * Returns a model on the calling task's devices, loading it on first use.
      *
      * @param name identifies the model with its prompt settings and precision
      * @param threads CPU threads of one call
      * @param read called only if the model is not open
      */
     public PolicyCache.Held<OpenPolicy> hold(String name, int threads, Function<Storage, InferenceModel> read) {
-        OptionalInt gpu = host.gpu();
+        List<Integer> gpus = host.gpus();
         return cache.holdFrozen(
-                key(name, gpu, threads),
+                key(name, gpus, threads),
+                gpus,
                 OpenPolicy.class,
-                () -> read.apply(host.storage()).open(gpu, threads));
+                () -> read.apply(host.storage()).open(gpus, threads));
     }
 
     /**
@@ -42,11 +43,11 @@ public record SharedModels(ModelHost host, PolicyCache cache) {
      * that are not in use.
      */
     public PolicyCache.Held<OpenPolicy> holdAlone(String name, int threads, InferenceModel model) {
-        OptionalInt gpu = host.gpu();
-        return cache.holdFrozenIn(name, key(name, gpu, threads), () -> model.open(gpu, threads));
+        List<Integer> gpus = host.gpus();
+        return cache.holdFrozenIn(name, key(name, gpus, threads), () -> model.open(gpus, threads));
     }
 
-    private static String key(String name, OptionalInt gpu, int threads) {
-        return "%s on device %d with %d threads".formatted(name, gpu.orElse(-1), threads);
+    private static String key(String name, List<Integer> gpus, int threads) {
+        return "%s on GPUs %s with %d threads".formatted(name, gpus, threads);
     }
 }

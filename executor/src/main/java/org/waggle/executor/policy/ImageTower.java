@@ -10,7 +10,9 @@ import org.waggle.executor.engine.EmbeddedImage;
 import org.waggle.executor.engine.ImageIds;
 import org.waggle.executor.engine.ParameterLayout;
 import org.waggle.executor.engine.loaded.ModuleDefinition;
+import org.waggle.executor.engine.loaded.TensorRows;
 import org.waggle.executor.engine.loaded.TorchModule;
+import org.waggle.executor.engine.runtime.GpuLocks;
 import org.waggle.executor.image.Vision;
 import org.waggle.executor.tokenizer.Tokenizer;
 
@@ -70,11 +72,12 @@ public final class ImageTower {
 
     private EmbeddedImage encoded(String name, Vision vision, byte[] image) {
         Vision.Layout layout = vision.layout(image);
+        List<TensorRows> inputs = vision.inputs(image);
         try (PolicyCache.Held<TorchModule> tower = PolicyCache.shared()
                 .holdFrozen(name + " on device " + settings.gpu().orElse(-1), TorchModule.class, () -> open(vision))) {
             return new EmbeddedImage(
                     ImageIds.of(image, vision.settings(), layout.tokens()),
-                    tower.model().infer(vision.inputs(image)),
+                    GpuLocks.holding(settings.gpus(), 0, () -> tower.model().infer(inputs)),
                     layout.columns());
         }
     }

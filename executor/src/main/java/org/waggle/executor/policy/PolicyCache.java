@@ -2,9 +2,11 @@ package org.waggle.executor.policy;
 
 import java.util.HashMap;
 import java.util.Iterator;
+import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.concurrent.CancellationException;
 import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
@@ -31,6 +33,9 @@ public final class PolicyCache {
 
         private volatile @Nullable NativeModel policy;
         private int users;
+
+        /** How many of the users only copy its weights to other GPUs. */
+        private int copiers;
 
         Entry(Object gathering) {
             this.gathering = gathering;
@@ -87,8 +92,11 @@ public final class PolicyCache {
                 return;
             }
         }
-        try (Held<OpenPolicy> held = new Held<>(original.get(), OpenPolicy.class)) {
-            entry.policy = open.apply(held.model().policy().trainedWeights());
+        try {
+            OpenPolicy source = (OpenPolicy) Objects.requireNonNull(original.get().policy);
+            entry.policy = open.apply(source.policy().trainedWeights());
+        } finally {
+            endCopy(original.get());
         }
     }
 
@@ -103,13 +111,19 @@ public final class PolicyCache {
      * @param name identifies the model and its device
      */
     public <T extends NativeModel> Held<T> holdFrozen(String name, Class<T> type, Supplier<T> open) {
-        return opened(reserveFrozen(name), type, open);
+        return holdFrozen(name, List.of(), type, open);
+    }
+
+    /** Like {@link #holdFrozen}, for a model that gives way when its GPUs are needed for a differently divided one. */
+    public <T extends NativeModel> Held<T> holdFrozen(
+            String name, List<Integer> gpus, Class<T> type, Supplier<T> open) {
+        return opened(reserveFrozen(name, gpus), type, open);
     }
 
     /** Like {@link #holdFrozen}, but first {@linkplain #enter enters} a run. */
     public Held<OpenPolicy> holdFrozenIn(String run, String name, Supplier<OpenPolicy> open) {
         enter(run);
-        return hold(PolicyKey.frozen(run, name), open);
+        return hold(PolicyKey.frozen(run, name, List.of()), open);
     }
 
     /**
@@ -157,12 +171,13 @@ public final class PolicyCache {
         }
     }
 
-    private synchronized Entry reserveFrozen(String name) {
-        return reserve(PolicyKey.frozen(currentRun, name));
+    private synchronized Entry reserveFrozen(String name, List<Integer> gpus) {
+        return reserve(PolicyKey.frozen(currentRun, name, gpus));
     }
 
     /** Returns a key's entry, which is not evicted until it is released. Its policy may not be open yet. */
     private synchronized Entry reserve(PolicyKey key) {
+        awaitCopies(key);
         currentRun = key.run();
         Entry entry = entries.get(key);
         if (entry == null) {
@@ -171,7 +186,7 @@ public final class PolicyCache {
             entries.put(key, entry);
         }
         if (entry.policy == null) {
-            closeIf(held -> held.isOutdatedBy(key));
+            closeIf(held -> held.isOutdatedBy(key) || held.isDisplacedBy(key));
         }
         entry.users++;
         return entry;
@@ -179,8 +194,31 @@ public final class PolicyCache {
 
     private synchronized Optional<Entry> reserveOpenCopy(PolicyKey key) {
         Optional<Entry> open = copies(key).filter(entry -> entry.policy != null).findFirst();
-        open.ifPresent(entry -> entry.users++);
+        open.ifPresent(entry -> {
+            entry.users++;
+            entry.copiers++;
+        });
         return open;
+    }
+
+    private synchronized void endCopy(Entry entry) {
+        entry.users--;
+        entry.copiers--;
+        notifyAll();
+    }
+
+    /** Waits until no other GPU is copying from a model that the key displaces, which could not be closed meanwhile. */
+    private synchronized void awaitCopies(PolicyKey key) {
+        try {
+            while (entries.entrySet().stream()
+                    .anyMatch(
+                            held -> held.getValue().copiers > 0 && held.getKey().isDisplacedBy(key))) {
+                wait();
+            }
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+            throw new CancellationException("The task was interrupted while it waited for GPU memory");
+        }
     }
 
     private Stream<Entry> copies(PolicyKey key) {

@@ -48,13 +48,12 @@ public record QuantizationProbe(VersionProbe quantized, VersionProbe original) i
         }
         // In float32, files of any type stay mapped.
         ComputeSettings streamed = new ComputeSettings(
-                        settings.gpu(),
+                        settings.gpus(),
                         settings.threads(),
                         settings.threads(),
                         settings.headChunkTokens(),
                         Activations.RECOMPUTED,
-                        Precision.FLOAT32)
-                .with(Offload.BASE);
+                        Precision.FLOAT32, Offload.BASE, true);
         try (OpenPolicy open = OpenPolicy.frozen(original.spec(), streamed, new FrozenWeights(original.base()))) {
             return Optional.of(VersionProbe.of(open.policy(), prompt));
         }

@@ -185,6 +185,11 @@ class GradientWorkerTest {
         }
 
         @Override
+        public List<DeviceValues> pieces(long from, long to) {
+            return sum.pieces(from, to);
+        }
+
+        @Override
         public void reset() {
             sum.reset();
         }

@@ -4,7 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import java.util.List;
-import java.util.OptionalInt;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Phaser;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -43,7 +42,7 @@ class PolicyCacheTest {
     }
 
     private static PolicyKey key(long version, int gpu) {
-        return new PolicyKey("run", "policy", 0, version, false, OptionalInt.of(gpu));
+        return new PolicyKey("run", "policy", 0, version, false, List.of(gpu));
     }
 
     private float[] score(PolicyKey key, Runnable whileGathering) {

@@ -14,7 +14,8 @@ import org.waggle.common.recipe.yaml.YamlText;
  */
 public final class AttemptKeys {
     /** Their {@code auto} was resolved at the run's first start, and a stored recipe does not accept it. */
-    private static final List<String> FITTED = List.of("engine.slots", "engine.micro-batch-tokens");
+    private static final List<String> FITTED =
+            List.of("engine.slots", "engine.micro-batch-tokens", "engine.gpus-per-lane");
 
     /** Its 0 may have been resolved together with the slots. */
     private static final String KV_CACHE = "engine.kv-cache-mib";

@@ -45,6 +45,8 @@ record AutoValues(YamlNode recipe, RecipeSchema schema, RecordReader records, Re
             case LORA_TARGETS -> loraTargets(key, training.argument().orElse("all-linear"));
             case LANES -> Optional.of(plain(cluster().executors() * lanesPerExecutor(), key));
             case THREADS -> Optional.of(plain(Math.max(1, cluster().cores() / lanesPerExecutor()), key));
+            // The memory plan decides later, and then lowers the lanes to match.
+            case GPUS_PER_LANE -> Optional.of(plain(1, key));
             case LANES_PER_TASK -> Optional.of(plain(lanesPerTask(), key));
             case SHARDS -> Optional.of(plain(shards(), key));
             case GRADIENT_TRANSPORT -> Optional.of(plain(roundsGradients() ? "bfloat16" : "float32", key));

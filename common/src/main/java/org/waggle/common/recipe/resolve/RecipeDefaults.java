@@ -31,6 +31,14 @@ record RecipeDefaults(RecipeSchema schema, RecordReader records, ResolutionConte
     private static final String NODES = "nodes";
     private static final String KV_CACHE = "engine.kv-cache-mib";
 
+    /** The engine keys whose {@code auto} the memory plan may change. */
+    private static final Map<Choice, String> FITTED = Map.of(
+            Choice.LANES, "lanes",
+            Choice.GPUS_PER_LANE, "gpus-per-lane",
+            Choice.LANES_PER_TASK, "lanes-per-task",
+            Choice.SLOTS, "slots",
+            Choice.MICRO_BATCH, "micro-batch-tokens");
+
     /** Resolves a whole recipe. Nodes come last, because they inherit from the rest. */
     void complete(String source, YamlNode root, SettingOverrides settings) {
         if (!(root instanceof YamlNode.Mapping recipe)) {
@@ -62,6 +70,7 @@ record RecipeDefaults(RecipeSchema schema, RecordReader records, ResolutionConte
     private void followAutomaticLanes(YamlNode.Mapping recipe) {
         AutoValues choices = new AutoValues(recipe, schema, records, context);
         if (choices.wasDecided("engine.lanes")) {
+            follow(recipe, "gpus-per-lane", context.cluster().gpus() > 1);
             follow(recipe, "lanes-per-task", choices.lanesPerTask() > 1);
             follow(recipe, "gradient-transport", choices.roundsGradients());
         }
@@ -85,8 +94,7 @@ record RecipeDefaults(RecipeSchema schema, RecordReader records, ResolutionConte
         Recipe pinned =
                 (Recipe) new RecordReader(schema, new RevisionPinning(recipe, context)).read(Recipe.class, root, "");
         AutoValues choices = new AutoValues(root, schema, records, context);
-        Map<Choice, String> open =
-                new EnumMap<>(Map.of(Choice.SLOTS, "slots", Choice.MICRO_BATCH, "micro-batch-tokens"));
+        Map<Choice, String> open = new EnumMap<>(FITTED);
         open.values().removeIf(key -> !choices.wasDecided("engine." + key));
         boolean choosesCache = open.containsKey(Choice.SLOTS) && recipe.engine().kvCacheMib() == 0;
         if (choosesCache) {

@@ -113,7 +113,7 @@ public interface ResolutionContext {
         return false;
     }
 
-    /** Returns the engine settings, with those in {@code open} lowered until the run fits in GPU memory. */
+    /** Returns the engine settings, with those in {@code open} changed until the run fits in GPU memory. */
     default EngineRecipe fitted(Recipe recipe, Set<Choice> open) {
         return recipe.engine();
     }

@@ -43,6 +43,7 @@ class RecipeReaderTest {
                         2,
                         1,
                         1,
+                        1,
                         2,
                         1,
                         2,

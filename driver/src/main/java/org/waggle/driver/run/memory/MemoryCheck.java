@@ -4,6 +4,7 @@ import static org.waggle.driver.run.memory.estimate.MemoryPart.mebibytes;
 
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Supplier;
 import java.util.function.ToDoubleFunction;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -14,6 +15,7 @@ import org.waggle.common.warning.SetupWarning;
 import org.waggle.common.warning.Warning;
 import org.waggle.driver.run.memory.estimate.MemoryNeed;
 import org.waggle.driver.spark.SparkSessions;
+import org.waggle.driver.spark.TaskGpus;
 
 /** Compares a run's plan with an executor's memory, for {@code check}, {@code doctor} and {@code train}. */
 public record MemoryCheck(PlacedRun run) {
@@ -22,8 +24,6 @@ public record MemoryCheck(PlacedRun run) {
 
     /** A recipe change is suggested only if it reduces the memory shortfall by at least this fraction. */
     private static final double MIN_SAVING = 0.05;
-
-    private static final String LARGER_GPU = "use a GPU with more memory";
 
     /**
      * The result of checking host or GPU memory.
@@ -62,7 +62,8 @@ public record MemoryCheck(PlacedRun run) {
         return new Result(
                 found,
                 joined(Stream.concat(
-                        advice(this::heapBytes, heap, moreHeap), advice(this::offHeapBytes, offHeap, moreOffHeap))));
+                        advice(this::heapBytes, heap, () -> moreHeap),
+                        advice(this::offHeapBytes, offHeap, () -> moreOffHeap))));
     }
 
     Optional<Result> gpu() {
@@ -74,7 +75,7 @@ public record MemoryCheck(PlacedRun run) {
                 : " on each of %d GPUs".formatted(run.gpus().count());
         String found = "needs up to %.1f GiB of GPU memory%s (has %.1f, of which %.1f are usable)"
                 .formatted(gpuBytes(run.need()) / GIBIBYTE, each, run.gpuBytes() / GIBIBYTE, usable() / GIBIBYTE);
-        return Optional.of(new Result(found, joined(advice(this::gpuBytes, usable(), LARGER_GPU))));
+        return Optional.of(new Result(found, joined(advice(this::gpuBytes, usable(), this::largerGpus))));
     }
 
     /**
@@ -99,7 +100,7 @@ public record MemoryCheck(PlacedRun run) {
                                     what,
                                     needed / GIBIBYTE,
                                     run.hardware().gpu() / GIBIBYTE,
-                                    joined(advice(bytes, usable(), LARGER_GPU))));
+                                    joined(advice(bytes, usable(), this::largerGpus))));
         }
     }
 
@@ -113,7 +114,9 @@ public record MemoryCheck(PlacedRun run) {
         double room = run.hardware().machine();
         int nodes = run.recipe().allNodes().size();
         String advice = joined(advice(
-                bytes, room, (nodes > 1 ? "use fewer nodes" : "use a smaller model") + ", or a cluster with --master"));
+                bytes,
+                room,
+                () -> (nodes > 1 ? "use fewer nodes" : "use a smaller model") + ", or a cluster with --master"));
         if (!advice.isEmpty()) {
             throw new RunException(
                     FailureKind.RESOURCE,
@@ -147,18 +150,26 @@ public record MemoryCheck(PlacedRun run) {
      * Returns the recipe changes that would reduce a memory shortfall, followed by the {@code hardware} advice. Returns
      * nothing if the run fits within {@code limit} bytes.
      */
-    private Stream<String> advice(ToDoubleFunction<MemoryNeed> bytes, double limit, String hardware) {
+    private Stream<String> advice(ToDoubleFunction<MemoryNeed> bytes, double limit, Supplier<String> hardware) {
         double excess = run.need().excess(bytes, limit);
         if (excess == 0) {
             return Stream.empty();
         }
         Stream<String> remedies = Stream.of(Remedy.values())
                 .filter(remedy -> remedy != Remedy.VLLM || run.device().isGpu())
+                .filter(remedy -> remedy != Remedy.DIVIDE
+                        || run.gpus().span(run.recipe().engine()) < run.gpus().widest())
                 .filter(remedy -> run.after(remedy)
                         .filter(changed -> changed.need().excess(bytes, limit) <= (1 - MIN_SAVING) * excess)
                         .isPresent())
                 .map(Remedy::text);
-        return Stream.concat(remedies, Stream.of(hardware));
+        return Stream.concat(remedies, Stream.of(hardware.get()));
+    }
+
+    private String largerGpus() {
+        boolean isNarrow = run.gpus().widest() < run.gpus().count();
+        return "use a GPU with more memory, or several: " + new LargerGpus(run.given()).advice()
+                + (isNarrow ? "; here a lane spans at most the GPUs of %s".formatted(TaskGpus.TASK_AMOUNT) : "");
     }
 
     private static String joined(Stream<String> advice) {

@@ -4,9 +4,13 @@ import static org.waggle.driver.run.memory.estimate.MemoryPart.mebibytes;
 
 import java.util.ArrayList;
 import java.util.List;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+import org.waggle.common.recipe.EngineRecipe;
 import org.waggle.common.warning.Log;
 import org.waggle.common.warning.Warning;
 import org.waggle.driver.run.memory.estimate.JudgePlan;
+import org.waggle.driver.run.memory.estimate.LaneDivision;
 import org.waggle.driver.run.memory.estimate.MemoryNeed;
 import org.waggle.driver.spark.ConfiguredCluster;
 import org.waggle.driver.spark.GpuSize;
@@ -55,6 +59,21 @@ public record MemoryReport(PlacedRun run) {
         return lines;
     }
 
+    /** Returns how the trained models are divided among GPUs; nothing if they are not. */
+    private List<String> division() {
+        if (!run.device().isGpu()) {
+            return List.of();
+        }
+        EngineRecipe engine = run.recipe().engine();
+        Stream<String> fewer = Stream.of("engine.gpus-per-lane is %d, but a task can have only %d here"
+                        .formatted(engine.gpusPerLane(), run.gpus().widest()))
+                .filter(any -> run.gpus().span(engine) < engine.gpusPerLane());
+        Stream<String> models = IntStream.range(0, run.recipe().parts().size())
+                .mapToObj(part -> new LaneDivision(run.plan(part, 0)))
+                .flatMap(model -> model.lines().stream());
+        return Stream.concat(fewer, models).distinct().toList();
+    }
+
     /**
      * Warns of shortages as {@code check} can know them, and returns lines that say whether the run fits. The host
      * memory of a cluster is unknown without its executors.
@@ -71,6 +90,7 @@ public record MemoryReport(PlacedRun run) {
         List<String> lines =
                 new ArrayList<>(List.of("Memory: " + (known.isEmpty() ? "depends on the cluster" : answer)));
         known.forEach(result -> lines.add("  " + result.found()));
+        division().forEach(line -> lines.add("  " + line));
         if (isHere) {
             DiskCheck disk = new DiskCheck(run);
             disk.result().ifPresent(result -> lines.add("  " + result.found()));
@@ -93,6 +113,7 @@ public record MemoryReport(PlacedRun run) {
     public void atStart(Log log) {
         MemoryCheck check = new MemoryCheck(run);
         check.gpu().ifPresent(gpu -> log.accept("%s; offload: %s".formatted(gpu.found(), offload())));
+        division().forEach(log);
         check.results().forEach(result -> result.hint().ifPresent(log::warn));
         new DiskCheck(run).hint().ifPresent(log::warn);
     }

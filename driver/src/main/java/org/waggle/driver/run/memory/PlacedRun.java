@@ -5,7 +5,6 @@ import java.util.Optional;
 import java.util.OptionalLong;
 import org.apache.spark.SparkConf;
 import org.apache.spark.api.java.JavaSparkContext;
-import org.waggle.common.recipe.GradientTransport;
 import org.waggle.common.recipe.Recipe;
 import org.waggle.driver.run.memory.estimate.Device;
 import org.waggle.driver.run.memory.estimate.MemoryNeed;
@@ -64,7 +63,11 @@ public final class PlacedRun {
     }
 
     private RunMemory offloaded(RunMemory run) {
-        return new GpuFit(gpuBytes(), lanes()).offloaded(run);
+        return fit().offloaded(run);
+    }
+
+    GpuFit fit() {
+        return GpuFit.of(gpuBytes(), conf, given.engine());
     }
 
     private boolean fitsOneGpu() {
@@ -122,11 +125,7 @@ public final class PlacedRun {
     }
 
     private boolean holdsState(RunMemory run) {
-        // With local[N,F], tasks are retried, so the state cannot be updated in place.
-        return SparkSessions.isOneProcess(conf)
-                && !conf.get("spark.master").contains(",")
-                && given.engine().gradientTransport() == GradientTransport.FLOAT32
-                && gpuBytesForState(run) <= gpuBytes();
+        return fit().mayHoldState() && gpuBytesForState(run) <= gpuBytes();
     }
 
     /** Returns the minimum GPU memory, in bytes, for also keeping the training state on the GPU. */
@@ -159,6 +158,11 @@ public final class PlacedRun {
         return Optional.of(remedy.applyTo(given))
                 .filter(RunMemory::isValid)
                 .map(run -> new PlacedRun(run, conf, executors, hardware));
+    }
+
+    /** Returns the run before it was placed, on one GPU. */
+    RunMemory given() {
+        return given;
     }
 
     MemoryNeed need() {

@@ -20,6 +20,7 @@ enum Remedy {
     CHECKPOINTING("set engine.gradient-checkpointing: true"),
     OFFLOAD("set engine.offload: auto"),
     VLLM("generate with vLLM servers, so that the base model can stay in host memory"),
+    DIVIDE("divide the model among more GPUs, with engine.gpus-per-lane: auto and engine.lanes: auto"),
     SLOTS("lower engine.slots"),
     MICRO_BATCH("lower engine.micro-batch-tokens"),
     LANES("lower engine.lanes and engine.rollout-lanes"),
@@ -49,6 +50,7 @@ enum Remedy {
             case CHECKPOINTING -> run.withEngine("gradient-checkpointing", GradientCheckpointing.TRUE);
             case OFFLOAD -> run.withEngine("offload", Offload.AUTO);
             case VLLM -> served(run);
+            case DIVIDE -> run.withEngine("gpus-per-lane", Integer.MAX_VALUE).withEngine("lanes", 1);
             case SLOTS -> run.withEngine("slots", SlotRange.of(run).min());
             case MICRO_BATCH -> run.withEngine("micro-batch-tokens", 1);
             case LANES -> run.withEngine("lanes", 1).withEngine("rollout-lanes", 1);
@@ -72,9 +74,12 @@ enum Remedy {
                 || run.recipe().rollouts() instanceof RolloutsRecipe.Vllm) {
             return run;
         }
+        return withServers(run).withEngine("offload", Offload.BASE);
+    }
+
+    /** Returns the run as it would be if vLLM servers sampled its rollouts. */
+    static RunMemory withServers(RunMemory run) {
         return run.with(
-                        "rollouts",
-                        new RolloutsRecipe.Vllm(List.of("http://planned.invalid"), "", "", 1, 1, 0, false, 0))
-                .withEngine("offload", Offload.BASE);
+                "rollouts", new RolloutsRecipe.Vllm(List.of("http://planned.invalid"), "", "", 1, 1, 0, false, 0));
     }
 }

@@ -45,7 +45,6 @@ import org.waggle.driver.spark.ConfiguredCluster;
 import org.waggle.driver.spark.GpuSize;
 import org.waggle.driver.spark.RunningCluster;
 import org.waggle.driver.spark.SparkSessions;
-import org.waggle.driver.spark.TaskGpus;
 import org.waggle.driver.train.context.TaskResources;
 import org.waggle.driver.train.store.RolloutTable;
 import org.waggle.executor.image.ImageProcessor;
@@ -241,7 +240,7 @@ public final class RunResolutionContext implements ResolutionContext {
     @Override
     public EngineRecipe fitted(Recipe recipe, Set<Choice> open) {
         long reported = GpuSize.isAssumed(settings) ? executors.gpuBytes() : 0;
-        return new GpuFit(reported > 0 ? reported : GpuSize.fromSettings(settings), TaskGpus.tasksPerGpu(settings))
+        return GpuFit.of(reported > 0 ? reported : GpuSize.fromSettings(settings), settings, recipe.engine())
                 .engine(RunMemory.of(recipe, storage).onGpusOf(settings), open);
     }
 

@@ -20,7 +20,7 @@ import org.waggle.common.recipe.TrainingSignal;
 import org.waggle.common.spi.Reward;
 import org.waggle.common.storage.Storage;
 import org.waggle.driver.run.memory.estimate.JudgePlan;
-import org.waggle.driver.run.memory.estimate.OffloadSupport;
+import org.waggle.driver.run.memory.estimate.MemorySupport;
 import org.waggle.executor.inference.ModelJudge;
 import org.waggle.executor.model.Model;
 import org.waggle.executor.model.Models;
@@ -160,7 +160,7 @@ public record RunPart(Recipe recipe, int from, int to, Map<String, String> folde
 
         try {
             of(recipe, step -> new Path("checkpoint"));
-            return new JudgePlan(recipe, storage).findError().or(() -> OffloadSupport.findError(recipe, storage));
+            return new JudgePlan(recipe, storage).findError().or(() -> MemorySupport.findError(recipe, storage));
         } catch (RunException e) {
             return Optional.of(new DeferredRecipeError("rewards", e.marked()));
         }

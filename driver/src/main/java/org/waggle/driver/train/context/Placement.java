@@ -28,8 +28,11 @@ import scala.Tuple2;
  * @param chosen never {@code AUTO}
  * @param reason the reason for the choice, shown to the user
  * @param scoring the scoring profile, if separate
+ * @param span the GPUs among which a scoring task divides its reward models
+ * @param tasks how it reserves them
  */
-public record Placement(PlacementRecipe chosen, String reason, Optional<ResourceProfile> scoring) {
+public record Placement(
+        PlacementRecipe chosen, String reason, Optional<ResourceProfile> scoring, int span, TaskResources tasks) {
     private static final String DYNAMIC = "spark.dynamicAllocation.enabled";
     private static final String CORES = "spark.executor.cores";
     private static final String MEMORY = "spark.executor.memory";
@@ -47,7 +50,16 @@ public record Placement(PlacementRecipe chosen, String reason, Optional<Resource
         boolean needsGpu = requested == PlacementRecipe.AUTO
                 && placement.scoring().isPresent()
                 && !new ComponentModels(recipe).isEmpty();
-        return needsGpu ? plain("a reward loads a model, which needs the GPUs") : placement;
+        Placement chosen = needsGpu ? plain("a reward loads a model, which needs the GPUs") : placement;
+        TaskResources tasks = TaskResources.on(conf, requested);
+        int span = tasks.span(recipe.engine());
+        return span > 1 && chosen.scoring().isEmpty() && new ComponentModels(recipe).areDivisible()
+                ? new Placement(chosen.chosen(), chosen.reason(), Optional.empty(), span, tasks)
+                : chosen;
+    }
+
+    private Placement(PlacementRecipe chosen, String reason, Optional<ResourceProfile> scoring) {
+        this(chosen, reason, scoring, 1, new TaskResources(0, false, 1, 1));
     }
 
     /** Resolves a recipe's placement against a session's settings. */
@@ -122,7 +134,12 @@ public record Placement(PlacementRecipe chosen, String reason, Optional<Resource
 
     /** Applies the scoring profile, if there is one, to an RDD. */
     public <T> JavaRDD<T> scoring(JavaRDD<T> work) {
-        return scoring.map(profile -> StageProfiles.require(work, profile)).orElse(work);
+        return scoring.map(profile -> StageProfiles.require(work, profile)).orElseGet(() -> withRewardModels(work));
+    }
+
+    /** Returns a view of {@code work} whose tasks have the GPUs for the reward models. */
+    public <T> JavaRDD<T> withRewardModels(JavaRDD<T> work) {
+        return tasks.spanning(work, span);
     }
 
     /**
@@ -130,11 +147,13 @@ public record Placement(PlacementRecipe chosen, String reason, Optional<Resource
      * a shuffle, even a cached one, so work that needs a GPU must be separated from scored groups.
      */
     public JavaRDD<ArrowBatch> apartFromScoring(JavaRDD<ArrowBatch> batches) {
-        return scoring.isEmpty()
-                ? batches
-                : Transfers.byPartition(
-                        batches.map(batch -> new Tuple2<>(TaskContext.getPartitionId(), batch)),
-                        batches.getNumPartitions());
+        return scoring.isEmpty() && span == 1 ? batches : apart(batches);
+    }
+
+    /** Returns the same partitions behind a shuffle, so that later stages do not take their profile. */
+    public static JavaRDD<ArrowBatch> apart(JavaRDD<ArrowBatch> batches) {
+        return Transfers.byPartition(
+                batches.map(batch -> new Tuple2<>(TaskContext.getPartitionId(), batch)), batches.getNumPartitions());
     }
 
     /** Returns a one-line description. */

@@ -6,6 +6,7 @@ import java.util.Optional;
 import java.util.function.IntFunction;
 import java.util.function.UnaryOperator;
 import java.util.stream.IntStream;
+import org.apache.spark.api.java.JavaRDD;
 import org.apache.spark.api.java.JavaSparkContext;
 import org.apache.spark.broadcast.Broadcast;
 import org.apache.spark.storage.StorageLevel;
@@ -125,6 +126,16 @@ public record RunContext(
     /** Returns what the tasks of training reserve on executors. */
     public TaskResources taskResources() {
         return TaskResources.on(spark.getConf(), engine().placement());
+    }
+
+    /** Returns the GPUs among which a gradient lane divides its models. */
+    public int span() {
+        return taskResources().span(engine());
+    }
+
+    /** Returns a view of {@code work} whose tasks open their models as gradient lanes do. */
+    public <T> JavaRDD<T> inLanes(JavaRDD<T> work) {
+        return taskResources().spanning(work, span());
     }
 
     /** Returns the total number of weight shards, summed over all swarm nodes. */

@@ -14,6 +14,7 @@ import org.waggle.driver.spark.GatherRdd;
 import org.waggle.driver.spark.Transfers;
 import org.waggle.driver.spark.state.Policies;
 import org.waggle.driver.spark.state.WeightShard;
+import org.waggle.driver.train.context.Placement;
 import org.waggle.driver.train.context.RunContext;
 import org.waggle.driver.train.stage.ScoreStage.Scored;
 
@@ -49,8 +50,9 @@ public record AnnotationStage(RunContext context) {
         JavaRDD<ArrowBatch> groups = context.placement().apartFromScoring(scored.batches());
         GatherRdd.Lanes lanes = new GatherRdd.Lanes(
                 1, groups.getNumPartitions(), context.engine().shards());
+        JavaRDD<ArrowBatch> noted = context.inLanes(GatherRdd.of(groups, 0, weights, lanes, lane));
         JavaRDD<ArrowBatch> annotated =
-                Transfers.persist(GatherRdd.of(groups, 0, weights, lanes, lane), context.storage());
+                Transfers.persist(context.span() == 1 ? noted : Placement.apart(noted), context.storage());
         return new Scored(annotated, ScoreStage.summaries(annotated), List.of(scored), () -> {});
     }
 

@@ -61,10 +61,11 @@ public record GradientStage(RunContext context) {
                     LaneReference.of(context, policies, reference),
                     context.shardLayout(),
                     context.storageStrategy(),
-                    transfer);
+                    transfer,
+                    context.span());
             JavaRDD<Tuple2<Integer, GradientShard>> parts = GatherRdd.ofTasks(
                     experience.items(), update * lanes.count(), policies.withReferenceWeights(), lanes, task);
-            return context.taskResources().withGpuPerLane(parts, lanes.perTask());
+            return context.taskResources().withGpus(parts, lanes.perTask() * context.span());
         });
     }
 

@@ -30,10 +30,11 @@ import org.waggle.executor.policy.OpenPolicy;
 import scala.Tuple2;
 
 /**
- * One task of the {@link GradientStage}. It computes the gradients of its lanes, as many at once as it has GPUs, adds
- * them in lane order on the first one's device, and returns the sum as one part of each shard.
+ * One task of the {@link GradientStage}. It computes the gradients of its lanes, as many at once as it has GPUs for,
+ * adds them in lane order on the first one's device, and returns the sum as one part of each shard.
  *
  * @param nodes how each node's gradient is computed, [nodes]
+ * @param span the GPUs of each lane
  */
 record GradientTask(
         List<GradientStage.NodeWork> nodes,
@@ -41,7 +42,8 @@ record GradientTask(
         LaneReference reference,
         ShardLayout layout,
         StateStorage stateStorage,
-        LocalGradientTransfer transfer)
+        LocalGradientTransfer transfer,
+        int span)
         implements GatherRdd.TaskFunction<ArrowBatch, Tuple2<Integer, GradientShard>> {
 
     /** The gradient and the metrics of one or more consecutive lanes. */
@@ -91,7 +93,8 @@ record GradientTask(
     }
 
     private Sum sum(List<Callable<Sum>> lanes, Queue<GradientAccumulator> open) {
-        List<String> gpus = TaskGpus.ofLanes(policy.engine().lanesPerTask()).stream()
+        List<List<String>> gpus = TaskGpus.ofLanes(policy.engine().lanesPerTask(), span).stream()
+                .map(lane -> lane.stream().map(String::valueOf).toList())
                 .distinct()
                 .toList();
         int atOnce = Math.max(1, gpus.size());
@@ -109,11 +112,11 @@ record GradientTask(
         return sums.get(0);
     }
 
-    private static List<Callable<Sum>> on(List<String> gpus, List<Callable<Sum>> lanes) {
+    private static List<Callable<Sum>> on(List<List<String>> gpus, List<Callable<Sum>> lanes) {
         return gpus.isEmpty()
                 ? lanes
                 : IntStream.range(0, lanes.size())
-                        .mapToObj(i -> TaskGpus.with(List.of(gpus.get(i)), lanes.get(i)))
+                        .mapToObj(i -> TaskGpus.with(gpus.get(i), lanes.get(i)))
                         .toList();
     }
 

@@ -55,7 +55,7 @@ public record PolicyGather(
     /** Applies {@code work} to a node's policy, loading it from the shards unless it is cached. */
     public <R> R use(int node, Iterable<WeightShard> shards, Function<OpenPolicy, R> work) {
         ModelSpec spec = nodes.value().specs().get(node);
-        PolicyKey key = new PolicyKey(run, model, node, revision, spec.adapter() instanceof Lora, TaskGpus.ofTask());
+        PolicyKey key = new PolicyKey(run, model, node, revision, spec.adapter() instanceof Lora, TaskGpus.ofLane());
         PolicyCache cache = PolicyCache.shared();
         // The base comes first, so that all GPUs load theirs at once, and not after waiting for the adapter.
         return spec.adapter() instanceof Lora lora
@@ -74,7 +74,7 @@ public record PolicyGather(
         int first = nodes.value().bases().indexOf(weights);
         return PolicyCache.shared()
                 .use(
-                        new PolicyKey(run, "base", first, 0, false, TaskGpus.ofTask()),
+                        new PolicyKey(run, "base", first, 0, false, TaskGpus.ofLane()),
                         () -> {
                             BaseFingerprint.requireUnchanged(spec, weights);
                             return OpenPolicy.frozen(spec, settings(), new FrozenWeights(weights))
@@ -93,7 +93,8 @@ public record PolicyGather(
         return sink -> shards.forEach(shard -> shard.giveTo(sink));
     }
 
-    private ComputeSettings settings() {
-        return ComputeSettings.of(engine, TaskGpus.ofTask());
+    /** Returns the settings for the calling task's GPUs. */
+    public ComputeSettings settings() {
+        return ComputeSettings.of(engine, TaskGpus.ofLane());
     }
 }

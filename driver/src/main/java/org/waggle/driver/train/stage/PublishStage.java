@@ -60,8 +60,8 @@ public record PublishStage(RunContext context) {
                 publications.folder(name).toString(),
                 probePrompt());
         GatherRdd.Lanes oneTask = new GatherRdd.Lanes(1, 1, context.engine().shards());
-        VersionProbe probe = Transfers.collect(GatherRdd.of(
-                        context.spark().parallelize(List.of(0), 1), 0, List.of(policies.weights()), oneTask, writing))
+        VersionProbe probe = Transfers.collect(context.inLanes(GatherRdd.of(
+                        context.spark().parallelize(List.of(0), 1), 0, List.of(policies.weights()), oneTask, writing)))
                 .get(0);
         return new Publication(policies.version(), name, probe, needsProcessedLogprobs());
     }

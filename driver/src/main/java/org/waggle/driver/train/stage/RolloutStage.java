@@ -2,10 +2,14 @@ package org.waggle.driver.train.stage;
 
 import java.io.Serializable;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Optional;
+import java.util.SortedMap;
+import java.util.TreeMap;
 import java.util.function.UnaryOperator;
+import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.apache.spark.api.java.JavaRDD;
 import org.apache.spark.broadcast.Broadcast;
@@ -14,6 +18,7 @@ import org.jspecify.annotations.Nullable;
 import org.waggle.common.arrow.ArrowBatch;
 import org.waggle.common.arrow.GroupCodec;
 import org.waggle.common.data.Group;
+import org.waggle.common.data.GroupId;
 import org.waggle.driver.spark.GatherRdd;
 import org.waggle.driver.spark.Transfers;
 import org.waggle.driver.spark.state.NodeModels;
@@ -72,17 +77,29 @@ public final class RolloutStage {
         List<RolloutWorker> ofNodes = List.copyOf(workers);
         PolicyGather gather = PolicyGather.of(context, policies);
         ActivationReuse kept = reuse;
-        return sampled(
+        Notes inLane = isApart(notes) ? NO_NOTES : notes;
+        Sampled sampled = sampled(
                 requests,
                 List.of(policies.weights()),
                 (node, wanted, weights) -> gather.use(node, weights.get(0), policy -> {
                     Optional.ofNullable(kept).ifPresent(policy.policy()::keepActivations);
-                    return notes.of(policy, ofNodes.get(node).run(policy, gather.version(), wanted));
-                }));
+                    return inLane.of(policy, ofNodes.get(node).run(policy, gather.version(), wanted));
+                }),
+                UnaryOperator.identity());
+        return isApart(notes) ? notedApart(sampled, requests, policies, notes) : sampled.to(scoring(requests));
+    }
+
+    /** Notes may open further models, for which a GPU with a whole copy of a divided policy has no room. */
+    private boolean isApart(Notes notes) {
+        return context.span() > 1 && !NO_NOTES.equals(notes);
     }
 
     /** Like {@link #run}, but samples from inference servers. The lanes load no policy and reserve no GPU. */
     public JavaRDD<ArrowBatch> served(RolloutWorker worker, List<RolloutRequest> requests, Deployment servers) {
+        return withoutPolicy(worker, requests, servers).to(scoring(requests));
+    }
+
+    private Sampled withoutPolicy(RolloutWorker worker, List<RolloutRequest> requests, Deployment servers) {
         // Unlike scoring, these lanes need no GPU even if a reward loads a model.
         Placement clients =
                 Placement.on(context.spark().getConf(), context.engine().placement());
@@ -98,12 +115,39 @@ public final class RolloutStage {
         if (NO_NOTES.equals(notes)) {
             return served(worker, requests, servers);
         }
+        if (isApart(notes)) {
+            return notedApart(withoutPolicy(worker, requests, servers), requests, policies, notes);
+        }
         Sampling sampling = fromServers(worker, servers);
         PolicyGather gather = PolicyGather.of(context, policies);
-        return sampled(requests, List.of(policies.weights()), (node, wanted, weights) -> {
+        Sampling noted = (node, wanted, weights) -> {
             List<Group> groups = sampling.of(node, wanted, weights);
             return gather.use(node, weights.get(0), policy -> notes.of(policy, groups));
-        });
+        };
+        return sampled(requests, List.of(policies.weights()), noted, UnaryOperator.identity())
+                .to(scoring(requests));
+    }
+
+    /** Annotates the groups in a stage of gradient lanes, on their way to the scoring tasks. */
+    private JavaRDD<ArrowBatch> notedApart(
+            Sampled sampled, List<RolloutRequest> requests, Policies policies, Notes notes) {
+        PolicyGather gather = PolicyGather.of(context, policies);
+        GroupAssignment scoring = scoring(requests);
+        JavaRDD<Tuple2<Integer, ArrowBatch>> noted = GatherRdd.of(
+                sampled.to(toLanes(requests, context.engine().lanes())),
+                0,
+                List.of(policies.weights()),
+                context.lanes(),
+                (node, lane, work, weights) -> {
+                    List<Group> groups = Batches.rows(work, GroupCodec::decode);
+                    groups.sort(Comparator.comparing(Group::id));
+                    return byTask(
+                            groups.isEmpty()
+                                    ? groups
+                                    : gather.use(node, weights.get(0), policy -> notes.of(policy, groups)),
+                            scoring);
+                });
+        return Transfers.byPartition(context.inLanes(noted), scoring.tasks());
     }
 
     private Sampling fromServers(RolloutWorker worker, Deployment servers) {
@@ -118,38 +162,57 @@ public final class RolloutStage {
         List<Group> of(int node, List<RolloutRequest> requests, List<Iterable<WeightShard>> weights);
     }
 
-    private JavaRDD<ArrowBatch> sampled(
-            List<RolloutRequest> requests, List<JavaRDD<WeightShard>> weights, Sampling sampling) {
-        return sampled(requests, weights, sampling, UnaryOperator.identity());
+    /** A stage that samples groups, and has yet to be told where they go. */
+    @FunctionalInterface
+    private interface Sampled {
+        JavaRDD<ArrowBatch> to(GroupAssignment next);
     }
 
-    private JavaRDD<ArrowBatch> sampled(
+    private Sampled sampled(
             List<RolloutRequest> requests,
             List<JavaRDD<WeightShard>> weights,
             Sampling sampling,
             UnaryOperator<JavaRDD<Tuple2<Integer, ArrowBatch>>> placed) {
-        GroupAssignment scoring = assigned(requests, context.lanes().count());
-        JavaRDD<List<RolloutRequest>> work = Transfers.parallelize(context.spark(), byLane(requests));
-        LaneWork lane = new LaneWork(
-                sampling,
-                scoring,
-                context.spark().sc().longAccumulator("completions"),
-                context.spark().sc().longAccumulator("tokens"));
-        return Transfers.byPartition(
-                placed.apply(GatherRdd.of(work, 0, weights, context.rolloutLanes(), lane)), scoring.tasks());
+        return next -> {
+            JavaRDD<List<RolloutRequest>> work = Transfers.parallelize(context.spark(), byLane(requests));
+            LaneWork lane = new LaneWork(
+                    sampling,
+                    next,
+                    context.spark().sc().longAccumulator("completions"),
+                    context.spark().sc().longAccumulator("tokens"));
+            return Transfers.byPartition(
+                    placed.apply(GatherRdd.of(work, 0, weights, context.rolloutLanes(), lane)), next.tasks());
+        };
     }
 
     private List<List<RolloutRequest>> byLane(List<RolloutRequest> requests) {
-        int perNode = context.engine().rolloutLanes();
-        List<GroupAssignment> nodes = context.each(node -> assigned(
-                requests.stream().filter(each -> each.group().node() == node).toList(), perNode));
+        GroupAssignment assignment = toLanes(requests, context.engine().rolloutLanes());
         List<List<RolloutRequest>> lanes = new ArrayList<>();
-        IntStream.range(0, nodes.size() * perNode).forEach(lane -> lanes.add(new ArrayList<>()));
-        for (RolloutRequest request : requests) {
-            int node = request.group().node();
-            lanes.get(node * perNode + nodes.get(node).task(request.group())).add(request);
-        }
+        IntStream.range(0, assignment.tasks()).forEach(lane -> lanes.add(new ArrayList<>()));
+        requests.forEach(request -> lanes.get(assignment.task(request.group())).add(request));
         return lanes;
+    }
+
+    /** Spreads each node's groups over its own lanes, which are counted over all nodes. */
+    private GroupAssignment toLanes(List<RolloutRequest> requests, int perNode) {
+        SortedMap<GroupId, Integer> lanes = new TreeMap<>();
+        requests.stream()
+                .collect(Collectors.groupingBy(request -> request.group().node()))
+                .forEach((node, own) -> assigned(own, perNode)
+                        .taskByGroup()
+                        .forEach((group, lane) -> lanes.put(group, node * perNode + lane)));
+        return new GroupAssignment(context.specs().size() * perNode, lanes);
+    }
+
+    private GroupAssignment scoring(List<RolloutRequest> requests) {
+        // A lane that spans GPUs stands for as many tasks as it has GPUs, unless the reward models span them too.
+        return assigned(
+                requests,
+                context.lanes().count() * (context.span() / context.placement().span()));
+    }
+
+    private static Iterator<Tuple2<Integer, ArrowBatch>> byTask(List<Group> groups, GroupAssignment next) {
+        return Batches.byBucket(groups, group -> next.task(group.id()), Batches::attachedBytes, GroupCodec::encode);
     }
 
     private static GroupAssignment assigned(List<RolloutRequest> requests, int maxTasks) {
@@ -158,7 +221,7 @@ public final class RolloutStage {
 
     /** One lane's sampling. The accumulators are only for Spark's UI, since a retried task counts twice. */
     private record LaneWork(
-            Sampling sampling, GroupAssignment scoring, LongAccumulator completions, LongAccumulator tokens)
+            Sampling sampling, GroupAssignment next, LongAccumulator completions, LongAccumulator tokens)
             implements GatherRdd.LaneFunction<List<RolloutRequest>, Tuple2<Integer, ArrowBatch>> {
         @Override
         public Iterator<Tuple2<Integer, ArrowBatch>> apply(
@@ -172,8 +235,7 @@ public final class RolloutStage {
                 completions.add(1L);
                 tokens.add((long) completion.length());
             });
-            return Batches.byBucket(
-                    groups, group -> scoring.task(group.id()), Batches::attachedBytes, GroupCodec::encode);
+            return byTask(groups, next);
         }
     }
 }

@@ -133,7 +133,8 @@ final class ExchangeStage {
                 Transfers.byPartition(taken.batches().flatMap(batch -> byLane(batch, perNode)), lanes.count());
         Seen seen = new Seen(arrival, PolicyGather.of(context, policies));
         JavaRDD<ArrowBatch> batches = Transfers.persist(
-                placement.apartFromScoring(GatherRdd.of(dealt, 0, List.of(policies.weights()), lanes, seen)),
+                placement.apartFromScoring(
+                        context.inLanes(GatherRdd.of(dealt, 0, List.of(policies.weights()), lanes, seen))),
                 context.storage());
         return new Taken(batches, taken.reports(), taken.judged());
     }

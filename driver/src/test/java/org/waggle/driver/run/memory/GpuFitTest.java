@@ -29,7 +29,7 @@ import org.waggle.common.recipe.EngineRecipe;
 import org.waggle.common.recipe.Offload;
 import org.waggle.common.recipe.Recipe;
 import org.waggle.driver.run.memory.estimate.Device;
-import org.waggle.driver.run.memory.estimate.OffloadSupport;
+import org.waggle.driver.run.memory.estimate.MemorySupport;
 import org.waggle.driver.run.memory.estimate.RunMemory;
 import org.waggle.driver.run.resolve.RunResolutionContext;
 import org.waggle.driver.spark.GpuSize;
@@ -183,7 +183,7 @@ class GpuFitTest {
         assertThatThrownBy(() -> models.recipe(
                         "qwen3-0.6b", local(0), "engine={offload: activations, gradient-checkpointing: false}"))
                 .hasMessageContaining("activations (requires gradient-checkpointing: true)");
-        assertThat(OffloadSupport.findError(models.recipe("qwen3-0.6b", local(0), VLLM, "engine.offload=base"), STORAGE)
+        assertThat(MemorySupport.findError(models.recipe("qwen3-0.6b", local(0), VLLM, "engine.offload=base"), STORAGE)
                         .orElseThrow()
                         .what())
                 .contains("all weights of policy are trained");

@@ -110,6 +110,7 @@ class ContradictionsTest {
                 1,
                 1,
                 1,
+                1,
                 GradientTransport.FLOAT32,
                 4,
                 0,

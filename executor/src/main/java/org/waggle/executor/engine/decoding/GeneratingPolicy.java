@@ -16,7 +16,7 @@ import org.waggle.executor.engine.Policy;
 import org.waggle.executor.engine.SessionSpec;
 import org.waggle.executor.engine.TokenBatch;
 import org.waggle.executor.engine.WeightSource;
-import org.waggle.executor.engine.loaded.PolicyTensors;
+import org.waggle.executor.engine.loaded.PolicyParts;
 import org.waggle.executor.engine.loaded.TorchPolicy;
 import org.waggle.executor.engine.runtime.TorchArguments;
 import org.waggle.executor.engine.runtime.TorchRuntime;
@@ -27,12 +27,12 @@ public final class GeneratingPolicy extends TorchPolicy {
     private final DecodingModel decodingModel = new DecodingModel(this);
     private volatile @Nullable RolloutActivations rolloutActivations;
 
-    private GeneratingPolicy(PolicyTensors tensors) {
+    private GeneratingPolicy(PolicyParts tensors) {
         super(tensors);
     }
 
     /** Creates a policy that owns the tensors. Closes them if that fails. */
-    public static GeneratingPolicy open(PolicyTensors tensors) {
+    public static GeneratingPolicy open(PolicyParts tensors) {
         try {
             return new GeneratingPolicy(tensors);
         } catch (RuntimeException e) {
@@ -51,7 +51,7 @@ public final class GeneratingPolicy extends TorchPolicy {
 
     @Override
     public Policy adapted(Lora lora, WeightSource source) {
-        return open(tensors().adapted(lora, source));
+        return open(loaded().adapted(lora, source));
     }
 
     /** Returns the calls that decode with this policy. */
@@ -66,7 +66,10 @@ public final class GeneratingPolicy extends TorchPolicy {
 
     @Override
     public <S> S session(SessionSpec<S> spec) {
-        tensors().requireUnchanged();
+        loaded().requireUnchanged();
+        if (parts() > 1) {
+            throw new IllegalStateException("Cannot generate with a model that is divided among GPUs");
+        }
         if (spec instanceof DecodingSpec text) {
             return spec.type().cast(CachedDecoding.open(this, text));
         }

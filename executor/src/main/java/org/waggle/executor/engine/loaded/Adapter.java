@@ -17,7 +17,6 @@ import org.waggle.common.data.Precision;
 import org.waggle.common.recipe.AdapterRecipe.Lora;
 import org.waggle.executor.engine.AdapterLayout;
 import org.waggle.executor.engine.AdapterLayout.Whole;
-import org.waggle.executor.engine.ComputeSettings;
 import org.waggle.executor.engine.FlatVector;
 import org.waggle.executor.engine.ModelShape;
 import org.waggle.executor.engine.ParameterLayout;
@@ -39,13 +38,13 @@ public final class Adapter {
     private final int threads;
     private final PtNDManager manager;
 
-    /** Allocates a zeroed adapter for the caller to fill. {@code manager} owns its memory. */
-    Adapter(ModelShape shape, Lora lora, ComputeSettings settings, PtNDManager manager) {
-        this.layout = AdapterLayout.of(shape, lora);
+    /** Takes the loaded values of a whole adapter, or of one part's. Their manager owns what is derived from them. */
+    Adapter(ModelShape shape, Lora lora, AdapterLayout layout, FlatVector values, int threads) {
+        this.layout = layout;
         this.saved = new SavedModules(shape, lora);
-        this.manager = manager;
-        this.threads = settings.threads();
-        this.values = new FlatVector(manager, threads, Precision.FLOAT32, layout.size());
+        this.manager = values.manager();
+        this.threads = threads;
+        this.values = values;
         long[] table = layout.cuts();
         this.cuts = Tensors.longs(manager, table, table.length / 9, 9);
         this.transposed = Tensors.longs(manager, layout.transposed(), table.length / 9);
@@ -73,6 +72,9 @@ public final class Adapter {
      */
     Map<String, PtNDArray> factors(ParameterLayout base, IntFunction<String> names, PtNDArray like) {
         long[] joins = layout.joins(base);
+        if (joins.length == 0) {
+            return Map.of();
+        }
         NDList arguments = new NDList(
                 values.tensor(),
                 cuts,

@@ -4,7 +4,6 @@ import ai.djl.pytorch.engine.PtNDManager;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Function;
@@ -16,7 +15,6 @@ import org.waggle.executor.engine.FlatVector;
 import org.waggle.executor.engine.FrozenSource;
 import org.waggle.executor.engine.ParameterLayout;
 import org.waggle.executor.engine.ParameterLayout.Parameter;
-import org.waggle.executor.engine.WeightSource;
 import org.waggle.executor.engine.runtime.TorchRuntime;
 
 /**
@@ -34,8 +32,8 @@ final class BaseWeights {
     private record Key(
             Object source, List<List<Parameter>> groups, OptionalInt gpu, Precision precision, boolean onHost) {}
 
-    /** The weights, the files that they map, and the vector that they are views of unless they are frozen. */
-    private record Loaded(List<LoadedWeight> weights, List<MappedFileStamp> files, Optional<FlatVector> flat) {}
+    /** The weights, and the files that they map. */
+    private record Loaded(List<LoadedWeight> weights, List<MappedFileStamp> files) {}
 
     private final PtNDManager manager;
     private final Loaded loaded;
@@ -43,8 +41,8 @@ final class BaseWeights {
     private final DecodingWeights decoding;
     private int users = 1;
 
-    private BaseWeights(ComputeSettings settings, @Nullable Key key, Function<PtNDManager, Loaded> load) {
-        this.manager = TorchRuntime.instance().manager(settings.device());
+    private BaseWeights(PtNDManager manager, @Nullable Key key, Function<PtNDManager, Loaded> load) {
+        this.manager = manager;
         this.key = key;
         this.decoding = new DecodingWeights(key != null);
         try {
@@ -55,19 +53,16 @@ final class BaseWeights {
         }
     }
 
-    /** Loads one version of a model's weights into a flat vector. */
-    static BaseWeights flat(ParameterLayout layout, ComputeSettings settings, WeightSource source) {
-        return new BaseWeights(settings, null, manager -> {
-            Precision held = TorchRuntime.instance().held(settings.precision(), settings.device());
-            FlatVector flat = new FlatVector(manager, settings.threads(), settings.precision(), held, layout.size());
-            flat.load(source);
-            return new Loaded(
-                    flat.views(layout, manager).stream()
-                            .map(LoadedWeight::whole)
-                            .toList(),
-                    List.of(),
-                    Optional.of(flat));
-        });
+    /** Takes over the vector, and its manager, that holds one version of a model's weights. */
+    static BaseWeights flat(ParameterLayout layout, FlatVector vector) {
+        return new BaseWeights(
+                vector.manager(),
+                null,
+                manager -> new Loaded(
+                        vector.views(layout, manager).stream()
+                                .map(LoadedWeight::whole)
+                                .toList(),
+                        List.of()));
     }
 
     /**
@@ -84,10 +79,10 @@ final class BaseWeights {
                     return open.retain();
                 }
             }
-            BaseWeights base = new BaseWeights(settings, key, manager -> {
+            BaseWeights base = new BaseWeights(TorchRuntime.instance().manager(settings.device()), key, manager -> {
                 FrozenLoader loader = new FrozenLoader(source, settings, manager);
                 List<LoadedWeight> weights = loader.load(groups);
-                return new Loaded(weights, loader.mappedFiles(), Optional.empty());
+                return new Loaded(weights, loader.mappedFiles());
             });
             synchronized (FROZEN) {
                 FROZEN.put(key, base);
@@ -98,11 +93,6 @@ final class BaseWeights {
 
     List<LoadedWeight> weights() {
         return loaded.weights();
-    }
-
-    /** Returns the vector that {@link #flat} has filled. */
-    FlatVector vector() {
-        return loaded.flat().orElseThrow(() -> new IllegalStateException("A frozen base has no trained weights"));
     }
 
     /** Fails if a mapped file was overwritten in place. */

@@ -31,7 +31,7 @@ public final class ModelArguments {
         this.names = new ScriptNames(tensors.shape().network());
         this.weights =
                 named(tensors.weights(), tensors.layout(), tensors.shape().lmHead());
-        NetworkSettings numbers = new NetworkSettings(names.network(), tensors.settings());
+        NetworkSettings numbers = new NetworkSettings(names.network(), tensors.part(), tensors.settings());
         numbers.values().forEach((key, values) -> settings.put(key, Tensors.doubles(manager, values)));
         tensors.layout().groups().stream()
                 .filter(group -> group.size() > 1 && group.get(0).isLinear())
@@ -88,7 +88,12 @@ public final class ModelArguments {
         ParameterLayout layout =
                 adapter == null ? tensors.layout() : adapter.layout().withoutPrefix();
         Optional<String> head = tensors.shape().lmHead().filter(name -> adapter == null || !adapter.untiesHead());
-        return TorchScript.dictionary("gradients", named(gradient.shaped(layout, owner), layout, head));
+        // DJL cannot pass an empty dictionary, and an adapter may leave a part of the model alone.
+        return TorchScript.dictionary(
+                "gradients",
+                layout.size() == 0
+                        ? Map.of("none", Tensors.doubles(owner))
+                        : named(gradient.shaped(layout, owner), layout, head));
     }
 
     /**

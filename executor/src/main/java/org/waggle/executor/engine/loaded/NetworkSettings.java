@@ -16,6 +16,7 @@ import org.waggle.common.architecture.Network;
 import org.waggle.common.data.Precision;
 import org.waggle.common.failure.RunException;
 import org.waggle.executor.engine.ComputeSettings;
+import org.waggle.executor.engine.ModelPart;
 import org.waggle.executor.engine.runtime.TorchRuntime;
 
 /**
@@ -30,7 +31,7 @@ public final class NetworkSettings {
     private final List<Rotary> tables;
     private final Map<String, double[]> values = new TreeMap<>();
 
-    NetworkSettings(Network network, ComputeSettings compute) {
+    NetworkSettings(Network network, ModelPart part, ComputeSettings compute) {
         this.network = network;
         this.tables = network.layers().stream()
                 .map(Block::rotary)
@@ -45,6 +46,7 @@ public final class NetworkSettings {
             }
         }
         put("layers", layers);
+        put("part.stages", part.firstStage(), part.endStage());
         if (network.hasStandardLayers() && isBfloat16OnCpu(compute)) {
             put(
                     "layer.float32.all",

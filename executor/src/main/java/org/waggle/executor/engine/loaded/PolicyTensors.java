@@ -16,27 +16,29 @@ import org.waggle.common.architecture.Weight.Role;
 import org.waggle.common.recipe.AdapterRecipe.Lora;
 import org.waggle.common.recipe.Offload;
 import org.waggle.common.recipe.Quantization;
+import org.waggle.executor.engine.AdapterLayout;
 import org.waggle.executor.engine.ComputeSettings;
 import org.waggle.executor.engine.FlatVector;
 import org.waggle.executor.engine.FourBitMatrix;
 import org.waggle.executor.engine.FrozenSource;
+import org.waggle.executor.engine.ModelPart;
 import org.waggle.executor.engine.ModelShape;
 import org.waggle.executor.engine.ParameterLayout;
 import org.waggle.executor.engine.ParameterLayout.Parameter;
-import org.waggle.executor.engine.Policy;
 import org.waggle.executor.engine.TextShape;
-import org.waggle.executor.engine.WeightSource;
 import org.waggle.executor.engine.runtime.Tensors;
 import org.waggle.executor.engine.runtime.TorchRuntime;
 
 /**
- * The tensors of a policy's base model, value head and adapter, in the form that the TorchScript code takes: a list of
- * weights, and the {@code extras} dictionary of operands.py, with entries such as block scales and LoRA factors.
+ * The tensors of one part of a policy: of its base model, value head and adapter. They are in the form that the
+ * TorchScript code takes: a list of weights, and the {@code extras} dictionary of operands.py, with entries such as
+ * block scales and LoRA factors.
  */
 public final class PolicyTensors implements AutoCloseable {
 
     private final TextShape shape;
     private final ScriptNames names;
+    private final ModelPart part;
     private final ParameterLayout layout;
     private final ComputeSettings settings;
     private final BaseWeights base;
@@ -45,34 +47,40 @@ public final class PolicyTensors implements AutoCloseable {
     private final Map<String, PtNDArray> extras = new LinkedHashMap<>();
     private @Nullable Adapter adapter;
 
-    private PolicyTensors(TextShape shape, ComputeSettings settings, BaseWeights base) {
+    private PolicyTensors(
+            TextShape shape, ModelPart part, ComputeSettings settings, BaseWeights base, PtNDManager manager) {
         this.shape = shape;
         this.names = new ScriptNames(shape.network());
-        this.layout = shape.layout();
+        this.part = part;
+        this.layout = part.layout();
         this.settings = settings;
         this.base = base;
-        this.manager = TorchRuntime.instance().manager(settings.device());
+        this.manager = manager;
     }
 
-    /** Loads all weights into one flat vector; see {@link ModelShape#open}. */
-    public static PolicyTensors flat(TextShape shape, ComputeSettings settings, WeightSource source) {
-        BaseWeights base = BaseWeights.flat(shape.layout(), settings, source);
-        return new PolicyTensors(shape, settings, base)
+    private PolicyTensors(TextShape shape, ModelPart part, ComputeSettings settings, BaseWeights base) {
+        this(shape, part, settings, base, TorchRuntime.instance().manager(settings.device()));
+    }
+
+    /** Takes over the vector that holds all weights of a part, and its manager. */
+    static PolicyTensors flat(TextShape shape, ModelPart part, ComputeSettings settings, FlatVector weights) {
+        BaseWeights base = BaseWeights.flat(part.layout(), weights);
+        return new PolicyTensors(shape, part, settings, base)
                 .filled(false, own -> base.weights().forEach(own::add));
     }
 
     /**
-     * Opens frozen weights, which are shared within the process except for the value head; see
+     * Opens a part's frozen weights, which are shared within the process except for the value head; see
      * {@link ModelShape#openFrozen}.
      */
-    public static PolicyTensors frozen(
-            TextShape shape, ComputeSettings settings, FrozenSource source, boolean forLora) {
-        ParameterLayout layout = shape.layout();
+    static PolicyTensors frozen(
+            TextShape shape, ModelPart part, ComputeSettings settings, FrozenSource source, boolean forLora) {
+        ParameterLayout layout = part.layout();
         List<List<Parameter>> body = layout.groups().subList(0, layout.valueHeadGroup());
         List<List<Parameter>> head =
                 layout.groups().subList(body.size(), layout.groups().size());
         BaseWeights base = BaseWeights.frozen(body, settings, source);
-        return new PolicyTensors(shape, settings, base).filled(forLora, own -> {
+        return new PolicyTensors(shape, part, settings, base).filled(forLora, own -> {
             base.weights().forEach(own::add);
             if (!head.isEmpty()) {
                 new FrozenLoader(source, settings, own.manager).load(head).forEach(own::add);
@@ -80,11 +88,12 @@ public final class PolicyTensors implements AutoCloseable {
         });
     }
 
-    /** Returns tensors that share these base weights and add a LoRA adapter; see {@link Policy#adapted}. */
-    public PolicyTensors adapted(Lora lora, WeightSource source) {
-        return new PolicyTensors(shape, settings, base.retain()).filled(true, own -> {
-            Adapter added = new Adapter(shape, lora, settings, own.manager);
-            added.values().load(source);
+    /**
+     * Returns tensors that share these base weights, and take over the vector of this part's adapter and its manager.
+     */
+    PolicyTensors adapted(Lora lora, AdapterLayout trained, FlatVector values) {
+        return new PolicyTensors(shape, part, settings, base.retain(), values.manager()).filled(true, own -> {
+            Adapter added = new Adapter(shape, lora, trained, values, settings.threads());
             own.addBody(added);
             added.valueHead().stream().map(LoadedWeight::whole).forEach(own::add);
             own.extras.putAll(added.factors(layout, this::name, own.computeType()));
@@ -100,10 +109,10 @@ public final class PolicyTensors implements AutoCloseable {
             add(copy == null ? base.weights().get(group) : LoadedWeight.whole(copy));
         }
         copies.entrySet().stream()
-                .filter(copy -> added.isHead(copy.getKey()))
+                .filter(copy -> part.isLast() && added.isHead(copy.getKey()))
                 .map(Map.Entry::getValue)
                 .findFirst()
-                .or(() -> added.untiesHead() ? Optional.of(lmHead()) : Optional.empty())
+                .or(() -> part.isLast() && added.untiesHead() ? Optional.of(lmHead()) : Optional.empty())
                 .ifPresent(head -> extras.put("head", view(head, head.getShape())));
     }
 
@@ -140,7 +149,7 @@ public final class PolicyTensors implements AutoCloseable {
 
     private void add(LoadedWeight loaded) {
         int group = weights.size();
-        loaded.parts().forEach((suffix, part) -> extras.put(name(group) + suffix, view(part, part.getShape())));
+        loaded.parts().forEach((suffix, piece) -> extras.put(name(group) + suffix, view(piece, piece.getShape())));
         weights.add(view(loaded.weight(), FlatVector.inScript(layout.groups().get(group), loaded.weight())));
     }
 
@@ -196,9 +205,8 @@ public final class PolicyTensors implements AutoCloseable {
         return base.weights().get(head).weight();
     }
 
-    /** See {@link Policy#trainedWeights}. */
-    WeightSource trainedWeights() {
-        return (adapter == null ? base.vector() : adapter.values()).asSource();
+    ModelPart part() {
+        return part;
     }
 
     TextShape shape() {

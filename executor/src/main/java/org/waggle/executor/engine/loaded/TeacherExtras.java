@@ -10,7 +10,7 @@ import org.waggle.executor.engine.runtime.Tensors;
 
 /**
  * Hands a teacher's final hidden states and LM head to a policy's pass, as entries of the script's {@code extras}. They
- * stay on the device, and the two models may be on different paths of the engine.
+ * stay on the last device of both.
  */
 final class TeacherExtras {
     private TeacherExtras() {}

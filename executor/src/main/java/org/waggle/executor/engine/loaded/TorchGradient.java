@@ -6,9 +6,11 @@ import ai.djl.pytorch.engine.PtNDManager;
 import java.nio.FloatBuffer;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 import org.waggle.common.failure.FailureKind;
 import org.waggle.common.failure.RunException;
-import org.waggle.executor.engine.ComputeSettings;
 import org.waggle.executor.engine.DeviceValues;
 import org.waggle.executor.engine.GradientAccumulator;
 import org.waggle.executor.engine.Policy;
@@ -16,20 +18,36 @@ import org.waggle.executor.engine.TokenBatch;
 import org.waggle.executor.engine.TokenDerivatives;
 import org.waggle.executor.engine.TokenLoss;
 import org.waggle.executor.engine.TokenScores;
+import org.waggle.executor.engine.VectorDivision;
+import org.waggle.executor.engine.loaded.LoadedPart.Inputs;
 import org.waggle.executor.engine.runtime.Tensors;
-import org.waggle.executor.engine.runtime.TorchScript;
+import org.waggle.executor.optimizer.FlatRange;
 
-/** Accumulates the gradients of a {@link TorchPolicy}. */
+/**
+ * Accumulates the gradients of a {@link TorchPolicy}. A batch goes forward through the policy's parts, and then back.
+ * Each part adds the batches' gradients in their turns, so the sum does not depend on the division or on timing.
+ */
 final class TorchGradient implements GradientAccumulator {
     private final TorchPolicy policy;
+    private final List<LoadedPart> parts;
     private final GradientSum sum;
-    private final NDList gradients;
+    private final List<NDList> gradients = new ArrayList<>();
 
     /** Creates an accumulator with a zero gradient. */
-    TorchGradient(TorchPolicy policy) {
+    TorchGradient(TorchPolicy policy, List<LoadedPart> parts) {
         this.policy = policy;
-        this.sum = new GradientSum(policy.settings(), policy.trained());
-        this.gradients = policy.model().gradients(sum.values(), sum.manager());
+        this.parts = parts;
+        this.sum = new GradientSum(
+                parts.stream().map(part -> part.tensors().settings()).toList(),
+                new VectorDivision(parts.stream().map(TorchGradient::trained).toList()));
+        parts.forEach(part -> gradients.add(part.model().gradients(sum.values(gradients.size()), sum.manager())));
+    }
+
+    private static List<FlatRange> trained(LoadedPart part) {
+        Adapter adapter = part.tensors().adapter();
+        return adapter == null
+                ? part.tensors().layout().ranges()
+                : adapter.layout().ranges();
     }
 
     @Override
@@ -40,43 +58,73 @@ final class TorchGradient implements GradientAccumulator {
     @Override
     public TokenScores add(TokenBatch batch, double temperature, TokenLoss loss) {
         try (PtNDManager scope = policy.scope()) {
-            NDList tokens = policy.tokens(batch, scope);
-            NDList settings =
-                    policy.model().constants().addAll(new NDList(policy.model().reals(scope, temperature)));
-            PtNDArray out = policy.scores(scope, batch);
-            NDList parameters = policy.model().parameters(policy.extras(batch, scope));
-            NDList inputs = new NDList(tokens).addAll(parameters).addAll(settings);
-            List<PtNDArray> kept = forward(new NDList(inputs).addAll(new NDList(out)), scope);
-            kept.forEach(tensor -> tensor.setName("kept[]"));
-            TokenScores scores = TorchPolicy.scores(out, batch);
-            PtNDArray derivatives = derivatives(scope, loss.at(scores), batch);
-            backward(
-                    new NDList(kept.toArray(PtNDArray[]::new))
-                            .addAll(tokens)
-                            .addAll(new NDList(derivatives))
-                            .addAll(parameters)
-                            .addAll(gradients)
-                            .addAll(settings),
-                    scope);
-            return scores;
+            Pass pass = new Pass(batch, policy.inputs(batch, temperature, scope), loss, scope);
+            pass.from(0, List.of());
+            sum.changed();
+            return Objects.requireNonNull(pass.scores);
         }
     }
 
-    private List<PtNDArray> forward(NDList inputs, PtNDManager scope) {
-        int threads = policy.settings().threads();
-        return switch (policy.settings().activations()) {
-            case KEPT -> policy.forward().withGradients(threads, "forward_pass", inputs, scope);
-            case RECOMPUTED -> policy.forward().withoutGradients(threads, "forward_pass", inputs, scope);
-        };
-    }
+    /** One batch's way through the parts. */
+    private final class Pass {
+        private final TokenBatch batch;
+        private final Inputs inputs;
+        private final TokenLoss loss;
+        private final PtNDManager scope;
+        private final PtNDArray out;
+        private @Nullable TokenScores scores;
 
-    private void backward(NDList inputs, PtNDManager scope) {
-        ComputeSettings compute = policy.settings();
-        // All that CPUs compute is reproducible anyway.
-        TorchScript script = compute.gpu().isPresent() && compute.deterministic()
-                ? policy.script().deterministic()
-                : policy.script();
-        script.withGradients(compute.threads(), "backward_pass", inputs, scope);
+        Pass(TokenBatch batch, Inputs inputs, TokenLoss loss, PtNDManager scope) {
+            this.batch = batch;
+            this.inputs = inputs;
+            this.loss = loss;
+            this.scope = scope;
+            this.out = policy.scores(scope, batch);
+        }
+
+        /** Goes forward from a part and back to it, and returns what that part sends to the previous one. */
+        List<PtNDArray> from(int index, List<PtNDArray> received) {
+            LoadedPart part = parts.get(index);
+            try (PtNDManager kept = part.scope()) {
+                if (index == parts.size() - 1) {
+                    return inTurn(part, kept, () -> {
+                        List<PtNDArray> saved = forward(part, received, kept);
+                        scores = TorchPolicy.scores(out, batch);
+                        PtNDArray derivatives = derivatives(scope, loss.at(scores), batch);
+                        return part.backwardPass(saved, inputs, derivatives, gradients.get(index), scope);
+                    });
+                }
+                List<PtNDArray> results = part.alone(() -> forward(part, received, kept));
+                int end = results.size() - 1;
+                int saved = end - (int) Tensors.longs(results.get(end)).get(0);
+                List<PtNDArray> back = from(index + 1, results.subList(saved, end));
+                List<PtNDArray> sent = inTurn(
+                        part,
+                        kept,
+                        () -> part.backwardPass(
+                                results.subList(0, saved), inputs.receiving(back), out, gradients.get(index), scope));
+                back.forEach(PtNDArray::close);
+                return sent;
+            }
+        }
+
+        private List<PtNDArray> forward(LoadedPart part, List<PtNDArray> received, PtNDManager kept) {
+            List<PtNDArray> results = part.forwardPass(inputs.receiving(received), out, kept);
+            received.forEach(PtNDArray::close);
+            return results;
+        }
+
+        /** Frees what the part has kept before the next batch gets its GPU. */
+        private List<PtNDArray> inTurn(LoadedPart part, PtNDManager kept, Supplier<List<PtNDArray>> backward) {
+            return batch.turn()
+                    .inOrder(
+                            part.tensors(),
+                            () -> part.alone(() -> {
+                                try (kept) {
+                                    return backward.get();
+                                }
+                            }));
+        }
     }
 
     @Override
@@ -92,6 +140,11 @@ final class TorchGradient implements GradientAccumulator {
     @Override
     public DeviceValues onDevice(long from, long to) {
         return sum.onDevice(from, to);
+    }
+
+    @Override
+    public List<DeviceValues> pieces(long from, long to) {
+        return sum.pieces(from, to);
     }
 
     @Override

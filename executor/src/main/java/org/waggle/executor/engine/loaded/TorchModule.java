@@ -11,12 +11,14 @@ import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 import org.waggle.common.data.Precision;
 import org.waggle.common.recipe.AdapterRecipe.Lora;
+import org.waggle.executor.engine.AdapterLayout;
 import org.waggle.executor.engine.ComputeSettings;
 import org.waggle.executor.engine.FlatVector;
 import org.waggle.executor.engine.ModelShape;
 import org.waggle.executor.engine.NativeModel;
 import org.waggle.executor.engine.ParameterLayout;
 import org.waggle.executor.engine.Policy;
+import org.waggle.executor.engine.VectorDivision;
 import org.waggle.executor.engine.WeightSource;
 import org.waggle.executor.engine.runtime.Tensors;
 import org.waggle.executor.engine.runtime.TorchArchive;
@@ -95,10 +97,11 @@ public final class TorchModule implements NativeModel {
     /** Opens a copy with a LoRA adapter; see {@link Policy#adapted}. */
     public TorchModule adapted(ModelShape shape, Lora lora, WeightSource source) {
         return initialized(definition, settings, module -> {
-            Adapter added = new Adapter(shape, lora, settings, module.manager);
-            added.values().load(source);
-            module.weights.copyOf(weights);
-            module.add(added);
+            AdapterLayout own = AdapterLayout.of(shape, lora);
+            FlatVector values = new FlatVector(module.manager, settings.threads(), Precision.FLOAT32, own.size());
+            values.load(source);
+            module.weights.load(weights.asSource());
+            module.add(new Adapter(shape, lora, own, values, settings.threads()));
         });
     }
 
@@ -186,9 +189,9 @@ public final class TorchModule implements NativeModel {
 
         private Gradient() {
             ParameterLayout own = adapter == null ? layout : adapter.layout().withoutPrefix();
-            this.sum = new GradientSum(settings, own.size());
+            this.sum = new GradientSum(List.of(settings), VectorDivision.whole(own.size()));
             this.trained = TorchScript.dictionary("trained", trained().named(own, sum.manager()))
-                    .addAll(TorchScript.dictionary("gradients", sum.values().named(own, sum.manager())));
+                    .addAll(TorchScript.dictionary("gradients", sum.values(0).named(own, sum.manager())));
             trained.add(Tensors.doubles(sum.manager(), adapter == null ? 0 : adapter.scale()));
         }
 

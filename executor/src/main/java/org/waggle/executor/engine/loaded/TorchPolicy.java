@@ -30,44 +30,57 @@ import org.waggle.executor.engine.TokenScores;
 import org.waggle.executor.engine.WeightSource;
 import org.waggle.executor.engine.image.ImageTable;
 import org.waggle.executor.engine.image.PassImages;
+import org.waggle.executor.engine.loaded.LoadedPart.Inputs;
 import org.waggle.executor.engine.runtime.Tensors;
-import org.waggle.executor.engine.runtime.TorchArchive;
 import org.waggle.executor.engine.runtime.TorchArguments;
 import org.waggle.executor.engine.runtime.TorchRuntime;
 import org.waggle.executor.engine.runtime.TorchScript;
 
-/** A policy that holds its tensors, and scores and trains through a script. */
+/** A policy that holds its tensors on one or more devices, and scores and trains through a script. */
 public abstract class TorchPolicy implements Policy {
     private final ComputeSettings settings;
-    private final PolicyTensors tensors;
-    private final ModelArguments model;
-    private final TorchScript script;
+    private final PolicyParts loaded;
+    private final ParameterLayout layout;
+    private final List<LoadedPart> parts;
+    private final LoadedPart last;
     private final Optional<ImageTable> images;
 
     /** Takes ownership of the tensors. */
-    protected TorchPolicy(PolicyTensors tensors) {
-        Network network = tensors.shape().network();
-        this.tensors = tensors;
-        this.settings = tensors.settings();
-        this.model = new ModelArguments(tensors);
-        this.script = TorchRuntime.instance()
-                .script(TorchArchive.NETWORK_API, network.script())
-                .on(settings.device());
+    protected TorchPolicy(PolicyParts loaded) {
+        Network network = loaded.shape().network();
+        this.loaded = loaded;
+        this.layout = loaded.shape().layout();
+        this.settings = loaded.settings();
+        this.parts = loaded.tensors().stream()
+                .map(tensors -> LoadedPart.of(tensors, settings.gpus()))
+                .toList();
+        this.last = parts.get(parts.size() - 1);
         this.images = Optional.ofNullable(network.images()).map(input -> new ImageTable(input, network.hidden()));
-        boolean isRecurrent = network.layers().stream().anyMatch(layer -> layer.state() > 0);
-        if (isRecurrent && settings.gpu().isPresent()) {
-            LinearAlgebra.load(TorchRuntime.instance().script().on(settings.device()), model.frequencies());
-        }
     }
 
-    /** Returns network_api.py for this policy's architecture, on its device. */
+    /** Returns network_api.py for this policy's architecture, on the device of its last or only part. */
     public TorchScript script() {
-        return script;
+        return last.script();
     }
 
-    /** Returns the model as that script takes it. */
+    /** Returns that part as the script takes it. */
     public ModelArguments model() {
-        return model;
+        return last.model();
+    }
+
+    /** Returns that part's tensors, which are closed with this policy. */
+    public PolicyTensors tensors() {
+        return last.tensors();
+    }
+
+    /** Returns the tensors of all parts. */
+    public PolicyParts loaded() {
+        return loaded;
+    }
+
+    @Override
+    public int parts() {
+        return parts.size();
     }
 
     /** Returns the extras with which a batch skips its forward pass (reuse.py); empty if it cannot. */
@@ -87,8 +100,12 @@ public abstract class TorchPolicy implements Policy {
         return images().map(table -> PassImages.of(batch, table).extras(scope)).orElse(Map.of());
     }
 
-    /** Returns the entries that a batch adds to the script's {@code extras}. */
-    Map<String, PtNDArray> extras(TokenBatch batch, PtNDManager scope) {
+    /** Validates a batch, runs any teacher on it, and returns it as the script takes it. */
+    Inputs inputs(TokenBatch batch, double temperature, PtNDManager scope) {
+        return new Inputs(tokens(batch, scope), extras(batch, scope), model().reals(scope, temperature));
+    }
+
+    private Map<String, PtNDArray> extras(TokenBatch batch, PtNDManager scope) {
         Map<String, PtNDArray> extras =
                 new HashMap<>(batch.dropout().isOn() ? dropout(batch, scope) : reused(batch, scope));
         extras.putAll(imageExtras(batch, scope));
@@ -106,8 +123,7 @@ public abstract class TorchPolicy implements Policy {
                 "dropout_keys", Tensors.longs(scope, keys, keys.length));
     }
 
-    /** Validates a batch, and returns the script's arguments for its tokens. */
-    NDList tokens(TokenBatch batch, PtNDManager scope) {
+    private NDList tokens(TokenBatch batch, PtNDManager scope) {
         requireReadable(batch.tokens());
         if (batch.longest() > shape().maxPositions() && hasLearnedPositions()) {
             throw RunException.input(
@@ -128,37 +144,43 @@ public abstract class TorchPolicy implements Policy {
         return shape().network().layers().stream().allMatch(layer -> layer.rotary() == null);
     }
 
-    /** Appends the leading arguments of a forward pass without gradients, from {@code plan} to {@code reals}. */
-    private TorchArguments pass(
-            TorchArguments arguments, NDList tokens, Map<String, PtNDArray> extras, PtNDArray reals) {
-        tokens.forEach(tensor -> arguments.tensor((PtNDArray) tensor));
-        return model.appendTo(arguments, extras).tensor(model.frequencies()).tensor(reals);
+    /** Runs the parts before the last without gradients, and appends the leading arguments of the last one's call. */
+    private TorchArguments passToLast(TorchArguments arguments, Inputs inputs, PtNDManager scope) {
+        loaded.requireUnchanged();
+        List<PtNDArray> sent = List.of();
+        for (LoadedPart part : parts.subList(0, parts.size() - 1)) {
+            List<PtNDArray> received = sent;
+            sent = part.passOn(inputs.receiving(received), scope);
+            received.forEach(PtNDArray::close);
+        }
+        return last.appendTo(arguments, inputs.receiving(sent));
     }
 
     @Override
     public TextShape shape() {
-        return tensors.shape();
+        return loaded.shape();
     }
 
     @Override
     public ParameterLayout layout() {
-        return tensors.layout();
+        return layout;
     }
 
     @Override
     public WeightSource trainedWeights() {
-        return tensors.trainedWeights();
+        return loaded.trained()
+                .orElseThrow(() -> new IllegalStateException("A frozen base has no trained weights"))
+                .asSource();
     }
 
     @Override
     public TokenScores score(TokenBatch batch, double temperature) {
-        tensors.requireUnchanged();
         try (PtNDManager scope = scope();
                 TorchArguments arguments = new TorchArguments()) {
             PtNDArray out = scores(scope, batch);
-            pass(arguments, tokens(batch, scope), extras(batch, scope), model.reals(scope, temperature))
-                    .tensor(out);
-            forward().run(settings.threads(), "score", arguments);
+            passToLast(arguments, inputs(batch, temperature, scope), scope).tensor(out);
+            last.alone(() -> last.forward().value(settings.threads(), "score", arguments))
+                    .close();
             return scores(out, batch);
         }
     }
@@ -170,10 +192,11 @@ public abstract class TorchPolicy implements Policy {
         try (PtNDManager scope = scope();
                 TorchArguments arguments = new TorchArguments()) {
             PtNDArray out = Tensors.empty(scope, DataType.FLOAT32, lengths.length);
-            pass(arguments, tokens(batch, scope), extras(batch, scope), model.reals(scope, temperature))
+            passToLast(arguments, inputs(batch, temperature, scope), scope)
                     .tensor(Tensors.longs(scope, lengths, lengths.length))
                     .tensor(out);
-            script().run(settings.threads(), "head_gradient_norms", arguments);
+            last.alone(() -> script().value(settings.threads(), "head_gradient_norms", arguments))
+                    .close();
             float[] norms = new float[lengths.length];
             Tensors.floats(out).get(norms);
             return norms;
@@ -182,17 +205,17 @@ public abstract class TorchPolicy implements Policy {
 
     /** Runs this policy as a teacher, and returns what {@code teacher_tensors} in divergence.py lists. */
     List<PtNDArray> teach(TokenBatch batch, PtNDManager scope) {
-        tensors.requireUnchanged();
         try (TorchArguments arguments = new TorchArguments()) {
-            pass(arguments, tokens(batch, scope), imageExtras(batch, scope), model.reals(scope, 1));
-            return forward().tensors(settings.threads(), "teach", arguments, scope);
+            Inputs inputs = new Inputs(tokens(batch, scope), imageExtras(batch, scope), model().reals(scope, 1));
+            passToLast(arguments, inputs, scope);
+            return last.alone(() -> last.forward().tensors(settings.threads(), "teach", arguments, scope));
         }
     }
 
     @Override
     public GradientAccumulator accumulator() {
-        tensors.requireUnchanged();
-        return new TorchGradient(this);
+        loaded.requireUnchanged();
+        return new TorchGradient(this, parts);
     }
 
     @Override
@@ -202,12 +225,7 @@ public abstract class TorchPolicy implements Policy {
 
     @Override
     public void close() {
-        tensors.close();
-    }
-
-    /** Returns the tensors, which are closed with this policy. */
-    public PolicyTensors tensors() {
-        return tensors;
+        loaded.close();
     }
 
     private static NDList packed(PtNDManager scope, int[] plan, int[] sizes, int[] selection) {
@@ -230,17 +248,6 @@ public abstract class TorchPolicy implements Policy {
     /** Returns a new tensor manager on the policy's device. */
     public PtNDManager scope() {
         return TorchRuntime.instance().manager(settings.device());
-    }
-
-    /** Returns the number of trainable parameters. */
-    long trained() {
-        Adapter adapter = tensors.adapter();
-        return adapter == null ? layout().size() : adapter.layout().size();
-    }
-
-    /** Returns the script for forward passes, which are reproducible with any of libtorch's algorithms. */
-    TorchScript forward() {
-        return script().besideBackwardPasses();
     }
 
     /**

@@ -25,7 +25,7 @@ import org.waggle.executor.engine.RowPadding;
 import org.waggle.executor.engine.TextShape;
 import org.waggle.executor.engine.WeightSource;
 import org.waggle.executor.engine.decoding.GeneratingPolicy;
-import org.waggle.executor.engine.loaded.PolicyTensors;
+import org.waggle.executor.engine.loaded.PolicyParts;
 import org.waggle.executor.engine.runtime.CpuArithmetic;
 
 /**
@@ -181,12 +181,12 @@ public record NetworkShape(Network network, boolean hasLmHead, int values, boole
 
     @Override
     public Policy open(ComputeSettings settings, WeightSource source) {
-        return GeneratingPolicy.open(PolicyTensors.flat(this, settings, source));
+        return GeneratingPolicy.open(PolicyParts.flat(this, settings, source));
     }
 
     @Override
     public Policy openFrozen(ComputeSettings settings, FrozenSource source, boolean forLora) {
-        return GeneratingPolicy.open(PolicyTensors.frozen(this, settings, source, forLora));
+        return GeneratingPolicy.open(PolicyParts.frozen(this, settings, source, forLora));
     }
 
     private List<Weight> decoderHeads() {

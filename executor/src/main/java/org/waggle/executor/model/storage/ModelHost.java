@@ -1,6 +1,7 @@
 package org.waggle.executor.model.storage;
 
 import java.nio.file.Path;
+import java.util.List;
 import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.ServiceLoader;
@@ -23,6 +24,11 @@ public interface ModelHost {
 
     /** Returns the index of the calling task's GPU; empty for the CPU. */
     OptionalInt gpu();
+
+    /** Returns the GPUs among which the calling task divides a model that only scores; empty for the CPU. */
+    default List<Integer> gpus() {
+        return gpu().stream().boxed().toList();
+    }
 
     /** Returns the GPU memory that the calling task may use to run a model that a reward has loaded. */
     default GpuShare share(ModelSpec model, Precision precision) {

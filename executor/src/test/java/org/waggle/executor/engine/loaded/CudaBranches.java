@@ -29,7 +29,7 @@ final class CudaBranches extends TorchPolicy {
 
     /** Shares the weights of a policy, and closes it in the end. */
     CudaBranches(Policy policy) {
-        super(((TorchPolicy) policy).tensors());
+        super(((TorchPolicy) policy).loaded());
         this.policy = (TorchPolicy) policy;
     }
 

@@ -172,6 +172,11 @@ final class DiffusionPolicy implements Policy, Denoiser {
         }
 
         @Override
+        public List<DeviceValues> pieces(long from, long to) {
+            return gradient.sum().pieces(from, to);
+        }
+
+        @Override
         public DeviceValues onDevice(long from, long to) {
             return gradient.sum().onDevice(from, to);
         }

@@ -17,12 +17,23 @@ import org.waggle.executor.policy.ModelSpec;
  * @param masks bytes per token of dropout's temporary tensors in one product; each pass computes its masks again
  */
 record AdapterSizes(long copied, long head, long masks) {
+    static final AdapterSizes NONE = new AdapterSizes(0, 0, 0);
+
     /** Bytes per input: the product of its keys, its mask, and what remains of it and of its gradient. */
     private static final long TEMPORARY_BYTES = Integer.BYTES + 1 + 2 * Float.BYTES;
 
+    /** Returns the sizes for what one part of the model holds of the adapter. */
+    AdapterSizes within(AdapterLayout part) {
+        long own = part.wholes().stream()
+                .filter(whole -> !whole.base().isValueHead())
+                .mapToLong(whole -> whole.own().size())
+                .sum();
+        return new AdapterSizes(own, head, masks);
+    }
+
     static AdapterSizes of(ModelSpec spec) {
         if (!(spec.adapter() instanceof Lora lora) || !(spec.shape() instanceof TextShape shape)) {
-            return new AdapterSizes(0, 0, 0);
+            return NONE;
         }
         SavedModules saved = new SavedModules(shape, lora);
         List<Parameter> copied = saved.copied();

@@ -7,6 +7,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Function;
+import java.util.stream.Stream;
 import org.waggle.common.data.Precision;
 import org.waggle.common.data.Records;
 import org.waggle.common.message.Term;
@@ -85,6 +86,15 @@ public record JudgeFootprint(
         return parts;
     }
 
+    /** Returns what one GPU of a lane holds of a reward model that is divided as the policy is. */
+    List<MemoryPart> share(LaneGpu place) {
+        JudgeFootprint own = new JudgeFootprint(judge, place.share(base), scoredTokens, callers, groupSize);
+        MemoryPart pass = new MemoryPart(When.GRADIENT, Owner.LANE, "scoring", own.working(Device.GPU), "");
+        return Stream.concat(
+                        place.held(own.weights(Device.GPU).forInference()).stream(), Stream.of(pass.on(Device.GPU)))
+                .toList();
+    }
+
     private double working(Device device) {
         return (device.isGpu() ? gpuLane() : lane(device)) + weights(device).expanded();
     }
@@ -127,10 +137,8 @@ public record JudgeFootprint(
                     .orElse(0);
         }
         int longest = Math.min(spec().text().maxPositions(), scoredTokens);
-        return memory.training(
-                Activations.RECOMPUTED,
-                memory.microBatchTokens(JudgeModel.MICRO_BATCH_TOKENS, 1, longest),
-                JudgeModel.MICRO_BATCH_TOKENS);
+        return memory.scoring(
+                memory.microBatchTokens(JudgeModel.MICRO_BATCH_TOKENS, 1, longest), JudgeModel.MICRO_BATCH_TOKENS);
     }
 
     private long cache(JudgeReward reward, Device device) {

@@ -3,7 +3,6 @@ package org.waggle.driver.run.memory.estimate;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
-import java.util.function.IntUnaryOperator;
 import java.util.function.Predicate;
 import java.util.function.ToDoubleFunction;
 import java.util.stream.DoubleStream;
@@ -16,7 +15,8 @@ import org.waggle.driver.run.memory.estimate.MemoryPart.When;
 /**
  * The totals of a run's memory estimate, in bytes. They exclude the baseline use of Spark, the JVM and libtorch.
  *
- * @param stages the memory held at different times, such as during generation and during training
+ * @param stages the memory held at different times, such as during generation and during training, and on each GPU of a
+ *     lane
  * @param gpus the GPUs of a process
  */
 public record MemoryNeed(List<Stage> stages, EngineRecipe engine, ProcessGpus gpus) {
@@ -83,14 +83,22 @@ public record MemoryNeed(List<Stage> stages, EngineRecipe engine, ProcessGpus gp
 
     /** Returns the peak off-heap host memory of a process that runs {@code lanes} lanes at once on each device. */
     public double offHeapBytes(int lanes) {
-        return peak(stage -> bytes(stage, (long) lanes * gpus.count(), total -> total, part -> !part.onGpu()));
+        return peak(stage -> bytes(
+                stage,
+                Math.min((long) lanes * gpus.lanes(engine), engine.lanes()),
+                Math.min((long) lanes * gpus.count(), engine.rolloutLanes()),
+                part -> !part.onGpu()));
     }
 
     /** Like {@link #offHeapBytes}, but only while gradients are computed. */
     public double offHeapGradientBytes(int lanes) {
-        List<Stage> gradients =
-                stages.stream().filter(stage -> stage.work() == When.GRADIENT).toList();
-        return new MemoryNeed(gradients, engine, gpus).offHeapBytes(lanes);
+        return ofGradients().offHeapBytes(lanes);
+    }
+
+    /** Returns what the run needs while gradients are computed. */
+    public MemoryNeed ofGradients() {
+        return new MemoryNeed(
+                stages.stream().filter(stage -> stage.work() == When.GRADIENT).toList(), engine, gpus);
     }
 
     /** Returns the peak memory of a GPU that {@code lanes} lanes share. */
@@ -105,9 +113,8 @@ public record MemoryNeed(List<Stage> stages, EngineRecipe engine, ProcessGpus gp
 
     /** Returns the bytes that a GPU holds however short the sequences are: weights, and one lane's gradients. */
     public double gpuFixedBytes() {
-        return gpuWeightBytes()
-                + peak(stage -> stage.bytes(
-                        Owner.LANE, part -> part.onGpu() && part.what().equals(MemoryPlan.GRADIENTS)));
+        return peak(stage -> onOneGpu(stage, 0)
+                + stage.bytes(Owner.LANE, part -> part.onGpu() && part.what().equals(MemoryPlan.GRADIENTS)));
     }
 
     /** Returns the peak memory of a GPU that {@code lanes} lanes share, outside the computation of gradients. */
@@ -131,13 +138,16 @@ public record MemoryNeed(List<Stage> stages, EngineRecipe engine, ProcessGpus gp
     }
 
     private double onOneGpu(Stage stage, int lanes) {
-        return bytes(stage, lanes, gpus::mostOnOne, MemoryPart::onGpu);
+        return bytes(
+                stage,
+                Math.min(lanes, gpus.mostLanesOnOne(engine)),
+                Math.min(lanes, gpus.mostOnOne(engine.rolloutLanes())),
+                MemoryPart::onGpu);
     }
 
-    /** {@code share} gives how many of the run's lanes can be in that place. */
-    private double bytes(Stage stage, long lanes, IntUnaryOperator share, Predicate<MemoryPart> place) {
+    private static double bytes(Stage stage, long lanes, long rolloutLanes, Predicate<MemoryPart> place) {
         return stage.bytes(Owner.PROCESS, place)
-                + Math.min(lanes, share.applyAsInt(engine.lanes())) * stage.bytes(Owner.LANE, place)
-                + Math.min(lanes, share.applyAsInt(engine.rolloutLanes())) * stage.bytes(Owner.ROLLOUT_LANE, place);
+                + lanes * stage.bytes(Owner.LANE, place)
+                + rolloutLanes * stage.bytes(Owner.ROLLOUT_LANE, place);
     }
 }

@@ -46,6 +46,10 @@ public record MemoryPart(When when, Owner owner, String what, double bytes, Stri
         return new MemoryPart(when, owner, what, bytes, remark, device.isGpu(), base);
     }
 
+    MemoryPart during(When other) {
+        return new MemoryPart(other, owner, what, bytes, remark, onGpu, base);
+    }
+
     MemoryPart named(String other) {
         return new MemoryPart(when, owner, other, bytes, remark, onGpu, base);
     }

@@ -26,6 +26,7 @@ import org.waggle.executor.engine.Activations;
 import org.waggle.executor.engine.ComputeSettings;
 import org.waggle.executor.engine.GpuMemory;
 import org.waggle.executor.engine.KvCache;
+import org.waggle.executor.gradient.Pipeline;
 import org.waggle.executor.objective.UnpairedObjective;
 import org.waggle.executor.policy.ModelSpec;
 import org.waggle.executor.task.DerivedTask;
@@ -35,21 +36,26 @@ import org.waggle.executor.task.RowTask;
  * Estimates one trained model's memory use from its shape and its part of the recipe.
  *
  * @param reused what is kept of the rollouts' activations; empty on a GPU
+ * @param place the GPU of a gradient lane that the plan is for
  */
 public record MemoryPlan(
-        Recipe recipe, PlannedModel planned, Device device, ProcessGpus gpus, Optional<Extent> reused) {
+        Recipe recipe, PlannedModel planned, Device device, ProcessGpus gpus, Optional<Extent> reused, LaneGpu place) {
     static final String GRADIENTS = "accumulated gradients";
 
     static final String REDUCED_GRADIENT = "reduced gradient";
     private static final int STATE_BYTES = 3 * Float.BYTES;
     private static final int PREVIEW_SLOTS = 4;
 
+    /** The most shards that begin in one part of a divided gradient and end in another, and are therefore copied. */
+    private static final int SPANNING_SHARDS = 3;
+
     /**
      * Returns one line per memory part, followed by the totals, of which the last is that of the plan {@code onGpu}.
      */
     public List<String> lines(MemoryPlan onGpu) {
         List<MemoryPart> parts = parts();
-        List<String> lines = new ArrayList<>(List.of("memory"));
+        String which = "        on GPU %d of a lane's %d, which needs the most".formatted(place.index(), place.span());
+        List<String> lines = new ArrayList<>(List.of("memory" + (place.isDivided() ? which : "")));
         parts.forEach(part -> lines.add(part.line()));
         MemoryNeed.Stage.of(List.of(parts))
                 .filter(stage -> parts.stream().anyMatch(part -> part.when() == stage.work()))
@@ -74,13 +80,14 @@ public record MemoryPlan(
 
     List<MemoryPart> parts() {
         List<MemoryPart> microBatch = device.isGpu() ? gpuMicroBatch() : rules().cpuMicroBatch(this);
+        // On a divided model, other micro-batches keep their memory while one's images are encoded.
         double passBytes = microBatch.stream()
-                .filter(part -> part.owner() == Owner.LANE && part.onGpu() == device.isGpu())
+                .filter(part -> part.owner() == Owner.LANE && part.onGpu() == device.isGpu() && !place.isDivided())
                 .mapToDouble(MemoryPart::bytes)
                 .sum();
         return Stream.of(
                         device.holdsState() ? stateOnGpu() : state(),
-                        weights().trained(gpus.count()),
+                        trainedWeights(),
                         otherVersions(),
                         decodes() ? generation() : List.<MemoryPart>of(),
                         reuse().map(RolloutReuse::parts).orElse(List.of()),
@@ -89,6 +96,24 @@ public record MemoryPlan(
                         TowerFootprint.parts(planned.towers(), this, passBytes))
                 .flatMap(List::stream)
                 .filter(part -> part.bytes() > 0)
+                .toList();
+    }
+
+    /** Returns the most that this GPU holds at once for the model. */
+    double gpuGradientBytes() {
+        return new MemoryNeed(MemoryNeed.Stage.of(List.of(parts())).toList(), engine())
+                .ofGradients()
+                .gpuBytes(1);
+    }
+
+    private List<MemoryPart> trainedWeights() {
+        if (!place.isDivided()) {
+            return weights().trained(gpus.count());
+        }
+        Stream<MemoryPart> whole = weights().trained(gpus.lanes(engine())).stream()
+                .filter(part -> !part.onGpu() || decodes())
+                .map(part -> part.onGpu() ? part.during(When.GENERATION) : part);
+        return Stream.concat(whole, place.held(share().trained()).stream().filter(MemoryPart::onGpu))
                 .toList();
     }
 
@@ -139,11 +164,11 @@ public record MemoryPlan(
     private List<MemoryPart> otherVersions() {
         List<MemoryPart> parts = new ArrayList<>();
         if (hasReference()) {
-            parts.add(weights().otherVersion("reference model weights", ""));
+            parts.addAll(place.held(List.of(share().otherVersion("reference model weights", ""))));
         }
         planned.references().forEach(model -> parts.addAll(new ReferenceFootprint(model, this).parts()));
         if (recipe.evaluators().values().stream().anyMatch(Evaluator::usesInitialModel)) {
-            parts.add(weights().otherVersion("initial model weights", "; for evaluation"));
+            parts.addAll(place.held(List.of(share().otherVersion("initial model weights", "; for evaluation"))));
         }
         return parts;
     }
@@ -173,12 +198,15 @@ public record MemoryPlan(
     }
 
     private List<MemoryPart> gradient() {
-        double bytes = (double) sizes().trained() * Float.BYTES;
-        boolean lanesTakeTurns = !gpus.isLocal() && engine().lanesPerTask() > gpus.count();
+        double bytes = (double) share().base().sizes().trained() * Float.BYTES;
+        boolean lanesTakeTurns = !gpus.isLocal() && engine().lanesPerTask() > gpus.lanes(engine());
+        double shard = (double) sizes().trained() * Float.BYTES / engine().shards();
+        double copied = place.isDivided() ? Math.min(SPANNING_SHARDS, engine().shards()) * shard : 0;
         return List.of(
                 new MemoryPart(device.isGpu() ? When.GRADIENT : When.ALWAYS, Owner.LANE, GRADIENTS, bytes, "float32")
                         .on(device),
                 ofLane("sum of a task's earlier lanes", lanesTakeTurns ? bytes : 0, "float32"),
+                ofLane("shards that span GPUs", copied, "at most"),
                 ofLane("expanded base weights", rules().expanded(weights()), "at most"),
                 ofLane("dropout's masks", masks(), "at most"));
     }
@@ -205,15 +233,22 @@ public record MemoryPlan(
     }
 
     private List<MemoryPart> gpuMicroBatch() {
-        GpuMemory memory = sizes().gpu(precision());
+        GpuMemory whole = sizes().gpu(precision());
+        GpuMemory own = share().base().sizes().gpu(precision());
         long tokens = gpuMicroBatchTokens();
-        long offloaded = memory.offloaded(engine().offload(), tokens);
+        int batches = Pipeline.depth(place.span());
+        double offloaded = (double) batches * whole.offloaded(engine().offload(), tokens);
+        // A micro-batch holds what one part has sent, until the next has sent its own.
+        double sent = place.isDivided() ? 2.0 * batches * whole.hiddenStates(tokens) : 0;
         return List.of(
                 ofLane(
                         "micro-batch",
-                        (double) memory.training(activations(), tokens, engine().headChunkTokens()) - offloaded,
-                        "at most: activations and logits of %,d tokens".formatted(tokens)),
-                new MemoryPart(When.GRADIENT, Owner.LANE, "offloaded layer inputs", offloaded, "float32"));
+                        (double) own.training(activations(), tokens, engine().headChunkTokens())
+                                - own.offloaded(engine().offload(), tokens),
+                        "at most: activations and logits of %,d tokens%s"
+                                .formatted(tokens, batches == 1 ? "" : ", with %d under way".formatted(batches))),
+                new MemoryPart(When.GRADIENT, Owner.LANE, "offloaded layer inputs", offloaded, "float32"),
+                new MemoryPart(When.GRADIENT, Owner.LANE, "hidden states between GPUs", sent, "float32"));
     }
 
     /** Returns the tokens of the longest training item. Offline rows without a length limit may fill the context. */
@@ -228,7 +263,7 @@ public record MemoryPlan(
                 .orElse(0);
     }
 
-    private static int sequencesPerItem(PhaseRecipe phase) {
+    static int sequencesPerItem(PhaseRecipe phase) {
         Objective objective = phase.objective();
         return UnpairedObjective.in(objective)
                 .map(unpaired -> unpaired.sequencesPerItem(phase.problemsPerStep()))
@@ -260,6 +295,11 @@ public record MemoryPlan(
 
     WeightMemory weights() {
         return new WeightMemory(planned.base(), precision(), engine().offload(), device);
+    }
+
+    /** Returns the weights that this plan's GPU holds for gradients. */
+    WeightMemory share() {
+        return new WeightMemory(place.share(planned.base()), precision(), engine().offload(), device);
     }
 
     Activations activations() {

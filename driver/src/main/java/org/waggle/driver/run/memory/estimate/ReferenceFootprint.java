@@ -5,6 +5,9 @@ import java.util.List;
 import org.waggle.common.recipe.Offload;
 import org.waggle.common.recipe.PhaseRecipe;
 import org.waggle.executor.engine.Activations;
+import org.waggle.executor.engine.GpuMemory;
+import org.waggle.executor.gradient.Pipeline;
+import org.waggle.executor.inference.InferenceModel;
 
 /**
  * The memory of a reference that is a model of its own, such as a teacher.
@@ -16,29 +19,43 @@ record ReferenceFootprint(BaseModel base, MemoryPlan plan) {
 
     /**
      * Returns its weights, which stay loaded, and its forward pass over a micro-batch. Distillation also scores
-     * held-out completions with both models, in the lanes that sampled them.
+     * held-out completions with both models, in the lanes that sampled them unless the models are divided.
      */
     List<MemoryPart> parts() {
-        WeightMemory weights = new WeightMemory(base, plan.precision(), Offload.NONE, plan.device());
+        BaseModel own = plan.place().share(base);
+        WeightMemory weights = new WeightMemory(own, plan.precision(), Offload.NONE, plan.device());
         List<MemoryPart> parts = new ArrayList<>();
-        weights.forInference().forEach(part -> parts.add(part.named(NAME + part.what())));
-        double pass = pass(base) + weights.expanded();
-        parts.add(plan.ofLane(NAME + "forward pass", pass, "at most"));
-        if (plan.recipe().phases().stream().anyMatch(PhaseRecipe::distillsItsSamples)) {
+        plan.place().held(weights.forInference()).forEach(part -> parts.add(part.named(NAME + part.what())));
+        double pass = pass(own) + weights.expanded();
+        parts.add(plan.ofLane(NAME + "forward pass", plan.device().isGpu() ? besidePolicy(pass) : pass, "at most"));
+        if (plan.recipe().phases().stream().anyMatch(PhaseRecipe::distillsItsSamples)
+                && !plan.place().isDivided()) {
             parts.add(plan.ofRolloutLane(
                     NAME + "validation", pass + pass(plan.planned().base()), "at most"));
         }
         return parts;
     }
 
+    /**
+     * Returns what a pass adds on a GPU, where it never runs at the same time as the policy's. Only a teacher's final
+     * hidden states outlast it.
+     */
+    private double besidePolicy(double pass) {
+        long tokens = plan.gpuMicroBatchTokens();
+        GpuMemory policy = plan.share().base().sizes().gpu(plan.precision());
+        double states = (double) Pipeline.depth(plan.place().span())
+                * tokens
+                * base.spec().text().hidden()
+                * plan.precision().bytes();
+        return states
+                + Math.max(0, pass - policy.temporary(tokens, plan.engine().headChunkTokens()));
+    }
+
     private double pass(BaseModel model) {
         if (plan.device().isGpu()) {
-            return (double) model.sizes()
-                    .gpu(plan.precision())
-                    .training(
-                            Activations.RECOMPUTED,
-                            plan.gpuMicroBatchTokens(),
-                            plan.engine().headChunkTokens());
+            // A reference is opened for inference, with its own chunks of logits.
+            int chunk = Math.max(plan.engine().headChunkTokens(), InferenceModel.HEAD_CHUNK_TOKENS);
+            return (double) model.sizes().gpu(plan.precision()).scoring(plan.gpuMicroBatchTokens(), chunk);
         }
         return (double) model.spec()
                 .shape()

@@ -39,8 +39,8 @@ public record ReferencePlan(Recipe recipe, Storage storage) {
     private void validate(Recipe part, PhaseRecipe phase, ReferenceModel reference) {
         ModelSpec own = reference.read(storage).spec();
         Models.ofNodes(part, storage).forEach(policy -> {
-            MemoryPlan plan =
-                    new MemoryPlan(part, PlannedModel.of(part, policy), Device.CPU, ProcessGpus.ONE, Optional.empty());
+            MemoryPlan plan = new MemoryPlan(
+                    part, PlannedModel.of(part, policy), Device.CPU, ProcessGpus.ONE, Optional.empty(), LaneGpu.ONLY);
             reference.requireFits(own, policy.spec(), plan.longestTrained(phase, RowTask::plannedTokens));
         });
     }

@@ -40,17 +40,43 @@ public final class RunMemory {
      */
     record Loaded(List<PlannedModel> nodes, List<JudgeFootprint> judges, double otherBytes) {
         private Stream<MemoryNeed.Stage> stages(Recipe part, Device device, ProcessGpus gpus, Optional<Extent> reused) {
-            List<List<MemoryPart>> models = new ArrayList<>();
-            // A search calls its rewards while the policy's KV cache exists.
-            double nested = device.isGpu() && searchesWithRewards(part) ? JudgeFootprint.laneBytes(judges) : 0;
-            MemoryPart scoring = new MemoryPart(When.GENERATION, Owner.ROLLOUT_LANE, "scoring", nested, "").on(device);
-            nodes.forEach(node -> models.add(
-                    Stream.concat(new MemoryPlan(part, node, device, gpus, reused).parts().stream(), Stream.of(scoring))
-                            .toList()));
-            judges.forEach(judge -> models.add(judge.parts(device)));
-            models.add(List.of(new MemoryPart(When.ALWAYS, Owner.PROCESS, "other models", otherBytes, "").on(device)));
-            return MemoryNeed.Stage.of(models);
+            return places(part, device, gpus).flatMap(place -> {
+                List<List<MemoryPart>> models = new ArrayList<>();
+                // A search calls its rewards while the policy's KV cache exists.
+                double nested = device.isGpu() && searchesWithRewards(part) ? JudgeFootprint.laneBytes(judges) : 0;
+                MemoryPart scoring =
+                        new MemoryPart(When.GENERATION, Owner.ROLLOUT_LANE, "scoring", nested, "").on(device);
+                nodes.forEach(node -> models.add(Stream.concat(
+                                new MemoryPlan(part, node, device, gpus, reused, place).parts().stream(),
+                                Stream.of(scoring))
+                        .toList()));
+                judges.forEach(
+                        judge -> models.add(place.isDivided() ? besideParts(judge, part, place) : judge.parts(device)));
+                models.add(
+                        List.of(new MemoryPart(When.ALWAYS, Owner.PROCESS, "other models", otherBytes, "").on(device)));
+                // Generation is the same on every GPU.
+                return MemoryNeed.Stage.of(models).filter(stage -> stage.work() == When.GRADIENT || place.index() == 0);
+            });
         }
+
+        /**
+         * Returns a scoring model's memory in a run whose lanes span GPUs. It needs a whole copy for a search, and in
+         * tasks that run an LLM judge. That copy gives way to training, unless scoring runs at the same time.
+         */
+        private List<MemoryPart> besideParts(JudgeFootprint judge, Recipe part, LaneGpu place) {
+            List<MemoryPart> parts = new ArrayList<>(judge.generates() ? List.of() : judge.share(place));
+            if (searchesWithRewards(part) || judges.stream().anyMatch(JudgeFootprint::generates)) {
+                boolean stays = part.rollouts().staleness() > 0;
+                judge.parts(Device.GPU)
+                        .forEach(whole -> parts.add(
+                                stays ? whole.named("whole " + whole.what()) : whole.during(When.GENERATION)));
+            }
+            return parts;
+        }
+    }
+
+    private static Stream<LaneGpu> places(Recipe part, Device device, ProcessGpus gpus) {
+        return LaneGpu.all(device.isGpu() ? gpus.span(part.engine()) : 1);
     }
 
     private RunMemory(Recipe recipe, List<Loaded> parts, ProcessGpus gpus, Optional<Extent> reused) {
@@ -69,7 +95,12 @@ public final class RunMemory {
 
     /** Returns the estimate for all GPUs that a session's processes have, instead of one. */
     public RunMemory onGpusOf(SparkConf conf) {
-        return new RunMemory(recipe, parts, ProcessGpus.of(conf), reused);
+        return on(ProcessGpus.of(conf, engine().placement()));
+    }
+
+    /** Returns the estimate for processes with these GPUs. */
+    public RunMemory on(ProcessGpus others) {
+        return new RunMemory(recipe, parts, others, reused);
     }
 
     /** Returns the GPUs of one process that the estimate assumes. */
@@ -108,9 +139,13 @@ public final class RunMemory {
                 gpus);
     }
 
-    /** Returns the memory plan of one swarm node's model in one of the {@link Recipe#parts()}. */
+    /** Returns the memory plan of one swarm node's model in one of the {@link Recipe#parts()}, on its fullest GPU. */
     public MemoryPlan plan(int part, int node, Device device) {
-        return new MemoryPlan(recipe.parts().get(part), parts.get(part).nodes().get(node), device, gpus, reused);
+        Recipe own = recipe.parts().get(part);
+        return places(own, device, gpus)
+                .map(place -> new MemoryPlan(own, parts.get(part).nodes().get(node), device, gpus, reused, place))
+                .max(Comparator.comparingDouble(MemoryPlan::gpuGradientBytes))
+                .orElseThrow();
     }
 
     /** Returns the tokens of the longest training item of any model. */
@@ -154,8 +189,8 @@ public final class RunMemory {
     public boolean isValid() {
         return recipe.contradictions().isEmpty()
                 && trained()
-                        .allMatch(model -> OffloadSupport.findError(engine().offload(), model)
-                                .isEmpty());
+                        .allMatch(model ->
+                                MemorySupport.findError(engine(), model).isEmpty());
     }
 
     /** Returns the estimate with another value for a component of {@link Recipe}. */

@@ -5,6 +5,7 @@ import org.apache.spark.SparkConf;
 import org.apache.spark.SparkEnv;
 import org.apache.spark.TaskContext;
 import org.apache.spark.api.java.JavaSparkContext;
+import org.waggle.common.recipe.PlacementRecipe;
 import org.waggle.driver.run.memory.Hardware;
 import org.waggle.driver.run.memory.estimate.ProcessGpus;
 import org.waggle.driver.spark.ConfiguredCluster;
@@ -56,7 +57,7 @@ public record SharedGpu(long bytes, long allowedBytes, int tasks, int index) {
         int tasks = SparkSessions.isOneProcess(conf)
                 ? ConfiguredCluster.of(conf).cores() / conf.getInt("spark.task.cpus", 1)
                 : TaskGpus.tasksPerGpu(conf);
-        return Math.max(1, Math.min(tasks, ProcessGpus.of(conf).mostOnOne(partitions)));
+        return Math.max(1, Math.min(tasks, ProcessGpus.of(conf, PlacementRecipe.AUTO).mostOnOne(partitions)));
     }
 
     private static SharedGpu of(long bytes, SparkConf conf, int tasks, int index) {

@@ -39,6 +39,11 @@ public final class SparkModelHost implements ModelHost {
     }
 
     @Override
+    public List<Integer> gpus() {
+        return TaskGpus.ofLane();
+    }
+
+    @Override
     public GpuShare share(ModelSpec model, Precision precision) {
         if (gpu().isEmpty()) {
             return GpuShare.NONE;

@@ -63,7 +63,7 @@ public final class GpuStage {
             log.note(IdleGpus.explain(
                     context.spark().getConf(),
                     CudaDriver.gpus().size(),
-                    context.lanes().count()));
+                    context.lanes().count() * context.span()));
         }
     }
 

@@ -145,10 +145,10 @@ public final class EvaluationStage {
         EvaluationWorker worker = new EvaluationWorker(
                 given.evaluator(), context.code().inScript().evaluation(given.readChannels(), rollouts));
         List<Measured> problems = new ArrayList<>();
-        Transfers.collect(rollouts.mapPartitions(
-                        batches -> List.of(worker.measure(Batches.rows(batches, GroupCodec::decode)))
-                                .iterator()))
-                .forEach(problems::addAll);
+        JavaRDD<List<Measured>> measured =
+                rollouts.mapPartitions(batches -> List.of(worker.measure(Batches.rows(batches, GroupCodec::decode)))
+                        .iterator());
+        Transfers.collect(context.placement().withRewardModels(measured)).forEach(problems::addAll);
         problems.sort(Comparator.comparing(Measured::group));
         return problems;
     }

@@ -67,8 +67,8 @@ record InitialModels(Broadcast<List<Model>> models, String run, EngineRecipe eng
     private <R> R use(int node, Function<? super OpenPolicy, R> work) {
         return PolicyCache.shared()
                 .use(
-                        new PolicyKey(run, "initial", node, 0, true, TaskGpus.ofTask()),
-                        () -> models.value().get(node).open(ComputeSettings.of(engine, TaskGpus.ofTask())),
+                        new PolicyKey(run, "initial", node, 0, true, TaskGpus.ofLane()),
+                        () -> models.value().get(node).open(ComputeSettings.of(engine, TaskGpus.ofLane())),
                         work::apply);
     }
 }

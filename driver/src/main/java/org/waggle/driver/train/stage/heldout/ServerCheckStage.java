@@ -3,7 +3,6 @@ package org.waggle.driver.train.stage.heldout;
 import java.util.List;
 import java.util.Optional;
 import org.waggle.common.recipe.Quantization;
-import org.waggle.driver.spark.TaskGpus;
 import org.waggle.driver.spark.Transfers;
 import org.waggle.driver.spark.state.NodeModels;
 import org.waggle.driver.spark.state.Policies;
@@ -33,9 +32,9 @@ record ServerCheckStage(RunContext context) {
 
     private Optional<QuantizationProbe> probe(Policies policies, int[] prompt) {
         PolicyGather gather = PolicyGather.of(context, policies);
-        return Transfers.collect(context.spark()
+        return Transfers.collect(context.inLanes(context.spark()
                         .parallelize(List.of(0), 1)
-                        .flatMap(task -> probeHere(gather, prompt).stream().iterator()))
+                        .flatMap(task -> probeHere(gather, prompt).stream().iterator())))
                 .stream()
                 .findFirst();
     }
@@ -47,7 +46,7 @@ record ServerCheckStage(RunContext context) {
      */
     private static Optional<QuantizationProbe> probeHere(PolicyGather gather, int[] prompt) {
         NodeModels nodes = gather.nodes().value();
-        ComputeSettings settings = ComputeSettings.of(gather.engine(), TaskGpus.ofTask());
+        ComputeSettings settings = gather.settings();
         return QuantizationProbe.ofOriginal(nodes.specs().get(0), nodes.bases().get(0), settings, prompt)
                 .map(original -> new QuantizationProbe(
                         gather.useBase(0, base -> VersionProbe.of(base.policy(), prompt)), original));

@@ -82,7 +82,7 @@ public final class ValidationStage {
      */
     public List<SortedMap<String, Measurement>> run(Guarded<Objective> objective, Items items, long examples) {
         GatherRdd.Lanes lanes = context.lanes();
-        List<BatchMeans> parts = Transfers.collect(GatherRdd.of(
+        List<BatchMeans> parts = Transfers.collect(context.inLanes(GatherRdd.of(
                 Transfers.indices(context.spark(), lanes.count()),
                 0,
                 policies.withReferenceWeights(),
@@ -93,7 +93,7 @@ public final class ValidationStage {
                         examples,
                         context.recipe().validation(),
                         PolicyGather.of(context, policies),
-                        reference)));
+                        reference))));
         return context.each(node -> {
             BatchMeans all = new BatchMeans();
             parts.subList(node * lanes.perNode(), (node + 1) * lanes.perNode()).forEach(all::add);

@@ -28,6 +28,7 @@ class BatchInvarianceStageTest {
                 1,
                 1,
                 1,
+                1,
                 GradientTransport.FLOAT32,
                 4,
                 0,

@@ -22,6 +22,7 @@ class CpuStageTest {
                 1,
                 1,
                 1,
+                1,
                 GradientTransport.FLOAT32,
                 4,
                 0,
