@@ -11,13 +11,13 @@ import org.waggle.common.spi.TokenArrays;
  * The loss of PPO and GRPO, with the importance ratio ρ = exp(logp - old logp) of each token:
  *
  * <pre>
- * loss = -min(ρ A, clip(ρ, 1 - clip-low, 1 + clip-high) A) + kl-coefficient × k3
+ * loss = -min(ρ A, clip(ρ, 1 - clip-low, 1 + clip-high) A) + kl-coefficient × KL
  * </pre>
  *
  * <p>Papers: PPO (arXiv:1707.06347, equation 7); GRPO (arXiv:2402.03300, equations 3 and 4, the sequence mean and k3);
  * two clip bounds and the token mean are DAPO's (arXiv:2503.14476), the fixed length is Dr. GRPO's (arXiv:2503.20783).
  * Reports the fractions of tokens clipped at the lower bound ({@code A < 0}) and the upper bound ({@code A > 0}), and
- * the means of ρ, entropy and k3.
+ * the means of ρ, entropy and KL, which is a {@link KlEstimator}'s estimate.
  */
 @Doc("The clipped surrogate loss of PPO and GRPO, with an optional KL penalty.")
 public record ClippedRatio(
@@ -38,11 +38,19 @@ public record ClippedRatio(
         double klCoefficient,
 
         @Later @Default("false") @Doc(KlPenalty.BIAS_CORRECTION)
-        boolean klBiasCorrection)
+        boolean klBiasCorrection,
+
+        KlEstimator klEstimator)
         implements TokenObjective, AdvantageWeighted, KlPenalized {
     public ClippedRatio {
         new ClipBounds(clipLow, clipHigh);
-        new KlPenalty(klCoefficient, klBiasCorrection);
+        new KlPenalty(klCoefficient, klBiasCorrection, klEstimator);
+    }
+
+    /** Creates the loss with the KL estimator k3. */
+    public ClippedRatio(
+            Aggregation aggregation, double clipLow, double clipHigh, double klCoefficient, boolean klBiasCorrection) {
+        this(aggregation, clipLow, clipHigh, klCoefficient, klBiasCorrection, KlEstimator.K3);
     }
 
     @Override

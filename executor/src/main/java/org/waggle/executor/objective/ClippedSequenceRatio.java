@@ -12,7 +12,7 @@ import org.waggle.executor.objective.TokenObjective.TokenLoss;
  *
  * <pre>
  * s    = exp(Σ_t (logp - old logp) / T)
- * loss = -min(s A, clip(s, 1 - clip-low, 1 + clip-high) A) + kl-coefficient × k3    for each token
+ * loss = -min(s A, clip(s, 1 - clip-low, 1 + clip-high) A) + kl-coefficient × KL    for each token
  * </pre>
  *
  * <p>Paper: GSPO (arXiv:2507.18071, equations 5 and 7), whose bounds are two orders of magnitude tighter than
@@ -40,11 +40,24 @@ public record ClippedSequenceRatio(
         @Later
         @Default("true")
         @Doc("Whether the ratio is the geometric mean of the tokens' ratios (GSPO) rather than their product (RLOO).")
-        boolean lengthNormalized)
+        boolean lengthNormalized,
+
+        KlEstimator klEstimator)
         implements SequenceObjective, AdvantageWeighted, KlPenalized {
     public ClippedSequenceRatio {
         new ClipBounds(clipLow, clipHigh);
-        new KlPenalty(klCoefficient, klBiasCorrection);
+        new KlPenalty(klCoefficient, klBiasCorrection, klEstimator);
+    }
+
+    /** Creates the loss with the KL estimator k3. */
+    public ClippedSequenceRatio(
+            Aggregation aggregation,
+            double clipLow,
+            double clipHigh,
+            double klCoefficient,
+            boolean klBiasCorrection,
+            boolean lengthNormalized) {
+        this(aggregation, clipLow, clipHigh, klCoefficient, klBiasCorrection, lengthNormalized, KlEstimator.K3);
     }
 
     @Override

@@ -11,7 +11,7 @@ import org.waggle.common.spi.TokenArrays;
  * keep their gradient:
  *
  * <pre>
- * loss = -min(ρ, ratio-cap) A logp + kl-coefficient × k3,    first term's derivative: -min(ρ, ratio-cap) A
+ * loss = -min(ρ, ratio-cap) A logp + kl-coefficient × KL,    first term's derivative: -min(ρ, ratio-cap) A
  * </pre>
  *
  * <p>Paper: CISPO in MiniMax-M1 (arXiv:2506.13585, section 3.1), which also uses only an upper bound, and the token
@@ -29,11 +29,18 @@ public record ClippedWeight(
         double klCoefficient,
 
         @Later @Default("false") @Doc(KlPenalty.BIAS_CORRECTION)
-        boolean klBiasCorrection)
+        boolean klBiasCorrection,
+
+        KlEstimator klEstimator)
         implements TokenObjective, AdvantageWeighted, KlPenalized {
     public ClippedWeight {
         Check.positive("ratio-cap", ratioCap);
-        new KlPenalty(klCoefficient, klBiasCorrection);
+        new KlPenalty(klCoefficient, klBiasCorrection, klEstimator);
+    }
+
+    /** Creates the loss with the KL estimator k3. */
+    public ClippedWeight(Aggregation aggregation, double ratioCap, double klCoefficient, boolean klBiasCorrection) {
+        this(aggregation, ratioCap, klCoefficient, klBiasCorrection, KlEstimator.K3);
     }
 
     @Override

@@ -5,14 +5,14 @@ import org.waggle.common.spi.TokenArrays;
 import org.waggle.executor.objective.TokenObjective.TokenLoss;
 
 /**
- * A penalty on the distance from the reference policy, coefficient × k3, with k3 the estimator of the KL divergence
- * that is never negative: exp(ref logp - logp) - (ref logp - logp) - 1 (GRPO, arXiv:2402.03300, equation 4).
+ * A penalty on the distance from the reference policy: coefficient × an estimate of the KL divergence.
  *
  * @param coefficient beta; 0 for no penalty
  * @param corrected whether k3 is multiplied by the importance ratio ρ. The slope is then ρ (logp - ref logp), which
  *     differs from that of k3 even where ρ = 1
+ * @param estimator k3 if {@code corrected}
  */
-record KlPenalty(double coefficient, boolean corrected) {
+record KlPenalty(double coefficient, boolean corrected, KlEstimator estimator) {
     static final String BIAS_CORRECTION = "Whether to multiply the KL penalty by the token's importance ratio, as TRL's"
             + " use_bias_correction_kl does. This changes the gradient even on-policy.";
 
@@ -24,6 +24,11 @@ record KlPenalty(double coefficient, boolean corrected) {
                 "kl-coefficient",
                 coefficient,
                 "must be >= 0; 0 needs no reference");
+        Check.that(
+                !corrected || estimator == KlEstimator.K3,
+                "kl-bias-correction",
+                corrected,
+                "must be false with kl-estimator k2, whose gradient it would bias");
     }
 
     boolean isUsed() {
@@ -35,14 +40,13 @@ record KlPenalty(double coefficient, boolean corrected) {
             return NOTHING;
         }
         double gap = gapToReference(sequence, token);
-        double slope = corrected ? -ImportanceRatio.of(sequence, token) * gap : -Math.expm1(gap);
+        double slope = corrected ? -ImportanceRatio.of(sequence, token) * gap : estimator.slope(gap);
         return new TokenLoss(coefficient * divergence(sequence, token), coefficient * slope);
     }
 
     /** Returns a token's estimate of the KL divergence. */
     double divergence(TokenArrays sequence, int token) {
-        double gap = gapToReference(sequence, token);
-        return (Math.expm1(gap) - gap) * (corrected ? ImportanceRatio.of(sequence, token) : 1);
+        return estimator.value(gapToReference(sequence, token)) * (corrected ? ImportanceRatio.of(sequence, token) : 1);
     }
 
     private static double gapToReference(TokenArrays sequence, int token) {

@@ -10,7 +10,7 @@ import org.waggle.common.spi.TokenArrays;
  * A sigmoid of the importance ratio in place of hard bounds, with a temperature τ for each sign of the advantage:
  *
  * <pre>
- * loss = -(4 / τ) sigmoid(τ (ρ - 1)) A + kl-coefficient × k3
+ * loss = -(4 / τ) sigmoid(τ (ρ - 1)) A + kl-coefficient × KL
  * </pre>
  *
  * <p>The gradient equals the policy gradient at ρ = 1 and decays smoothly on both sides, faster for a larger τ. Paper:
@@ -33,12 +33,24 @@ public record SoftClippedRatio(
         double klCoefficient,
 
         @Later @Default("false") @Doc(KlPenalty.BIAS_CORRECTION)
-        boolean klBiasCorrection)
+        boolean klBiasCorrection,
+
+        KlEstimator klEstimator)
         implements TokenObjective, AdvantageWeighted, KlPenalized {
     public SoftClippedRatio {
         Check.positive("positive-temperature", positiveTemperature);
         Check.positive("negative-temperature", negativeTemperature);
-        new KlPenalty(klCoefficient, klBiasCorrection);
+        new KlPenalty(klCoefficient, klBiasCorrection, klEstimator);
+    }
+
+    /** Creates the loss with the KL estimator k3. */
+    public SoftClippedRatio(
+            Aggregation aggregation,
+            double positiveTemperature,
+            double negativeTemperature,
+            double klCoefficient,
+            boolean klBiasCorrection) {
+        this(aggregation, positiveTemperature, negativeTemperature, klCoefficient, klBiasCorrection, KlEstimator.K3);
     }
 
     @Override

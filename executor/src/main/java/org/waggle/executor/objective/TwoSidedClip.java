@@ -11,7 +11,7 @@ import org.waggle.common.spi.TokenArrays;
  * can't dominate an update:
  *
  * <pre>
- * loss = -min(min(ρ, ratio-cap) A, clip(ρ, 1 - clip-low, 1 + clip-high) A) + kl-coefficient × k3
+ * loss = -min(min(ρ, ratio-cap) A, clip(ρ, 1 - clip-low, 1 + clip-high) A) + kl-coefficient × KL
  * </pre>
  *
  * <p>Paper: INTELLECT-2 (arXiv:2505.07291, section 3.4). The reported clip fractions use the capped ratios.
@@ -34,7 +34,9 @@ public record TwoSidedClip(
         double klCoefficient,
 
         @Later @Default("false") @Doc(KlPenalty.BIAS_CORRECTION)
-        boolean klBiasCorrection)
+        boolean klBiasCorrection,
+
+        KlEstimator klEstimator)
         implements TokenObjective, AdvantageWeighted, KlPenalized {
     public TwoSidedClip {
         new ClipBounds(clipLow, clipHigh);
@@ -43,7 +45,18 @@ public record TwoSidedClip(
                 "ratio-cap",
                 ratioCap,
                 "must be > 1, the importance ratio of an unchanged policy");
-        new KlPenalty(klCoefficient, klBiasCorrection);
+        new KlPenalty(klCoefficient, klBiasCorrection, klEstimator);
+    }
+
+    /** Creates the loss with the KL estimator k3. */
+    public TwoSidedClip(
+            Aggregation aggregation,
+            double clipLow,
+            double clipHigh,
+            double ratioCap,
+            double klCoefficient,
+            boolean klBiasCorrection) {
+        this(aggregation, clipLow, clipHigh, ratioCap, klCoefficient, klBiasCorrection, KlEstimator.K3);
     }
 
     @Override
