@@ -322,7 +322,7 @@ class RlPhase(Method):
     split_groups = param("split_groups", "Draws mini-batches from single completions instead of whole groups, so that an update can be smaller than a group. Advantages still come from whole groups.")
     objective = param("objective", "Loss function.")
     reference = param("reference", "Reference model for the KL penalty or a pairwise loss.")
-    correction = param("correction", "Importance sampling correction for the mismatch between sampler and trainer probabilities.")
+    correction = param("correction", "Importance sampling correction for the mismatch between sampler and trainer probabilities. With several updates per step, it takes one more forward pass.")
     optimizer = param("optimizer", "Optimizer and learning rate settings.")
     early_stopping = param("early_stopping", "Ends the phase when a metric stops improving.")
     task = param("task", "Training data of this phase. Evaluators use the recipe's top-level task.")
@@ -491,7 +491,8 @@ class RlPhase(Method):
                 smaller than a group. Advantages still come from whole groups.
             objective: Loss function.
             reference: Reference model for the KL penalty or a pairwise loss.
-            correction: Importance sampling correction for the mismatch between sampler and trainer probabilities.
+            correction: Importance sampling correction for the mismatch between sampler and trainer probabilities. With
+                several updates per step, it takes one more forward pass.
             optimizer: Optimizer and learning rate settings.
             early_stopping: Ends the phase when a metric stops improving.
             task: Training data of this phase. Evaluators use the recipe's top-level task.

@@ -83,6 +83,15 @@ class DiffusionIT {
     }
 
     @Test
+    void checkRefusesACorrectionWithSeveralUpdates() throws IOException {
+        String phase = "type: flow-grpo, name: rl, epochs: 2, correction: {type: truncated, threshold: 2}";
+        Waggle.Outcome outcome = Waggle.run("check", recipe("digits", "brightness", phase));
+
+        assertThat(outcome.code()).isEqualTo(2);
+        assertThat(outcome.err()).hasLineCount(1).contains("phases.rl.correction", "image/png");
+    }
+
+    @Test
     void anImageFolderTrainsUnlessOneOfItsFilesIsCorrupt() throws IOException {
         Path image = Files.createDirectories(folder.resolve("images/7")).resolve("Seven.JPG");
         ImageIO.write(new BufferedImage(30, 20, BufferedImage.TYPE_INT_RGB), "jpeg", image.toFile());

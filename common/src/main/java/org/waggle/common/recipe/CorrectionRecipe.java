@@ -16,6 +16,9 @@ import org.waggle.common.spi.Component;
  * <p><em>Truncated importance sampling</em> multiplies the token's advantage by min(ρ, C). <em>Masked importance
  * sampling</em> multiplies it by ρ if ρ ≤ C, and otherwise by 0. Both follow TRL and Yao et al., "Your Efficient RL
  * Framework Secretly Brings You Off-Policy RL Training", 2025. As in TRL, the KL penalty is not weighted.
+ *
+ * <p>The trainer's logp is that of the weights with which the step began. With several updates per step, it is also the
+ * old logp of the objective's ratios, so ρ is the same in all of them, as in verl and OpenRLHF.
  */
 public sealed interface CorrectionRecipe extends Component {
     /** Returns the multiplier for the advantage of a token with this importance ratio. */

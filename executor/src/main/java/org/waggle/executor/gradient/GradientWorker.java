@@ -43,7 +43,7 @@ import org.waggle.executor.policy.OpenPolicy;
  * @param temperature divides the logits, as it did when the completions were sampled; above 0
  * @param microBatchTokens maximum tokens per forward pass
  * @param ratios source of the old log-probabilities in importance ratios
- * @param gap measures and corrects the sampler mismatch; null if nothing was sampled, or the policy has changed
+ * @param gap measures and corrects the sampler mismatch; null if nothing was sampled, or this update cannot measure it
  */
 public record GradientWorker(
         Guarded<Objective> objective,
@@ -57,7 +57,10 @@ public record GradientWorker(
 
     /** Where old log-probabilities come from. */
     public enum Ratios {
-        /** The sampler's recorded log-probabilities, used when a rollout gets several updates. */
+        /**
+         * Recorded log-probabilities, used when a rollout gets several updates: the sampler's, or the trainer's with a
+         * correction.
+         */
         RECORDED,
         /** The trainer's own log-probabilities: the rollout gets one update, so every ratio is exactly 1. */
         ON_POLICY,

@@ -87,7 +87,8 @@ final class MicroBatch {
     }
 
     /**
-     * Returns the old log-probabilities for importance ratios, [N].
+     * Returns the old log-probabilities for importance ratios, [N]: the trainer's where they were noted, else the
+     * sampler's.
      *
      * @param logp the current policy's log-probabilities, [N]; used where a sequence has NaN
      */
@@ -95,7 +96,7 @@ final class MicroBatch {
         float[] flat = logp.clone();
         int at = 0;
         for (TrainingSequence sequence : sequences) {
-            float[] old = sequence.oldLogp();
+            float[] old = TrainerScores.oldLogp(sequence.attachments()).orElse(sequence.oldLogp());
             for (int token = 0; token < old.length; token++) {
                 flat[at + token] = Float.isNaN(old[token]) ? logp[at + token] : old[token];
             }

@@ -14,6 +14,7 @@ import org.waggle.executor.policy.OpenPolicy;
 
 /**
  * Computes each token's log-probability under the sampling policy minus its log-probability under the reference policy.
+ * Where the trainer's old log-probabilities were noted, they replace the sampler's, as in the objective's ratios.
  *
  * @param microBatchTokens maximum tokens per forward pass
  */
@@ -30,11 +31,11 @@ public record ReferenceLogRatios(int microBatchTokens) implements Serializable {
                 new TrainerScores(microBatchTokens).score(reference, SampledSequences.of(groups), temperature);
         return SampledSequences.noted(groups, (index, completion) -> {
             TokenTrace trace = completion.trace();
+            float[] logp = TrainerScores.oldLogp(completion.attachments()).orElse(trace.logpPolicy());
             float[] ratios = new float[trace.length()];
             for (int token = 0; token < ratios.length; token++) {
-                ratios[token] = trace.trained()[token]
-                        ? trace.logpPolicy()[token] - scores[index].logp()[token]
-                        : 0;
+                ratios[token] =
+                        trace.trained()[token] ? logp[token] - scores[index].logp()[token] : 0;
             }
             return completion.attaching(Completion.REFERENCE_LOG_RATIOS, Attachment.of(ratios));
         });

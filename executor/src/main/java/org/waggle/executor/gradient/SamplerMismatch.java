@@ -8,16 +8,41 @@ import org.waggle.common.recipe.CorrectionRecipe;
 /**
  * Measures the gap between the trainer's and the sampler's log-probabilities of sampled tokens before a step's first
  * update, and applies the recipe's importance sampling correction.
+ *
+ * @param trainer where the trainer's log-probabilities come from
  */
-public record SamplerMismatch(CorrectionRecipe correction) implements Serializable {
+public record SamplerMismatch(CorrectionRecipe correction, Trainer trainer) implements Serializable {
+    /** A source of the log-probabilities under the weights with which the step began. */
+    public enum Trainer {
+        /** The update's own forward pass, so only a step's first update can use it. */
+        CURRENT,
+        /** {@link TrainerScores.Note#OLD_LOGP}, which holds for every update. */
+        NOTED
+    }
+
+    /** Creates the mismatch of a step's first update. */
+    public SamplerMismatch(CorrectionRecipe correction) {
+        this(correction, Trainer.CURRENT);
+    }
+
     /**
      * Returns a sequence's advantages multiplied by the correction weights.
      *
-     * @param logp the trainer's log-probabilities, [tokens]
+     * @param logp the current policy's log-probabilities, [tokens]
      * @param report receives {@code sampling/logp_difference/mean} and {@code max} over the trained tokens, and the
      *     fraction of them whose weight differs from the raw importance ratio
      */
     float[] corrected(TrainingSequence sequence, float[] logp, WeightedSums report) {
+        if (trainer == Trainer.CURRENT) {
+            return weighted(sequence, logp, report);
+        }
+        // A completion from another node has no note, and the exchange has a correction of its own for it.
+        return TrainerScores.oldLogp(sequence.attachments())
+                .map(old -> weighted(sequence, old, report))
+                .orElse(sequence.advantage());
+    }
+
+    private float[] weighted(TrainingSequence sequence, float[] logp, WeightedSums report) {
         float[] advantage = sequence.advantage().clone();
         double sum = 0;
         int changed = 0;

@@ -17,16 +17,26 @@ import org.waggle.common.spi.TokenArrays;
 @Doc("Another objective, whose inputs tests read.")
 public record RecordingObjective(
         @Doc("The other objective.") Objective objective) implements Objective {
-    private static final Queue<TrainingSequence> RECORDED = new ConcurrentLinkedQueue<>();
+    private static final Queue<Input> RECORDED = new ConcurrentLinkedQueue<>();
+
+    /** A sequence as it was stored, and the arrays that the objective got for it. */
+    public record Input(TrainingSequence sequence, TokenArrays arrays) {}
 
     /** Returns the sequences recorded since the last call. */
     public static List<TrainingSequence> drain() {
+        return drainInputs().stream().map(Input::sequence).toList();
+    }
+
+    /** Like {@link #drain}, with the objective's arrays. */
+    public static List<Input> drainInputs() {
         return Stream.generate(RECORDED::poll).takeWhile(Objects::nonNull).toList();
     }
 
     @Override
     public ItemLoss loss(TrainingItem item, List<TokenArrays> sequences, BatchTotals totals) {
-        RECORDED.addAll(item.sequences());
+        for (int i = 0; i < item.sequences().size(); i++) {
+            RECORDED.add(new Input(item.sequences().get(i), sequences.get(i)));
+        }
         return objective.loss(item, sequences, totals);
     }
 

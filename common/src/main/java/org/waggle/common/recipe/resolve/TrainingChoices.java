@@ -101,7 +101,7 @@ record TrainingChoices(AutoValues recipe, Undecided key) {
 
     /**
      * Returns whether the phase trains on stale rollouts with one update per step, and so needs importance sampling
-     * correction. With several updates, the objective's own importance ratios cover the staleness.
+     * correction. With several updates and no correction, the objective's own importance ratios cover the staleness.
      */
     boolean isStaleWithOneUpdate() {
         return recipe.at(phase() + ".completions").filter("drawn"::equals).isPresent()

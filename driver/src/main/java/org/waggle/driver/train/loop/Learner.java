@@ -7,6 +7,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.function.BiFunction;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 import org.waggle.common.data.Seed;
 import org.waggle.common.data.WeightedSums;
 import org.waggle.common.failure.FailureKind;
@@ -23,6 +24,7 @@ import org.waggle.driver.train.phase.AdapterDropout;
 import org.waggle.driver.train.phase.TextPhase;
 import org.waggle.driver.train.plan.Experience;
 import org.waggle.driver.train.plan.Step;
+import org.waggle.driver.train.rollout.RolloutPhase;
 import org.waggle.driver.train.stage.GradientStage;
 import org.waggle.driver.train.stage.GradientStage.Gradient;
 import org.waggle.driver.train.stage.GradientStage.NodeWork;
@@ -150,10 +152,7 @@ public final class Learner {
         boolean isOnPolicy = experience.fresh() && experience.plan().updates() == 1;
         Ratios sampled = isOnPolicy ? Ratios.ON_POLICY : Ratios.RECORDED;
         Ratios ratios = step.phase() instanceof TextPhase ? Ratios.SUPERVISED : sampled;
-        // At the first update, any gap comes from the sampler's arithmetic or from its staleness.
-        boolean measuresGap =
-                update == 0 && experience.fresh() && !experience.batch().isEmpty();
-        SamplerMismatch gap = measuresGap ? new SamplerMismatch(step.phase().correction()) : null;
+        SamplerMismatch gap = experience.fresh() && !experience.batch().isEmpty() ? gap(step.phase(), update) : null;
         return experience.plan().totals(update).stream()
                 .map(totals -> new GradientWorker(
                         context.guarded("objective", objective, step.phase()),
@@ -163,6 +162,14 @@ public final class Learner {
                         ratios,
                         gap))
                 .toList();
+    }
+
+    private static @Nullable SamplerMismatch gap(PhaseRecipe phase, int update) {
+        if (phase instanceof RolloutPhase rl && rl.notesOldLogp()) {
+            return new SamplerMismatch(phase.correction(), SamplerMismatch.Trainer.NOTED);
+        }
+        // At the first update, any gap comes from the sampler's arithmetic or from its staleness.
+        return update == 0 ? new SamplerMismatch(phase.correction()) : null;
     }
 
     /** Returns each node's global gradient norm. Throws on a non-finite gradient, naming the parameter. */

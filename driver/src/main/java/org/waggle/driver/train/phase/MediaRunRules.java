@@ -53,6 +53,10 @@ record MediaRunRules(MediaShape shape) implements RunRules {
         if (phase instanceof Reinforcement rl && rl.allocator().usesGradientNorms(0)) {
             keys.add(key + ".allocator");
         }
+        if (phase instanceof Reinforcement rl && rl.notesOldLogp()) {
+            // The trainer's pass before the updates reads tokens, and not a denoising path.
+            keys.add(key + ".correction");
+        }
         return keys;
     }
 

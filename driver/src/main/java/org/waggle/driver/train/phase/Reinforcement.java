@@ -111,7 +111,8 @@ public record Reinforcement(
         ReferenceRecipe reference,
 
         @Auto(Choice.CORRECTION)
-        @Doc("Importance sampling correction for the mismatch between sampler and trainer probabilities.")
+        @Doc("Importance sampling correction for the mismatch between sampler and trainer probabilities."
+                + " With several updates per step, it takes one more forward pass.")
         CorrectionRecipe correction,
 
         @Default("{}") OptimizerRecipe optimizer,
@@ -353,12 +354,11 @@ public record Reinforcement(
             found.add(invalid("selector", "it does not select pairs (must select pairs for a pairwise objective)"));
         }
         found.addAll(contradictionsOfRewards(recipe));
-        if ((updatesPerStep() > 1 || replays()) && !(correction instanceof CorrectionRecipe.None)) {
+        if (replays() && !(correction instanceof CorrectionRecipe.None)) {
             found.add(invalid(
                     "correction",
-                    "%s (must be none with %s: their importance ratios already use the sampler's probabilities)",
-                    correction.getClass().getSimpleName().toLowerCase(Locale.ROOT),
-                    replays() ? "recorded completions" : updatesPerStep() + " updates per step"));
+                    "%s (must be none with recorded completions: their importance ratios already use the sampler's probabilities)",
+                    correction.getClass().getSimpleName().toLowerCase(Locale.ROOT)));
         }
         int groupSize = allocator.sizeOfEveryGroup().orElse(Integer.MAX_VALUE);
         if (groupSize < advantage.smallestGroup()) {

@@ -1,5 +1,6 @@
 package org.waggle.driver.train.rollout;
 
+import org.waggle.common.recipe.CorrectionRecipe;
 import org.waggle.common.recipe.FailedReward;
 import org.waggle.common.recipe.PhaseRecipe;
 import org.waggle.common.spi.AdvantageEstimator;
@@ -39,4 +40,12 @@ public interface RolloutPhase extends PhaseRecipe {
 
     /** Returns whether a group's completions may fall into different mini-batches. */
     boolean splitGroups();
+
+    /**
+     * Returns whether the trainer computes its own old log-probabilities before a step's first update. A correction
+     * needs them in the later updates, whose weights have changed.
+     */
+    default boolean notesOldLogp() {
+        return trains() && updatesPerStep() > 1 && !(correction() instanceof CorrectionRecipe.None);
+    }
 }

@@ -1,8 +1,10 @@
 package org.waggle.driver.train.rollout;
 
 import java.util.ArrayList;
+import java.util.EnumSet;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.function.Supplier;
 import org.apache.spark.api.java.JavaRDD;
 import org.waggle.common.arrow.ArrowBatch;
@@ -82,8 +84,9 @@ final class RolloutRounds {
     RolloutStage.Notes notes(int round) {
         int tokens = context.engine().microBatchTokens();
         List<RolloutStage.Notes> notes = new ArrayList<>();
-        if (needsTrainerScores()) {
-            notes.add(new TrainerScores(tokens)::noted);
+        Set<TrainerScores.Note> scores = trainerScores();
+        if (!scores.isEmpty()) {
+            notes.add((policy, groups) -> new TrainerScores(tokens).noted(policy, groups, scores));
         }
         if (phase.allocator().usesGradientNorms(round)) {
             notes.add(new GradientNorms(tokens)::noted);
@@ -95,6 +98,18 @@ final class RolloutRounds {
         return notes.stream()
                 .reduce((first, next) -> (policy, groups) -> next.of(policy, first.of(policy, groups)))
                 .orElse(RolloutStage.NO_NOTES);
+    }
+
+    /** Returns what the phase needs of a forward pass of the trainer. */
+    private Set<TrainerScores.Note> trainerScores() {
+        Set<TrainerScores.Note> notes = EnumSet.noneOf(TrainerScores.Note.class);
+        if (needsTrainerScores()) {
+            notes.add(TrainerScores.Note.TRACE);
+        }
+        if (phase.notesOldLogp()) {
+            notes.add(TrainerScores.Note.OLD_LOGP);
+        }
+        return notes;
     }
 
     /**

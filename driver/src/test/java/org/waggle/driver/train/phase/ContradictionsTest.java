@@ -248,10 +248,14 @@ class ContradictionsTest {
     }
 
     @Test
-    void aCorrectionWantsOneUpdateAStep() {
-        PhaseRecipe phase = rl(new All(), new ClippedRatio(Aggregation.TOKEN_MEAN, 0.2, 0.2, 0, false), 2);
-        assertThat(problems(phase, new Addition(0, 9, 9, "{a}+{b}=", 10, 0), "exact"))
-                .containsExactly("Invalid phases.rl.correction: truncated (must be none with 2 updates per step: their"
+    void aCorrectionWorksWithSeveralUpdatesButNotWithRecordedCompletions() {
+        Reinforcement phase =
+                (Reinforcement) rl(new All(), new ClippedRatio(Aggregation.TOKEN_MEAN, 0.2, 0.2, 0, false), 2);
+        Task task = new Addition(0, 9, 9, "{a}+{b}=", 10, 0);
+
+        assertThat(problems(phase, task, "exact")).isEmpty();
+        assertThat(problems(Records.with(phase, "completions", Reinforcement.Completions.RECORDED), task, "exact"))
+                .contains("Invalid phases.rl.correction: truncated (must be none with recorded completions: their"
                         + " importance ratios already use the sampler's probabilities)");
     }
 
