@@ -81,14 +81,25 @@ public record ModelCache(Path root, OptionalLong fixedBytes) {
         return root.resolve("." + entry.getFileName() + ".downloaded");
     }
 
-    /** Downloads into an entry, unless it is complete or another download completes it first. */
+    /** Downloads a part of an entry, unless it is complete or another download completes it first. */
+    public void begin(Path entry, Runnable download) {
+        unlessComplete(entry, download::run);
+    }
+
+    /** As {@link #begin}, for the last part. */
     public void complete(Path entry, Runnable download) {
+        unlessComplete(entry, () -> {
+            download.run();
+            Files.writeString(receipt(entry), "");
+            Files.createFile(entry.resolve(COMPLETE));
+        });
+    }
+
+    private void unlessComplete(Path entry, Change change) {
         try {
             write(entry, () -> {
                 if (!isComplete(entry)) {
-                    download.run();
-                    Files.writeString(receipt(entry), "");
-                    Files.createFile(entry.resolve(COMPLETE));
+                    change.make();
                 }
             });
         } catch (IOException e) {

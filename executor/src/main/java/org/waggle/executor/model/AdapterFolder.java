@@ -64,6 +64,18 @@ record AdapterFolder(Storage storage, Path folder, String baseRevision) {
     Model model(String name, PromptRecipe prompts) {
         AdapterConfig adapter = config();
         ModelSource place = base(adapter);
+        if (DeferredWeights.areHeldBack(place.path())) {
+            try {
+                return model(name, prompts, adapter, place);
+            } catch (RunException e) {
+                // Only the base's weights tell whether tensors such as saved embeddings are valid.
+                DeferredWeights.downloadNow(place.path());
+            }
+        }
+        return model(name, prompts, adapter, place);
+    }
+
+    private Model model(String name, PromptRecipe prompts, AdapterConfig adapter, ModelSource place) {
         int labels = labels();
         PromptRecipe plain = OwnTokenizer.withoutTemplate(prompts);
         Model base = (labels == 0

@@ -1,5 +1,6 @@
 package org.waggle.executor.model;
 
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Optional;
 import org.waggle.common.storage.Storage;
@@ -19,7 +20,7 @@ public record DriverSnapshots(Storage storage, HubEnvironment environment) {
         this(storage, HubEnvironment.current());
     }
 
-    /** A complete model, and the cache that has it. */
+    /** A model, and the cache that has it. */
     public record Cached(HubModels models, HubId pinned) {
         Path folder() {
             return models.environment().cache().snapshot(pinned);
@@ -28,16 +29,30 @@ public record DriverSnapshots(Storage storage, HubEnvironment environment) {
 
     /** Returns a model, downloading it if necessary. */
     public Cached fetch(HubId id) {
-        return cached(id)
-                .orElseGet(() -> environment
-                        .limitedCache()
-                        .map(cache -> download(cache, pinned(cache, id)))
-                        .orElseGet(() -> used(shared(), shared().download(id, files -> {}))));
+        return cached(id).orElseGet(() -> withWeights(smallFiles(id)));
     }
 
     /** Downloads an evicted model to where it was. */
     public void restore(HubId pinned) {
-        environment.limitedCache().ifPresent(cache -> download(cache, pinned));
+        environment.limitedCache().ifPresent(cache -> withWeights(smallFiles(cache, pinned)));
+    }
+
+    /** Downloads all but the weights of a model that is not {@link #cached}. */
+    Cached smallFiles(HubId id) {
+        return environment
+                .limitedCache()
+                .map(cache -> smallFiles(cache, pinned(cache, id)))
+                .orElseGet(() -> used(shared(), shared().downloadSmallFiles(id)));
+    }
+
+    /** Completes a model from {@link #smallFiles}, at the same commit. */
+    Cached withWeights(Cached model) {
+        environment
+                .limitedCache()
+                .ifPresentOrElse(
+                        cache -> downloadWeights(cache, model),
+                        () -> model.models().downloadWeights(model.pinned(), files -> {}));
+        return model;
     }
 
     /** Returns a model if a cache has all of it. */
@@ -60,19 +75,27 @@ public record DriverSnapshots(Storage storage, HubEnvironment environment) {
                 : environment.cache().pinned(id).filter(cache::wasComplete).orElseGet(() -> shared().pin(id));
     }
 
-    private Cached download(ModelCache cache, HubId pinned) {
+    private Cached smallFiles(ModelCache cache, HubId pinned) {
         Cached model = used(cache, pinned);
-        Path entry = cache.entry(pinned);
-        HubDownloader downloader = new HubDownloader(model.models().environment());
         shared().requireOnline(pinned);
-        cache.complete(
-                entry,
-                () -> model.models()
-                        .download(
-                                pinned,
-                                files -> cache.makeRoom(
-                                        pinned, entry, downloader.missingBytes(pinned, files), CacheUse::isHeld)));
+        cache.begin(cache.entry(pinned), () -> model.models().downloadSmallFiles(pinned));
         return model;
+    }
+
+    private static void downloadWeights(ModelCache cache, Cached model) {
+        HubId pinned = model.pinned();
+        Path entry = cache.entry(pinned);
+        HubModels models = model.models();
+        HubDownloader downloader = new HubDownloader(models.environment());
+        cache.complete(entry, () -> {
+            // The cache was unlocked in between, so another download may have evicted the small files.
+            if (!Files.isDirectory(model.folder())) {
+                models.downloadSmallFiles(pinned);
+            }
+            models.downloadWeights(
+                    pinned,
+                    files -> cache.makeRoom(pinned, entry, downloader.missingBytes(pinned, files), CacheUse::isHeld));
+        });
     }
 
     private HubModels shared() {

@@ -63,25 +63,31 @@ public record HubModels(Storage storage, HubEnvironment environment) {
         return cached;
     }
 
-    /**
-     * Downloads a model and returns its pinned id. The weights come last, so an unsupported model fails early and an
-     * interrupted download looks incomplete.
-     *
-     * @param makeRoom is given the names or patterns of weight files before they are downloaded
-     */
-    HubId download(HubId id, Consumer<List<String>> makeRoom) {
-        HubDownloader downloader = new HubDownloader(environment);
+    /** Downloads all of a model but its weights, so that an unsupported one fails early, and returns its pinned id. */
+    HubId downloadSmallFiles(HubId id) {
         HubId pinned = pin(id, METADATA);
         ModelFolder folder = new ModelFolder(storage, folder(pinned));
         Optional<ModelFormat> format = format(pinned);
         if (format.isPresent()) {
-            downloader.download(pinned, format.get().metadata());
+            new HubDownloader(environment).download(pinned, format.get().metadata());
         } else if (isAdapter(pinned)) {
             AdapterConfig.read(folder.text(AdapterConfig.FILE), id + "/" + AdapterConfig.FILE);
         } else if (has(pinned, ModelFolder.CONFIG)) {
             ModelConfig.read(folder.text(ModelFolder.CONFIG), id + "/" + ModelFolder.CONFIG);
         }
         require(pinned, required(pinned));
+        return pinned;
+    }
+
+    /**
+     * Completes a model that has its small files. The weights come last, so an interrupted download looks incomplete.
+     *
+     * @param makeRoom is given the names or patterns of weight files before they are downloaded
+     */
+    void downloadWeights(HubId pinned, Consumer<List<String>> makeRoom) {
+        HubDownloader downloader = new HubDownloader(environment);
+        ModelFolder folder = new ModelFolder(storage, folder(pinned));
+        Optional<ModelFormat> format = format(pinned);
         LOG.info("Downloading {} to {}", pinned, environment.cache().root());
         Consumer<List<String>> fetch = makeRoom.andThen(files -> downloader.download(pinned, files));
         fetch.accept(Stream.concat(weights(pinned).stream(), Stream.of(WeightFiles.CRITIC))
@@ -91,7 +97,13 @@ public record HubModels(Storage storage, HubEnvironment environment) {
                 .ifPresent(fetch);
         require(pinned, weights(pinned));
         new OptionalHubFiles(environment, pinned).markComplete();
-        return pinned;
+    }
+
+    /** Returns whether a model's small files suffice to plan its memory. */
+    boolean isDescribedBySmallFiles(HubId pinned) {
+        return !isAdapter(pinned)
+                && format(pinned).isEmpty()
+                && new ModelFolder(storage, folder(pinned)).isDescribedWithoutWeights();
     }
 
     /** Asks the Hub for a revision's commit, which the cache records along with the model's configuration. */

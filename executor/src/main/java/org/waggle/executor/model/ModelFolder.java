@@ -169,6 +169,9 @@ public record ModelFolder(Storage storage, Path folder, String baseRevision) {
                             + " as org/name)",
                     folder, storage.exists(folder) ? "it has no " + CONFIG : "there is no such folder");
         }
+        if (DeferredWeights.areHeldBack(folder)) {
+            return withoutWeights(fullSpec(name, declaredShape(), text(CONFIG), prompts));
+        }
         String config = config();
         TextShape shape = shape(config);
         StoredTensors tensors = tensors(shape);
@@ -176,13 +179,38 @@ public record ModelFolder(Storage storage, Path folder, String baseRevision) {
                 ? ClassifierHead.pretrained(shape, tensors)
                 : shape.layout().parameters();
         StoredWeights stored = stored(WeightFiles.MODEL, tensors.renamed(parameters), CONFIG);
+        return QuantizedModels.asStored(
+                fullSpec(name, shape, config, prompts),
+                stored,
+                new UnreadWeights(storage, folder).ofTensors(tensors.unused(parameters)));
+    }
+
+    private ModelSpec fullSpec(String name, TextShape shape, String config, PromptRecipe prompts) {
         Map<String, String> files = new TreeMap<>(files());
         // Whatever is written from this model has floating-point weights.
         files.put(CONFIG, QuantizationConfig.removed(config));
         ModelSpec spec = new ModelSpec(name, shape, files, prompts, new AdapterRecipe.None());
         TokenizerCache.prompts(spec);
-        return QuantizedModels.asStored(
-                spec, stored, new UnreadWeights(storage, folder).ofTensors(tensors.unused(parameters)));
+        return spec;
+    }
+
+    /**
+     * Returns whether a full model can be planned without its weight files. Only the names of its tensors tell a base
+     * encoder's pooler and a 4-bit checkpoint's packed layers, and only an index lists them.
+     */
+    boolean isDescribedWithoutWeights() {
+        String config = text(CONFIG);
+        return !isBaseEncoder(declaredShape())
+                && (has(WeightFiles.MODEL + WeightFiles.INDEX)
+                        || QuantizationConfig.removed(config).equals(config));
+    }
+
+    private TextShape declaredShape() {
+        return ModelConfig.read(text(CONFIG), new Path(folder, CONFIG).toString());
+    }
+
+    private Model withoutWeights(ModelSpec spec) {
+        return QuantizedModels.withoutWeights(spec, storage, new Path(folder, WeightFiles.MODEL));
     }
 
     private StoredTensors tensors(TextShape shape) {
@@ -229,13 +257,16 @@ public record ModelFolder(Storage storage, Path folder, String baseRevision) {
         }
         TextShape judge = modality.asClassifier(values);
         TextShape shape = opened.spec().text();
+        Map<String, String> files = (shape.isEncoder() ? config.withEncoderHead(values) : config.withHead(values))
+                .into(opened.spec().files());
+        ModelSpec spec = new ModelSpec(name, judge, files, prompts, new AdapterRecipe.None());
+        if (DeferredWeights.areHeldBack(folder)) {
+            return withoutWeights(spec);
+        }
         StoredTensors tensors = tensors(shape);
         // Weights that no file holds start at 0.
         StoredWeights stored =
                 stored(WeightFiles.MODEL, tensors.renamed(ClassifierHead.pretrained(judge, tensors)), CONFIG);
-        Map<String, String> files = (shape.isEncoder() ? config.withEncoderHead(values) : config.withHead(values))
-                .into(opened.spec().files());
-        ModelSpec spec = new ModelSpec(name, judge, files, prompts, new AdapterRecipe.None());
         return QuantizedModels.asStored(spec, stored, opened.hints());
     }
 

@@ -42,7 +42,7 @@ public record ModelSource(Storage storage, Path path, Optional<HubId> hub, Strin
             Pattern.compile("(runs|models|checkpoints|adapters|outputs?|results|target|tmp)/[^@]*");
 
     /**
-     * Resolves a name, downloading the model if necessary.
+     * Resolves a name, downloading the model if necessary; under {@link DeferredWeights}, only its small files.
      *
      * @throws RunException if it is a hub id that can't be downloaded, a single file, or a model in a form that must be
      *     converted
@@ -57,7 +57,7 @@ public record ModelSource(Storage storage, Path path, Optional<HubId> hub, Strin
                         .map(offered -> offered.find(id))
                         .orElseGet(() -> (LOCAL.matcher(id.toString()).matches()
                                         ? models.cached(id)
-                                        : Optional.of(models.fetch(id)))
+                                        : Optional.of(DeferredWeights.fetch(models, id)))
                                 .map(Cached::folder)));
         source.findError().ifPresent(reason -> {
             throw RunException.input("Cannot read model %s: %s", Storage.shown(source.path()), reason);
@@ -132,6 +132,21 @@ public record ModelSource(Storage storage, Path path, Optional<HubId> hub, Strin
                 .orElse(source.baseRevision());
         return source.hub().map(HubId::toString).orElse(NAME.matcher(name).replaceFirst("$1"))
                 + (base.isEmpty() ? "" : BASE + base);
+    }
+
+    /** Returns whether a name, or the base of the adapter that it names, may be a Hub model that is not cached. */
+    public static boolean mayNeedDownload(Storage storage, String name) {
+        boolean isLocal = existing(storage, name).isPresent();
+        if (!isLocal && HubId.parse(NAME.matcher(name).replaceFirst("$1")).isEmpty()) {
+            return false;
+        }
+        DriverSnapshots models = new DriverSnapshots(storage);
+        ModelSource source = resolve(storage, name, id -> models.cached(id).map(Cached::folder));
+        return (!isLocal && source.hub().isEmpty())
+                || source.adapter()
+                        .flatMap(AdapterFolder::hubBase)
+                        .filter(base -> models.cached(base).isEmpty())
+                        .isPresent();
     }
 
     /**

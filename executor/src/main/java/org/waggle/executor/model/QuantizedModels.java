@@ -17,7 +17,10 @@ import org.waggle.common.weights.WeightFiles;
 import org.waggle.executor.engine.ParameterLayout.Parameter;
 import org.waggle.executor.model.fourbit.PackedTensor;
 import org.waggle.executor.model.lora.LoraTargets;
+import org.waggle.executor.model.storage.AbsentWeights;
+import org.waggle.executor.model.storage.StoredTensors;
 import org.waggle.executor.model.storage.StoredWeights;
+import org.waggle.executor.policy.InitialWeights;
 import org.waggle.executor.policy.ModelSpec;
 import org.waggle.executor.policy.QuantizedLayers;
 
@@ -69,11 +72,14 @@ public final class QuantizedModels {
         if (spec.quantization() == model.spec().quantization()) {
             return model;
         }
-        StoredWeights stored = (StoredWeights) model.base();
-        Quantization packed = quantization.isFourBit() ? packedFormat(stored) : Quantization.NONE;
+        Quantization packed = quantization.isFourBit() ? packedFormat(model.base()) : Quantization.NONE;
         if (packed.isFourBit() && packed != quantization) {
             return withWarning(of(model, packed), quantization);
         }
+        if (model.base() instanceof AbsentWeights) {
+            return new Model(spec, model.weights(), model.base(), model.hints());
+        }
+        StoredWeights stored = (StoredWeights) model.base();
         QuantizedLayers layers = layers(
                 quantization,
                 stored.parameters(),
@@ -92,7 +98,11 @@ public final class QuantizedModels {
         return new Model(model.spec(), model.weights(), model.base(), hints);
     }
 
-    private static Quantization packedFormat(StoredWeights weights) {
+    private static Quantization packedFormat(InitialWeights base) {
+        if (base instanceof AbsentWeights absent) {
+            return absent.packed();
+        }
+        StoredWeights weights = (StoredWeights) base;
         try (WeightFiles files = weights.open()) {
             return packedFormat(files, weights.parameters());
         }
@@ -124,21 +134,39 @@ public final class QuantizedModels {
     /** Returns a model without an adapter, in which the layers that are stored in 4 bits stay quantized. */
     static Model asStored(ModelSpec spec, StoredWeights weights, List<Warning> hints) {
         try (WeightFiles files = weights.open()) {
-            Predicate<Parameter> isPacked = matching(
-                    weights.parameters(),
-                    parameter -> parameter.isLinear() && PackedTensor.isPacked(files, parameter.name()));
-            Quantization format = packedFormat(files, weights.parameters());
-            StoredWeights base = new StoredWeights(
-                    weights.hadoop(),
-                    weights.file(),
-                    weights.parameters(),
-                    layers(format, weights.parameters(), isPacked));
+            List<Parameter> stored = weights.parameters();
+            StoredWeights base =
+                    new StoredWeights(weights.hadoop(), weights.file(), stored, packed(files, stored, stored));
             return new Model(
-                    spec.withQuantized(layers(format, spec.shape().layout().parameters(), isPacked)),
+                    spec.withQuantized(
+                            packed(files, stored, spec.shape().layout().parameters())),
                     base,
                     base,
                     hints);
         }
+    }
+
+    /** As {@link #asStored}, for weights of which there is at most the index. */
+    static Model withoutWeights(ModelSpec spec, Storage storage, Path file) {
+        ModelSpec listed = spec;
+        if (WeightFiles.exist(storage, file)) {
+            try (WeightFiles index = WeightFiles.open(storage, file)) {
+                List<Parameter> parameters = spec.shape().layout().parameters();
+                List<Parameter> stored =
+                        StoredTensors.of(PackedTensor.names(index), spec.text()).renamed(parameters);
+                listed = spec.withQuantized(packed(index, stored, parameters));
+            }
+        }
+        AbsentWeights weights = new AbsentWeights(file.toString(), listed.quantization());
+        return new Model(listed, weights, weights);
+    }
+
+    /** Returns the {@code stored} layers that the files hold in 4 bits, under their names in {@code named}. */
+    private static QuantizedLayers packed(WeightFiles files, List<Parameter> stored, List<Parameter> named) {
+        return layers(
+                packedFormat(files, stored),
+                named,
+                matching(stored, parameter -> parameter.isLinear() && PackedTensor.isPacked(files, parameter.name())));
     }
 
     /**
