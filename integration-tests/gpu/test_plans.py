@@ -15,6 +15,18 @@ from support.cli import ROOT
 
 MICRO_BATCH_TOKENS = 8192
 RESOURCE = 4
+# Stands in for the Hub's client: hf download --revision main --cache-dir CACHE -- acme/large FILES
+_HF = """#!/bin/sh
+PATH=/usr/bin:/bin
+cache="$5/models--acme--large"
+mkdir -p "$cache/refs" "$cache/snapshots/{commit}"
+printf %s {commit} > "$cache/refs/main"
+shift 7
+for file; do
+  echo "$file" >> "{requested}"
+  if [ -f "{model}/$file" ]; then ln -sf "{model}/$file" "$cache/snapshots/{commit}/"; fi
+done
+"""
 
 
 def random_case(seed: int) -> Case:
@@ -106,6 +118,24 @@ def test_full_fine_tuning_that_cannot_fit_is_refused_before_anything_is_loaded(s
     assert run.outcome.code == RESOURCE
     assert "its weights and gradients need 45.8 GiB of GPU memory, the GPU has 44.0 (train a LoRA adapter" in run.text
     assert not run.outcome.counts.calls
+
+
+def test_a_hub_model_that_cannot_fit_is_refused_before_its_weights_are_requested(sized, tmp_path):
+    case = Case("qwen3-8b", "full", 44, 1024, 512, problems=32, settings={"models.policy.path": "acme/large"})
+    (tmp_path / "hf").write_text(_HF.format(model=case.model(), requested=tmp_path / "requested", commit="a" * 40))
+    (tmp_path / "hf").chmod(0o755)
+    variables = sized.jvm.java.util.HashMap()
+    variables.update({"PATH": str(tmp_path), "HF_HOME": str(tmp_path)})
+    environment = sized.jvm.org.waggle.common.storage.UserEnvironment
+    environment.use(variables, "")
+    try:
+        run = plans.train(sized, case)
+    finally:
+        environment.use(sized.jvm.java.lang.System.getenv(), "")
+
+    assert run.outcome.code == RESOURCE
+    assert "its weights and gradients need 45.8 GiB of GPU memory, the GPU has 44.0 (train a LoRA adapter" in run.text
+    assert not [file for file in (tmp_path / "requested").read_text().split() if file.endswith(".safetensors")]
 
 
 def manual_cells() -> list:

@@ -36,6 +36,7 @@ import org.waggle.driver.run.memory.PlacedRun;
 import org.waggle.driver.run.memory.estimate.RunMemory;
 import org.waggle.driver.run.resolve.RunResolutionContext;
 import org.waggle.driver.run.resolve.TrainingRecipes;
+import org.waggle.driver.spark.GpuSize;
 import org.waggle.driver.spark.HadoopSettings;
 import org.waggle.driver.spark.RunningCluster;
 import org.waggle.driver.spark.SparkSessions;
@@ -165,7 +166,8 @@ public record TableTraining(String recipe, List<String> overrides, String run, S
         Path root = storage.qualified(run);
         new RunningCluster(context, console, stop::check).awaitAny();
         TrainingRecipes recipes = recipes(context, warning -> console.record(warning, 0), console);
-        Recipe read = recipes.read(source.isEmpty() ? root.getName() : source, recipe, overrides);
+        Recipe read = recipes.readIfItFits(
+                source.isEmpty() ? root.getName() : source, recipe, overrides, memory -> requireRoom(context, memory));
         if (storage.exists(new RunFolder(root).recipe())) {
             // The refusal advises resuming, so first say what that would ignore.
             new ExistingRun(context, new RunFolder(root))
@@ -179,6 +181,17 @@ public record TableTraining(String recipe, List<String> overrides, String run, S
         RunFolder folder =
                 new RunSetup(context, read, new RecipeWriter(recipes.components()).write(read), console).of(root);
         return new TrainingRun(context, read, folder, console, stop);
+    }
+
+    /** Makes the memory checks of this class and of {@link RunSetup}, in their order. */
+    private static void requireRoom(JavaSparkContext context, RunMemory run) {
+        MemoryCheck memory = new MemoryCheck(PlacedRun.on(context, run));
+        if (context.isLocal()) {
+            memory.requireHeap();
+        }
+        if (GpuSize.fromSettings(context.getConf()) > 0) {
+            memory.requireGpu();
+        }
     }
 
     /** Returns the resolver of recipes in a caller's session. {@code logged} receives the warnings that it prints. */

@@ -4,6 +4,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.SortedMap;
 import java.util.function.Function;
+import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import org.waggle.common.data.Records;
@@ -84,12 +85,16 @@ public final class RecipeReader {
             String yamlText,
             List<String> overrides,
             Function<Recipe, Optional<DeferredRecipeError>> use) {
+        return read(source, yamlText, overrides, (recipe, finished) -> use.apply(recipe));
+    }
+
+    /** Reads a recipe and runs an extra check that may also look at the finished recipe. */
+    public Recipe read(String source, String yamlText, List<String> overrides, RecipeCheck use) {
         YamlNode root = overridden(source, yamlText, overrides);
         return UnicodeSpaces.named(yamlText, () -> tried(source, root, overrides, use));
     }
 
-    private Recipe tried(
-            String source, YamlNode root, List<String> overrides, Function<Recipe, Optional<DeferredRecipeError>> use) {
+    private Recipe tried(String source, YamlNode root, List<String> overrides, RecipeCheck use) {
         if (defaults == null) {
             NodeInheritance.fill(root);
         } else {
@@ -100,9 +105,10 @@ public final class RecipeReader {
         if (!found.isEmpty()) {
             throw new RunException(FailureKind.INPUT, contradictions(source, root, found));
         }
-        requireUsable(use.apply(recipe), root);
+        Supplier<Recipe> finished = () -> defaults == null ? recipe : defaults.finish(recipe, root);
+        requireUsable(use.findError(recipe, finished), root);
         // Last, because it needs the models that the extra check downloads.
-        return defaults == null ? recipe : defaults.finish(recipe, root);
+        return finished.get();
     }
 
     /**

@@ -8,8 +8,12 @@ import org.apache.spark.api.java.JavaSparkContext;
 import org.apache.spark.sql.SparkSession;
 import org.waggle.common.failure.RunException;
 import org.waggle.common.storage.Storage;
+import org.waggle.driver.run.memory.MemoryCheck;
+import org.waggle.driver.run.memory.PlacedRun;
+import org.waggle.driver.run.memory.estimate.RunMemory;
 import org.waggle.driver.run.resolve.LazySpark;
 import org.waggle.driver.run.resolve.RunResolutionContext;
+import org.waggle.driver.spark.GpuSize;
 import org.waggle.driver.spark.RunningCluster;
 import org.waggle.driver.spark.SparkSessions;
 import org.waggle.driver.spark.TaskGpus;
@@ -93,13 +97,22 @@ public final class SparkOptions {
      * its GPUs, or the columns of a table or of large files.
      */
     public RunResolutionContext resolutionContext(LazySpark spark) {
-        RunResolutionContext resolution = RunResolutionContext.forRun(storage(), conf(), () -> {
-            JavaSparkContext context = spark.context();
-            // Otherwise inspecting a table would start its own session, and stop this context with it.
-            SparkSession.builder().getOrCreate();
-            return new RunningCluster(context, System.err::println);
-        });
-        return resolution.scanningWith(spark.scans());
+        return RunResolutionContext.forRun(storage(), conf(), () -> running(spark))
+                .scanningWith(spark.scans());
+    }
+
+    /** Refuses a run that the executors' GPUs cannot hold, as its start would. Starts Spark only if there are GPUs. */
+    public void requireGpu(LazySpark spark, RunMemory run) {
+        if (GpuSize.fromSettings(conf()) > 0) {
+            new MemoryCheck(PlacedRun.on(running(spark).spark(), run)).requireGpu();
+        }
+    }
+
+    private static RunningCluster running(LazySpark spark) {
+        JavaSparkContext context = spark.context();
+        // Otherwise inspecting a table would start its own session, and stop this context with it.
+        SparkSession.builder().getOrCreate();
+        return new RunningCluster(context, System.err::println);
     }
 
     /** Returns the settings that a session will have. */

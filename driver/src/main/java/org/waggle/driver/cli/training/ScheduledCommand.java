@@ -103,7 +103,8 @@ public final class ScheduledCommand implements Callable<Integer> {
                     new TrainingRecipes(spark.resolutionContext(cluster), warning -> console.record(warning, 0));
             Recipe read = reading(() -> hasBegun(folder(name))
                     ? reader.readToContinue(text.name(), text.text(), overrides())
-                    : reader.read(text.name(), text.text(), overrides()));
+                    : reader.readIfItFits(
+                            text.name(), text.text(), overrides(), run -> spark.requireGpu(cluster, run)));
             return run(cluster, read, console);
         }
     }

@@ -43,8 +43,8 @@ record TrainingCheck(RecipeOptions recipes, SparkOptions spark, Launcher.CheckOp
         String machines;
         try (LazySpark cluster = new LazySpark(() -> spark.open("check"), log)) {
             read = new TrainingRecipes(resolution.scanningWith(cluster.scans()), log::warn)
-                    .read(text.name(), text.text(), overrides);
-            placed = PlacedRun.fromSettings(RunMemory.of(read, storage), spark.conf());
+                    .readIfItFits(text.name(), text.text(), overrides, run -> requireMemory(placed(run)));
+            placed = placed(RunMemory.of(read, storage));
             RunPlan.warnOfModels(read, storage, log);
             machines = RunPlan.hardwareChecks(read, storage, spark.conf(), log) + RunPlan.servers(read, log);
             if (!spark.isLocal() && ConfiguredCluster.statesExecutors(spark.conf())) {
@@ -61,11 +61,16 @@ record TrainingCheck(RecipeOptions recipes, SparkOptions spark, Launcher.CheckOp
         printRedacted(read, log);
         System.out.print(Secrets.redact(resolution.decisions() + RunPlan.of(placed, storage)) + machines);
         // Last, so that a cluster's recipe and data can be validated on any machine.
-        requireMemory(new MemoryCheck(placed));
+        requireMemory(placed);
         StrictWarnings.require(read.warnings(), log.warnings());
     }
 
-    private void requireMemory(MemoryCheck memory) {
+    private PlacedRun placed(RunMemory run) {
+        return PlacedRun.fromSettings(run, spark.conf());
+    }
+
+    private void requireMemory(PlacedRun placed) {
+        MemoryCheck memory = new MemoryCheck(placed);
         if (!GpuSize.isAssumed(spark.conf())) {
             memory.requireGpu();
         }

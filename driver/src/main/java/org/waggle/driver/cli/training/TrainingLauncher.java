@@ -138,7 +138,11 @@ final class TrainingLauncher implements Launcher<Recipe> {
         @Override
         public Recipe resolve(LazySpark cluster) {
             return reader(spark.resolutionContext(cluster))
-                    .read(text.name(), text.text(), parts.with(recipes.overrides(), storage));
+                    .readIfItFits(
+                            text.name(),
+                            text.text(),
+                            parts.with(recipes.overrides(), storage),
+                            run -> spark.requireGpu(cluster, run));
         }
 
         private TrainingRecipes reader(RunResolutionContext resolution) {

@@ -24,7 +24,6 @@ import org.waggle.common.data.Records;
 import org.waggle.common.failure.FailureKind;
 import org.waggle.common.failure.OneLine;
 import org.waggle.common.failure.RunException;
-import org.waggle.common.recipe.AdapterRecipe;
 import org.waggle.common.recipe.EngineRecipe;
 import org.waggle.common.recipe.PlacementRecipe;
 import org.waggle.common.recipe.PromptRecipe;
@@ -52,10 +51,8 @@ import org.waggle.executor.image.ImageProcessor;
 import org.waggle.executor.model.ModelSource;
 import org.waggle.executor.model.RunFolders;
 import org.waggle.executor.model.SavedSettings;
-import org.waggle.executor.model.lora.LoraSelection;
 import org.waggle.executor.policy.ModelSpec;
 import org.waggle.executor.policy.TokenizerCache;
-import org.waggle.executor.prompt.ChatTemplate;
 import org.waggle.executor.task.DataFormat;
 import org.waggle.executor.task.Query;
 import org.waggle.executor.task.RowTask;
@@ -65,7 +62,7 @@ import org.waggle.executor.task.Table;
 public final class RunResolutionContext implements ResolutionContext {
     private final Storage storage;
     private final SparkConf settings;
-    private final Map<String, Checkpoint> checkpoints = new ConcurrentHashMap<>();
+    private final ModelFacts checkpoints;
     private final Map<String, Map<String, String>> columns;
     private final List<String> models;
     private final ExecutorFacts executors;
@@ -128,6 +125,7 @@ public final class RunResolutionContext implements ResolutionContext {
         this.models = models;
         this.warnings = warnings;
         this.executors = executors;
+        this.checkpoints = new ModelFacts(storage);
     }
 
     @Override
@@ -214,16 +212,12 @@ public final class RunResolutionContext implements ResolutionContext {
 
     @Override
     public Checkpoint checkpoint(String folder) {
-        return checkpoints.computeIfAbsent(folder, path -> {
-            ModelSpec model = ModelSource.resolve(storage, path).folder().spec();
-            return new Checkpoint(
-                    model.shape().layout().size(),
-                    ChatTemplate.of(model.files()).isPresent(),
-                    model.modality().valueInputs(),
-                    model.adapter() instanceof AdapterRecipe.Lora,
-                    model.modality().samplingDefaults().maxTokens(),
-                    selection -> new LoraSelection(model.shape(), selection).targets(this::warn));
-        });
+        return checkpoints.of(folder, this::warn);
+    }
+
+    /** Returns the facts about models that defaults have been chosen by. */
+    ModelFacts modelFacts() {
+        return checkpoints;
     }
 
     /** Logs each warning only once, because a recipe may be resolved several times. */

@@ -3,12 +3,16 @@ package org.waggle.driver.run.resolve;
 import java.util.List;
 import java.util.function.Consumer;
 import org.waggle.common.recipe.Recipe;
+import org.waggle.common.recipe.resolve.RecipeCheck;
 import org.waggle.common.recipe.resolve.RecipeReader;
 import org.waggle.common.spi.ComponentRegistry;
 import org.waggle.common.warning.SetupWarning;
 import org.waggle.common.warning.Warning;
+import org.waggle.driver.run.memory.estimate.RunMemory;
 import org.waggle.driver.run.preflight.RecipeValidation;
 import org.waggle.driver.train.phase.PhasePlugin;
+import org.waggle.executor.model.DeferredWeights;
+import org.waggle.executor.model.DriverSnapshots;
 
 /**
  * Resolves and validates the recipe of a new run, for commands and DataFrames alike.
@@ -23,7 +27,25 @@ public record TrainingRecipes(RunResolutionContext context, Consumer<Warning> lo
 
     /** Checks the models and the first problems too. A {@code RunException} locates an error by {@code source}. */
     public Recipe read(String source, String yaml, List<String> overrides) {
-        Recipe recipe = resolve(source, yaml, overrides);
+        return withWarnings(resolve(source, yaml, overrides));
+    }
+
+    /**
+     * As {@link #read}, but a run that cannot fit is refused before the weights of its Hub models are downloaded.
+     *
+     * @param requireRoom the caller's own memory check; called only if weights have yet to be downloaded
+     */
+    public Recipe readIfItFits(String source, String yaml, List<String> overrides, Consumer<RunMemory> requireRoom) {
+        return withWarnings(DeferredWeights.during(new DriverSnapshots(context.storage()), weights -> {
+            Recipe recipe = resolve(source, yaml, overrides, new DownloadGate(weights, context.storage(), requireRoom));
+            // Weights can contradict their configuration, as an LM head that is not really tied does. The defaults
+            // must not depend on whether the model was cached.
+            boolean isMisjudged = weights.hasHeldBack() && context.modelFacts().reread(context::warn);
+            return isMisjudged ? resolve(source, yaml, overrides) : recipe;
+        }));
+    }
+
+    private Recipe withWarnings(Recipe recipe) {
         context.results()
                 .forEach((name, model) ->
                         UnfinishedRun.warning(context.storage(), name, model).ifPresent(context::warn));
@@ -39,9 +61,13 @@ public record TrainingRecipes(RunResolutionContext context, Consumer<Warning> lo
     }
 
     private Recipe resolve(String source, String yaml, List<String> overrides) {
+        return resolve(
+                source, yaml, overrides, (read, finished) -> RecipeValidation.findError(read, context.storage()));
+    }
+
+    private Recipe resolve(String source, String yaml, List<String> overrides, RecipeCheck check) {
         components.replaced().forEach(replaced -> context.warn(SetupWarning.REPLACED_COMPONENT.of(replaced)));
-        Recipe recipe = new RecipeReader(components, context)
-                .read(source, yaml, overrides, read -> RecipeValidation.findError(read, context.storage()));
+        Recipe recipe = new RecipeReader(components, context).read(source, yaml, overrides, check);
         ReplayQueries.requireRecorded(recipe, context);
         return recipe;
     }

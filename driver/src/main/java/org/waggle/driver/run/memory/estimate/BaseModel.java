@@ -3,6 +3,7 @@ package org.waggle.driver.run.memory.estimate;
 import java.util.OptionalInt;
 import org.waggle.common.weights.Dtype;
 import org.waggle.executor.model.Model;
+import org.waggle.executor.model.storage.AbsentWeights;
 import org.waggle.executor.model.storage.StoredWeights;
 import org.waggle.executor.policy.InitialWeights;
 import org.waggle.executor.policy.ModelSpec;
@@ -21,9 +22,12 @@ public record BaseModel(ModelSpec spec, String identity, OptionalInt mappedBytes
     /** Describes an opened model without loading its weights. */
     public static BaseModel of(Model model) {
         InitialWeights base = model.base();
-        OptionalInt mapped = base.regions().values().stream()
-                .mapToInt(region -> region.dtype() == Dtype.F32 ? Float.BYTES : Short.BYTES)
-                .max();
+        // A configuration may misstate the files' dtype, and a refusal must not rest on that.
+        OptionalInt mapped = base instanceof AbsentWeights
+                ? OptionalInt.of(Short.BYTES)
+                : base.regions().values().stream()
+                        .mapToInt(region -> region.dtype() == Dtype.F32 ? Float.BYTES : Short.BYTES)
+                        .max();
         return new BaseModel(
                 model.spec(),
                 base instanceof StoredWeights stored

@@ -1,0 +1,46 @@
+package org.waggle.driver.run.resolve;
+
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Consumer;
+import org.waggle.common.recipe.AdapterRecipe;
+import org.waggle.common.recipe.resolve.ResolutionContext.Checkpoint;
+import org.waggle.common.storage.Storage;
+import org.waggle.common.warning.Warning;
+import org.waggle.executor.model.ModelSource;
+import org.waggle.executor.model.lora.LoraSelection;
+import org.waggle.executor.policy.ModelSpec;
+import org.waggle.executor.prompt.ChatTemplate;
+
+/** What resolving a recipe finds out about its models. Each is read once, for all keys. */
+final class ModelFacts {
+    private final Storage storage;
+    private final Map<String, Checkpoint> known = new ConcurrentHashMap<>();
+
+    ModelFacts(Storage storage) {
+        this.storage = storage;
+    }
+
+    /** Returns the facts about a model. {@code warn} receives the warnings about a selection of LoRA targets. */
+    Checkpoint of(String name, Consumer<Warning> warn) {
+        return known.computeIfAbsent(name, any -> {
+            ModelSpec model = ModelSource.resolve(storage, name).folder().spec();
+            return new Checkpoint(
+                    model.shape().layout().size(),
+                    ChatTemplate.of(model.files()).isPresent(),
+                    model.modality().valueInputs(),
+                    model.adapter() instanceof AdapterRecipe.Lora,
+                    model.modality().samplingDefaults().maxTokens(),
+                    selection -> new LoraSelection(model.shape(), selection).targets(warn));
+        });
+    }
+
+    /** Reads the models again, and returns whether any has another size than before. */
+    boolean reread(Consumer<Warning> warn) {
+        Map<String, Checkpoint> before = Map.copyOf(known);
+        known.clear();
+        return before.entrySet().stream()
+                .anyMatch(model -> of(model.getKey(), warn).parameters()
+                        != model.getValue().parameters());
+    }
+}
