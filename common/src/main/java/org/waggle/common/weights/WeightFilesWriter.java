@@ -27,15 +27,20 @@ public final class WeightFilesWriter implements Closeable {
     private final Path folder;
     private final String name;
     private final List<List<TensorSpec>> files;
+    private final int first;
+    private final int end;
     private final List<ChecksummedFile> written = new ArrayList<>();
     private @Nullable SafetensorsWriter current;
     private long missing;
 
-    private WeightFilesWriter(Storage storage, Path folder, String name, List<List<TensorSpec>> files) {
+    private WeightFilesWriter(
+            Storage storage, Path folder, String name, List<List<TensorSpec>> files, int first, int end) {
         this.storage = storage;
         this.folder = folder;
         this.name = name;
         this.files = files;
+        this.first = first;
+        this.end = end;
     }
 
     /**
@@ -48,18 +53,30 @@ public final class WeightFilesWriter implements Closeable {
      */
     public static WeightFilesWriter create(
             Storage storage, Path folder, String name, List<TensorSpec> tensors, long largestFileBytes) {
-        return new WeightFilesWriter(storage, folder, name, split(tensors, largestFileBytes));
+        List<List<TensorSpec>> files = split(tensors, largestFileBytes);
+        return new WeightFilesWriter(storage, folder, name, files, 0, files.size());
+    }
+
+    /**
+     * Returns a writer of only some files, so that several writers can share a model. It takes the bytes of those
+     * files' tensors, and the writer of the last file adds the index.
+     *
+     * @param from first file, as numbered by {@link #split}
+     * @param to exclusive; may exceed the number of files
+     */
+    public WeightFilesWriter only(int from, int to) {
+        return new WeightFilesWriter(storage, folder, name, files, from, Math.min(to, files.size()));
     }
 
     /** Writes the next bytes, little-endian; a piece may hold parts of several tensors. */
     public void write(ByteBuffer bytes) {
         while (bytes.hasRemaining()) {
             SafetensorsWriter writer = missing == 0 ? next() : current();
-            int end = bytes.limit();
-            bytes.limit((int) Math.min(end, bytes.position() + missing));
+            int limit = bytes.limit();
+            bytes.limit((int) Math.min(limit, bytes.position() + missing));
             missing -= bytes.remaining();
             writer.write(bytes);
-            bytes.limit(end);
+            bytes.limit(limit);
         }
     }
 
@@ -70,11 +87,11 @@ public final class WeightFilesWriter implements Closeable {
      */
     public List<ChecksummedFile> finish() {
         closeCurrent();
-        if (written.size() != files.size()) {
+        if (written.size() != end - first) {
             throw new IllegalStateException(
-                    "Invalid number of files of %s: %d (must be %d)".formatted(name, written.size(), files.size()));
+                    "Invalid number of files of %s: %d (must be %d)".formatted(name, written.size(), end - first));
         }
-        if (files.size() > 1) {
+        if (files.size() > 1 && end == files.size()) {
             try (ChecksummedOutput out = ChecksummedOutput.create(storage, folder, name + WeightFiles.INDEX)) {
                 out.write(ByteBuffer.wrap(Json.page(index())));
                 written.add(out.finish());
@@ -92,12 +109,13 @@ public final class WeightFilesWriter implements Closeable {
 
     private SafetensorsWriter next() {
         closeCurrent();
-        if (written.size() == files.size()) {
+        int index = first + written.size();
+        if (index == end) {
             throw new IllegalStateException("Invalid length of %s: more bytes than declared".formatted(name));
         }
-        List<TensorSpec> tensors = files.get(written.size());
+        List<TensorSpec> tensors = files.get(index);
         missing = tensors.stream().mapToLong(TensorSpec::bytes).sum();
-        current = SafetensorsWriter.create(storage, folder, file(written.size()), tensors);
+        current = SafetensorsWriter.create(storage, folder, file(index), tensors);
         return current;
     }
 
@@ -132,7 +150,8 @@ public final class WeightFilesWriter implements Closeable {
         return new TreeMap<>(Map.of("metadata", Map.of("total_size", bytes), "weight_map", fileOfTensor));
     }
 
-    private static List<List<TensorSpec>> split(List<TensorSpec> tensors, long largest) {
+    /** Returns the tensors of each file. Further tensors would only join the last file, or follow it. */
+    public static List<List<TensorSpec>> split(List<TensorSpec> tensors, long largest) {
         List<List<TensorSpec>> files = new ArrayList<>();
         long bytes = largest;
         for (TensorSpec tensor : tensors) {

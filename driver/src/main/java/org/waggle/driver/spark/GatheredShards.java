@@ -12,10 +12,16 @@ import org.waggle.driver.spark.state.WeightShard;
  * A model's shards as a task reads them: a few at once, since one stream does not fill a network link.
  *
  * @param reads each shard's fetch from the block manager, in the order of iteration
+ * @param atOnce how many of them run together
  */
-public record GatheredShards(List<Callable<WeightShard>> reads) implements Iterable<WeightShard> {
+public record GatheredShards(List<Callable<WeightShard>> reads, int atOnce) implements Iterable<WeightShard> {
     /** The number of shards that a task fetches, and so holds, at once. */
     public static final int AT_ONCE = 4;
+
+    /** Reads {@link #AT_ONCE} shards at a time. */
+    public GatheredShards(List<Callable<WeightShard>> reads) {
+        this(reads, AT_ONCE);
+    }
 
     @Override
     public Iterator<WeightShard> iterator() {
@@ -35,7 +41,7 @@ public record GatheredShards(List<Callable<WeightShard>> reads) implements Itera
                 }
                 if (fetched.isEmpty()) {
                     int from = requested;
-                    requested = Math.min(from + AT_ONCE, reads.size());
+                    requested = Math.min(from + atOnce, reads.size());
                     fetched.addAll(TaskThreads.runAll(reads.subList(from, requested)));
                 }
                 return fetched.remove();

@@ -4,10 +4,8 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import java.io.InputStream;
 import java.nio.ByteBuffer;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
-import org.apache.hadoop.fs.FileStatus;
 import org.apache.hadoop.fs.Path;
 import org.waggle.common.checkpoint.Manifest;
 import org.waggle.common.storage.ChecksummedFile;
@@ -69,32 +67,20 @@ record SamplingPolicy(RunContext context) {
         return context.specs().get(0).name() + "-sampling";
     }
 
-    /** Copies a folder to {@code parent/name} in a task, since weights never pass through the driver. */
+    /**
+     * Copies a folder's files to {@code parent/name}, each in a task, since weights never pass through the driver.
+     * Skips subfolders, which hold a critic that servers do not load.
+     */
     private List<ChecksummedFile> copy(Path source, Path parent, String name) {
         SerializableStorage files = new SerializableStorage(HadoopSettings.of(context.spark()));
+        List<String> names = files.open().list(source).stream()
+                .filter(file -> file.isFile() && !Storage.isTemporary(file.getPath()))
+                .map(file -> file.getPath().getName())
+                .toList();
         String from = source.toString();
         String to = parent.toString();
-        return Transfers.collect(context.spark()
-                        .parallelize(List.of(0), 1)
-                        .map(task -> copyFiles(files.open(), new Path(from), new Path(to), name)))
-                .get(0);
-    }
-
-    /**
-     * Copies a folder's files to {@code parent/name}. Skips subfolders, which hold a critic that servers do not load.
-     */
-    private static ArrayList<ChecksummedFile> copyFiles(Storage storage, Path source, Path parent, String name) {
-        ArrayList<ChecksummedFile> copies = new ArrayList<>();
-        for (FileStatus file : storage.list(source)) {
-            if (file.isFile() && !Storage.isTemporary(file.getPath())) {
-                copies.add(copyFile(
-                        storage,
-                        file.getPath(),
-                        parent,
-                        name + "/" + file.getPath().getName()));
-            }
-        }
-        return copies;
+        return Transfers.collect(Transfers.parallelize(context.spark(), names)
+                .map(file -> copyFile(files.open(), new Path(from, file), new Path(to), name + "/" + file)));
     }
 
     private static ChecksummedFile copyFile(Storage storage, Path source, Path parent, String name) {

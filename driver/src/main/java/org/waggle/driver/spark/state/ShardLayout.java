@@ -44,6 +44,11 @@ public record ShardLayout(long[] parameters, int shards) implements Serializable
         return Math.min(shard % shards * run(shard), parameters[node(shard)]);
     }
 
+    /** Returns the shard that holds a value of a node's flat weight vector. */
+    public int holding(int node, long value) {
+        return node * shards + (int) (value / run(node * shards));
+    }
+
     /** Number of values of the shard. */
     public int length(int shard) {
         return Math.toIntExact(Math.min(from(shard) + run(shard), parameters[node(shard)]) - from(shard));

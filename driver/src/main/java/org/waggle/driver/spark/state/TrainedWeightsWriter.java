@@ -15,53 +15,74 @@ import org.waggle.executor.model.storage.FrozenTensors;
 import org.waggle.executor.model.storage.StoredWeights;
 import org.waggle.executor.policy.ModelSpec;
 
-/** Writes a model's trainable weights in flat-vector order, in the format that {@link StoredWeights#of} reads. */
+/** Writes one part of a model's trainable weights, in the format that {@link StoredWeights#of} reads. */
 public final class TrainedWeightsWriter implements Closeable {
     private final WeightFilesWriter model;
     private final WeightFilesWriter critic;
     private final FrozenTensors frozen;
-    private long missing;
+    private final WeightFilePart part;
+    private final long criticFrom;
 
-    private TrainedWeightsWriter(WeightFilesWriter model, WeightFilesWriter critic, FrozenTensors frozen, long bytes) {
+    private TrainedWeightsWriter(
+            WeightFilesWriter model,
+            WeightFilesWriter critic,
+            FrozenTensors frozen,
+            WeightFilePart part,
+            long criticFrom) {
         this.model = model;
         this.critic = critic;
         this.frozen = frozen;
-        this.missing = bytes;
+        this.part = part;
+        this.criticFrom = criticFrom;
     }
 
     /**
-     * Opens a model's weight files for writing.
+     * Opens a part's files for writing.
      *
      * @param checkpoint folder of the checkpoint
      * @param folder the model's folder within it
-     * @param frozen copied into the model's file
+     * @param frozen copied into the model's last files; the same for all parts, whose names count the files
      */
     public static TrainedWeightsWriter create(
-            Storage storage, Path checkpoint, String folder, ModelSpec spec, FrozenTensors frozen) {
+            Storage storage,
+            Path checkpoint,
+            String folder,
+            ModelSpec spec,
+            FrozenTensors frozen,
+            WeightFilePart part) {
+        boolean isLast = part.isLastOf(spec);
+        List<TensorSpec> tensors = frozen.after(WeightFilePart.tensors(spec.published(), part.precision()));
+        List<TensorSpec> head = WeightFilePart.tensors(isLast ? spec.critic() : List.of(), part.precision());
         // The critic's rows are the last of the vector.
         return new TrainedWeightsWriter(
-                writer(
-                        storage,
-                        checkpoint,
-                        folder + "/" + StoredWeights.file(spec),
-                        frozen.after(StoredWeights.tensors(spec.published()))),
-                writer(storage, checkpoint, folder + "/" + WeightFiles.CRITIC, StoredWeights.tensors(spec.critic())),
-                frozen,
-                spec.published().stream().mapToLong(Parameter::size).sum() * Float.BYTES);
+                WeightFilesWriter.create(
+                                storage,
+                                checkpoint,
+                                folder + "/" + StoredWeights.file(spec),
+                                tensors,
+                                part.largestFileBytes())
+                        .only(part.file(), isLast ? Integer.MAX_VALUE : part.file() + 1),
+                WeightFilesWriter.create(storage, checkpoint, folder + "/" + WeightFiles.CRITIC, head, Long.MAX_VALUE),
+                isLast ? frozen : FrozenTensors.NONE,
+                part,
+                spec.published().stream().mapToLong(Parameter::size).sum());
     }
 
-    private static WeightFilesWriter writer(Storage storage, Path folder, String name, List<TensorSpec> tensors) {
-        return WeightFilesWriter.create(storage, folder, name, tensors, WeightFilesWriter.LARGEST_FILE_BYTES);
+    /** Writes the values of the next shard that belong to the part. */
+    public void write(WeightShard shard) {
+        WeightShard values = WeightShard.view(part.precision(), shard.index(), shard.offset(), shard.values());
+        write(values, part.from(), Math.min(part.to(), criticFrom), model);
+        write(values, criticFrom, part.to(), critic);
     }
 
-    /** Writes the next values, little-endian float32. */
-    public void write(ByteBuffer bytes) {
-        int end = bytes.limit();
-        bytes.limit((int) Math.min(end, bytes.position() + missing));
-        missing -= bytes.remaining();
-        model.write(bytes);
-        bytes.limit(end);
-        critic.write(bytes);
+    private static void write(WeightShard shard, long from, long to, WeightFilesWriter target) {
+        long end = Math.min(to, shard.offset() + shard.length());
+        for (long at = Math.max(from, shard.offset()); at < end; at += WeightShard.PIECE) {
+            int count = (int) Math.min(WeightShard.PIECE, end - at);
+            ByteBuffer bytes = ByteBuffer.allocate(count * shard.precision().bytes());
+            shard.copyTo(bytes, (int) (at - shard.offset()), count);
+            target.write(bytes);
+        }
     }
 
     /** Appends the frozen tensors, completes the files and returns them with their checksums. */

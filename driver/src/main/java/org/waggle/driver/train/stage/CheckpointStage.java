@@ -5,14 +5,11 @@ import java.util.List;
 import java.util.Optional;
 import org.apache.hadoop.fs.Path;
 import org.apache.spark.api.java.JavaRDD;
-import org.apache.spark.broadcast.Broadcast;
 import org.waggle.common.data.Precision;
-import org.waggle.common.recipe.AdapterRecipe.Lora;
 import org.waggle.common.storage.ChecksummedFile;
 import org.waggle.common.storage.SerializableStorage;
 import org.waggle.common.storage.Storage;
-import org.waggle.common.weights.FloatBytes;
-import org.waggle.driver.spark.GatherRdd;
+import org.waggle.common.weights.WeightFilesWriter;
 import org.waggle.driver.spark.Transfers;
 import org.waggle.driver.spark.state.NodeModels;
 import org.waggle.driver.spark.state.Policies;
@@ -20,19 +17,16 @@ import org.waggle.driver.spark.state.ShardLayout;
 import org.waggle.driver.spark.state.StateShard;
 import org.waggle.driver.spark.state.StateStorage;
 import org.waggle.driver.spark.state.StoredMoments;
-import org.waggle.driver.spark.state.TrainedWeightsWriter;
 import org.waggle.driver.spark.state.WeightShard;
 import org.waggle.driver.train.context.RunContext;
 import org.waggle.executor.model.ModelFolder;
-import org.waggle.executor.model.export.FrozenFiles;
 import org.waggle.executor.model.storage.BaseFingerprint;
-import org.waggle.executor.model.storage.FrozenTensors;
 import org.waggle.executor.model.storage.StoredWeights;
 import org.waggle.executor.policy.InitialWeights;
 import org.waggle.executor.policy.ModelSpec;
 
 /**
- * Writes and reads checkpoints on the executors. One task per node streams the float32 master weights to
+ * Writes and reads checkpoints on the executors. One task per file streams the float32 master weights to
  * {@code NODE/model.safetensors}, or {@code NODE/adapter_model.safetensors} for an adapter, and a critic's weights to
  * {@code NODE/critic/}. Each shard of the optimizer moments goes to {@code NODE-optimizer/}.
  */
@@ -117,32 +111,16 @@ public final class CheckpointStage {
     }
 
     private List<ChecksummedFile> saveWeights(Path folder, String suffix, JavaRDD<WeightShard> weights) {
-        int nodes = context.specs().size();
-        GatherRdd.Lanes oneTaskEach =
-                new GatherRdd.Lanes(nodes, 1, context.engine().shards());
-        JavaRDD<Integer> work = Transfers.indices(context.spark(), nodes);
-        // Capture the broadcast, or the models' tokenizers would be serialized with every task.
-        Broadcast<NodeModels> models = context.nodes();
-        SerializableStorage conf = hadoop;
-        String root = folder.toString();
-        return Transfers.collect(GatherRdd.of(work, 0, List.of(weights), oneTaskEach, (node, lane, items, gathered) -> {
-            ModelSpec spec = models.value().specs().get(node);
-            // An adapter and a reference policy are not complete models.
-            boolean isComplete = !(spec.adapter() instanceof Lora || suffix.equals(REFERENCE));
-            FrozenTensors frozen = isComplete
-                    ? FrozenTensors.of(spec.shape(), models.value().bases().get(node))
-                    : FrozenTensors.NONE;
-            Storage storage = conf.open();
-            try (TrainedWeightsWriter writer =
-                    TrainedWeightsWriter.create(storage, new Path(root), spec.name() + suffix, spec, frozen)) {
-                gathered.get(0).forEach(shard -> writer.write(FloatBytes.of(shard.values())));
-                List<ChecksummedFile> files = new ArrayList<>(writer.finish());
-                if (isComplete) {
-                    files.addAll(FrozenFiles.write(spec, storage, new Path(root), spec.name() + "/"));
-                }
-                return files.iterator();
-            }
-        }));
+        return new WeightsOutput(
+                        hadoop,
+                        folder.toString(),
+                        context.specs().stream()
+                                .map(spec -> spec.name() + suffix)
+                                .toList(),
+                        suffix.equals(REFERENCE) ? WeightsOutput.Contents.TRAINED : WeightsOutput.Contents.COMPLETE,
+                        Precision.FLOAT32,
+                        WeightFilesWriter.LARGEST_FILE_BYTES)
+                .write(context.nodes(), shardLayout(), weights);
     }
 
     /** Returns the float32 master weights, from which a resumed run continues bit for bit. */

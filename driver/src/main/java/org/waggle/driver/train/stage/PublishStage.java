@@ -9,24 +9,20 @@ import org.apache.hadoop.fs.Path;
 import org.waggle.common.data.Problem;
 import org.waggle.common.data.SamplingSettings;
 import org.waggle.common.data.Split;
-import org.waggle.common.recipe.AdapterRecipe.Lora;
 import org.waggle.common.recipe.AuxiliaryGeneration;
 import org.waggle.common.recipe.Recipe;
 import org.waggle.common.spi.Evaluator;
 import org.waggle.common.storage.SerializableStorage;
 import org.waggle.common.storage.Storage;
-import org.waggle.common.weights.FloatBytes;
+import org.waggle.common.weights.WeightFilesWriter;
 import org.waggle.driver.spark.GatherRdd;
 import org.waggle.driver.spark.HadoopSettings;
 import org.waggle.driver.spark.Transfers;
-import org.waggle.driver.spark.state.NodeModels;
 import org.waggle.driver.spark.state.Policies;
-import org.waggle.driver.spark.state.TrainedWeightsWriter;
 import org.waggle.driver.spark.state.WeightShard;
 import org.waggle.driver.train.context.RunContext;
 import org.waggle.executor.model.ModelFolder;
 import org.waggle.executor.model.peft.AdapterConfig;
-import org.waggle.executor.model.storage.FrozenTensors;
 import org.waggle.executor.policy.ModelSpec;
 import org.waggle.executor.policy.TokenizerCache;
 import org.waggle.executor.vllm.Fleet;
@@ -36,7 +32,6 @@ import org.waggle.executor.vllm.VersionProbe;
 
 /**
  * Writes a policy version for the inference servers, and scores the probe sequence that the servers are verified with.
- * Runs as one task.
  *
  * @param context of a run that has {@link RunContext#servers}
  */
@@ -50,15 +45,22 @@ public record PublishStage(RunContext context) {
         return fleet;
     }
 
-    /** Writes the adapter, or the full weights, in the layout of a checkpoint. */
+    /** Writes the adapter, or the full weights in the compute precision, in the layout of a checkpoint. */
     public Publication write(Policies policies) {
         Publications publications = context.servers().orElseThrow().publications();
         String name = publications.newName(policies.version());
-        Writing writing = new Writing(
-                PolicyGather.of(context, policies),
-                new SerializableStorage(HadoopSettings.of(context.spark())),
-                publications.folder(name).toString(),
-                probePrompt());
+        SerializableStorage files = new SerializableStorage(HadoopSettings.of(context.spark()));
+        Path folder = publications.folder(name);
+        // A critic goes into a subfolder: vLLM would load any other safetensors file beside the model's.
+        new WeightsOutput(
+                        files,
+                        folder.getParent().toString(),
+                        List.of(name),
+                        WeightsOutput.Contents.COMPLETE,
+                        context.precisions().get(0),
+                        WeightFilesWriter.LARGEST_FILE_BYTES)
+                .write(context.nodes(), context.shardLayout(), policies.weights());
+        Writing writing = new Writing(PolicyGather.of(context, policies), files, folder.toString(), probePrompt());
         GatherRdd.Lanes oneTask = new GatherRdd.Lanes(1, 1, context.engine().shards());
         VersionProbe probe = Transfers.collect(GatherRdd.of(
                         context.spark().parallelize(List.of(0), 1), 0, List.of(policies.weights()), oneTask, writing))
@@ -100,24 +102,15 @@ public record PublishStage(RunContext context) {
                         .toArray());
     }
 
+    /** Adds the configuration to the written weights, and scores the probe. */
     private record Writing(PolicyGather gather, SerializableStorage files, String folder, int[] prompt)
             implements GatherRdd.LaneFunction<Integer, VersionProbe> {
         @Override
         public Iterator<VersionProbe> apply(
                 int node, int lane, Iterator<Integer> work, List<Iterable<WeightShard>> weights) {
-            NodeModels models = gather.nodes().value();
-            ModelSpec spec = models.specs().get(node);
-            FrozenTensors frozen = spec.adapter() instanceof Lora
-                    ? FrozenTensors.NONE
-                    : FrozenTensors.of(spec.shape(), models.bases().get(node));
+            ModelSpec spec = gather.nodes().value().specs().get(node);
             Storage storage = files.open();
             Path path = new Path(folder);
-            // A critic goes into a subfolder: vLLM would load any other safetensors file beside the model's.
-            try (TrainedWeightsWriter writer =
-                    TrainedWeightsWriter.create(storage, path.getParent(), path.getName(), spec, frozen)) {
-                weights.get(0).forEach(shard -> writer.write(FloatBytes.of(shard.values())));
-                writer.finish();
-            }
             ModelFolder.small(spec).forEach((name, bytes) -> {
                 if (name.equals(ModelFolder.CONFIG) || name.equals(AdapterConfig.FILE)) {
                     storage.replace(new Path(path, name), bytes);

@@ -1,0 +1,84 @@
+package org.waggle.driver.spark;
+
+import java.io.Serializable;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.List;
+import java.util.concurrent.Callable;
+import java.util.stream.IntStream;
+import org.apache.spark.Dependency;
+import org.apache.spark.NarrowDependency;
+import org.apache.spark.Partition;
+import org.apache.spark.TaskContext;
+import org.apache.spark.api.java.JavaRDD;
+import org.apache.spark.rdd.RDD;
+import org.waggle.driver.spark.state.WeightShard;
+
+/** Regroups weight shards without a shuffle. Each partition reads a range of them, lazily and in order. */
+public final class ShardRangeRdd extends RDD<WeightShard> {
+    private final RDD<WeightShard> weights;
+    private final List<Range> ranges;
+
+    /**
+     * Consecutive shards. Ranges may overlap.
+     *
+     * @param last inclusive
+     * @param atOnce how many the task fetches, and so holds, at once
+     */
+    public record Range(int first, int last, int atOnce) implements Serializable {}
+
+    /** Returns an RDD with one partition for each range of the partitions of {@code weights}. */
+    public static JavaRDD<WeightShard> of(JavaRDD<WeightShard> weights, List<Range> ranges) {
+        return new ShardRangeRdd(weights.rdd(), new ArrayList<>(ranges)).toJavaRDD();
+    }
+
+    private ShardRangeRdd(RDD<WeightShard> weights, List<Range> ranges) {
+        super(
+                weights.sparkContext(),
+                SparkTypes.seq(List.<Dependency<?>>of(new Parents(weights, ranges))),
+                SparkTypes.<WeightShard>anyTag());
+        this.weights = weights;
+        this.ranges = ranges;
+    }
+
+    @Override
+    public Partition[] getPartitions() {
+        List<Partition> all = Arrays.asList(weights.partitions());
+        return IntStream.range(0, ranges.size())
+                .mapToObj(index -> new RangePartition(
+                        index,
+                        new ArrayList<>(all.subList(
+                                ranges.get(index).first(), ranges.get(index).last() + 1))))
+                .toArray(Partition[]::new);
+    }
+
+    @Override
+    public scala.collection.Iterator<WeightShard> compute(Partition split, TaskContext context) {
+        List<Callable<WeightShard>> reads = ((RangePartition) split)
+                .shards().stream()
+                        .<Callable<WeightShard>>map(
+                                shard -> () -> weights.iterator(shard, context).next())
+                        .toList();
+        return SparkTypes.asScala(
+                new GatheredShards(reads, ranges.get(split.index()).atOnce()).iterator());
+    }
+
+    /** A task with its parent partitions, which it must carry because executors cannot list an RDD's partitions. */
+    private record RangePartition(int index, List<Partition> shards) implements Partition {}
+
+    private static final class Parents extends NarrowDependency<WeightShard> {
+        private final List<Range> ranges;
+
+        Parents(RDD<WeightShard> weights, List<Range> ranges) {
+            super(weights);
+            this.ranges = ranges;
+        }
+
+        @Override
+        public scala.collection.immutable.Seq<Object> getParents(int partition) {
+            Range range = ranges.get(partition);
+            return SparkTypes.seq(
+                    IntStream.rangeClosed(range.first(), range.last()).boxed().toList());
+        }
+    }
+}
