@@ -184,7 +184,7 @@ public final class CheckpointStore {
      * @throws RunException naming a file that is missing or does not match the manifest
      */
     public void verify(Manifest manifest) {
-        manifest.files().forEach(file -> verify(manifest, file));
+        Concurrently.check(manifest.files(), file -> verify(manifest, file));
     }
 
     /**
@@ -194,9 +194,10 @@ public final class CheckpointStore {
      * @throws RunException naming a file that is missing or does not match the manifest
      */
     public void verify(Manifest manifest, String model) {
-        manifest.files().stream()
+        List<ChecksummedFile> files = manifest.files().stream()
                 .filter(file -> file.path().startsWith(model + "/"))
-                .forEach(file -> verify(manifest, file));
+                .toList();
+        Concurrently.check(files, file -> verify(manifest, file));
     }
 
     private void verify(Manifest manifest, ChecksummedFile file) {
