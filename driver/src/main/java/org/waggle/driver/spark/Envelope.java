@@ -8,6 +8,7 @@ import java.io.ObjectOutput;
 import java.util.Objects;
 import org.apache.hadoop.io.Writable;
 import org.apache.spark.SerializableWritable;
+import org.apache.spark.util.KnownSizeEstimation;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -17,11 +18,27 @@ import org.jspecify.annotations.Nullable;
  * <p>Hadoop finds this class through the context class loader of the reading thread. A task's class loader has Waggle's
  * jar, but the loaders of Spark's network threads may not.
  */
-final class Envelope<T> implements Writable {
+class Envelope<T> implements Writable {
     private @Nullable T value;
 
+    /** Spark's memory store takes an object's own word for its size. */
+    static final class Uncounted<T> extends Envelope<T> implements KnownSizeEstimation {
+        @Override
+        public long estimatedSize() {
+            return 0;
+        }
+    }
+
     static <T> SerializableWritable<Envelope<T>> wrap(T value) {
-        Envelope<T> envelope = new Envelope<>();
+        return wrap(value, new Envelope<>());
+    }
+
+    /** Wraps a value that takes none of Spark's storage memory, but is still written whole if it is evicted. */
+    static <T> SerializableWritable<Envelope<T>> wrapUncounted(T value) {
+        return wrap(value, new Uncounted<>());
+    }
+
+    private static <T> SerializableWritable<Envelope<T>> wrap(T value, Envelope<T> envelope) {
         envelope.value = value;
         return new SerializableWritable<>(envelope);
     }

@@ -22,13 +22,23 @@ final class EnvelopeRdd<T> extends RDD<T> {
         // A network thread receives a replica or a migrated block, so it must not have to open the envelopes.
         boolean isPushed = level.replication() > 1
                 || values.context().getConf().getBoolean("spark.storage.decommission.enabled", false);
-        // The class tag is sent with such a block, and Kryo has not registered the one of Spark's Java API.
+        return persistWrapped(
+                values.map(Envelope::wrap),
+                StorageLevel.apply(
+                        level.useDisk(), level.useMemory(), level.deserialized() && !isPushed, level.replication()));
+    }
+
+    static <T> JavaRDD<T> persistUncounted(JavaRDD<T> values) {
+        return persistWrapped(values.map(Envelope::wrapUncounted), StorageLevel.MEMORY_AND_DISK());
+    }
+
+    private static <T> JavaRDD<T> persistWrapped(
+            JavaRDD<SerializableWritable<Envelope<T>>> wrapped, StorageLevel level) {
+        // The class tag is sent with a pushed block, and Kryo has not registered the one of Spark's Java API.
         ClassTag<SerializableWritable<Envelope<T>>> tag =
                 scala.reflect.ClassTag$.MODULE$.apply(SerializableWritable.class);
-        RDD<SerializableWritable<Envelope<T>>> stored =
-                values.map(Envelope::wrap).rdd().retag(tag);
-        stored.persist(StorageLevel.apply(
-                level.useDisk(), level.useMemory(), level.deserialized() && !isPushed, level.replication()));
+        RDD<SerializableWritable<Envelope<T>>> stored = wrapped.rdd().retag(tag);
+        stored.persist(level);
         return new EnvelopeRdd<>(stored, SparkTypes.<T>anyTag()).toJavaRDD();
     }
 

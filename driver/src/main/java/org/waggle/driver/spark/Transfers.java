@@ -83,6 +83,14 @@ public final class Transfers {
     }
 
     /**
+     * As {@link #persist}, in a single process, for values that Spark should not count against its storage memory. The
+     * caller must know that they fit the heap.
+     */
+    public static <T> JavaRDD<T> persistUncounted(JavaRDD<T> values) {
+        return RunRdds.named(EnvelopeRdd.persistUncounted(values));
+    }
+
+    /**
      * Unpersists an RDD that may have been checkpointed locally. {@code RDD.unpersist} would warn that it cannot be
      * computed again, which is intended, and happens at every update.
      */

@@ -144,7 +144,8 @@ public final class Evaluation {
         RunContext context = session.context();
         Supplier<List<Model>> initial =
                 () -> List.of(initial(context.recipe(), subject.model().spec().name(), session.storage()));
-        Policies policies = session.initial().fresh(List.of(subject.model().weights()));
+        Policies policies =
+                session.initial().forEvaluation(List.of(subject.model().weights()));
         try {
             InferencePlan plan = plan(context, subject.model().spec(), session.storage());
             EvaluationStage stage = new EvaluationStage(

@@ -2,6 +2,7 @@ package org.waggle.driver.spark.state;
 
 import java.io.Serializable;
 import java.nio.FloatBuffer;
+import java.util.Arrays;
 import java.util.List;
 import org.apache.spark.api.java.JavaSparkContext;
 import org.waggle.common.data.Precision;
@@ -23,7 +24,23 @@ public sealed interface StateStorage extends Serializable {
      */
     static StateStorage inMemory(JavaSparkContext spark, GradientTransport transport) {
         boolean runsTasksOnce = spark.isLocal() && !spark.master().contains(",");
-        return runsTasksOnce ? new InOneProcess(transport) : new OnExecutors();
+        return runsTasksOnce ? new InOneProcess(transport, InOneProcess.roomIn(spark)) : new OnExecutors();
+    }
+
+    /**
+     * Returns whether the state stays on the heap without being counted against Spark's storage memory.
+     *
+     * @param parameters trained parameters of all nodes
+     * @param referenceBytes size of their reference policies
+     */
+    default boolean isUncounted(long parameters, long referenceBytes) {
+        return false;
+    }
+
+    /** Returns a shard's weights with zero moments. Like {@link #updated}, it may consume the given shard. */
+    default StateShard withoutMoments(StateShard shard) {
+        OptimizerShard values = shard.values();
+        return StateShard.fresh(shard.index(), values.start(), values.weights());
     }
 
     /** Moves a newly created shard to where this strategy stores it. */
@@ -72,8 +89,50 @@ public sealed interface StateStorage extends Serializable {
      * to be serialized (decisions 0018, 0032).
      *
      * @param transport the gradient encoding; a lossy one is applied here too, as on a cluster
+     * @param roomBytes the heap that is left for the state
      */
-    record InOneProcess(GradientTransport transport) implements StateStorage {
+    record InOneProcess(GradientTransport transport, long roomBytes) implements StateStorage {
+        /** For Spark itself, and for the shards that tasks are reading or writing. */
+        private static final long RESERVED_BYTES = 1L << 30;
+
+        /** The share of the room below which the state fits Spark's storage memory, however often it is counted. */
+        private static final double SMALL = 0.1;
+
+        /** The share of the room above which the garbage collector would lack space. */
+        private static final double FULL = 0.8;
+
+        /** Creates the strategy for a state that Spark counts, whatever its size. */
+        public InOneProcess(GradientTransport transport) {
+            this(transport, 0);
+        }
+
+        private static long roomIn(JavaSparkContext spark) {
+            long cached = spark.env().memoryManager().onHeapStorageMemoryUsed();
+            return Runtime.getRuntime().maxMemory() - cached - RESERVED_BYTES;
+        }
+
+        /**
+         * Spark counts a shared array again in each block: the weights' view beside the state, and both in two
+         * versions. It would thus spill a state that fills a quarter of the heap. One that really exceeds the heap must
+         * spill.
+         */
+        @Override
+        public boolean isUncounted(long parameters, long referenceBytes) {
+            // Master weights and two moments, and the reduced gradient if it was serialized.
+            int vectors = transport == GradientTransport.FLOAT32 ? 3 : 4;
+            double bytes = (double) parameters * vectors * Float.BYTES + referenceBytes;
+            return bytes > SMALL * roomBytes && bytes <= FULL * roomBytes;
+        }
+
+        /** Clears the moments in place. New ones would lie beside the old until every shard has them. */
+        @Override
+        public StateShard withoutMoments(StateShard shard) {
+            OptimizerShard values = shard.take();
+            Arrays.fill(values.firstMoment(), 0);
+            Arrays.fill(values.secondMoment(), 0);
+            return new StateShard(shard.index(), 0, values);
+        }
+
         @Override
         public OptimizerShard next(StateShard shard) {
             return shard.take();

@@ -1,6 +1,7 @@
 package org.waggle.driver.train.stage;
 
 import java.util.List;
+import java.util.Optional;
 import org.apache.spark.api.java.JavaRDD;
 import org.waggle.common.data.Precision;
 import org.waggle.driver.spark.Actions;
@@ -10,7 +11,6 @@ import org.waggle.driver.spark.state.ShardLayout;
 import org.waggle.driver.spark.state.StateShard;
 import org.waggle.driver.spark.state.WeightShard;
 import org.waggle.driver.train.context.RunContext;
-import org.waggle.executor.optimizer.OptimizerShard;
 import org.waggle.executor.policy.InitialWeights;
 
 /** Creates the initial training state of a run or phase, each shard on the executor that will store it. */
@@ -40,18 +40,33 @@ public record InitialStage(RunContext context, UpdateStage updateStage) {
                                 sources.get(layout.node(shard)).read(layout.from(shard), layout.length(shard)))));
     }
 
-    /** Returns the same weights with fresh optimizer state, for a new phase. The given policies are not released. */
+    /**
+     * Returns the same weights with fresh optimizer state, for a new phase. The given policies are not released, but
+     * their moments may be overwritten.
+     */
     public Policies withoutMoments(Policies policies) {
         context.describe("fresh moments");
-        JavaRDD<StateShard> state = policies.optimizer().map(shard -> {
-            OptimizerShard values = shard.values();
-            return StateShard.fresh(shard.index(), values.start(), values.weights());
-        });
-        return updateStage.keep(policies.version(), 0, state).withReference(policies.reference());
+        // As in an update, half-changed moments must be neither left by a stop nor saved after a failure.
+        context.stop().commit();
+        JavaRDD<StateShard> state = policies.optimizer().map(context.storageStrategy()::withoutMoments);
+        Policies fresh = updateStage.keep(policies.version(), 0, state).withReference(policies.reference());
+        context.stop().release();
+        return fresh;
     }
 
     /** Loads and persists each node's weights as a reference policy. */
     public JavaRDD<WeightShard> reference(List<InitialWeights> weights) {
+        context.describe("reference policy");
+        return load(weights);
+    }
+
+    /** Creates policies that cannot be trained. They have no optimizer state, which is several times the weights. */
+    public Policies forEvaluation(List<InitialWeights> weights) {
+        context.describe("initial weights");
+        return new Policies(0, 0, load(weights), context.spark().emptyRDD(), Optional.empty());
+    }
+
+    private JavaRDD<WeightShard> load(List<InitialWeights> weights) {
         List<InitialWeights> sources = List.copyOf(weights);
         ShardLayout layout = context.shardLayout();
         List<Precision> precisions = context.precisions();
@@ -65,11 +80,11 @@ public record InitialStage(RunContext context, UpdateStage updateStage) {
 
     /** Persists a copy of the current weights as a reference policy. */
     public JavaRDD<WeightShard> reference(Policies policies) {
+        context.describe("reference policy");
         return keep(policies.weights().map(WeightShard::copy));
     }
 
     private JavaRDD<WeightShard> keep(JavaRDD<WeightShard> shards) {
-        context.describe("reference policy");
         JavaRDD<WeightShard> weights = Transfers.persist(shards, context.referenceStorage());
         weights.rdd().localCheckpoint();
         Actions.compute(weights);

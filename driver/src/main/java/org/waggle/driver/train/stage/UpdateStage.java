@@ -4,6 +4,8 @@ import java.nio.FloatBuffer;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.IntStream;
+import java.util.stream.LongStream;
 import org.apache.spark.api.java.JavaRDD;
 import org.apache.spark.api.java.function.FlatMapFunction2;
 import org.apache.spark.storage.StorageLevel;
@@ -113,10 +115,10 @@ public record UpdateStage(RunContext context) {
      */
     public Policies keep(long version, long momentUpdates, JavaRDD<StateShard> made) {
         StateStorage stateStorage = context.storageStrategy();
-        JavaRDD<StateShard> state = Transfers.persist(made.map(stateStorage::hold), context.stateStorage());
+        JavaRDD<StateShard> state = persist(made.map(stateStorage::hold), context.stateStorage());
         List<Precision> precisions = context.precisions();
         ShardLayout layout = context.shardLayout();
-        JavaRDD<WeightShard> weights = Transfers.persist(
+        JavaRDD<WeightShard> weights = persist(
                 DetachedRdd.of(state)
                         .map(shard -> stateStorage.weights(shard, precisions.get(layout.node(shard.index())))),
                 weightStorage());
@@ -124,6 +126,19 @@ public record UpdateStage(RunContext context) {
         context.spark().setLocalProperty(CHECKPOINT_ALL, "true");
         compute(weights);
         return new Policies(version, momentUpdates, weights, state, java.util.Optional.empty());
+    }
+
+    private <T> JavaRDD<T> persist(JavaRDD<T> shards, StorageLevel level) {
+        long[] parameters = context.shardLayout().parameters();
+        List<Precision> precisions = context.precisions();
+        boolean hasReference = context.recipe().phases().stream()
+                .anyMatch(phase -> phase.reference().isRefreshedAt(1));
+        long weightBytes = IntStream.range(0, parameters.length)
+                .mapToLong(node -> parameters[node] * precisions.get(node).bytes())
+                .sum();
+        return context.storageStrategy().isUncounted(LongStream.of(parameters).sum(), hasReference ? weightBytes : 0)
+                ? Transfers.persistUncounted(shards)
+                : Transfers.persist(shards, level);
     }
 
     /**
