@@ -5,7 +5,7 @@ import random
 import pytest
 import waggle
 from pyspark import SparkContext
-from waggle import command, versions
+from waggle import _driver_memory, command, versions
 from waggle._session import _with_launch_settings
 from waggle._spark_conf import spark_defaults
 
@@ -58,6 +58,18 @@ def test_a_clusters_driver_memory_and_application_name_are_kept(defaults, monkey
 
     monkeypatch.setenv("PYSPARK_GATEWAY_PORT", "1")
     assert not spark_defaults().keys() & _with_launch_settings({}, []).keys()
+
+
+@pytest.mark.parametrize(("gib", "limit", "heap_gib"), [(64, "max", 32), (192, "max", 144), (192, str(16 << 30), 8)])
+def test_the_default_heap_is_a_share_of_the_machine_or_its_container(tmp_path, monkeypatch, gib, limit, heap_gib):
+    for variable in ("WAGGLE_JAVA_OPTS", "SPARK_DRIVER_MEMORY"):
+        monkeypatch.delenv(variable, raising=False)
+    monkeypatch.setattr(_driver_memory, "spark_defaults", dict)
+    monkeypatch.setattr("os.sysconf", {"SC_PAGE_SIZE": 4096, "SC_PHYS_PAGES": gib << 18}.get)
+    (tmp_path / "memory.max").write_text(limit + "\n")
+    monkeypatch.setattr(_driver_memory, "_CONTAINER_LIMITS", (tmp_path / "memory.max", tmp_path / "missing"))
+
+    assert command.memory() == f"{heap_gib * 1024}m"
 
 
 def test_a_submitted_script_needs_no_spark_distribution(spark, tmp_path, monkeypatch):

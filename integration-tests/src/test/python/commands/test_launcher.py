@@ -2,6 +2,8 @@
 
 import subprocess
 
+import pytest
+
 from support.cli import ROOT
 
 
@@ -21,3 +23,10 @@ def test_a_second_command_waits_for_the_build(tmp_path):
     script = f'{build}; exclusively build & until [[ -e $root/jar ]]; do sleep 0.01; done; exclusively cat "$root/jar"'
 
     assert output(script, tmp_path) == "complete\n"
+
+
+@pytest.mark.parametrize(("gib", "percent"), [(16, 50), (64, 50), (187, 75)])
+def test_a_large_machine_gives_the_heap_three_quarters(tmp_path, gib, percent):
+    script = f'memory_mib() {{ echo {gib * 1024}; }}; java_options=(); memory_options; echo "${{java_options[0]}}"'
+
+    assert output(script, tmp_path) == f"-XX:MaxRAMPercentage={percent}\n"
