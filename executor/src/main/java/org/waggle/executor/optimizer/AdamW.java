@@ -2,6 +2,7 @@ package org.waggle.executor.optimizer;
 
 import java.io.Serializable;
 import java.nio.FloatBuffer;
+import java.util.ArrayList;
 import java.util.List;
 import org.waggle.common.recipe.OptimizerRecipe;
 
@@ -37,6 +38,23 @@ public record AdamW(OptimizerRecipe settings, List<FlatRange> decaying) implemen
                         .filter(own ->
                                 frozen.stream().noneMatch(range -> range.from() < own.to() && own.from() < range.to()))
                         .toList());
+    }
+
+    /**
+     * Returns the same optimizer with adjacent stretches joined. Every shard's task is sent all of them, and a mixture
+     * of experts has tens of thousands of matrices.
+     */
+    public AdamW joined() {
+        List<FlatRange> joined = new ArrayList<>();
+        for (FlatRange next : decaying) {
+            int last = joined.size() - 1;
+            if (last >= 0 && joined.get(last).to() == next.from()) {
+                joined.set(last, new FlatRange(joined.get(last).from(), next.to()));
+            } else {
+                joined.add(next);
+            }
+        }
+        return new AdamW(settings, joined);
     }
 
     /**

@@ -65,10 +65,13 @@ public record ShardUpdate(
         return new ShardUpdate(optimizers, scales, learningRates, heads, layout);
     }
 
-    /** Returns this update without weight decay for the parameters that overlap some ranges, [nodes][ranges]. */
+    /**
+     * Returns this update without weight decay for the parameters that overlap some ranges, [nodes][ranges]. The result
+     * no longer tells adjacent parameters apart, so this can be done only once.
+     */
     public ShardUpdate sparing(List<List<FlatRange>> frozen) {
         List<AdamW> spared = IntStream.range(0, optimizers.size())
-                .mapToObj(node -> optimizers.get(node).sparing(frozen.get(node)))
+                .mapToObj(node -> optimizers.get(node).sparing(frozen.get(node)).joined())
                 .toList();
         return new ShardUpdate(spared, scales, learningRates, heads, layout);
     }

@@ -13,12 +13,16 @@ import org.waggle.common.recipe.GradientTransport;
 import org.waggle.common.recipe.OptimizerRecipe;
 import org.waggle.common.recipe.ScheduleRecipe;
 import org.waggle.driver.spark.state.GradientShard;
+import org.waggle.driver.spark.state.LargeShape;
 import org.waggle.driver.spark.state.ReducedShard;
 import org.waggle.driver.spark.state.ShardLayout;
 import org.waggle.driver.spark.state.StateShard;
 import org.waggle.driver.spark.state.StateStorage;
+import org.waggle.executor.engine.ParameterLayout.Parameter;
 import org.waggle.executor.optimizer.AdamW;
+import org.waggle.executor.optimizer.FlatRange;
 import org.waggle.executor.optimizer.OptimizerShard;
+import org.waggle.executor.policy.ModelSpec;
 
 /** From the lanes' parts of a shard to its next version. */
 class ShardUpdateTest {
@@ -44,6 +48,31 @@ class ShardUpdateTest {
 
     private static GradientShard part(int lane, float... values) {
         return new GradientShard(lane, FloatBuffer.wrap(values), GradientTransport.FLOAT32, new WeightedSums());
+    }
+
+    @Test
+    void theTasksOfAMixtureOfExpertsAreSentAFewRangesPerLayerAndNotOnePerMatrix() {
+        ModelSpec spec = LargeShape.QWEN_30B_A3B.spec();
+        Parameter frozen =
+                spec.trained().stream().filter(Parameter::isExpert).toList().get(100);
+
+        List<FlatRange> decaying = ShardUpdate.of(
+                        List.of(RECIPE),
+                        new double[] {1},
+                        List.of(1.0),
+                        ShardLayout.of(List.of(spec), 2048),
+                        List.of(spec),
+                        0)
+                .sparing(List.of(List.of(new FlatRange(frozen.offset(), frozen.offset() + 1))))
+                .optimizers()
+                .get(0)
+                .decaying();
+
+        assertThat(decaying).hasSizeLessThan(5 * 48);
+        assertThat(decaying.stream()
+                        .mapToLong(range -> range.to() - range.from())
+                        .sum())
+                .isEqualTo(spec.shape().layout().matrixSize() - frozen.size());
     }
 
     @Test
