@@ -13,6 +13,7 @@ import org.waggle.driver.run.session.RunPart;
 import org.waggle.driver.train.phase.FirstProblems;
 import org.waggle.executor.model.Model;
 import org.waggle.executor.model.Models;
+import org.waggle.executor.policy.ModelSpec;
 import org.waggle.executor.task.DerivedTask;
 import org.waggle.executor.task.RowTask;
 
@@ -30,9 +31,8 @@ public final class RecipeValidation {
     public static Optional<DeferredRecipeError> findError(Recipe recipe, Storage storage) {
         StoredCode.originals(recipe);
         Optional<DeferredRecipeError> early = recipe.parts().stream()
-                .flatMap(part -> Models.ofNodes(part, storage).stream()
-                        .map(model -> new ContextCheck(part, model.spec().modality())))
-                .flatMap(check -> check.findError().stream())
+                .flatMap(part ->
+                        Models.ofNodes(part, storage).stream().flatMap(model -> findError(part, model.spec()).stream()))
                 .findFirst()
                 .or(() -> MediaCheck.findError(recipe, storage))
                 .or(() -> new ReferencePlan(recipe, storage).findError())
@@ -48,5 +48,11 @@ public final class RecipeValidation {
                 .filter(spec -> !(DerivedTask.source(recipe.node(spec.name()).task()) instanceof RowTask))
                 .flatMap(spec -> new FirstProblems(recipe, recipe.node(spec.name()), spec).findError().stream())
                 .findFirst();
+    }
+
+    private static Optional<DeferredRecipeError> findError(Recipe part, ModelSpec model) {
+        return new ContextCheck(part, model.modality())
+                .findError()
+                .or(new ShardCheck(part.engine().shards(), model)::findError);
     }
 }
