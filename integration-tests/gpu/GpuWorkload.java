@@ -5,6 +5,10 @@ import java.util.Arrays;
 import java.util.Collections;
 import java.util.List;
 import java.util.OptionalInt;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Phaser;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.Supplier;
 import java.util.stream.IntStream;
 import org.waggle.common.data.SamplingSettings;
 import org.waggle.common.data.Seed;
@@ -22,11 +26,14 @@ import org.waggle.executor.engine.KvCache;
 import org.waggle.executor.engine.Padding;
 import org.waggle.executor.engine.Paging;
 import org.waggle.executor.engine.PrefillLimits;
+import org.waggle.executor.engine.Teacher;
 import org.waggle.executor.engine.TextShape;
 import org.waggle.executor.engine.TokenBatch;
 import org.waggle.executor.engine.TokenDerivatives;
+import org.waggle.executor.engine.Turn;
 import org.waggle.executor.engine.config.ModelConfig;
 import org.waggle.executor.gradient.MicroBatches;
+import org.waggle.executor.gradient.Pipeline;
 import org.waggle.executor.model.QuantizedModels;
 import org.waggle.executor.policy.DummyModel;
 import org.waggle.executor.policy.ModelSpec;
@@ -62,12 +69,26 @@ public final class GpuWorkload implements AutoCloseable {
         this.weights = new WeightMemory(
                 new BaseModel(spec, "", OptionalInt.empty()), settings.precision(), settings.offload(), Device.GPU);
         this.open = ZeroWeights.open(spec, settings);
-        this.sum = open.policy().accumulator();
+    }
+
+    /** The gradient is allocated on first use, since a rollout of a divided model has no room for it. */
+    private synchronized GradientAccumulator sum() {
+        if (sum == null) {
+            sum = open.policy().accumulator();
+        }
+        return sum;
+    }
+
+    private void freeGradient() {
+        if (sum != null) {
+            sum.close();
+            sum = null;
+        }
     }
 
     /** Makes a call that allocates nothing, so that the log has a row with the bytes that stay allocated. */
     public void rest() {
-        sum.reset();
+        sum().reset();
     }
 
     /** Returns the planned bytes of the weights on the GPU and of the gradient. */
@@ -122,7 +143,52 @@ public final class GpuWorkload implements AutoCloseable {
 
     /** Runs a forward and a backward pass. */
     public void train(TokenBatch batch) {
-        sum.add(batch, 1, scores -> new TokenDerivatives(scores.logp(), scores.entropy(), scores.values()));
+        sum().add(batch, 1, scores -> new TokenDerivatives(scores.logp(), scores.entropy(), scores.values()));
+    }
+
+    /**
+     * Trains on as many copies of a batch as a divided model can have under way. None starts its backward pass before
+     * all have arrived at the last GPU, which is when the others hold the most.
+     *
+     * @param other a reference or teacher, or null
+     */
+    public void trainTogether(TokenBatch batch, GpuWorkload other, boolean isTeacher) {
+        int depth = Pipeline.depth(open.policy().parts());
+        Phaser arrived = new Phaser(depth);
+        Runnable pass = () -> {
+            AtomicBoolean hasArrived = new AtomicBoolean();
+            Turn turn = new Turn() {
+                @Override
+                public <R> R inOrder(Object station, Supplier<R> work) {
+                    if (!hasArrived.getAndSet(true)) {
+                        arrived.arriveAndAwaitAdvance();
+                    }
+                    return work.get();
+                }
+            };
+            if (other != null && !isTeacher) {
+                other.scoreOnly(batch);
+            }
+            TokenBatch own = isTeacher ? batch.withTeacher(new Teacher(other.open.policy(), 1)) : batch;
+            sum().add(own.with(turn), 1, scores -> new TokenDerivatives(scores.logp(), scores.entropy(), scores.values(), scores.logp()));
+        };
+        sum();
+        CompletableFuture.allOf(IntStream.range(0, depth)
+                        .mapToObj(any -> CompletableFuture.runAsync(pass, work -> new Thread(work).start())
+                                .whenComplete((none, failure) -> arrived.forceTermination()))
+                        .toArray(CompletableFuture[]::new))
+                .join();
+    }
+
+    /** Scores a batch as a reference or a reward model does. */
+    public void scoreOnly(TokenBatch batch) {
+        open.policy().score(batch, 1);
+    }
+
+    /** Returns the planned bytes of {@link #scoreOnly}. */
+    public double scoringBytes(int microBatchTokens, int longest) {
+        return memory.scoring(memory.microBatchTokens(microBatchTokens, 1, longest), settings.headChunkTokens())
+                + weights.expanded();
     }
 
     /** Scores a batch, and with an LM head computes the gradient norm of one sequence that has all scored tokens. */
@@ -189,9 +255,8 @@ public final class GpuWorkload implements AutoCloseable {
 
     /** Frees the gradient during {@link #decode}. */
     public void decodeWithoutGradient(int slots, int prompt, int longest, int cacheMib) {
-        sum.close();
+        freeGradient();
         decode(slots, prompt, longest, cacheMib * KvCache.MIB);
-        sum = open.policy().accumulator();
     }
 
     /** Appends to as many slots as the largest append has room for. */
@@ -216,7 +281,7 @@ public final class GpuWorkload implements AutoCloseable {
 
     @Override
     public void close() {
-        sum.close();
+        freeGradient();
         open.close();
     }
 }

@@ -43,7 +43,7 @@ def random_mix(seed: int, tokens: int, longest: int) -> Mix:
 
 
 def sizes(setup: Setup, workload: Workload, mix: Mix, slots: int = SLOTS) -> dict[str, Bytes]:
-    found = {"weights and gradient": workload.resident, "training": workload.training(mix)}
+    found = {"weights and gradient": workload.resident, "training": workload.training(mix), "scoring": workload.scoring(mix)}
     if "architectures" not in setup.config and setup.offload != "base":
         longest = max(prompt + max(lengths) for prompt, lengths in mix)
         found["decoding"] = workload.decoding(slots, max(prompt for prompt, _ in mix), longest)
@@ -106,7 +106,7 @@ def test_a_70b_base_in_nf4_streams_through_24_gb(counting):
     setup = Setup("llama3-70b", layers=5, lora=16, quantization="nf4", offload="base")
 
     with setup.open(counting) as workload:
-        resident, training = checked(sizes(setup, workload, one_sequence(setup))).values()
+        resident, training, _ = checked(sizes(setup, workload, one_sequence(setup))).values()
 
     # The other 75 layers add only their adapters, at up to 12 bytes a value.
     assert resident.used + training.used + 75 * 12 * 16 * 161_792 <= 0.9 * 24 * GIB

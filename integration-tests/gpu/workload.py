@@ -44,6 +44,7 @@ class Setup:
     head_chunk_tokens: int = 1024
     gpu: int = 0
     context: int | None = None
+    span: int = 1
 
     @property
     def config(self) -> dict[str, object]:
@@ -54,17 +55,18 @@ class Setup:
     def open(self, machine: Machine) -> Iterator["Workload"]:
         """Loads the model on one of the machine's GPUs."""
         idle = _idle_bytes(machine)
-        java = self._java(machine)
+        java = self.java(machine)
         try:
             yield Workload(self, machine, java, idle)
         finally:
             java.close()
 
-    def _java(self, machine: Machine) -> JavaObject:
+    def java(self, machine: Machine) -> JavaObject:
+        """Returns a `GpuWorkload`, which the caller closes."""
         _define_classes(machine)
         common, engine = machine.jvm.org.waggle.common, machine.jvm.org.waggle.executor.engine
         settings = engine.ComputeSettings(
-            machine.jvm.java.util.Collections.singletonList(self.gpu),
+            machine.jvm.java.util.Arrays.asList(machine.waggle.array(machine.jvm.Object, range(self.gpu, self.gpu + self.span))),
             1,
             1,
             self.head_chunk_tokens,
@@ -98,6 +100,13 @@ class Workload:
         counts = self._counts(lambda: [call(batch) for batch in batches for call in (self._java.train, self._java.score)])
         longest = max(prompt + max(lengths) for prompt, lengths in mix)
         return Bytes(counts.peak_bytes - self._resting_bytes, self._java.trainingBytes(self._setup.micro_batch_tokens, longest))
+
+    def scoring(self, mix: Mix) -> Bytes:
+        """Only scores each micro-batch of a mix, as a reference does."""
+        batches = {(*batch.sizes(), batch.scored()): batch for batch in self.micro_batches(mix)}.values()
+        counts = self._counts(lambda: [self._java.scoreOnly(batch) for batch in batches])
+        longest = max(prompt + max(lengths) for prompt, lengths in mix)
+        return Bytes(counts.peak_bytes - self._resting_bytes, self._java.scoringBytes(self._setup.micro_batch_tokens, longest))
 
     def gradient(self, mix: Mix) -> Counts:
         """Returns the counts of the forward and backward passes over a mix."""
@@ -136,7 +145,7 @@ class Workload:
 def _idle_bytes(machine: Machine) -> int:
     """Returns the bytes that are allocated without a model, after a tiny one has made cuBLAS take its workspaces."""
     tiny = Setup("tiny", layers=1)
-    java = tiny._java(machine)
+    java = tiny.java(machine)
     try:
         workload = Workload(tiny, machine, java, 0)
         workload.training([(2, [2])])

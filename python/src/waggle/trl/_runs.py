@@ -38,7 +38,9 @@ _FREE = (
     _CHECKPOINTING,
 )
 # These may change too, but otherwise keep what the run chose for "auto".
-_MEMORY = tuple(f"engine.{key}" for key in ("slots", "micro-batch-tokens", "head-chunk-tokens", "offload", "deterministic"))
+_MEMORY = tuple(
+    f"engine.{key}" for key in ("slots", "micro-batch-tokens", "gpus-per-lane", "head-chunk-tokens", "offload", "deterministic")
+)
 # Code is compared separately, trackers' names often hold the time, and each start has its own rule for warnings.
 _NOT_COMPARED = (
     "reward_process",

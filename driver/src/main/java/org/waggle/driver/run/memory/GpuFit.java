@@ -120,11 +120,17 @@ public record GpuFit(long bytes, int lanes, boolean mayHoldState) {
                         .toList()
                 : List.of(run.engine().microBatchTokens());
         List<RunMemory> offloads = offloads(run);
-        // Smaller micro-batches cost less time than uploading the base for each of them.
+        // Smaller micro-batches cost less time than uploading the base for each of them. They also keep the GPUs of a
+        // divided model busier, which would offload the activations of many.
+        boolean isDivided = run.gpus().span(run.engine()) > 1;
         return best(sizes.stream()
                 .flatMap(tokens -> offloads.stream().map(each -> each.withEngine("micro-batch-tokens", tokens)))
-                .sorted(Comparator.comparing(each -> each.engine().offload() == Offload.BASE))
+                .sorted(Comparator.comparing(each -> lateness(each.engine().offload(), isDivided)))
                 .toList());
+    }
+
+    private static int lateness(Offload offload, boolean isDivided) {
+        return offload == Offload.BASE ? 2 : isDivided && offload == Offload.ACTIVATIONS ? 1 : 0;
     }
 
     /**

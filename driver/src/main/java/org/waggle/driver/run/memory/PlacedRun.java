@@ -166,7 +166,8 @@ public final class PlacedRun {
     }
 
     MemoryNeed need() {
-        return resolved.need(device);
+        MemoryNeed need = resolved.need(device);
+        return device.isGpu() && fit().mayHoldState() ? need.inPlace() : need;
     }
 
     ExecutorNeed onExecutor(MemoryNeed need) {

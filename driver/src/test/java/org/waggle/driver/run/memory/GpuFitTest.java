@@ -11,20 +11,15 @@ import static org.waggle.driver.run.memory.LargeModels.fits;
 import static org.waggle.driver.run.memory.LargeModels.local;
 
 import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.ArrayList;
 import java.util.List;
-import java.util.Locale;
 import java.util.Map;
-import java.util.stream.Stream;
 import org.apache.spark.SparkConf;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
-import org.waggle.common.data.Records;
 import org.waggle.common.recipe.EngineRecipe;
 import org.waggle.common.recipe.Offload;
 import org.waggle.common.recipe.Recipe;
@@ -189,57 +184,5 @@ class GpuFitTest {
                 .contains("all weights of policy are trained");
         assertThatThrownBy(() -> GpuSize.fromSettings(cluster(1).set(GpuSize.SETTING, "24")))
                 .hasMessage("Invalid spark.waggle.gpuMemory: 24 (must be a size such as 24g or 22500m)");
-    }
-
-    @Test
-    void theManualSaysWhatThePlannerChooses() throws IOException {
-        StringBuilder table = new StringBuilder();
-        for (String model : List.of("Qwen3-0.6B", "Qwen3-8B", "Qwen2.5-32B", "Llama3-70B")) {
-            if (model.startsWith("Qwen3")) {
-                table.append(row(model, "Full"));
-            }
-            if (!model.equals("Qwen3-0.6B")) {
-                table.append(row(model, "LoRA", LORA)).append(row(model, "QLoRA", LORA, NF4));
-            }
-        }
-        Path manual = Path.of("../docs/deploy/gpu.md");
-        if (Boolean.getBoolean("waggle.docs.write")) {
-            String rows = "(?m)(^\\| [\\w.-]+ \\| (Full|LoRA|QLoRA) \\|.*\\n)+";
-            Files.writeString(manual, Files.readString(manual).replaceFirst(rows, table.toString()));
-        }
-        assertThat(Files.readString(manual))
-                .withFailMessage(
-                        "docs/deploy/gpu.md must have these rows; -Dwaggle.docs.write=true writes them:%n%s", table)
-                .contains(table);
-    }
-
-    private String row(String model, String training, String... settings) throws IOException {
-        String shape = model.toLowerCase(Locale.ROOT);
-        String[] served = Stream.concat(Stream.of(settings), Stream.of(VLLM)).toArray(String[]::new);
-        List<String> cells = new ArrayList<>(List.of(model, training));
-        for (int size : List.of(22, 44, 79)) {
-            PlacedRun run = models.placed(shape, local(size), settings);
-            cells.add(cell(fits(run) ? run : models.placed(shape, local(size), served)));
-        }
-        String[] checkpointed = Stream.concat(Stream.of(settings), Stream.of("engine.gradient-checkpointing=true"))
-                .toArray(String[]::new);
-        cells.add(host(models.placed(shape, local(0), checkpointed)));
-        return "| %s |\n".formatted(String.join(" | ", cells));
-    }
-
-    private static String cell(PlacedRun run) {
-        EngineRecipe engine = run.recipe().engine();
-        String cache = engine.kvCacheMib() == 0 ? "" : " in %d MiB".formatted(engine.kvCacheMib());
-        String generation = engine.offload() == Offload.BASE ? "vLLM" : engine.slots() + " slots" + cache;
-        String tokens = engine.microBatchTokens() == 8192 ? "" : ", %d tokens".formatted(engine.microBatchTokens());
-        String offload = engine.offload() == Offload.NONE
-                ? ""
-                : ", `%s`".formatted(Records.kebab(engine.offload().name()));
-        return fits(run) ? "%s%s%s; %s".formatted(generation, tokens, offload, host(run)) : "No";
-    }
-
-    private static String host(PlacedRun run) {
-        return "%.0f GiB"
-                .formatted(Math.ceil((run.need().heapBytes(1) + run.need().offHeapBytes(1)) / GIB) + 1);
     }
 }

@@ -8,6 +8,8 @@ import java.nio.file.Path;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 import org.apache.hadoop.conf.Configuration;
 import org.apache.spark.SparkConf;
 import org.waggle.common.recipe.Recipe;
@@ -42,6 +44,14 @@ public record LargeModels(Path root) {
         return gibibytes == 0 ? conf.set(TaskGpus.GPU_SETTING, "none") : conf.set(GpuSize.SETTING, gibibytes + "g");
     }
 
+    /** Returns local mode with several GPUs. */
+    static SparkConf local(int gpus, int gibibytes) {
+        return local(gibibytes)
+                .set(
+                        TaskGpus.GPU_SETTING,
+                        IntStream.range(0, gpus).mapToObj(String::valueOf).collect(Collectors.joining(",")));
+    }
+
     public static SparkConf cluster(int executors) {
         return new SparkConf(false)
                 .setMaster("yarn")
@@ -70,6 +80,12 @@ public record LargeModels(Path root) {
                 here.heap(), here.machine(), here.gpu(), here.cores(), here.disk(), new CpuArithmetic(true, true));
         RunMemory run = RunMemory.of(recipe(shape, conf, overrides), STORAGE);
         return new PlacedRun(run, conf, ConfiguredCluster.of(conf).executors(), hardware);
+    }
+
+    PlacedRun placedRecipe(String yaml, SparkConf conf, String... overrides) {
+        Recipe recipe = new RecipeReader(REGISTRY, new RunResolutionContext(STORAGE, conf))
+                .read("large", yaml, List.of(overrides));
+        return PlacedRun.fromSettings(RunMemory.of(recipe, STORAGE), conf);
     }
 
     public static boolean fits(PlacedRun run) {

@@ -43,6 +43,7 @@ public record MemoryPlan(
     static final String GRADIENTS = "accumulated gradients";
 
     static final String REDUCED_GRADIENT = "reduced gradient";
+    static final String GATHERED_WEIGHTS = "weights to gather";
     private static final int STATE_BYTES = 3 * Float.BYTES;
     private static final int PREVIEW_SLOTS = 4;
 
@@ -136,7 +137,7 @@ public record MemoryPlan(
             parts.add(new MemoryPart(
                     When.ALWAYS,
                     Owner.RUN,
-                    "weights to gather",
+                    GATHERED_WEIGHTS,
                     trained * gathered.bytes(),
                     "as many copies; none in a single process"));
         }
@@ -149,7 +150,7 @@ public record MemoryPlan(
                 Owner.RUN,
                 REDUCED_GRADIENT,
                 trained * Float.BYTES,
-                "float32; in a lane's memory in a single process"));
+                "float32; off-heap in a single process"));
         return parts;
     }
 

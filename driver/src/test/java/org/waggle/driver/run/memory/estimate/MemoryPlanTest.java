@@ -37,7 +37,7 @@ class MemoryPlanTest {
                 .containsSubsequence(
                         "master weights and moments 2.3 MiB all heaps; float32, in 2 shards; 4 copies during an"
                                 + " update with several executors",
-                        "gradient reduced gradient 0.8 MiB all heaps; float32; in a lane's memory in a single process",
+                        "gradient reduced gradient 0.8 MiB all heaps; float32; off-heap in a single process",
                         "weights 0.8 MiB per process; float32; twice while lanes use two versions")
                 .anySatisfy(line -> assertThat(line).startsWith("generation KV cache"))
                 .anySatisfy(line -> assertThat(line).startsWith("total gradient: "));
