@@ -1,6 +1,7 @@
 # This recipe has been planned and emulated, but never run on a real GPU. Its hyperparameters are not tuned.
-# GRPO with a reference for Qwen2.5-32B on GSM8K, on eight GPUs of 80 GB and 1 TB of host memory. Its lanes divide the
-# model. A checkpoint takes 524 GB.
+# GRPO with a reference for Qwen2.5-32B on GSM8K, on eight GPUs of 80 GB and 1 TB of host memory. Two lanes divide the
+# model among four GPUs each. A whole copy leaves a GPU room for few sequences, so vLLM servers would sample much faster.
+# A checkpoint takes 524 GB.
 # It reads GSM8K from a download: hf download openai/gsm8k --repo-type dataset --local-dir gsm8k
 #
 #   ./waggle train recipes/qwen2.5-32b-grpo.yaml --gpu all

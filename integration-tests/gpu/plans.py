@@ -156,7 +156,9 @@ def train(machine: Machine, case: Case, gpu: str = "") -> Attempt:
     """Trains a case, by default on the GPU of its size."""
     folder = Path(tempfile.mkdtemp(prefix="plan-", dir=machine.folder))
     (folder / "recipe.yaml").write_text(json.dumps(case.recipe(folder), default=str))
-    outcome = machine.on_spark("train", folder / "recipe.yaml", "--run", folder / "run", *case.options(), gpu=gpu or gpu_of(case.gib))
+    outcome = machine.on_spark(
+        "train", folder / "recipe.yaml", "--run", folder / "run", *case.options(), gpu=gpu or gpu_of(case.gib)
+    )
     metrics, recipe = (
         file.read_text() if file.exists() else "" for file in (folder / "run/metrics.jsonl", folder / "run/recipe.yaml")
     )

@@ -113,13 +113,14 @@ def lora(**keys: object) -> Row:
     return {"adapter": {"type": "lora", **keys}}
 
 
-JUDGE: Row = {"type": "judge", "question": "Is it right?", "sampling": SHORT}
-DRIFT: Row = {"drift": {"type": "drift", "problems": 4, "sampling": SHORT}}
+DRIFT: Row = {"drift": {"type": "drift", "evaluator": {"type": "mean-score", "problems": 4, "sampling": SHORT}}}
 VARIATIONS = {
     "two lanes of four GPUs": lambda: deep(rl, phase=KL, engine={"lanes": 2, "rollout-lanes": 8}),
     "the state on the host": lambda: deep(rl, engine={"lanes": 2, "gradient-transport": "bfloat16"}),
     "no gradient checkpointing": lambda: deep(rl, engine={"gradient-checkpointing": False}),
-    "kept graphs with shared keys": lambda: supervised("sft", model="gemma4", policy=LORA, engine={"gradient-checkpointing": False}),
+    "kept graphs with shared keys": lambda: supervised(
+        "sft", model="gemma4", policy=LORA, engine={"gradient-checkpointing": False}
+    ),
     "offloaded activations": lambda: deep(supervised, "sft", engine={"offload": "activations"}),
     "an offloaded base": lambda: supervised("dpo", model="gemma3", policy=QLORA, engine={"offload": "base"}),
     "frozen layers": lambda: supervised("sft", model="mistral", policy={"frozen": ["embed_tokens", "layers.1.mlp"]}),
@@ -131,9 +132,10 @@ VARIATIONS = {
     "PPO with a reward model and a reference": lambda: deep(
         rl, "ppo", phase={"advantage": {"kl-coefficient": 0.1}}, rewards={"model": reward_model("llama-classifier")}
     ),
-    "PPO with LoRA and an encoder's reward": lambda: rl("ppo", model="gpt2", policy=LORA, rewards={"model": reward_model("bert")}),
+    "PPO with LoRA and an encoder's reward": lambda: rl(
+        "ppo", model="gpt2", policy=LORA, rewards={"model": reward_model("bert")}
+    ),
     "a teacher of another family": lambda: distillation("mistral", "gemma2"),
-    "a judge that generates": lambda: deep(rl, rewards={"luck": "random", "judge": JUDGE | {"model": str(reference("llama"))}}),
     "an evaluator with the initial model": lambda: rl(model="mistral", evaluators=DRIFT),
     "a correction with several updates": lambda: deep(
         rl, phase={"mini-batches": 3, "correction": {"type": "truncated", "threshold": 2}}
@@ -151,14 +153,34 @@ def test_a_variation_trains_and_reports_as_on_one_gpu(eight, name):
     assert name == "a swarm" or divided.weights == whole.weights
 
 
+def test_a_judge_generates_with_a_whole_copy_between_the_gradients_of_a_divided_policy(eight):
+    judge = {"type": "judge", "model": reference("olmo2"), "question": "Right?", "prompt": "{question}{completion}"}
+    # A random judge gives no verdict, so it only evaluates.
+    keys = {
+        "evaluators": {"judged": {"type": "mean-score", "problems": 4, "samples": 1, "sampling": SHORT}},
+        "failed-rewards": "drop",
+    }
+    phase = {"rewards": {"luck": "random"}, "evaluate-every": 1}
+    recipe = deep(rl, rewards={"judge": judge | {"sampling": SHORT}}, phase=phase, **keys)
+
+    divided = on(eight, 4, recipe)
+
+    assert any(row.get("judged/dropped", row.get("eval/judged/dropped")) == 4 for row in divided.metrics), divided.metrics
+    assert divided.weights == on(eight, 1, recipe).weights
+
+
 def test_a_divided_model_reads_images(eight, tmp_path):
     rows = [{"image": base64.b64encode(png(i)).decode(), "prompt": QUESTION, "answer": color} for i, color in enumerate(COLORS)]
-    recipe = rl(model=save_vision_model(tmp_path), policy=LORA, phase=KL, task={"path": dataset(rows), "held-out": 0, "max-tokens": 128})
+    recipe = rl(
+        model=save_vision_model(tmp_path), policy=LORA, phase=KL, task={"path": dataset(rows), "held-out": 0, "max-tokens": 128}
+    )
 
     assert on(eight, 4, recipe).weights == on(eight, 1, recipe).weights
 
 
-@pytest.mark.parametrize(("gpus", "options", "used"), [("0,1", [], 2), ("0", [], 1), ("all", ["--set=engine.gpus-per-lane=8"], 8)])
+@pytest.mark.parametrize(
+    ("gpus", "options", "used"), [("0,1", [], 2), ("0", [], 1), ("all", ["--set=engine.gpus-per-lane=8"], 8)]
+)
 def test_a_run_resumes_on_another_number_of_gpus_with_the_same_weights(eight, gpus, options, used):
     trained = on(eight, 4, deep(rl, phase=KL, checkpoints={"every": 1, "keep-last": 2}))
     expected = trained.weights
@@ -172,5 +194,5 @@ def test_a_run_resumes_on_another_number_of_gpus_with_the_same_weights(eight, gp
 
 
 def test_a_diffusion_model_cannot_be_divided(eight):
-    with pytest.raises(AssertionError, match=r"exit code 3[\s\S]*only a text model can be divided"):
+    with pytest.raises(AssertionError, match=r"exit code 2[\s\S]*only a text model can be divided"):
         on(eight, 2, images("ddpm"))

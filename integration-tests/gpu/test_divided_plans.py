@@ -105,7 +105,10 @@ def engine(plan: str, key: str) -> int:
 
 @pytest.mark.parametrize(
     ("gpus", "case"),
-    [pytest.param(case.gib, case, id=str(case), marks=[pytest.mark.slice] * (case is SLICE)) for case in sorted(CASES, key=lambda case: case.gib)],
+    [
+        pytest.param(case.gib, case, id=str(case), marks=[pytest.mark.slice] * (case is SLICE))
+        for case in sorted(CASES, key=lambda case: case.gib)
+    ],
     indirect=["gpus"],
 )
 def test_an_accepted_plan_does_not_run_out_of_memory(gpus, case, tmp_path):

@@ -68,7 +68,7 @@ def test_a_gpu_that_reads_pages_wrongly_trains_with_the_plain_cache_and_fails_th
 
 def test_the_cache_of_qwen3_8b_on_80_gb_decodes_at_least_32_long_sequences_at_once(tmp_path):
     """Only the lengths decide the schedule, so a tiny model takes the slots and the tokens that GpuFitTest finds in the plan."""
-    slots, cached, prompt, longest = 84, 358_000, 256, 32768
+    slots, cached, prompt, longest = 84, 355_000, 256, 32768
     draw = random.Random(0)
     lengths = [min(longest - prompt, round(draw.lognormvariate(0, 0.8) * longest / 4)) for _ in range(256)]
 

@@ -27,19 +27,22 @@ def model(seed: int, auto_class: str = "AutoModelForCausalLM") -> Path:
 
         tokenizer = chatml()
         special = {"eos_token_id": tokenizer.eos_token_id, "pad_token_id": tokenizer.pad_token_id}
-        config = transformers.LlamaConfig(vocab_size=len(tokenizer), max_position_embeddings=32, num_labels=1, **special, **SIZES)
+        config = transformers.LlamaConfig(vocab_size=len(tokenizer), max_position_embeddings=64, num_labels=1, **special, **SIZES)
         torch.manual_seed(seed)
         getattr(transformers, auto_class).from_config(config).save_pretrained(out)
         tokenizer.save_pretrained(out)
 
-    return cached("too-large", [version("transformers"), str([seed, auto_class, SIZES])], make)
+    return cached("too-large", [version("transformers"), str([seed, auto_class]), Path(__file__)], make)
 
 
 def with_defaults(recipe: Row) -> Row:
     """Leaves the lanes to Waggle. Short micro-batches give each lane several."""
     engine = {key: value for key, value in ENGINE.items() if not key.endswith(("lanes", "shards"))}
     recipe["models"]["policy"]["prompts"] = "plain"
-    return recipe | {"engine": engine | {"micro-batch-tokens": 16, "shards": 16, "state-replicas": 1}, "checkpoints": {"every": 1}}
+    return recipe | {
+        "engine": engine | {"micro-batch-tokens": 16, "shards": 16, "state-replicas": 1},
+        "checkpoints": {"every": 1},
+    }
 
 
 @pytest.fixture(scope="module")
@@ -54,7 +57,6 @@ def assert_divided(executors: Machine, folder: Path, text: str) -> None:
     recipe = (folder / "recipe.yaml").read_text()
     assert all(f"\n  {key}\n" in recipe for key in ("lanes: 2", "gpus-per-lane: 2", "rollout-lanes: 4"))
     assert "each lane divides policy among 2 GPUs" in text
-    assert "memory may run out: the run needs up to" not in text
     assert all(row["grad_norm"] > 0 for row in from_jsonl((folder / "metrics.jsonl").read_text()) if row["step"] > 0)
     assert sum(counts.of("backward_pass").gpus == {(0,), (1,)} for counts in executors.log.by_process().values()) >= 2
 
@@ -95,12 +97,17 @@ def test_grpo_with_a_reference_survives_a_killed_executor_and_its_export_answers
 
     assert (tmp_path / "killed").exists()
     assert_divided(executors, tmp_path / "run", outcome.out + outcome.err)
+    assert "memory may run out: the run needs up to" not in outcome.out + outcome.err
     assert undisturbed._replace(folder=tmp_path / "run").weights == undisturbed.weights
 
     executors.execute("export", tmp_path / "run", "--out", tmp_path / "export").succeeded()
-    answer = executors.execute("generate", tmp_path / "run", "12+7=", "--max-tokens", 8, "--temperature", 0, "--gpu", "none")
-    tokenizer = transformers.AutoTokenizer.from_pretrained(tmp_path / "export")
     exported = transformers.AutoModelForCausalLM.from_pretrained(tmp_path / "export", dtype=torch.float32)
-    prompt = tokenizer("12+7=", return_tensors="pt").input_ids
-    tokens = exported.generate(prompt, max_new_tokens=8, do_sample=False)[0, prompt.size(1) :]
-    assert answer.succeeded().out.strip() == tokenizer.decode(tokens, skip_special_tokens=True).strip() != ""
+    ids = exported.generate(torch.tensor([[20, 21, 22]]), max_new_tokens=8, do_sample=False)[0]
+    expected = exported(ids[None]).logits[0, :-1].log_softmax(-1).gather(1, ids[1:, None]).flatten().tolist()
+
+    def logp(folder: Path) -> list[float]:
+        scored = executors.execute("logprobs", "--model", folder, "--gpu", "none", rows=[{"ids": ids.tolist()}])
+        return from_jsonl(scored.succeeded().out)[0]["logp"]
+
+    assert logp(tmp_path / "run") == pytest.approx(expected, abs=1e-4)
+    assert logp(model(0)) != pytest.approx(expected, abs=1e-2)

@@ -15,7 +15,22 @@ from gpu.comparison import (
     on_gpu,
 )
 from gpu.machine import Machine
-from gpu.recipes import FILTERS, KL, LORA, OPTIMIZER, QLORA, SHORT, dataset, distillation, episodes, images, reward_model, rl, supervised
+from gpu.models import reference
+from gpu.recipes import (
+    FILTERS,
+    KL,
+    LORA,
+    OPTIMIZER,
+    QLORA,
+    SHORT,
+    dataset,
+    distillation,
+    episodes,
+    images,
+    reward_model,
+    rl,
+    supervised,
+)
 from support.cli import ROOT
 
 PICTURES = {"type": "image-folder", "path": ROOT / "recipes/data/subject"}

@@ -115,7 +115,10 @@ def stages_forward(net: Net, batch: Batch) -> Tuple[Tensor, List[Tensor]]:
 
 
 def stages_backward(net: Net, batch: Batch, saved: List[Tensor], dout: Tensor, trained: Trained) -> Tensor:
-    """Adds the stages' gradients, given that of the last one's output, and returns that of the first one's input. Empties saved."""
+    """Adds the stages' gradients, given that of the last one's output, and returns that of the first one's input.
+
+    Empties saved.
+    """
     pop_shared(saved, batch)
     table = saved.pop()
     counts: List[float] = table.tolist()

@@ -21,8 +21,10 @@ class FlatVectorTest {
     void roundedValuesAreHeldInFloat32AsTheyAre() {
         try (PtNDManager scope = TorchRuntime.instance().manager(Device.cpu())) {
             FlatVector vector = new FlatVector(scope, 1, Precision.BFLOAT16, Precision.FLOAT32, VALUES.length);
-            assertThat(vector.fill(2, piece(2, VALUES.length))).isEqualTo(3);
-            assertThat(vector.fill(0, piece(0, 2))).isEqualTo(2);
+            vector.load(sink -> {
+                sink.fill(2, piece(2, VALUES.length));
+                sink.fill(0, piece(0, 2));
+            });
             float[] held = TestPolicies.floats(vector.slice(0, VALUES.length));
             for (int i = 0; i < VALUES.length; i++) {
                 assertThat(held[i]).isEqualTo(BFloat16.widen(BFloat16.round(VALUES[i])));
@@ -34,7 +36,7 @@ class FlatVectorTest {
     void aPieceIsMeasuredInTheTypeThatItComesIn() {
         try (PtNDManager scope = TorchRuntime.instance().manager(Device.cpu())) {
             FlatVector vector = new FlatVector(scope, 1, Precision.BFLOAT16, Precision.FLOAT32, VALUES.length);
-            assertThatThrownBy(() -> vector.fill(0, ByteBuffer.allocate(3)))
+            assertThatThrownBy(() -> vector.load(sink -> sink.fill(0, ByteBuffer.allocate(3))))
                     .hasMessage("Invalid piece: 3 bytes (must be a multiple of 2)");
         }
     }

@@ -70,13 +70,16 @@ public record GpuFit(long bytes, int lanes, boolean mayHoldState) {
         List<RunMemory> tried = new ArrayList<>();
         for (RunMemory span : spans(run, open)) {
             RunMemory training = withMicroBatch(span, open);
-            if (excess(training) == 0) {
+            // Dividing a LoRA base costs less time than uploading it for each micro-batch.
+            if (excess(training) == 0 && training.engine().offload() != Offload.BASE) {
                 return training;
             }
             tried.add(training);
         }
-        return tried.stream()
-                .filter(each -> each.need(Device.GPU).ofGradients().gpuBytes(lanes) <= USABLE * bytes)
+        Stream<RunMemory> whole = tried.stream().filter(each -> excess(each) == 0);
+        Stream<RunMemory> gradients = tried.stream()
+                .filter(each -> each.need(Device.GPU).ofGradients().gpuBytes(lanes) <= USABLE * bytes);
+        return Stream.concat(whole, gradients)
                 .findFirst()
                 .or(() -> tried.stream()
                         .filter(each -> each.need(Device.GPU).gpuFixedBytes() <= bytes)

@@ -54,10 +54,14 @@ public final class PlacedRun {
                 : checkpointed;
     }
 
-    /** With more GPUs, less is offloaded, but never so little that a state which fits one GPU would have to leave. */
+    /**
+     * With more GPUs, less is offloaded, but never so little that a state which fits one GPU would have to leave. A
+     * divided model is exempt: one GPU could hold it only by offloading its base.
+     */
     private RunMemory offloadedOnAllGpus() {
         RunMemory spread = offloaded(given.onGpusOf(conf));
-        return spread.gpus().count() > 1 && !holdsState(spread) && fitsOneGpu()
+        boolean isDivided = spread.gpus().span(given.engine()) > 1;
+        return spread.gpus().count() > 1 && !isDivided && !holdsState(spread) && fitsOneGpu()
                 ? offloaded(given).onGpusOf(conf)
                 : spread;
     }

@@ -69,8 +69,8 @@ public final class RolloutStage {
      * @param workers each node's rollout worker, [nodes]
      * @param requests the requests of all nodes, which are spread over each node's rollout lanes
      * @param notes annotates the groups of a lane
-     * @return groups as Arrow batches, spread evenly over one partition per gradient lane, or per group if there are
-     *     fewer groups
+     * @return groups as Arrow batches, spread evenly over one partition per gradient lane and GPU, or per group if
+     *     there are fewer groups
      */
     public JavaRDD<ArrowBatch> run(
             List<RolloutWorker> workers, List<RolloutRequest> requests, Policies policies, Notes notes) {
@@ -91,7 +91,7 @@ public final class RolloutStage {
 
     /** Notes may open further models, for which a GPU with a whole copy of a divided policy has no room. */
     private boolean isApart(Notes notes) {
-        return context.span() > 1 && !NO_NOTES.equals(notes);
+        return context.engine().gpusPerLane() > 1 && !NO_NOTES.equals(notes);
     }
 
     /** Like {@link #run}, but samples from inference servers. The lanes load no policy and reserve no GPU. */
@@ -205,10 +205,7 @@ public final class RolloutStage {
     }
 
     private GroupAssignment scoring(List<RolloutRequest> requests) {
-        // A lane that spans GPUs stands for as many tasks as it has GPUs, unless the reward models span them too.
-        return assigned(
-                requests,
-                context.lanes().count() * (context.span() / context.placement().span()));
+        return assigned(requests, context.lanes().count() * context.engine().gpusPerLane());
     }
 
     private static Iterator<Tuple2<Integer, ArrowBatch>> byTask(List<Group> groups, GroupAssignment next) {

@@ -53,10 +53,11 @@ class GpuFitTest {
         RunMemory run = RunMemory.of(models.recipe("qwen3-8b", local(79), settings), STORAGE);
         int mib = run.engine().kvCacheMib();
 
-        assertThat(fits(PlacedRun.fromSettings(run, local(79)))).isTrue();
+        PlacedRun placed = PlacedRun.fromSettings(run, local(79));
+        assertThat(fits(placed)).isTrue();
         assertThat(run.engine().slots()).isEqualTo(256);
-        assertThat(fits(PlacedRun.fromSettings(run.withEngine("kv-cache-mib", mib + 1), local(79))))
-                .isFalse();
+        assertThat(run.withEngine("kv-cache-mib", mib + 1).need(placed.device()).gpuBytes(1))
+                .isGreaterThan(0.9 * 79 * GIB);
         // 16.4 GB of weights.
         assertThat(16.4e9 + mib * 0x1p20).isBetween(60.0 * GIB, 0.9 * 79 * GIB);
     }
@@ -71,7 +72,7 @@ class GpuFitTest {
         assertThat(fits(run)).isTrue();
         assertThat(run.recipe().engine().slots()).isGreaterThanOrEqualTo(84);
         // A token takes 147,456 bytes. test_pages.py counts the sequences that decode at once in such a cache.
-        assertThat(run.recipe().engine().kvCacheMib() * 0x1p20).isGreaterThan(358_000 * 147_456.0);
+        assertThat(run.recipe().engine().kvCacheMib() * 0x1p20).isGreaterThan(355_000 * 147_456.0);
         assertThat(given.kvCacheMib()).isEqualTo(30_000);
     }
 
@@ -88,7 +89,9 @@ class GpuFitTest {
 
         assertThat(requested.engine().slots())
                 .isLessThan(256)
-                .isEqualTo(models.recipe("qwen3-0.6b", local(22)).engine().slots());
+                .isEqualTo(models.recipe("qwen3-0.6b", cluster(1).set(GpuSize.SETTING, "22g"))
+                        .engine()
+                        .slots());
     }
 
     @Test

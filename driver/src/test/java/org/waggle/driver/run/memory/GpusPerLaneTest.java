@@ -18,6 +18,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.waggle.common.recipe.EngineRecipe;
+import org.waggle.common.recipe.Offload;
 import org.waggle.driver.run.memory.estimate.Device;
 import org.waggle.driver.run.memory.estimate.LaneDivision;
 import org.waggle.driver.run.memory.estimate.RunMemory;
@@ -93,6 +94,14 @@ class GpusPerLaneTest {
                 .hasMessageContaining("its weights need 61.0 GiB")
                 .hasMessageContaining("with vLLM servers for its rollouts, it fits a machine with 8 GPUs of 40 GB");
         assertThat(fits(models.placed("qwen2.5-32b", local(8, 39), VLLM))).isTrue();
+    }
+
+    @Test
+    void aLoraBaseIsDividedRatherThanOffloaded() throws IOException {
+        PlacedRun run = models.placed("qwen2.5-32b", local(8, 39), LargeModels.LORA, VLLM);
+
+        assertThat(lanes(run)).containsExactly(4, 2, 1, 8);
+        assertThat(run.recipe().engine().offload()).isEqualTo(Offload.NONE);
     }
 
     @Test

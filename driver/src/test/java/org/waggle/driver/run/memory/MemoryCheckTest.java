@@ -153,6 +153,7 @@ class MemoryCheckTest {
                 Map.entry(Remedy.CHECKPOINTING, List.of("engine.gradient-checkpointing=true")),
                 Map.entry(Remedy.OFFLOAD, List.of("engine.offload=auto")),
                 Map.entry(Remedy.VLLM, List.of(VLLM)),
+                Map.entry(Remedy.DIVIDE, List.of("engine.gpus-per-lane=auto")),
                 Map.entry(Remedy.SLOTS, List.of("engine.slots=4")),
                 Map.entry(Remedy.MICRO_BATCH, List.of("engine.micro-batch-tokens=1")),
                 Map.entry(Remedy.LANES, List.of("engine.lanes=1", "engine.rollout-lanes=1")),

@@ -16,13 +16,13 @@ import org.junit.jupiter.params.provider.CsvSource;
 @Tag("slow")
 class PlannedRecipesTest {
     @ParameterizedTest
-    @CsvSource({"qwen2.5-1.5b, 4, 22, 1, 48", "qwen2.5-7b, 4, 22, 4, 170", "qwen2.5-32b, 8, 79, 8, 900"})
+    @CsvSource({"qwen2.5-1.5b, 4, 22, 1, 48", "qwen2.5-7b, 4, 22, 4, 170", "qwen2.5-32b, 8, 79, 4, 900"})
     void aRecipeForRealHardwareFitsTheMachineThatItNames(
             String shape, int gpus, int gibibytes, int span, long hostGibibytes, @TempDir Path root)
             throws IOException {
         LargeModels models = new LargeModels(root);
         String yaml = Files.readString(Path.of("../recipes", shape + "-grpo.yaml"));
-        String task = "task={path: ../recipes/data/products.jsonl, max-tokens: 512}";
+        String task = "task={path: ../recipes/data/products.jsonl, columns: {prompt: q, answer: a}, max-tokens: 512}";
 
         PlacedRun run =
                 models.placedRecipe(yaml, local(gpus, gibibytes), "models.policy.path=" + models.folder(shape), task);

@@ -114,7 +114,7 @@ class BlockwiseAttentionTest {
         try (GradientAccumulator sum = policy.accumulator()) {
             TokenScores scores = sum.add(batch, 0.8, any -> new TokenDerivatives(factors, factors, values));
             assertThat(policy.score(batch, 0.8).logp()).isEqualTo(scores.logp());
-            float[] gradient = TestPolicies.floats(sum.slice(0, ((TorchPolicy) policy).trained()));
+            float[] gradient = TestPolicies.floats(sum.slice(0, sum.size()));
             List<float[]> results = new ArrayList<>(List.of(gradient, scores.logp(), scores.entropy()));
             results.addAll(List.of(scores.values()));
             if (policy.shape().asText().hasLmHead()) {

@@ -310,9 +310,7 @@ class FrozenBaseTest {
             Arrays.fill(slopes, 1f / slopes.length);
             TokenScores scores = gradient.add(BATCH, 1, any -> new TokenDerivatives(slopes, slopes));
             return new float[][] {
-                scores.logp(),
-                TestPolicies.floats(gradient.slice(0, ((TorchPolicy) policy).trained())),
-                decoded(policy, 1)
+                scores.logp(), TestPolicies.floats(gradient.slice(0, gradient.size())), decoded(policy, 1)
             };
         }
     }

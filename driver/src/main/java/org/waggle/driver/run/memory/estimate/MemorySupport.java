@@ -27,7 +27,8 @@ public final class MemorySupport {
         if (engine.gpusPerLane() > 1 && !(model.shape() instanceof TextShape)) {
             return Optional.of(new DeferredRecipeError(
                     "engine.gpus-per-lane",
-                    "%d (must be 1: only a text model can be divided among GPUs)".formatted(engine.gpusPerLane())));
+                    "Invalid engine.gpus-per-lane: %d (must be 1: only a text model can be divided among GPUs)"
+                            .formatted(engine.gpusPerLane())));
         }
         return MemoryRules.of(model)
                 .findError(engine.offload(), model)
