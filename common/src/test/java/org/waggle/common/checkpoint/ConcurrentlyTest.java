@@ -8,6 +8,7 @@ import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.waggle.common.failure.RunException;
@@ -25,16 +26,18 @@ class ConcurrentlyTest {
     void theFirstDamagedFileIsReportedEvenIfALaterOneIsFoundSooner() {
         CountDownLatch later = new CountDownLatch(1);
 
-        assertThatThrownBy(() -> Concurrently.check(List.of("intact", "first", "later"), file -> {
-                    switch (file) {
-                        case "first" -> await(later);
-                        case "later" -> later.countDown();
-                        default -> {
-                            return;
-                        }
-                    }
-                    throw RunException.input("Cannot read %s", file);
-                }))
+        Consumer<String> check = file -> {
+            switch (file) {
+                case "first" -> await(later);
+                case "later" -> later.countDown();
+                default -> {
+                    return;
+                }
+            }
+            throw RunException.input("Cannot read %s", file);
+        };
+
+        assertThatThrownBy(() -> Concurrently.check(List.of("intact", "first", "later"), check))
                 .isInstanceOf(RunException.class)
                 .hasMessage("Cannot read first");
     }

@@ -22,7 +22,7 @@ public final class IdleGpus {
         }
         int gpus = TaskGpus.perProcess(conf);
         if (oneProcess && lanes < gpus) {
-            return "only %d of the %d GPUs can compute gradients, those of the lanes (a run keeps the lanes that it began with; a new one without engine.lanes uses all)"
+            return "only %d of the %d GPUs can compute gradients, one for each lane or part of a lane (a run keeps the lanes that it began with; a new one without engine.lanes uses all)"
                     .formatted(lanes, gpus);
         }
         int cpus = conf.getInt("spark.task.cpus", 1);

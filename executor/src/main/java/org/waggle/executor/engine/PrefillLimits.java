@@ -15,7 +15,7 @@ public final class PrefillLimits {
 
     /** Returns how many prompts of a padded length are computed at once. */
     public static int rowsPerPart(int paddedLength) {
-        return Padding.rows(CHUNK_TOKENS / paddedLength);
+        return Math.max(1, CHUNK_TOKENS / paddedLength);
     }
 
     /**
@@ -24,7 +24,7 @@ public final class PrefillLimits {
      */
     static long maxPrefillTokens(int slots, int promptTokens) {
         long padded = Padding.prompt(promptTokens);
-        return Math.min(Padding.rows(slots) * padded, Math.max(CHUNK_TOKENS, padded) + (Padding.rows(1) - 1) * padded);
+        return Math.min(Padding.rows(slots) * padded, Math.max(CHUNK_TOKENS, padded));
     }
 
     /**

@@ -9,10 +9,12 @@ import java.util.concurrent.CancellationException;
 import java.util.concurrent.Phaser;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.locks.LockSupport;
+import java.util.function.BiConsumer;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.waggle.common.data.Seed;
+import org.waggle.executor.engine.Turn;
 
 @Timeout(60)
 class PipelineTest {
@@ -57,16 +59,17 @@ class PipelineTest {
         AtomicInteger running = new AtomicInteger();
         List<Integer> done = new ArrayList<>();
 
-        assertThatThrownBy(() -> Pipeline.run(4, BATCHES, (batch, turn) -> {
-                    running.incrementAndGet();
-                    try {
-                        delay(batch, 0);
-                        turn.inOrder("loss", () -> done.add(10 / (10 - batch)));
-                    } finally {
-                        running.decrementAndGet();
-                    }
-                }))
-                .isInstanceOf(ArithmeticException.class);
+        BiConsumer<Integer, Turn> work = (batch, turn) -> {
+            running.incrementAndGet();
+            try {
+                delay(batch, 0);
+                turn.inOrder("loss", () -> done.add(10 / (10 - batch)));
+            } finally {
+                running.decrementAndGet();
+            }
+        };
+
+        assertThatThrownBy(() -> Pipeline.run(4, BATCHES, work)).hasMessage("/ by zero");
 
         assertThat(running).hasValue(0);
         assertThat(done).hasSize(10);
@@ -77,13 +80,16 @@ class PipelineTest {
         Thread task = Thread.currentThread();
         List<Integer> endless = IntStream.range(0, 1_000_000).boxed().toList();
 
-        assertThatThrownBy(() -> Pipeline.run(2, endless, (batch, turn) -> {
-                    if (batch == 0) {
-                        task.interrupt();
-                    }
-                    delay(batch, 0);
-                }))
-                .isInstanceOf(CancellationException.class);
+        BiConsumer<Integer, Turn> work = (batch, turn) -> {
+            if (batch == 0) {
+                task.interrupt();
+            }
+            delay(batch, 0);
+        };
+
+        assertThatThrownBy(() -> Pipeline.run(2, endless, work))
+                .isInstanceOf(CancellationException.class)
+                .hasMessage("The task was interrupted between micro-batches");
 
         assertThat(Thread.interrupted()).isTrue();
     }

@@ -58,6 +58,16 @@ public final class NetworkSettings {
         put("norm.sizes", normSizes());
         put("head.chunk", compute.headChunkTokens());
         put("head.encoder", network.head() instanceof Head.Classifier ? 1 : 0);
+        putRope();
+        if (network.head() instanceof Head.LanguageModel head) {
+            put("logit_scale", head.logitScale());
+            put("logit_cap", head.softCap());
+        }
+        network.outer().settings().forEach(this::put);
+        values.putIfAbsent("activation", new double[1]);
+    }
+
+    private void putRope() {
         put(
                 "rope.sizes",
                 tables.stream().mapToDouble(table -> table.frequencies().size()).toArray());
@@ -68,12 +78,6 @@ public final class NetworkSettings {
                     "rope.axes",
                     images.rotaryAxes().stream().mapToDouble(axis -> axis).toArray());
         }
-        if (network.head() instanceof Head.LanguageModel head) {
-            put("logit_scale", head.logitScale());
-            put("logit_cap", head.softCap());
-        }
-        network.outer().settings().forEach(this::put);
-        values.putIfAbsent("activation", new double[1]);
     }
 
     /** Returns the script's argument {@code settings}. */
