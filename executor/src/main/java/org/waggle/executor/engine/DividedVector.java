@@ -57,9 +57,9 @@ public record DividedVector(VectorDivision division, List<FlatVector> parts) {
         }
 
         @Override
-        public void copy(long offset, FlatVector source, long from, long count) {
-            places(offset, count)
-                    .forEach(run -> part(run).copy(run.offset(), source, from + run.from() - offset, run.length()));
+        public void copy(long to, FlatVector source, long first, long count) {
+            places(to, count)
+                    .forEach(run -> part(run).copy(run.offset(), source, first + run.from() - to, run.length()));
         }
 
         private List<Run> places(long offset, long count) {

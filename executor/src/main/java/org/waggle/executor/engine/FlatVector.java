@@ -194,11 +194,11 @@ public final class FlatVector {
         manager.close();
     }
 
-    /** Copies {@code count} values, from index {@code from} of a vector of the same precision, to an offset. */
-    public void copy(long offset, FlatVector source, long from, long count) {
+    /** Copies {@code count} values, from index {@code first} of a vector of the same precision, to index {@code to}. */
+    public void copy(long to, FlatVector source, long first, long count) {
         try (PtNDManager scope = scope();
                 TorchArguments arguments = new TorchArguments()) {
-            run("copy", arguments.tensor(piece(offset, count, scope)).tensor(source.piece(from, count, scope)));
+            run("copy", arguments.tensor(piece(to, count, scope)).tensor(source.piece(first, count, scope)));
         }
     }
 

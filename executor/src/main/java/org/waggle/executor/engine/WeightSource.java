@@ -28,10 +28,10 @@ public interface WeightSource {
         }
 
         /**
-         * Copies {@code count} values, from index {@code from} of a vector of the same precision on any device. Only a
-         * vector's sink can.
+         * Copies {@code count} values of a vector of the same precision, on any device, from its index {@code first} to
+         * the index {@code to}. Only a vector's sink can.
          */
-        default void copy(long offset, FlatVector source, long from, long count) {
+        default void copy(long to, FlatVector source, long first, long count) {
             throw new UnsupportedOperationException("This sink accepts only bytes");
         }
     }

@@ -48,12 +48,14 @@ public record QuantizationProbe(VersionProbe quantized, VersionProbe original) i
         }
         // In float32, files of any type stay mapped.
         ComputeSettings streamed = new ComputeSettings(
-                        settings.gpus(),
-                        settings.threads(),
-                        settings.threads(),
-                        settings.headChunkTokens(),
-                        Activations.RECOMPUTED,
-                        Precision.FLOAT32, Offload.BASE, true);
+                settings.gpus(),
+                settings.threads(),
+                settings.threads(),
+                settings.headChunkTokens(),
+                Activations.RECOMPUTED,
+                Precision.FLOAT32,
+                Offload.BASE,
+                true);
         try (OpenPolicy open = OpenPolicy.frozen(original.spec(), streamed, new FrozenWeights(original.base()))) {
             return Optional.of(VersionProbe.of(open.policy(), prompt));
         }

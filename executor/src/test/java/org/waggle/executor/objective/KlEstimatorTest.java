@@ -22,8 +22,14 @@ import org.waggle.common.spi.TokenArrays;
 class KlEstimatorTest {
     private static final double BETA = 0.3;
     private static final double STEP = 1e-5;
-    private static final DoubleBinaryOperator K2 = (logp, ref) -> 0.5 * Math.pow(logp - ref, 2);
-    private static final DoubleBinaryOperator K3 = (logp, ref) -> Math.exp(ref - logp) - (ref - logp) - 1;
+
+    private static double k2(double logp, double ref) {
+        return 0.5 * Math.pow(logp - ref, 2);
+    }
+
+    private static double k3(double logp, double ref) {
+        return Math.exp(ref - logp) - (ref - logp) - 1;
+    }
 
     static Stream<KlPenalized> objectives() {
         return Stream.of(KlEstimator.values())
@@ -38,7 +44,8 @@ class KlEstimatorTest {
     @ParameterizedTest
     @MethodSource("objectives")
     void thePenaltyItsSlopeAndTheMetricFollowTheFormulaOnGeneratedTokens(KlPenalized objective) {
-        DoubleBinaryOperator formula = objective.klEstimator() == KlEstimator.K2 ? K2 : K3;
+        DoubleBinaryOperator formula =
+                objective.klEstimator() == KlEstimator.K2 ? KlEstimatorTest::k2 : KlEstimatorTest::k3;
         for (int index = 0; index < 200; index++) {
             Seed seed = new Seed(1).at(index);
             float logp = (float) (-6 * seed.at("policy").uniform());

@@ -84,8 +84,8 @@ public final class GradientSum implements AutoCloseable {
 
     private DeviceValues.Name joined(List<Run> runs, int length) {
         ComputeSettings settings = parts.get(runs.get(0).part()).settings();
-        FlatVector copy = new FlatVector(
-                (PtNDManager) manager.newSubManager(settings.device()), settings.threads(), Precision.FLOAT32, length);
+        FlatVector copy =
+                new FlatVector(manager.newSubManager(settings.device()), settings.threads(), Precision.FLOAT32, length);
         runs.forEach(run -> copy.copy(run.from() - runs.get(0).from(), values(run.part()), run.offset(), run.length()));
         DeviceValues.Name name = new DeviceValues.Name(owner, names.getAndIncrement());
         DeviceValues.known(name, () -> copy);

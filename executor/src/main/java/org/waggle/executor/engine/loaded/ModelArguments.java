@@ -82,7 +82,7 @@ public final class ModelArguments {
         return Tensors.doubles(scope, temperature, adapter == null ? 0 : adapter.scale());
     }
 
-    /** Returns the argument {@code gradients}: views of a vector that has a value for each trained one. */
+    /** Returns the gradients as the script takes them: views of a vector that has a value for each trained one. */
     NDList gradients(FlatVector gradient, PtNDManager owner) {
         Adapter adapter = tensors.adapter();
         ParameterLayout layout =

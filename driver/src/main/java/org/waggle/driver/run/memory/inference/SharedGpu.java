@@ -57,7 +57,8 @@ public record SharedGpu(long bytes, long allowedBytes, int tasks, int index) {
         int tasks = SparkSessions.isOneProcess(conf)
                 ? ConfiguredCluster.of(conf).cores() / conf.getInt("spark.task.cpus", 1)
                 : TaskGpus.tasksPerGpu(conf);
-        return Math.max(1, Math.min(tasks, ProcessGpus.of(conf, PlacementRecipe.AUTO).mostOnOne(partitions)));
+        return Math.max(
+                1, Math.min(tasks, ProcessGpus.of(conf, PlacementRecipe.AUTO).mostOnOne(partitions)));
     }
 
     private static SharedGpu of(long bytes, SparkConf conf, int tasks, int index) {
