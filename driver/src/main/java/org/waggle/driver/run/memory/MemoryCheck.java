@@ -160,10 +160,15 @@ public record MemoryCheck(PlacedRun run) {
                 .filter(remedy -> remedy != Remedy.DIVIDE
                         || run.gpus().span(run.recipe().engine()) < run.gpus().widest())
                 .filter(remedy -> run.after(remedy)
-                        .filter(changed -> changed.need().excess(bytes, limit) <= (1 - MIN_SAVING) * excess)
+                        .filter(changed -> changed.need().excess(bytes, limit) <= mostLeft(remedy, excess))
                         .isPresent())
                 .map(Remedy::text);
         return Stream.concat(remedies, Stream.of(hardware.get()));
+    }
+
+    /** The default has already divided the model as far as that helps, so that advice must end the shortage. */
+    private static double mostLeft(Remedy remedy, double excess) {
+        return remedy == Remedy.DIVIDE ? 0 : (1 - MIN_SAVING) * excess;
     }
 
     private String largerGpus() {

@@ -92,6 +92,7 @@ class GpusPerLaneTest {
     void aModelWhoseWholeCopyExceedsAGpuIsToldToUseVllm() throws IOException {
         assertThatThrownBy(new MemoryCheck(models.placed("qwen2.5-32b", local(8, 39)))::requireGpu)
                 .hasMessageContaining("its weights need 61.0 GiB")
+                .hasMessageNotContaining("gpus-per-lane")
                 .hasMessageContaining("with vLLM servers for its rollouts, it fits a machine with 8 GPUs of 40 GB");
         assertThat(fits(models.placed("qwen2.5-32b", local(8, 39), VLLM))).isTrue();
     }
