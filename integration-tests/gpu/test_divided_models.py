@@ -156,16 +156,13 @@ def test_a_variation_trains_and_reports_as_on_one_gpu(eight, name):
 def test_a_judge_generates_with_a_whole_copy_between_the_gradients_of_a_divided_policy(eight):
     judge = {"type": "judge", "model": reference("olmo2"), "question": "Right?", "prompt": "{question}{completion}"}
     # A random judge gives no verdict, so it only evaluates.
-    keys = {
-        "evaluators": {"judged": {"type": "mean-score", "problems": 4, "samples": 1, "sampling": SHORT}},
-        "failed-rewards": "drop",
-    }
-    phase = {"rewards": {"luck": "random"}, "evaluate-every": 1}
-    recipe = deep(rl, rewards={"judge": judge | {"sampling": SHORT}}, phase=phase, **keys)
+    evaluators = {"judged": {"type": "mean-score", "problems": 4, "samples": 1, "sampling": SHORT}}
+    phase = {"rewards": {"luck": "random"}, "evaluate-every": 1, "failed-rewards": "drop"}
+    recipe = deep(rl, rewards={"judge": judge | {"sampling": SHORT}}, phase=phase, evaluators=evaluators)
 
     divided = on(eight, 4, recipe)
 
-    assert any(row.get("judged/dropped", row.get("eval/judged/dropped")) == 4 for row in divided.metrics), divided.metrics
+    assert 4 in [value for row in divided.metrics for key, value in row.items() if key.endswith("judged/dropped")]
     assert divided.weights == on(eight, 1, recipe).weights
 
 

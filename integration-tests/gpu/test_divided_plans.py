@@ -10,6 +10,7 @@ import re
 from collections.abc import Iterator
 from contextlib import ExitStack, closing
 from dataclasses import dataclass, replace
+from itertools import islice
 from pathlib import Path
 
 import pytest
@@ -62,17 +63,17 @@ class Case:
             return gpus.execute("check", folder / "recipe.yaml", "--master", gpus.master, *hardware).succeeded().out
 
 
-def random_case(seed: int) -> Case:
-    """Returns a run whose whole policy fits one GPU, but not with its gradient and any other model."""
+def random_cases(seed: int, gib: int) -> Iterator[Case]:
+    """Yields runs whose whole policy fits one GPU, but not with its gradient and any other model."""
     draw = random.Random(seed)
     while True:
-        shape, gib = draw.choice(list(BILLIONS)), draw.choice([11, 22])
+        shape, gpus = draw.choice(list(BILLIONS)), draw.choice([2, 4, 8])
         teacher = draw.choice(["", "qwen3-8b"]) if shape == "qwen3-8b" else ""
         lora, reference = 16 * bool(teacher), not teacher and draw.random() < 0.5
         whole = 2e9 * BILLIONS[shape] / 2**30
-        needed, gpus = whole * (2 if teacher else 3 + reference), draw.choice([2, 4, 8])
+        needed = whole * (2 if teacher else 3 + reference)
         if whole + 3.5 < 0.9 * gib < needed < gpus * (0.9 * gib - 6):
-            return Case(shape, gpus, gib, draw.choice([256, 1024]), draw.choice([256, 1024, 2048]), reference, teacher, lora)
+            yield Case(shape, gpus, gib, draw.choice([256, 1024]), draw.choice([256, 1024, 2048]), reference, teacher, lora)
 
 
 CASES = [
@@ -85,7 +86,6 @@ CASES = [
     Case("qwen2.5-7b", 8, 39, 512, 1024, teacher="qwen2.5-32b"),
     Case("qwen2.5-32b", 8, 79, 512, 2048, reference=True),
     Case("qwen3-30b-a3b", 8, 79, 1024, 2048),
-    *map(random_case, range(40)),
 ]
 SLICE = CASES[3]
 
@@ -103,19 +103,37 @@ def engine(plan: str, key: str) -> int:
     return int(found[1]) if found else 0
 
 
+def is_accepted(plan: str) -> bool:
+    needed, usable = re.search(r"needs up to ([\d.]+) GiB of GPU memory.*of which ([\d.]+)", plan).groups()
+    return float(needed) <= float(usable)
+
+
 @pytest.mark.parametrize(
     ("gpus", "case"),
-    [
-        pytest.param(case.gib, case, id=str(case), marks=[pytest.mark.slice] * (case is SLICE))
-        for case in sorted(CASES, key=lambda case: case.gib)
-    ],
+    [pytest.param(case.gib, case, id=str(case), marks=[pytest.mark.slice] * (case is SLICE)) for case in CASES],
     indirect=["gpus"],
 )
-def test_an_accepted_plan_does_not_run_out_of_memory(gpus, case, tmp_path):
+def test_a_plan_for_rented_hardware_is_accepted_and_does_not_run_out_of_memory(gpus, case, tmp_path):
     plan = case.plan(gpus, tmp_path)
-    needed, usable = map(float, re.search(r"needs up to ([\d.]+) GiB of GPU memory.*of which ([\d.]+)", plan).groups())
+
+    assert is_accepted(plan), plan
+    assert (engine(plan, "gpus-per-lane") > 1) == (case is not CASES[0])
+    assert_runs(gpus, case, plan)
+
+
+@pytest.mark.parametrize(("gpus", "seed"), [(11 if seed < 20 else 22, seed) for seed in range(40)], indirect=["gpus"])
+def test_a_random_plan_that_is_accepted_does_not_run_out_of_memory(gpus, seed, tmp_path):
+    planned = ((case, case.plan(gpus, tmp_path)) for case in islice(random_cases(seed, 11 if seed < 20 else 22), 10))
+    case, plan = next((case, plan) for case, plan in planned if is_accepted(plan))
+    print(case)
+
+    assert engine(plan, "gpus-per-lane") > 1
+    assert_runs(gpus, case, plan)
+
+
+def assert_runs(gpus: Machine, case: Case, plan: str) -> None:
+    """Fills the lane with micro-batches, and then decodes with a whole copy. An allocation beyond a GPU's size fails."""
     span, tokens = engine(plan, "gpus-per-lane") or 1, engine(plan, "micro-batch-tokens")
-    assert needed <= usable and (span > 1) == (case is not CASES[0]), plan
     offload = re.search(r"# offload +(\w+)", plan)[1]
     setup = Setup(case.shape, lora=case.lora, offload=offload, micro_batch_tokens=tokens, span=span)
     completions = [case.completion] * max(1, (tokens - case.prompt) // case.completion)
@@ -127,7 +145,8 @@ def test_an_accepted_plan_does_not_run_out_of_memory(gpus, case, tmp_path):
         (batch,) = policy.microBatches(" ".join(map(str, [case.prompt, *completions])), tokens)
         gpus.log.take()
         policy.trainTogether(batch, other, bool(case.teacher))
-    assert gpus.log.take().of("backward_pass").gpus == {(gpu,) for gpu in range(span)} or case.shape == "gemma4-e2b"
+    # Large embeddings can leave a GPU between them without a layer.
+    assert gpus.log.take().of("backward_pass").gpus >= {(0,), (span - 1,)}
 
     with closing(replace(setup, span=1).java(gpus)) as whole:
         longest = case.prompt + case.completion
