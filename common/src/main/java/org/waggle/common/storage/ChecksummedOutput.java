@@ -16,7 +16,7 @@ import org.apache.hadoop.fs.Path;
 public final class ChecksummedOutput implements Closeable {
     private static final int CHUNK_BYTES = 1 << 20;
 
-    private final Storage storage;
+    private final AtomicFile file;
     private final Path path;
     private final String name;
     private final Path place;
@@ -26,10 +26,10 @@ public final class ChecksummedOutput implements Closeable {
     private boolean finished;
 
     private ChecksummedOutput(Storage storage, Path path, String name) {
-        this.storage = storage;
+        this.file = new AtomicFile(storage, path);
         this.path = path;
         this.name = name;
-        this.place = storage.stagingPath(path);
+        this.place = Storage.writing(path, file::stagingPath);
         this.out = storage.create(place);
     }
 
@@ -76,7 +76,7 @@ public final class ChecksummedOutput implements Closeable {
         Storage.writing(path, () -> {
             out.hsync();
             out.close();
-            storage.settle(place, path);
+            file.settle(place);
             return path;
         });
         finished = true;
@@ -88,7 +88,7 @@ public final class ChecksummedOutput implements Closeable {
         if (!finished) {
             finished = true;
             Storage.writing(path, () -> {
-                storage.giveUp(out, place, path);
+                file.giveUp(out, place);
                 return path;
             });
         }

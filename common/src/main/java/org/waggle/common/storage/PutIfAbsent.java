@@ -38,7 +38,7 @@ final class PutIfAbsent {
         builder.recursive();
         builder.must(OPTION, true);
         try {
-            Storage.write((FSDataOutputStream) builder.build(), bytes);
+            AtomicFile.write((FSDataOutputStream) builder.build(), bytes);
         } catch (IOException e) {
             if (files.exists(path)) {
                 throw new FileAlreadyExistsException(e.getMessage());

@@ -1,14 +1,6 @@
 package org.waggle.common.storage;
 
-import java.io.IOException;
-import java.nio.file.Files;
-import java.nio.file.StandardCopyOption;
 import java.util.Set;
-import org.apache.hadoop.fs.FileContext;
-import org.apache.hadoop.fs.FileSystem;
-import org.apache.hadoop.fs.Options;
-import org.apache.hadoop.fs.Path;
-import org.apache.hadoop.fs.RawLocalFileSystem;
 
 /** How a file system replaces an existing file. */
 enum ReplaceMode {
@@ -33,21 +25,5 @@ enum ReplaceMode {
             return RENAMED;
         }
         return EMPTIES.contains(scheme) ? EMPTIED : CLOSED;
-    }
-
-    /** Replaces a file atomically, on a file system of the kind {@link #RENAMED}. */
-    static void moveOver(Storage storage, Path source, Path target) throws IOException {
-        FileSystem files = storage.fileSystem(target);
-        if (files instanceof RawLocalFileSystem local) {
-            Files.move(
-                    local.pathToFile(source).toPath(),
-                    local.pathToFile(target).toPath(),
-                    StandardCopyOption.ATOMIC_MOVE);
-        } else if (!Storage.DRIVER.equals(target.toUri().getScheme())) {
-            FileContext.getFileContext(target.toUri(), storage.configuration())
-                    .rename(source, target, Options.Rename.OVERWRITE);
-        } else if (!files.rename(source, target)) {
-            throw new IOException("%s cannot be renamed".formatted(source.getName()));
-        }
     }
 }

@@ -2,29 +2,21 @@ package org.waggle.common.storage;
 
 import java.io.FileNotFoundException;
 import java.io.IOException;
-import java.io.OutputStream;
-import java.nio.file.Files;
-import java.nio.file.StandardOpenOption;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
-import java.util.UUID;
 import org.apache.hadoop.conf.Configuration;
-import org.apache.hadoop.fs.CommonPathCapabilities;
 import org.apache.hadoop.fs.FSDataInputStream;
 import org.apache.hadoop.fs.FSDataOutputStream;
 import org.apache.hadoop.fs.FSError;
 import org.apache.hadoop.fs.FileAlreadyExistsException;
-import org.apache.hadoop.fs.FileContext;
 import org.apache.hadoop.fs.FileStatus;
 import org.apache.hadoop.fs.FileSystem;
 import org.apache.hadoop.fs.FileUtil;
-import org.apache.hadoop.fs.Options;
 import org.apache.hadoop.fs.Path;
-import org.apache.hadoop.fs.RawLocalFileSystem;
 import org.apache.hadoop.fs.permission.FsPermission;
 import org.apache.hadoop.hdfs.client.HdfsClientConfigKeys;
 import org.waggle.common.failure.FailureKind;
@@ -33,8 +25,8 @@ import org.waggle.common.message.Term;
 
 /**
  * Wraps Hadoop file systems with two guarantees: small files are written atomically, and one of several concurrent
- * writers wins. The mechanism depends on the file system (see {@link ReplaceMode}); {@link #weakness} warns where
- * writes are not atomic.
+ * writers wins. The mechanism depends on the file system (see {@link AtomicFile}); {@link #weakness} warns where writes
+ * are not atomic.
  *
  * <p>Every failure is a {@link RunException} that names the path.
  */
@@ -43,7 +35,6 @@ public final class Storage {
     public static final String DRIVER = "driver";
 
     private static final String LOCAL = "file";
-    private static final String UNFINISHED = "_";
 
     private final Configuration configuration;
     private final Configuration local;
@@ -178,9 +169,10 @@ public final class Storage {
 
     /** Returns a data loss warning if the folder's file system cannot replace files atomically; otherwise empty. */
     public String weakness(Path folder) {
-        return replacing(folder) == ReplaceMode.EMPTIED
+        String scheme = fileSystem(folder).getUri().getScheme();
+        return ReplaceMode.of(scheme) == ReplaceMode.EMPTIED
                 ? "%s: truncates a file before overwriting it, so a kill at that moment can lose metrics.jsonl or a series' promoted.json; hdfs:, s3a: and gs: don't"
-                        .formatted(fileSystem(folder).getUri().getScheme())
+                        .formatted(scheme)
                 : "";
     }
 
@@ -212,6 +204,18 @@ public final class Storage {
         writing(to, () -> FileUtil.copy(fileSystem(from), from, fileSystem(to), to, false, configuration()));
     }
 
+    /** Moves a file within its file system, replacing any at the target. This is not atomic. */
+    public void move(Path from, Path to) {
+        delete(to);
+        writing(to, () -> {
+            if (!fileSystem(from).rename(from, to)) {
+                throw new IOException(
+                        "%s cannot be moved there (check the folder's permissions)".formatted(shown(from)));
+            }
+            return to;
+        });
+    }
+
     /** Opens a file for writing, overwriting any existing one. */
     public FSDataOutputStream create(Path path) {
         return writing(path, () -> fileSystem(path).create(path, true));
@@ -219,7 +223,7 @@ public final class Storage {
 
     /** Atomically creates or replaces a small file. */
     public void replace(Path path, byte[] bytes) {
-        replaceBy(path, target -> write(fileSystem(target).create(target, true), bytes));
+        replaceBy(path, target -> AtomicFile.write(fileSystem(target).create(target, true), bytes));
     }
 
     /**
@@ -229,17 +233,7 @@ public final class Storage {
      */
     public void replaceBy(Path path, FileWriter writer) {
         writing(path, () -> {
-            if (renamesAtomically(path)) {
-                Path temporary = temporary(path);
-                try {
-                    writer.write(temporary);
-                    ReplaceMode.moveOver(this, temporary, path);
-                } finally {
-                    fileSystem(path).delete(temporary, false);
-                }
-            } else {
-                writer.write(path);
-            }
+            new AtomicFile(this, path).replace(writer);
             return path;
         });
     }
@@ -259,7 +253,7 @@ public final class Storage {
     public boolean putOnce(Path path, byte[] bytes) {
         return writing(path, () -> {
             try {
-                put(path, bytes);
+                new AtomicFile(this, path).create(bytes);
                 return true;
             } catch (FileAlreadyExistsException | java.nio.file.FileAlreadyExistsException e) {
                 return false;
@@ -267,99 +261,9 @@ public final class Storage {
         });
     }
 
-    private void put(Path path, byte[] bytes) throws IOException {
-        FileSystem files = fileSystem(path);
-        if (files instanceof RawLocalFileSystem local) {
-            // Hadoop checks and then renames, so two writers could win.
-            java.nio.file.Path file = local.pathToFile(path).toPath();
-            OutputStream out = Files.newOutputStream(file, StandardOpenOption.CREATE_NEW);
-            try (out) {
-                out.write(bytes);
-            } catch (IOException e) {
-                // A full disk still takes the empty file, which would keep all later writers out.
-                Files.deleteIfExists(file);
-                throw e;
-            }
-        } else if (renamesAtomically(path)) {
-            Path temporary = temporary(path);
-            try {
-                write(files.create(temporary, false), bytes);
-                FileContext.getFileContext(path.toUri(), configuration).rename(temporary, path, Options.Rename.NONE);
-            } finally {
-                files.delete(temporary, false);
-            }
-        } else if (files.hasPathCapability(path, PutIfAbsent.OPTION)) {
-            PutIfAbsent.put(files, path, bytes);
-        } else {
-            write(files.create(path, false), bytes);
-        }
-    }
-
-    /**
-     * Returns the staging path for an atomic, abortable write. This is the final path if files appear on close and
-     * streams can be aborted, and otherwise a temporary path.
-     */
-    Path stagingPath(Path path) {
-        boolean inPlace = !renamesAtomically(path)
-                && writing(
-                        path, () -> fileSystem(path).hasPathCapability(path, CommonPathCapabilities.ABORTABLE_STREAM));
-        return inPlace ? path : temporary(path);
-    }
-
-    /** Moves a closed file from its staging path to its final path. */
-    void settle(Path place, Path path) throws IOException {
-        if (renamesAtomically(path)) {
-            ReplaceMode.moveOver(this, place, path);
-        } else if (!place.equals(path)) {
-            FileSystem files = fileSystem(path);
-            files.delete(path, false);
-            // A concurrent writer of the same file may have renamed its copy first.
-            if (!files.rename(place, path) && !files.exists(path)) {
-                throw new IOException("%s cannot be renamed".formatted(place.getName()));
-            }
-            files.delete(place, false);
-        }
-    }
-
-    /** Aborts a write, without removing a file that another writer committed. */
-    void giveUp(FSDataOutputStream out, Path place, Path path) throws IOException {
-        if (place.equals(path)) {
-            out.abort();
-        }
-        try (out) {
-            // Only closes the stream.
-        } finally {
-            if (!place.equals(path)) {
-                delete(place);
-            }
-        }
-    }
-
     /** Returns whether a path names a temporary file, still being written or left by a killed writer. */
     public static boolean isTemporary(Path path) {
-        return path.getName().startsWith(UNFINISHED);
-    }
-
-    private boolean renamesAtomically(Path path) {
-        return replacing(path) == ReplaceMode.RENAMED;
-    }
-
-    private ReplaceMode replacing(Path path) {
-        return ReplaceMode.of(fileSystem(path).getUri().getScheme());
-    }
-
-    private static Path temporary(Path path) {
-        return new Path(path.getParent(), UNFINISHED + path.getName() + "." + UUID.randomUUID());
-    }
-
-    static void write(FSDataOutputStream out, byte[] bytes) throws IOException {
-        // HDFS throws a failed write's exception again on closing, and an exception cannot suppress itself.
-        try {
-            out.write(bytes);
-            out.hsync();
-        } finally {
-            out.close();
-        }
+        return path.getName().startsWith(AtomicFile.UNFINISHED);
     }
 
     /** An I/O operation. */

@@ -10,7 +10,6 @@ import org.waggle.common.checkpoint.CheckpointStore;
 import org.waggle.common.checkpoint.Lease;
 import org.waggle.common.checkpoint.RunFolder;
 import org.waggle.common.data.Records;
-import org.waggle.common.failure.FailureKind;
 import org.waggle.common.failure.RunException;
 import org.waggle.common.recipe.PhaseRecipe;
 import org.waggle.common.recipe.Recipe;
@@ -199,13 +198,7 @@ final class TrialRuns {
             storage.list(entry.getPath()).forEach(below -> move(below, target));
             storage.delete(entry.getPath());
         } else {
-            storage.delete(target);
-            if (!Storage.writing(target, () -> storage.fileSystem(target).rename(entry.getPath(), target))) {
-                throw new RunException(
-                        FailureKind.RESOURCE,
-                        "Cannot move %s to %s (check the folder's permissions, and resume the run)"
-                                .formatted(Storage.shown(entry.getPath()), Storage.shown(into)));
-            }
+            storage.move(entry.getPath(), target);
         }
     }
 
