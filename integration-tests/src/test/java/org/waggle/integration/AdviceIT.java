@@ -20,11 +20,14 @@ class AdviceIT {
     private Path folder;
 
     private String[] command(int rows, String... more) throws IOException {
+        return command("{\"prompt\": \"%d+%d=\", \"completion\": \"%d\"}", rows, more);
+    }
+
+    private String[] command(String row, int rows, String... more) throws IOException {
         Path data = Files.write(
                 folder.resolve("sums.jsonl"),
                 IntStream.range(0, rows)
-                        .mapToObj(i -> "{\"prompt\": \"%d+%d=\", \"completion\": \"%d\"}"
-                                .formatted(i / 40, i % 40, i / 40 + i % 40))
+                        .mapToObj(i -> row.formatted(i / 40, i % 40, i / 40 + i % 40))
                         .toList());
         Path tiny = folder.resolve("tiny");
         Path model = (Files.exists(tiny) ? new RunFiles(tiny) : TinyRun.copyTo(tiny))
@@ -79,6 +82,16 @@ class AdviceIT {
                 .content()
                 .containsSubsequence(
                         "Validation loss before", "Validation loss after", "Before training", "After sft", "<h2>Setup");
+    }
+
+    @Test
+    void aRunOnDocumentsDoesNotSuggestOneOfThemAsAPrompt() throws IOException {
+        String summary = trained(command("{\"text\": \"%d+%d=%d\"}", 400, "--steps=2"));
+
+        assertThat(summary.lines().filter(line -> line.contains(" generate ")))
+                .singleElement()
+                .asString()
+                .endsWith("/run 'YOUR PROMPT'");
     }
 
     /** Stating the defaults of release 0.2.0 stores the recipe that it did. */

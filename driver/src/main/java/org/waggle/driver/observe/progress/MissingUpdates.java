@@ -20,7 +20,8 @@ public final class MissingUpdates {
                 .toList();
     }
 
-    static Optional<Warning> of(String phase, List<MetricsLine> lines) {
+    /** Returns the warning for one phase, if it has begun and made no update. */
+    public static Optional<Warning> of(String phase, List<MetricsLine> lines) {
         return lines.stream().anyMatch(line -> line.phase().equals(phase))
                 ? why(phase, lines)
                         .map(why -> SetupWarning.NO_UPDATE.of("phase %s made no update: %s".formatted(phase, why)))

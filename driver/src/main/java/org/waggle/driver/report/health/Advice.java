@@ -9,6 +9,7 @@ import org.waggle.driver.observe.metrics.Accuracy;
 import org.waggle.driver.observe.metrics.Gain;
 import org.waggle.driver.observe.metrics.MetricsLine;
 import org.waggle.driver.observe.metrics.NumberText;
+import org.waggle.driver.observe.progress.MissingUpdates;
 
 /**
  * What went wrong with a finished run's last phase, and what to try. Unlike a warning, it never stops a strict run.
@@ -52,8 +53,9 @@ public record Advice(String finding, Remedy remedy, long steps) {
                 .filter(line -> line.phase().equals(lines.get(lines.size() - 1).phase()) && !line.isInitial())
                 .toList();
         // Without an update, neither more steps nor another rate would help, and a warning has said why.
-        boolean hasUpdated = steps.stream().anyMatch(line -> line.number("lr").isPresent());
-        if (!hasUpdated || isSolved(steps.get(steps.size() - 1))) {
+        if (steps.isEmpty()
+                || MissingUpdates.of(steps.get(0).phase(), steps).isPresent()
+                || isSolved(steps.get(steps.size() - 1))) {
             return Optional.empty();
         }
         Optional<Gain> gain = Gain.of(lines);

@@ -35,6 +35,7 @@ class AdviceTest {
                         metric,
                         curve.applyAsDouble(step) + 0.05 * new Seed(1).at(step).uniform());
                 numbers.put("lr", 31.0 - step);
+                numbers.put("grad_norm", 1.0);
             }
             if (step % interval == 0) {
                 numbers.put(heldOut, values[step / interval]);
@@ -100,9 +101,12 @@ class AdviceTest {
     @Test
     void aRunWithoutAnUpdateIsNotToldToTrainLonger() {
         MetricsLine unrewarded = new MetricsLine(1, "phase", "policy", 0, Map.of("reward/mean", 0.0), List.of());
+        MetricsLine flat = new MetricsLine(1, "phase", "policy", 1, Map.of("lr", 1e-3, "grad_norm", 0.0), List.of());
 
-        assertThat(Advice.of(List.of(unrewarded), new Facts(10_000, 1, false, false)))
-                .isEmpty();
+        for (MetricsLine step : List.of(unrewarded, flat)) {
+            assertThat(Advice.of(List.of(step), new Facts(10_000, 1, false, false)))
+                    .isEmpty();
+        }
     }
 
     @Test
