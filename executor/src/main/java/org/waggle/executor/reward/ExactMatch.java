@@ -2,6 +2,7 @@ package org.waggle.executor.reward;
 
 import java.util.Locale;
 import java.util.Set;
+import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.waggle.common.data.Completion;
 import org.waggle.common.data.Default;
@@ -27,10 +28,8 @@ public record ExactMatch(
         boolean normalize)
         implements CompletionVerifier {
 
-    /** Compares texts as they are. */
-    public ExactMatch(boolean anyListed, UnfinishedReasoning unfinishedReasoning) {
-        this(anyListed, unfinishedReasoning, false);
-    }
+    /** A text of only a mark keeps it, or an empty completion would match. */
+    private static final Pattern FINAL_MARK = Pattern.compile("(?<=.)[.!]\\z");
 
     @Override
     public Set<String> neededColumns(Set<String> columns) {
@@ -45,8 +44,7 @@ public record ExactMatch(
         return Stream.concat(Stream.of(answer), listed).map(this::compared).anyMatch(text::equals) ? 1 : 0;
     }
 
-    /** A text of only a mark keeps it, or an empty completion would match. */
     private String compared(String text) {
-        return normalize ? text.toLowerCase(Locale.ROOT).replaceFirst("(?<=.)[.!]\\z", "") : text;
+        return normalize ? FINAL_MARK.matcher(text.toLowerCase(Locale.ROOT)).replaceFirst("") : text;
     }
 }

@@ -161,14 +161,14 @@ final class ExampleComponents {
             new Preprocessing.Trl(true, false, true, Packing.BFD, Packing.NONE, 0, 0),
             new Decontamination.None(),
             new Decontamination.NGrams(0.3, 13, "benchmarks/*.jsonl"),
-            new ExactMatch(false, UnfinishedReasoning.ZERO),
+            new ExactMatch(false, UnfinishedReasoning.ZERO, false),
             new Column("answer"),
             new Numeric(0.01, false, Numeric.Reading.WHOLE, UnfinishedReasoning.ZERO),
             new Numeric(0, true, Numeric.Reading.LAST, UnfinishedReasoning.ZERO),
             new FormatTags(List.of("think", "answer"), UnfinishedReasoning.ZERO),
             new JsonSchemaMatch("{\"type\": \"integer\"}", UnfinishedReasoning.ZERO),
             new HttpReward("http://localhost/score", Map.of("Authorization", "Bearer ${JUDGE}"), 10, 2),
-            new Inverted(new ExactMatch(false, UnfinishedReasoning.ZERO)),
+            new Inverted(new ExactMatch(false, UnfinishedReasoning.ZERO, false)),
             new RandomReward(0.5),
             new JavaReward(OwnReward.class.getName()),
             new JavaEnvironment(Environment.None.class.getName()),
@@ -177,8 +177,8 @@ final class ExampleComponents {
             new EnvironmentReward(""),
             new Ensemble(
                     List.of(
-                            new ExactMatch(false, UnfinishedReasoning.ZERO),
-                            new Inverted(new ExactMatch(false, UnfinishedReasoning.ZERO))),
+                            new ExactMatch(false, UnfinishedReasoning.ZERO, false),
+                            new Inverted(new ExactMatch(false, UnfinishedReasoning.ZERO, false))),
                     Ensemble.Aggregate.SAMPLE),
             new MathAnswer(UnfinishedReasoning.ZERO),
             new ModelReward(

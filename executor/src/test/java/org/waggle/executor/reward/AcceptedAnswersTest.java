@@ -27,7 +27,9 @@ class AcceptedAnswersTest {
     @ValueSource(strings = {"[\"12\",\"15\"]", " ['12', ' 15', '']", "{\"target\":[\"12\",\"15\"]}"})
     void everyVerifierAcceptsAnyListedAnswer(String answer) {
         for (Reward reward : List.of(
-                new ExactMatch(true, UnfinishedReasoning.ZERO), new MathAnswer(UnfinishedReasoning.ZERO), NUMERIC)) {
+                new ExactMatch(true, UnfinishedReasoning.ZERO, false),
+                new MathAnswer(UnfinishedReasoning.ZERO),
+                NUMERIC)) {
             assertThat(scores(reward, answer, "12", "15", "13", "")).containsExactly(1, 1, 0, 0);
         }
     }
@@ -60,9 +62,9 @@ class AcceptedAnswersTest {
     @Test
     void exactMatchRequiresTheListItselfByDefault() {
         String list = "[\"ash\",\"oak\"]";
-        assertThat(scores(new ExactMatch(false, UnfinishedReasoning.ZERO), list, list, "ash"))
+        assertThat(scores(new ExactMatch(false, UnfinishedReasoning.ZERO, false), list, list, "ash"))
                 .containsExactly(1, 0);
-        assertThat(scores(new ExactMatch(true, UnfinishedReasoning.ZERO), list, list, "ash"))
+        assertThat(scores(new ExactMatch(true, UnfinishedReasoning.ZERO, false), list, list, "ash"))
                 .containsExactly(1, 1);
     }
 

@@ -14,7 +14,7 @@ import org.waggle.executor.reward.math.MathAnswer;
 class ExactMatchTest {
     @Test
     void onlyTheAnswerScoresOneWhiteSpaceApart() {
-        double[] scores = new ExactMatch(false, UnfinishedReasoning.ZERO)
+        double[] scores = new ExactMatch(false, UnfinishedReasoning.ZERO, false)
                 .score(Examples.group(Examples.PROBLEM, "2", " 2\n", "02", "2.0", "22", ""), Examples.CONTEXT)
                 .values();
         assertThat(scores).containsExactly(1, 1, 0, 0, 0, 0);
@@ -34,7 +34,7 @@ class ExactMatchTest {
     @Test
     void aProblemWithoutAnAnswerIsNamedAndNotScored() {
         Problem unanswered = new Problem("7", "1+1=", " ", Map.of());
-        assertThatThrownBy(() -> new ExactMatch(false, UnfinishedReasoning.ZERO)
+        assertThatThrownBy(() -> new ExactMatch(false, UnfinishedReasoning.ZERO, false)
                         .score(Examples.group(unanswered, ""), Examples.CONTEXT))
                 .isInstanceOf(RunException.class)
                 .hasMessage("Missing value: answer of problem 7 (the reward exact-match needs the ground truth; set"

@@ -54,8 +54,8 @@ class OwnRowsOnlyTest {
 
     @Test
     void aMissingAnswerRemainsAnErrorIfNoOtherVerifierCouldScoreTheRow() {
-        Map<String, Reward> rewards =
-                Map.of("math", MATH, "exact", new ExactMatch(false, UnfinishedReasoning.ZERO), "end", new Finished());
+        Map<String, Reward> rewards = Map.of(
+                "math", MATH, "exact", new ExactMatch(false, UnfinishedReasoning.ZERO, false), "end", new Finished());
 
         assertThat(OwnRowsOnly.wrap(rewards)).isEqualTo(rewards);
     }

@@ -84,7 +84,7 @@ class ResearchContractTest extends PluginContract {
                     45,
                     "{direction}: {prompt}"),
             new SingleAnswer(UnfinishedReasoning.ZERO),
-            new OfReference(new ExactMatch(false, UnfinishedReasoning.ZERO), "answer"),
+            new OfReference(new ExactMatch(false, UnfinishedReasoning.ZERO, false), "answer"),
             new DirectionalSum(false),
             new CosineLength(0.2, -2, SUM),
             new Par(Examples.CHANNEL, List.of("other"), 1, SUM),
@@ -116,11 +116,11 @@ class ResearchContractTest extends PluginContract {
             new Judgements(judge("votes: 1"), new Addition(0, 9, 18, "{a}+{b}=", 20, 0), 0.1),
             new Critiques(judge("votes: 1"), 3, true, true),
             new ContrastiveRubrics(judge("compares: true, criteria: true"), 3, ""),
-            new MetaVotes(judge("votes: 4"), new ExactMatch(false, UnfinishedReasoning.ZERO), 0.5),
+            new MetaVotes(judge("votes: 4"), new ExactMatch(false, UnfinishedReasoning.ZERO, false), 0.5),
             new ProcessJudge(judge("separator: ';'"), 0.4),
             new PosteriorReward(
                     Specs.reward("{type: model, model: m}"),
-                    new ExactMatch(false, UnfinishedReasoning.ZERO),
+                    new ExactMatch(false, UnfinishedReasoning.ZERO, false),
                     0.5,
                     0.1));
 

@@ -71,7 +71,8 @@ class RequiredColumnsCheckTest {
 
         assertThat(reason(
                         settings,
-                        RequiredColumns.of(settings, Map.of("right", new ExactMatch(false, UnfinishedReasoning.ZERO))),
+                        RequiredColumns.of(
+                                settings, Map.of("right", new ExactMatch(false, UnfinishedReasoning.ZERO, false))),
                         "{'p': 'q', 'a': null}"))
                 .isEqualTo("column 'a' is null (the reward right needs it)");
         check(
@@ -81,7 +82,8 @@ class RequiredColumnsCheckTest {
                 false);
         assertThat(reason(
                         settings,
-                        RequiredColumns.of(settings, Map.of("right", new ExactMatch(false, UnfinishedReasoning.ZERO))),
+                        RequiredColumns.of(
+                                settings, Map.of("right", new ExactMatch(false, UnfinishedReasoning.ZERO, false))),
                         "{'p': 'q', 'a': ' '}"))
                 .isEqualTo("column 'a' is empty (the reward right needs it)");
     }

@@ -102,7 +102,7 @@ class ContradictionsTest {
     }
 
     private static List<String> problems(PhaseRecipe phase, Task task, String channel) {
-        return problems(phase, task, Map.of("exact", new ExactMatch(false, UnfinishedReasoning.ZERO)), channel);
+        return problems(phase, task, Map.of("exact", new ExactMatch(false, UnfinishedReasoning.ZERO, false)), channel);
     }
 
     private static EngineRecipe engine() {

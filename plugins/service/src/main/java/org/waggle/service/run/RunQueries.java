@@ -115,12 +115,15 @@ public final class RunQueries {
         return service.records()
                 .live(folder)
                 .map(submission -> catalog.status(folder, submission))
-                .map(run -> run.state() == RunState.QUEUED && run.message().isEmpty()
-                        ? run.in(RunState.QUEUED, service.pause())
-                        : run)
-                .map(run -> run.state() == RunState.RUNNING && run.message().isEmpty()
-                        ? run.in(RunState.RUNNING, trial(folder))
-                        : run);
+                .map(run -> run.message().isEmpty() ? explained(run, folder) : run);
+    }
+
+    /** Adds why a queued run waits, or what a running one does. */
+    private RunStatus explained(RunStatus run, Path folder) {
+        if (run.state() == RunState.QUEUED) {
+            return run.in(RunState.QUEUED, service.pause());
+        }
+        return run.state() == RunState.RUNNING ? run.in(RunState.RUNNING, trial(folder)) : run;
     }
 
     /** Says which trial a running run trains; empty unless it is tuning. */

@@ -86,6 +86,6 @@ public record MemoryPart(When when, Owner owner, String what, double bytes, Stri
     /** Formats bytes in GiB, without the unit: as in {@code 22.5}, or {@code 0.031} where one decimal would show 0. */
     public static String gibibytes(double bytes) {
         double size = bytes / MEBIBYTE / 1024;
-        return size > 0 && size < 0.05 ? "%.3f".formatted(size) : "%.1f".formatted(size);
+        return String.format(Locale.ROOT, size > 0 && size < 0.05 ? "%.3f" : "%.1f", size);
     }
 }
