@@ -28,8 +28,10 @@ record StandardActivationMemory(NetworkShape shape, Precision precision, boolean
     @Override
     public long layers(Activations activations, long tokens) {
         int outer = Math.min(2 * NetworkSettings.FLOAT32_LAYERS, count());
+        // The backward pass repeats libtorch's attention, so only one layer at a time holds its output.
+        long dropped = kernels ? 0 : (count() - 1) * FLOAT * attention().queryWidth();
         long kept = switch (activations) {
-            case KEPT -> outer * kept(FLOAT) + (count() - outer) * kept(precision.bytes());
+            case KEPT -> outer * kept(FLOAT) + (count() - outer) * kept(precision.bytes()) - dropped;
             case RECOMPUTED -> count() * stream() + kept(FLOAT);
         };
         return tokens * (kept + repeated(FLOAT) + FLOAT * libtorchAttention(tokens));
