@@ -54,6 +54,15 @@ class TuningIT {
     }
 
     @Test
+    void everyRoundOfAShortRunTrainsAnotherStep() throws IOException {
+        runs().trained("run", "--tune", "--set=phases.grpo.steps=3");
+
+        // The three SFT steps come first.
+        assertThat(runs().tuning("run").findValuesAsText("step"))
+                .containsExactlyInAnyOrder("4", "4", "4", "4", "4", "5", "5");
+    }
+
+    @Test
     void aStrictRunSurvivesATrialThatDiverges() throws IOException {
         Waggle.Outcome outcome = runs().trained(
                         "run", "--tune={learning-rate: [1e30, 1e-3]}", "--strict", "--allow-warnings=all-truncated");

@@ -14,19 +14,24 @@ import org.waggle.driver.train.script.ScriptChannel;
  *
  * @param phase the name of the tuned phase
  * @param later the names of the phases after it, which a trial that stops early would otherwise train
+ * @param round counted from 0
  * @param share the part of the tuned phase after which the round ends
  * @param isBehind tells from a step's number and metrics that the trial will be dropped, and so needs no checkpoint
  */
 record TrialPause(
         String phase,
         List<String> later,
+        int round,
         double share,
         BiPredicate<Integer, Map<String, Double>> isBehind,
         ScriptChannel script)
         implements StepListener {
-    /** Returns the step of a phase that ends the round, counted from 1. */
+    /**
+     * Returns the step of a phase that ends the round, counted from 1. In a short phase, each round adds a step while
+     * any is left.
+     */
     int lastStep(PhaseRecipe resolved) {
-        return (int) Math.max(1, Math.round(share * resolved.steps()));
+        return (int) Math.max(Math.min(round + 1, resolved.steps()), Math.round(share * resolved.steps()));
     }
 
     @Override

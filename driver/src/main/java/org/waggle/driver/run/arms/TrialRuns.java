@@ -94,6 +94,7 @@ final class TrialRuns {
         TrialPause pause = new TrialPause(
                 phases.get(tuned),
                 phases.subList(tuned + 1, phases.size()),
+                round,
                 trials.share(round),
                 (step, numbers) -> trials.score(step, numbers)
                         .map(trial::with)
