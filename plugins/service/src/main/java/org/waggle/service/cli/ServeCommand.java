@@ -110,7 +110,7 @@ final class ServeCommand implements Callable<Integer> {
         // A second server on the same port must fail before it touches the first one's runs.
         int bound = server.start(context, settings.get(ADDRESS) + ":" + settings.get(PORT));
         service.recover();
-        String name = "127.0.0.1".equals(settings.get(ADDRESS)) ? "localhost" : String.valueOf(settings.get(ADDRESS));
+        String name = reachable(String.valueOf(settings.get(ADDRESS)));
         // Reading the runs that have ended now spares the first visitor the wait.
         service.queries(new Storage(context.hadoopConfiguration())).list();
         if (!ManagementFactory.getRuntimeMXBean().getInputArguments().contains(EXIT_WITHOUT_HEAP)) {
@@ -176,6 +176,16 @@ final class ServeCommand implements Callable<Integer> {
             settings.put(RunService.QUEUE, queue.toString());
         }
         return settings;
+    }
+
+    /**
+     * Returns the host that a client should name. A wildcard is no destination, and Spark's client sends the token that
+     * it requires without TLS only to {@code localhost}, on this machine or through a tunnel.
+     */
+    static String reachable(String address) throws UnknownHostException {
+        return address.equals("127.0.0.1") || InetAddress.getByName(address).isAnyLocalAddress()
+                ? "localhost"
+                : address;
     }
 
     static void requireProtected(String address, @Nullable String token) {

@@ -4,9 +4,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatCode;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import java.net.UnknownHostException;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 class ServeCommandTest {
@@ -23,6 +25,12 @@ class ServeCommandTest {
     void anAddressBeyondLoopbackNeedsAToken(String address) {
         assertThatThrownBy(() -> ServeCommand.requireProtected(address, null)).hasMessageContaining("without a token");
         assertThatCode(() -> ServeCommand.requireProtected(address, "secret")).doesNotThrowAnyException();
+    }
+
+    @ParameterizedTest
+    @CsvSource({"0.0.0.0, localhost", "::, localhost", "127.0.0.1, localhost", "192.0.2.1, 192.0.2.1"})
+    void theServerNamesAHostThatClientsCanConnectTo(String address, String host) throws UnknownHostException {
+        assertThat(ServeCommand.reachable(address)).isEqualTo(host);
     }
 
     @ParameterizedTest
