@@ -334,6 +334,18 @@ def test_an_adapter_whose_base_was_only_resized_names_the_original_and_loads_wit
         assert AutoPeftModelForCausalLM.from_pretrained(folder)(ids).logits.equal(expected)
 
 
+def test_alpacas_way_of_saving_writes_the_trained_model_and_refuses_other_weights(tmp_path):
+    trainer = SFTTrainer(BASE, SFTConfig(tmp_path / "out", **FAST), train_dataset=TEXTS)
+    trainer.train()
+    state = {name: tensor.cpu() for name, tensor in trainer.model.state_dict().items()}
+
+    trainer._save(tmp_path / "saved", state_dict=state)
+
+    torch.testing.assert_close(AutoModelForCausalLM.from_pretrained(tmp_path / "saved").state_dict(), state, rtol=0, atol=0)
+    with pytest.raises(waggle.Error, match="Invalid state_dict"):
+        trainer._save(tmp_path / "other", state_dict={name: tensor + 1 for name, tensor in state.items()})
+
+
 def test_the_best_checkpoint_exists_when_none_was_due_and_names_a_changed_base(tmp_path):
     model = AutoModelForCausalLM.from_pretrained(BASE)
     model.resize_token_embeddings(model.config.vocab_size + 1, mean_resizing=False)

@@ -8,7 +8,7 @@ from __future__ import annotations
 import itertools
 import json
 import re
-from collections.abc import Iterator
+from collections.abc import Iterator, Mapping
 from contextlib import ExitStack, contextmanager
 from importlib import import_module
 from pathlib import Path
@@ -43,6 +43,12 @@ def base_tensors(model: Any) -> dict[str, Any]:
         for name, tensor in model.state_dict(keep_vars=True).items()
         if ".lora_" not in name and ".modules_to_save." not in name
     }
+
+
+def is_state_of(model: Any, tensors: Mapping[str, Any]) -> bool:
+    """Returns whether tensors, on any device, equal a model's whole state dict."""
+    own = model.state_dict()
+    return own.keys() == tensors.keys() and all(tensor.cpu().equal(tensors[name].cpu()) for name, tensor in own.items())
 
 
 @contextmanager
@@ -97,7 +103,8 @@ def _stable_name(model: Any, name: str) -> str:
     """Returns the part of a tensor's name that loading keeps. transformers nests a multimodal model's parts anew."""
     if hasattr(model.config, "vision_config"):
         return ".".join(part for part in name.split(".") if part not in ("model", "language_model", "vision_model"))
-    return name.removeprefix(model.base_model_prefix + ".")
+    # A text class drops this level when it reads a multimodal folder.
+    return name.removeprefix(model.base_model_prefix + ".").removeprefix("language_model.")
 
 
 def _weight_files(folder: Path) -> list[Path]:
@@ -133,9 +140,12 @@ def changed_settings(model: Any, folder: Path) -> list[str]:
     for config in configs:
         changed |= _different(_settings(config.to_dict()), _settings(type(config).from_pretrained(folder).to_dict()))
     # The engine learns which layers to leave unquantized only from a folder that is stored that way.
-    is_stored_quantized = "quantization_config" in json.loads((folder / "config.json").read_bytes())
-    if skipped_modules(getattr(model.config, "quantization_config", None)) and not is_stored_quantized:
+    stored = json.loads((folder / "config.json").read_bytes())
+    if skipped_modules(getattr(model.config, "quantization_config", None)) and "quantization_config" not in stored:
         changed.add("llm_int8_skip_modules")
+    # The engine would read the whole of a multimodal folder, and name its tensors otherwise than the text class does.
+    if "vision_config" in stored and not hasattr(model.config, "vision_config"):
+        changed.add("vision_config")
     return sorted(changed)
 
 

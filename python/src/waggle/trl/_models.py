@@ -29,9 +29,9 @@ _COPY = "from-memory-"
 _WEIGHT_FILES = ["model*.safetensors", "adapter_model.safetensors"]
 _SETTINGS_FILES = ["config.json", "generation_config.json", _adapters.CONFIG, "model.safetensors.index.json", "waggle_*"]
 _SETTINGS_FILES += _processors.FILES
-# An adapter brings its own head and tokenizer, and its base has no dropout, so it fits a base that differs in these.
+# An adapter brings its own head and tokenizer, and uses no dropout or vision tower of its base, which may differ in these.
 _HEADS = ("score.", "classifier.")
-_ADAPTER_KEYS = re.compile(r"[a-z]+_token_id|id2label|label2id|problem_type|pretraining_tp|.*(dropout|pdrop).*")
+_ADAPTER_KEYS = re.compile(r"[a-z]+_token_id|id2label|label2id|problem_type|pretraining_tp|vision_config|.*(dropout|pdrop).*")
 
 
 @dataclass(frozen=True)

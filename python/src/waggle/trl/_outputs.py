@@ -16,6 +16,7 @@ from waggle._warnings import Kind, RunWarning, from_json, hint, warn
 from waggle.errors import Error
 from waggle.estimator import Method
 from waggle.trl import _card, _hub, _runs, _training_args
+from waggle.trl._changes import is_state_of
 from waggle.trl._events import Events
 from waggle.trl._folder import Folder
 from waggle.trl._policy import Policy
@@ -47,12 +48,18 @@ class Outputs(Events):
 
         The folder is args.output_dir by default, and keeps its other files. With args.push_to_hub, also uploads the model.
         """
+        self._save(output_dir)
+        if self.args.push_to_hub:
+            self._upload("Model save")
+
+    def _save(self, output_dir: PathLike | None = None, state_dict: Mapping[str, Any] | None = None) -> None:
+        """As save_model, without an upload. Scripts from Alpaca and FastChat call it with a copy of the model's state dict."""
+        if state_dict is not None and not is_state_of(self._policy.load(), state_dict):
+            raise Error("Invalid state_dict: it is not the model's own (pass it to trainer.model.save_pretrained instead)")
         folder = Folder.at(output_dir or self.args.output_dir)
         self._write_model(folder)
         self._write_records(folder)
         folder.note_if_remote()
-        if self.args.push_to_hub:
-            self._upload("Model save")
 
     def push_to_hub(
         self,

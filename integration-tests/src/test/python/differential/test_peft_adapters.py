@@ -1,11 +1,13 @@
 """An adapter keeps PEFT's outputs on its way into Waggle and back, however it was configured or attached."""
 
+import shutil
+
 import pytest
 import torch
-from peft import AutoPeftModelForCausalLM, LoraConfig, get_peft_model
-from transformers import AutoModelForCausalLM, AutoTokenizer, LlamaConfig, set_seed
+from peft import AutoPeftModelForCausalLM, LoraConfig, PeftModel, get_peft_model
+from transformers import AutoModelForCausalLM, AutoModelForImageTextToText, AutoTokenizer, LlamaConfig, Qwen3_5Config, set_seed
 from waggle import Error, Model
-from waggle.trl import SFTConfig, _table
+from waggle.trl import SFTConfig, SFTTrainer, _table
 from waggle.trl._folder import Folder
 from waggle.trl._policy import Policy
 
@@ -87,3 +89,31 @@ def test_an_object_receives_and_saves_the_engines_adapter(attach, subfolder, bas
 
     torch.testing.assert_close(logits(model), expected)
     torch.testing.assert_close(logits(AutoPeftModelForCausalLM.from_pretrained(str(tmp_path / "out" / subfolder))), expected)
+
+
+@pytest.mark.filterwarnings("error:The adapter works only")
+def test_the_adapter_of_a_multimodal_models_text_class_names_the_original_base(tmp_path):
+    tokenizer, folder = AutoTokenizer.from_pretrained(TINY), tmp_path / "base"
+    text = {"hidden_size": 32, "intermediate_size": 32, "num_hidden_layers": 2, "num_attention_heads": 2}
+    text |= {"num_key_value_heads": 1, "linear_num_key_heads": 1, "linear_num_value_heads": 1, "vocab_size": len(tokenizer)}
+    tower = {"hidden_size": 16, "intermediate_size": 16, "depth": 1, "num_heads": 2, "out_hidden_size": 32}
+    config = Qwen3_5Config(text_config=text | {"layer_types": ["linear_attention", "full_attention"]}, vision_config=tower)
+    set_seed(0)
+    for part in (tokenizer, AutoModelForImageTextToText.from_config(config)):
+        part.save_pretrained(folder)
+    args = SFTConfig(tmp_path / "out", max_steps=1, learning_rate=0.1, bf16=False)
+    model, adapter = AutoModelForCausalLM.from_pretrained(str(folder)), LoraConfig(target_modules=["q_proj", "in_proj_qkv"])
+    before = logits(model)
+    trainer = SFTTrainer(model, args, train_dataset=[{"text": "1+2=3"}], peft_config=adapter)
+
+    trainer.train()
+    trainer.save_model(tmp_path / "adapter")
+    shutil.rmtree(tmp_path / "out")
+    Model.load(tmp_path / "adapter").save(tmp_path / "merged")
+
+    expected = logits(trainer.model)
+    assert not expected.allclose(before)
+    assert LoraConfig.from_pretrained(tmp_path / "adapter").base_model_name_or_path == str(folder)
+    loaded = PeftModel.from_pretrained(AutoModelForCausalLM.from_pretrained(folder), tmp_path / "adapter")
+    torch.testing.assert_close(logits(loaded), expected)
+    torch.testing.assert_close(logits(AutoModelForCausalLM.from_pretrained(tmp_path / "merged")), expected)
