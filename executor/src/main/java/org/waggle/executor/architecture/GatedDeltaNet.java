@@ -52,7 +52,8 @@ record GatedDeltaNet(int keyHeads, int keySize, int valueHeads, int valueSize, i
     private long activations() {
         long convolution = 2L * channels();
         long deltaRule = valueHeads * (3L * keySize + 5L * valueSize + 9L * CHUNK_TOKENS) + matrices() / CHUNK_TOKENS;
-        long gatedNorm = 4L * valueWidth();
+        // Two values for the norm and two for its gate. Declaring the norm has counted those of one head.
+        long gatedNorm = 4L * valueWidth() - 2L * valueSize;
         return convolution + deltaRule + gatedNorm;
     }
 
