@@ -49,6 +49,8 @@
     <snakeyaml.version>2.4</snakeyaml.version>
     <metrics.version>4.2.37</metrics.version>
     <servlet.version>5.0.0</servlet.version>
+    <!-- The sources that are written for the other Spark's servlet API. -->
+    <servlet.foreign>**/JavaxOwnerFilter.java</servlet.foreign>
     <log4j.version>2.24.3</log4j.version>
 
     <djl.version>0.35.1</djl.version>
@@ -489,6 +491,7 @@
         <snakeyaml.version>2.0</snakeyaml.version>
         <metrics.version>4.2.19</metrics.version>
         <servlet.version>4.0.3</servlet.version>
+        <servlet.foreign>**/OwnerFilter.java</servlet.foreign>
       </properties>
       <!-- Keeps the classes of the two builds apart. -->
       <build><directory>${project.basedir}/target/spark-3.5</directory></build>

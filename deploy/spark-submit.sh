@@ -43,15 +43,35 @@ application_jar() {
   echo "$jar"
 }
 
+# A remote driver cannot read a recipe here, so it travels as a Spark setting, whose name Spark's UI redacts. On a
+# command line, every user of the machine could read it. spark-submit takes only one file of settings, so this one begins
+# with the file that it would have read.
+send_recipes() {
+  local i file key
+  for i in "${!arguments[@]}"; do
+    file=${arguments[i]} key=spark.waggle.secret.recipe$i
+    [[ $file == *.y*ml && -f $file ]] || continue
+    if [[ -z $private ]]; then
+      private=$(mktemp)
+      trap 'rm -f "$private"' EXIT
+      : "${properties:=$("$submit" --verbose --version 2>&1 | sed -n '/Using properties file: null$/d; s/.*Using properties file: //p' || true)}"
+      [[ -z $properties ]] || cat "$properties" >"$private"
+      properties=$private
+    fi
+    printf '\n\n%s=%s\n' "$key" "$(base64 <"$file" | tr -d '\n')" >>"$private"
+    arguments[i]="setting:$key;name=$(basename "$file" | tr -c 'A-Za-z0-9._\n-' _)"
+  done
+}
+
 submit=${SPARK_HOME:+$SPARK_HOME/bin/}spark-submit
 command -v "$submit" >/dev/null || die "Cannot find $submit (set SPARK_HOME to a Spark distribution, or put its bin on the PATH)"
 
 # Options before the recipe or command go to spark-submit. Only the flags listed here take no value.
-options=() jars='' java=' -Dwaggle.command=./waggle' cluster=
+options=() jars='' java=' -Dwaggle.command=./waggle' cluster='' properties='' private=''
 while (($# > 0)) && [[ $1 == -* ]]; do
   case $1 in
     --help | --version) exec "$submit" "$1" ;;
-    --supervise | --verbose | -v) options+=("$1") && shift && continue ;;
+    --supervise | --load-spark-defaults | --verbose | -v) options+=("$1") && shift && continue ;;
     --*=*) name=${1%%=*} value=${1#*=} && shift ;;
     *)
       (($# > 1)) || die "Missing value: $1"
@@ -61,6 +81,7 @@ while (($# > 0)) && [[ $1 == -* ]]; do
   [[ $name != -c ]] || name=--conf
   case "$name $value" in
     --jars\ *) jars+=${jars:+,}$value ;;
+    --properties-file\ *) properties=$value ;;
     # Merged with ours, because spark-submit accepts this option only once.
     --driver-java-options\ * | --conf\ spark.driver.extraJavaOptions=*) java+=" ${value#spark.driver.extraJavaOptions=}" ;;
     *)
@@ -83,12 +104,7 @@ fi
 [[ $1 != serve ]] || java=" -XX:+ExitOnOutOfMemoryError$java"
 arguments=("$@")
 if [[ -n $cluster ]]; then
-  # A remote driver cannot read the file, so pass the recipe inline.
-  for i in "${!arguments[@]}"; do
-    file=${arguments[i]}
-    [[ $file != *.y*ml || ! -f $file ]] ||
-      arguments[i]="data:;name=$(basename "$file" | tr -c 'A-Za-z0-9._\n-' _);base64,$(base64 <"$file" | tr -d '\n')"
-  done
+  send_recipes
   # Standalone clusters start the driver without the module options that Spark needs; elsewhere these are redundant.
   opens=
   for package in java.lang java.lang.invoke java.lang.reflect java.io java.net java.nio java.util java.util.concurrent \
@@ -108,4 +124,8 @@ jar=${WAGGLE_JAR:-$(exclusively application_jar)}
 natives=${WAGGLE_NATIVES:-$(find "$root/application/target$variant/native" -maxdepth 1 -name '*.jar' 2>/dev/null | sort | paste -s -d , - || true)}
 [[ $natives == none || -z $natives ]] || jars+=${jars:+,}$natives
 
-exec "$submit" ${options[@]+"${options[@]}"} ${jars:+--jars "$jars"} --class org.waggle.driver.cli.Main "$jar" "${arguments[@]}"
+command=("$submit" ${options[@]+"${options[@]}"} ${properties:+--properties-file "$properties"} ${jars:+--jars "$jars"}
+  --class org.waggle.driver.cli.Main "$jar" "${arguments[@]}")
+[[ -n $private ]] || exec "${command[@]}"
+# The shell stays, to remove its file.
+"${command[@]}"

@@ -29,6 +29,7 @@
     <dependency><groupId>com.univocity</groupId><artifactId>univocity-parsers</artifactId><scope>provided</scope></dependency>
     <dependency><groupId>com.github.luben</groupId><artifactId>zstd-jni</artifactId><scope>provided</scope></dependency>
     <dependency><groupId>io.dropwizard.metrics</groupId><artifactId>metrics-core</artifactId><scope>provided</scope></dependency>
+    <dependency><groupId>jakarta.servlet</groupId><artifactId>jakarta.servlet-api</artifactId><version>${servlet.version}</version><scope>provided</scope></dependency>
   </dependencies>
 
   <build>
@@ -42,6 +43,10 @@
       </resource>
     </resources>
     <plugins>
+      <plugin>
+        <groupId>org.apache.maven.plugins</groupId><artifactId>maven-compiler-plugin</artifactId>
+        <configuration><excludes><exclude>${servlet.foreign}</exclude></excludes></configuration>
+      </plugin>
       <!-- The version and the commit that runs record. -->
       <plugin>
         <groupId>org.codehaus.mojo</groupId><artifactId>exec-maven-plugin</artifactId>

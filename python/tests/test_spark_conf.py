@@ -1,11 +1,14 @@
 """Waggle beside a cluster's own settings."""
 
+import os
 import random
+import shlex
 
 import pytest
 import waggle
 from pyspark import SparkContext
 from waggle import _driver_memory, command, versions
+from waggle._launch import start_jvm
 from waggle._session import _with_launch_settings
 from waggle._spark_conf import spark_defaults
 
@@ -30,6 +33,31 @@ def test_spark_defaults_are_read_as_spark_reads_them(spark, defaults):
     read = spark._jvm.org.apache.spark.util.Utils.getPropertiesFromFile(str(defaults))
     expected = dict(line.split(" -> ") for line in read.mkString("\n").split("\n") if line.startswith("spark."))
     assert spark_defaults() == expected
+
+
+def test_settings_reach_spark_submit_in_a_private_file_after_the_clusters(spark, defaults, monkeypatch):
+    draw = random.Random(0)
+    pieces = ["a", " ", "=", ":", "#", "!", "é", "😀", "\\", "\\u", "\n", "\r", "\t", '"']
+    settings = {f"spark.k{i}{draw.choice(pieces)}x": f"<{''.join(draw.choices(pieces, k=i % 6))}>" for i in range(200)}
+    settings["spark.both"] = "own"
+    defaults.write_text("spark.both site\nspark.site continued\\")
+    monkeypatch.setenv("PYSPARK_SUBMIT_ARGS", "--name 'a b' pyspark-shell")
+    seen = {}
+
+    def launch():
+        option, file, *rest = shlex.split(os.environ["PYSPARK_SUBMIT_ARGS"])
+        read = spark._jvm.org.apache.spark.util.Utils.getPropertiesFromFile(file)
+        values = {key: read.apply(key) for key in [*settings, "spark.site"]}
+        seen.update(file=file, arguments=[option, *rest], mode=os.stat(file).st_mode & 0o777, values=values)
+
+    monkeypatch.setattr(SparkContext, "_ensure_initialized", launch)
+    start_jvm(settings)
+
+    assert seen["values"] == settings | {"spark.site": "continued"}
+    assert seen["arguments"] == ["--properties-file", "--name", "a b", "pyspark-shell"]
+    assert seen["mode"] == 0o600
+    assert not os.path.exists(seen["file"])
+    assert os.environ["PYSPARK_SUBMIT_ARGS"] == "--name 'a b' pyspark-shell"
 
 
 def test_a_clusters_jars_and_java_options_are_kept(defaults, monkeypatch):
@@ -91,8 +119,10 @@ def test_a_session_gets_the_defaults_that_leave_other_jobs_alone(spark):
 
     cluster = {"spark.master": "yarn", "spark.executor.resource.gpu.amount": "1", "spark.task.maxFailures": "2"}
     added = spark._jvm.org.waggle.driver.spark.SparkDefaults.forSharedSession(cluster)
-    assert added["spark.task.resource.gpu.amount"] == "1"
-    assert not {"spark.task.maxFailures", "spark.storage.blockManagerHeartbeatTimeoutMs"} & set(added)
+    assert added.get("spark.task.resource.gpu.amount") == "1"
+    assert added.get("spark.task.maxFailures") == "2"
+    assert added.get("spark.network.crypto.enabled") == "true"
+    assert not added.contains("spark.storage.blockManagerHeartbeatTimeoutMs")
 
 
 def test_a_session_refuses_gpus_that_it_does_not_have_and_keeps_its_setting(spark):

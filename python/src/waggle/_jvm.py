@@ -14,6 +14,7 @@ from pyspark.sql import SparkSession
 
 from waggle import versions
 from waggle._failures import translate_actions
+from waggle._launch import SUBMIT_ARGUMENTS
 from waggle.errors import Error
 from waggle.jars import jars
 
@@ -79,7 +80,9 @@ def _launcher_variables(jvm: JavaObject) -> dict[str, str]:
     """Returns the environment variables that only the JVM has, such as those of spark-env.sh."""
     variables = jvm.java.lang.System.getenv()
     names = jvm.java.lang.String.join("=", variables.keySet()).split("=")
-    return {name: value for name in names if name not in os.environ and (value := variables.get(name)) is not None}
+    # The arguments name a file that existed only while the JVM started.
+    own = set(names) - {*os.environ, SUBMIT_ARGUMENTS}
+    return {name: value for name in own if (value := variables.get(name)) is not None}
 
 
 def load_waggle(jvm: JavaObject) -> None:

@@ -12,6 +12,7 @@ from pyspark.sql import SparkSession
 
 from waggle._driver_memory import memory, use_huge_pages
 from waggle._jvm import JavaObject, add_to_driver, has_waggle, java, load_waggle, remote_session, translated
+from waggle._launch import start_jvm
 from waggle._spark_conf import distinct_jars, spark_defaults
 from waggle._transport import call
 from waggle.errors import Error
@@ -45,10 +46,10 @@ def session(*, gpu: int | str | Sequence[int] | None = None, **conf: object) -> 
     os.environ.setdefault("PYSPARK_DRIVER_PYTHON", sys.executable)
     if is_new:
         use_huge_pages()
-        settings = _with_defaults(_with_launch_settings(settings, extra))
+        _start_context(_with_launch_settings(settings, extra))
     elif extra:
         add_to_driver(pyspark.SparkContext._jvm, extra)
-    spark = SparkSession.builder.config(map={**settings}).getOrCreate()
+    spark = SparkSession.builder.config(map={} if is_new else {**settings}).getOrCreate()
     java(spark)
     if is_new and str(spark.sparkContext.master).startswith("local") and "PYSPARK_PYTHON" not in os.environ:
         # PySpark's default, python3 on the PATH, is another interpreter in a virtual environment that isn't activated.
@@ -118,13 +119,14 @@ def _with_launch_settings(settings: dict[str, str], extra: list[str]) -> dict[st
     }
 
 
-def _with_defaults(settings: dict[str, str]) -> dict[str, str]:
-    """Starts the JVM, which knows the cluster's configuration, and adds Waggle's defaults for what that leaves unset."""
-    pyspark.SparkContext._ensure_initialized(conf=pyspark.SparkConf().setAll(list(settings.items())))
+def _start_context(settings: dict[str, str]) -> None:
+    """Starts the JVM, which knows the cluster's configuration, then a context with Waggle's defaults for the rest."""
+    start_jvm(settings)
     jvm: JavaObject = pyspark.SparkContext._jvm
     load_waggle(jvm)
-    with translated():
-        defaults = jvm.org.waggle.driver.spark.SparkDefaults.forSharedSession(settings)
     # spark-submit has expanded the globs, and added the jars of --jars and spark.jars.packages.
     listed = f"{jvm.java.lang.System.getProperty('spark.jars', '')},{settings['spark.jars']}".split(",")
-    return {**defaults, **settings, "spark.jars": ",".join(distinct_jars(jar for jar in listed if "*" not in jar))}
+    all_jars = ",".join(distinct_jars(jar for jar in listed if "*" not in jar))
+    with translated():
+        conf = jvm.org.waggle.driver.spark.SparkDefaults.forSharedSession({**settings, "spark.jars": all_jars})
+    pyspark.SparkContext(conf=pyspark.SparkConf(_jconf=conf))

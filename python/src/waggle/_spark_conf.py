@@ -10,9 +10,14 @@ from pathlib import Path, PurePath
 from waggle.versions import spark_home
 
 
+def defaults_file() -> Path:
+    """Returns where spark-submit looks for spark-defaults.conf."""
+    return Path(os.environ.get("SPARK_CONF_DIR", spark_home() / "conf"), "spark-defaults.conf")
+
+
 def spark_defaults() -> dict[str, str]:
     """Returns the settings of spark-defaults.conf; none if there is no such file."""
-    file = Path(os.environ.get("SPARK_CONF_DIR", spark_home() / "conf"), "spark-defaults.conf")
+    file = defaults_file()
     text = file.read_text(encoding="utf-8", errors="replace") if file.is_file() else ""
     # As in any Java properties file, a backslash continues a line or escapes a character.
     settings = re.findall(r"(?ms)^[ \t]*(spark\.[^\s=:]+)[ \t]*[=:]?((?:\\.|[^\\\n])*)", text)

@@ -2,16 +2,22 @@ package org.waggle.integration;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.MappingIterator;
+import com.fasterxml.jackson.databind.ObjectMapper;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.Base64;
 import java.util.List;
 import java.util.Map;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 import org.apache.hadoop.conf.Configuration;
 import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -76,6 +82,53 @@ class YarnRuns {
         assertThat(outcome.out() + outcome.err())
                 .contains("Done:")
                 .doesNotContain("memory may run out", "Lost executor");
+    }
+
+    /** The sample in the repository, or with {@code -Dwaggle.gsm8k=FILE} the whole training set. */
+    @Test
+    void grpoTrainsAPublishedModelOnGsm8k() throws Exception {
+        Path problems = Path.of(System.getProperty("waggle.gsm8k", "benchmarks/gsm8k/problems.jsonl"));
+        String run = cluster.path("runs/gsm8k");
+        String command = """
+                --master yarn --deploy-mode client --num-executors 2 --executor-memory 3g
+                -c spark.executor.memoryOverhead=5g
+                train --model HuggingFaceTB/SmolLM2-135M-Instruct --data %s --run %s
+                --steps 2 --problems 4 --max-tokens 128 --set evaluators.held-out.problems=2
+                """.formatted(problems.toRealPath().toUri(), run);
+        List<String> arguments = new ArrayList<>(List.of(command.split("\\s+")));
+        // This model solves too few problems for so short a run to be sure of a gradient from its answers alone.
+        arguments.addAll(List.of("--reward", "{right: math, ends: finished}"));
+
+        submit(arguments);
+
+        byte[] metrics = new Storage(new Configuration()).read(new org.apache.hadoop.fs.Path(run, "metrics.jsonl"));
+        try (MappingIterator<JsonNode> lines =
+                new ObjectMapper().readerFor(JsonNode.class).readValues(metrics)) {
+            assertThat(lines.readAll())
+                    .filteredOn(line -> line.has("grad_norm"))
+                    .hasSize(2)
+                    .anyMatch(line -> line.get("grad_norm").asDouble() > 0);
+        }
+        assertThat(Waggle.run("audit", run).code()).isZero();
+    }
+
+    /** An executor with these options can register only with a driver that has them too. */
+    @AfterEach
+    void executorsAuthenticateAndEncryptAndNoCommandHoldsTheRecipe() throws IOException {
+        List<String> commands = new ArrayList<>();
+        try (Stream<Path> files = Files.walk(folder.resolve("yarn"))) {
+            for (Path script :
+                    files.filter(file -> file.endsWith("launch_container.sh")).toList()) {
+                commands.add(Files.readString(script));
+            }
+        }
+        String recipe = Base64.getEncoder().encodeToString(Files.readAllBytes(Path.of("..", RECIPE)));
+        assertThat(commands)
+                .noneMatch(command -> command.contains(recipe))
+                .filteredOn(command -> command.contains("ExecutorBackend"))
+                .isNotEmpty()
+                .allSatisfy(command -> assertThat(command)
+                        .contains("-Dspark.authenticate=true", "-Dspark.network.crypto.enabled=true"));
     }
 
     private static Waggle.Outcome submit(List<String> arguments) throws Exception {

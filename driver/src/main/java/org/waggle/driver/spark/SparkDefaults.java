@@ -1,9 +1,9 @@
 package org.waggle.driver.spark;
 
 import java.util.Map;
-import java.util.TreeMap;
 import org.apache.spark.SparkConf;
 import org.apache.spark.serializer.KryoSerializer;
+import org.waggle.driver.spark.access.PrivateApplication;
 
 /** The Spark settings that Waggle uses unless the user or the cluster sets them. */
 public final class SparkDefaults {
@@ -71,18 +71,18 @@ public final class SparkDefaults {
     private SparkDefaults() {}
 
     /**
-     * Returns the defaults for a new session that also runs the user's own jobs, as {@code waggle.session()} does.
+     * Returns the configuration of a new context that also runs the user's own jobs, as {@code waggle.session()}
+     * starts.
      *
-     * @param settings the user's settings; the result has none of their keys, nor any that spark-submit has set
+     * @param settings the user's settings, which override those that spark-submit has set; both override the defaults
      */
-    public static Map<String, String> forSharedSession(Map<String, String> settings) {
+    public static SparkConf forSharedSession(Map<String, String> settings) {
         SparkConf conf = new SparkConf().setIfMissing("spark.master", "local[*]");
         settings.forEach(conf::set);
-        Map<String, String> defaults = new TreeMap<>(SHARED);
-        defaults.putAll(forExecutors(conf));
-        defaults.putAll(SecretSettings.settings(conf));
-        defaults.keySet().removeIf(conf::contains);
-        return defaults;
+        SHARED.forEach(conf::setIfMissing);
+        forExecutors(conf).forEach(conf::setIfMissing);
+        SecretSettings.settings(conf).forEach(conf::set);
+        return PrivateApplication.prepare(conf);
     }
 
     static void addForTraining(SparkConf conf) {

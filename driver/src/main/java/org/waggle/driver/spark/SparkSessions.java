@@ -13,11 +13,18 @@ import org.waggle.common.failure.Check;
 import org.waggle.common.failure.FailureKind;
 import org.waggle.common.failure.OneLine;
 import org.waggle.common.failure.RunException;
+import org.waggle.driver.spark.access.PrivateApplication;
 import scala.Tuple2;
 
 /** Starts Spark with {@link SparkDefaults}. Settings from {@code --conf} or spark-submit override them. */
 public final class SparkSessions {
-    private static final Pattern RESOURCE_REQUEST = Pattern.compile("spark\\.(\\w+\\.resource\\..*|task\\.cpus)");
+    /**
+     * What a local session must not take from a cluster's settings. Its jobs would wait for ever for GPUs or CPUs, it
+     * would listen on the driver's address, and only Kubernetes accepts a secret's file.
+     */
+    private static final Pattern OF_CLUSTER = Pattern.compile(
+            "spark\\.(\\w+\\.resource\\..*|task\\.cpus|driver\\.(host|bindAddress)|authenticate\\.secret.*)");
+
     private static final String UI_PORT = "spark.ui.port";
     private static final int FIRST_PORT = 1024;
     private static final int LAST_PORT = 65535;
@@ -43,8 +50,7 @@ public final class SparkSessions {
         SparkDefaults.addForTraining(conf);
         KryoTypes.addTo(conf);
         return started(conf, () -> {
-            JavaSparkContext context =
-                    new JavaSparkContext(conf.contains(UiAddress.SETTING) ? new UiAddress(conf) : conf);
+            JavaSparkContext context = new JavaSparkContext(PrivateApplication.prepare(conf));
             requireAnswer(context.sc());
             SessionAccess.startEndpoints(context.sc());
             return context;
@@ -135,11 +141,17 @@ public final class SparkSessions {
         conf.setIfMissing(SparkDefaults.PLAN_FIELDS, "1000");
         KryoTypes.addTo(conf);
         return started(conf, () -> {
-            SparkSession session = SparkSession.builder().config(conf).getOrCreate();
+            SparkSession session = session(conf);
             requireAnswer(session.sparkContext());
             SessionAccess.startEndpoints(session.sparkContext());
             return session;
         });
+    }
+
+    private static SparkSession session(SparkConf conf) {
+        // The builder would start its context from a plain copy of the settings, which loses the UI's address.
+        SparkContext context = SparkContext.getOrCreate(PrivateApplication.prepare(conf));
+        return SparkSession.builder().sparkContext(context).config(conf).getOrCreate();
     }
 
     /** Returns the session already running in this process, if any. */
@@ -188,13 +200,12 @@ public final class SparkSessions {
                 .setMaster("local[1]")
                 .set("spark.ui.enabled", "false")
                 .set("spark.eventLog.enabled", "false");
-        // Inferring a schema can start a job, which would wait for ever for the cluster's GPUs or CPUs per task.
         Stream.of(conf.getAll())
                 .map(Tuple2::_1)
-                .filter(RESOURCE_REQUEST.asMatchPredicate())
+                .filter(OF_CLUSTER.asMatchPredicate())
                 .forEach(conf::remove);
         KryoTypes.addTo(conf);
-        return started(conf, () -> SparkSession.builder().config(conf).getOrCreate());
+        return started(conf, () -> session(conf));
     }
 
     /**
@@ -225,10 +236,6 @@ public final class SparkSessions {
         // Spark 4's default, so that a recipe's SQL means the same on 3.5.
         conf.setIfMissing("spark.sql.ansi.enabled", "true");
         settings.forEach(conf::set);
-        if (conf.get("spark.master").startsWith("local")) {
-            conf.setIfMissing("spark.driver.host", "localhost");
-            conf.setIfMissing("spark.driver.bindAddress", "127.0.0.1");
-        }
         if (isOneProcess(conf)) {
             // Local mode assigns no GPUs, so tasks would wait forever. The process picks its GPU itself.
             conf.remove(TaskGpus.AMOUNT).remove(TaskGpus.TASK_AMOUNT);

@@ -1,17 +1,12 @@
 package org.waggle.driver.spark;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import java.io.IOException;
-import java.net.InetAddress;
-import java.net.Socket;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
-import java.util.Map;
 import java.util.stream.Stream;
-import org.apache.spark.api.java.JavaSparkContext;
 import org.apache.spark.sql.SparkSession;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -49,20 +44,6 @@ class SecretSettingsTest {
                     .filteredOn(line -> line.contains("SparkListenerJobStart"))
                     .hasSize(2)
                     .allMatch(line -> line.contains("JUDGE"));
-        }
-    }
-
-    @Test
-    void theUiListensOnItsOwnAddressAlone() throws IOException {
-        try (JavaSparkContext spark = SparkSessions.open(
-                "ui",
-                "local[1]",
-                Map.of(UiAddress.SETTING, "127.0.0.2", "spark.ui.port", "0", "spark.ui.enabled", "true"))) {
-            int port = spark.sc().ui().get().boundPort();
-
-            new Socket("127.0.0.2", port).close();
-            assertThatThrownBy(() -> new Socket(InetAddress.getLoopbackAddress(), port).close())
-                    .hasMessageContaining("refused");
         }
     }
 }

@@ -23,7 +23,6 @@ import org.waggle.common.failure.FailureKind;
 import org.waggle.common.failure.OneLine;
 import org.waggle.common.failure.RunException;
 import org.waggle.common.failure.Secrets;
-import org.waggle.common.message.Term;
 import org.waggle.common.storage.UserEnvironment;
 
 /**
@@ -195,8 +194,8 @@ public record Service(String url, Map<String, String> headers, int timeoutSecond
         if (value == null) {
             throw new RunException(
                     FailureKind.RESOURCE,
-                    "Missing value: environment variable %s (%s of %s; set it on executors with %s=…)"
-                            .formatted(variable, usedIn, name(), Term.CONF.of("spark.executorEnv." + variable)));
+                    "Missing value: environment variable %s (%s of %s; on a cluster, set spark.executorEnv.%s in spark-defaults.conf)"
+                            .formatted(variable, usedIn, name(), variable));
         }
         return value;
     }

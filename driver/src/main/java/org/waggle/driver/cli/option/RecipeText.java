@@ -2,7 +2,6 @@ package org.waggle.driver.cli.option;
 
 import java.io.IOException;
 import java.net.URI;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.Base64;
 import java.util.regex.Matcher;
@@ -14,15 +13,18 @@ import org.waggle.common.storage.LocalFiles;
 import org.waggle.common.storage.Storage;
 
 /**
- * A recipe passed to a command: a local file, a Hadoop path, or an inline data URI for a driver on a machine without
- * the file.
+ * A recipe passed to a command: a local file, a Hadoop path, or a Spark setting for a driver on a machine without the
+ * file.
  *
  * @param name its name in messages
  * @param text YAML
  */
 public record RecipeText(String name, String text) {
-    /** Matches a recipe passed inline as a data URI (RFC 2397), such as {@code data:;name=tiny.yaml;base64,…}. */
-    private static final Pattern INLINE = Pattern.compile("data:[^;,]*;name=([^;,]*);base64,(.*)");
+    /**
+     * Matches a recipe that spark-submit has brought in a Spark setting, in base64, such as
+     * {@code setting:spark.waggle.secret.recipe1;name=tiny.yaml}. An argument would show its secrets to every user.
+     */
+    private static final Pattern IN_SETTING = Pattern.compile("setting:([^;]+);name=(.*)");
 
     private static final Pattern URI = Pattern.compile("[a-z][a-z0-9+.-]+:.*");
 
@@ -32,9 +34,9 @@ public record RecipeText(String name, String text) {
      * @throws RunException if it can't be read
      */
     public static RecipeText of(String source, Storage storage) {
-        Matcher inline = INLINE.matcher(source);
-        if (inline.matches()) {
-            return new RecipeText(inline.group(1), decoded(inline.group(1), inline.group(2)));
+        Matcher setting = IN_SETTING.matcher(source);
+        if (setting.matches()) {
+            return ofSetting(setting.group(2), setting.group(1));
         }
         if (URI.matcher(source).matches()) {
             org.apache.hadoop.fs.Path path = storage.qualified(source);
@@ -60,11 +62,11 @@ public record RecipeText(String name, String text) {
         }
     }
 
-    private static String decoded(String name, String base64) {
-        try {
-            return new String(Base64.getDecoder().decode(base64), StandardCharsets.UTF_8);
-        } catch (IllegalArgumentException e) {
-            throw RunException.input("Cannot read %s: it is not base64 (%s)", name, String.valueOf(e.getMessage()));
+    private static RecipeText ofSetting(String name, String key) {
+        String base64 = System.getProperty(key);
+        if (base64 == null) {
+            throw RunException.input("Cannot read %s: the driver lacks the Spark setting %s", name, key);
         }
+        return of(name, Base64.getDecoder().decode(base64));
     }
 }

@@ -37,13 +37,16 @@ class RecipeTextTest {
     }
 
     @Test
-    void theCommandItselfMayHaveIt() {
-        String text = Base64.getEncoder().encodeToString("name: é".getBytes(StandardCharsets.UTF_8));
-
-        assertThat(RecipeText.of("data:;name=r.yaml;base64," + text, storage))
-                .isEqualTo(new RecipeText("r.yaml", "name: é"));
-        String broken = "data:;name=r.yaml;base64,????";
-        assertThatThrownBy(() -> RecipeText.of(broken, storage))
-                .hasMessage("Cannot read r.yaml: it is not base64 (Illegal base64 character 3f)");
+    void aSparkSettingMayHaveIt() {
+        String key = "spark.waggle.secret.recipe1";
+        String source = "setting:%s;name=r.yaml".formatted(key);
+        System.setProperty(key, Base64.getEncoder().encodeToString("name: é".getBytes(StandardCharsets.UTF_8)));
+        try {
+            assertThat(RecipeText.of(source, storage)).isEqualTo(new RecipeText("r.yaml", "name: é"));
+        } finally {
+            System.clearProperty(key);
+        }
+        assertThatThrownBy(() -> RecipeText.of(source, storage))
+                .hasMessage("Cannot read r.yaml: the driver lacks the Spark setting " + key);
     }
 }

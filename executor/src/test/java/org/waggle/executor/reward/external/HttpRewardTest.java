@@ -119,7 +119,7 @@ class HttpRewardTest {
                 .isInstanceOfSatisfying(
                         RunException.class, e -> assertThat(e.kind()).isEqualTo(FailureKind.RESOURCE))
                 .hasMessage(
-                        "Missing value: environment variable WAGGLE_NO_SUCH (header Authorization of %s; set it on executors with --conf spark.executorEnv.WAGGLE_NO_SUCH=…)"
+                        "Missing value: environment variable WAGGLE_NO_SUCH (header Authorization of %s; on a cluster, set spark.executorEnv.WAGGLE_NO_SUCH in spark-defaults.conf)"
                                 .formatted(url()));
     }
 

@@ -10,7 +10,7 @@ import java.util.Objects;
 import java.util.regex.Pattern;
 import org.apache.spark.SparkEnv;
 import org.jspecify.annotations.Nullable;
-import org.waggle.driver.spark.UiAddress;
+import org.waggle.driver.spark.access.UiAddress;
 
 /**
  * Guards all of Spark's UI, since its jobs, queries and metrics tell about runs too. A server that has a token asks for

@@ -8,7 +8,7 @@ import org.apache.spark.SparkConf;
 import org.apache.spark.SparkContext;
 import org.apache.spark.ui.SparkUI;
 import org.waggle.driver.report.RunsPage;
-import org.waggle.driver.spark.UiAddress;
+import org.waggle.driver.spark.access.UiAddress;
 
 /**
  * Adds the page of runs to Spark's UI. It names the servlet classes as text, because the build for Spark 3.5, which has

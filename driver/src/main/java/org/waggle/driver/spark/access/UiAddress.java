@@ -1,4 +1,4 @@
-package org.waggle.driver.spark;
+package org.waggle.driver.spark.access;
 
 import java.util.stream.Stream;
 import org.apache.spark.SparkConf;

@@ -1,0 +1,51 @@
+package org.waggle.driver.spark.access;
+
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.security.PrivilegedAction;
+import javax.security.auth.Subject;
+import org.apache.hadoop.security.Credentials;
+import org.apache.hadoop.security.UserGroupInformation;
+import org.apache.spark.SecurityManager;
+import org.apache.spark.SparkConf;
+import org.apache.spark.SparkEnv;
+
+/** The last step before Waggle starts a Spark context, in every interface. */
+public final class PrivateApplication {
+    private PrivateApplication() {}
+
+    /**
+     * Prepares this JVM for a new context, and returns the settings to start it with. They close the application to
+     * others, as far as the given settings leave that open.
+     *
+     * @param settings must have a master; not modified
+     */
+    public static SparkConf prepare(SparkConf settings) {
+        SparkConf conf = settings.clone();
+        boolean isLocal = conf.get("spark.master").startsWith("local");
+        (isLocal ? LocalSecurity.defaults(conf) : ClusterSecurity.defaults(conf)).forEach(conf::setIfMissing);
+        // A context that is still running keeps its secret and its address.
+        if (SparkEnv.get() == null) {
+            forgetEarlierSecret();
+            LocalSecurity.bindWorkers(conf);
+        }
+        return conf.contains(UiAddress.SETTING) ? new UiAddress(conf) : conf;
+    }
+
+    /**
+     * Spark leaves a secret that it has created in the user's credentials, where it would override the one that a later
+     * context is given. Hadoop returns only copies of those, so this goes through their subject.
+     */
+    @SuppressWarnings("removal") // Subject.current() needs Java 18.
+    private static void forgetEarlierSecret() {
+        PrivilegedAction<Subject> current = () -> Subject.getSubject(java.security.AccessController.getContext());
+        try {
+            UserGroupInformation.getCurrentUser()
+                    .doAs(current)
+                    .getPrivateCredentials(Credentials.class)
+                    .forEach(credentials -> credentials.removeSecretKey(SecurityManager.SECRET_LOOKUP_KEY()));
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+    }
+}
