@@ -3,6 +3,7 @@ package org.waggle.trackers.mlflow;
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
+import com.fasterxml.jackson.databind.node.MissingNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import java.io.IOException;
 import java.net.ConnectException;
@@ -17,6 +18,7 @@ import java.net.http.HttpResponse.BodyHandlers;
 import java.net.http.HttpTimeoutException;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
+import java.util.Base64;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -25,6 +27,7 @@ import javax.net.ssl.SSLHandshakeException;
 import org.waggle.common.failure.FailureKind;
 import org.waggle.common.failure.OneLine;
 import org.waggle.common.failure.RunException;
+import org.waggle.common.failure.Secrets;
 import org.waggle.common.spi.TrackedModel;
 
 /**
@@ -155,7 +158,7 @@ final class Server {
                 : "the connection broke (%s)".formatted(OneLine.of(failure));
     }
 
-    private static String accepted(HttpResponse<String> response) {
+    private String accepted(HttpResponse<String> response) {
         int status = response.statusCode();
         if (status / 100 == 2) {
             return response.body();
@@ -168,16 +171,38 @@ final class Server {
                         .formatted(status, response.request().uri().getPath(), reason(status, response.body())));
     }
 
-    private static String reason(int status, String body) {
-        if (status == 401 || status == 403) {
-            return " (give the driver MLFLOW_TRACKING_TOKEN, DATABRICKS_TOKEN, or MLFLOW_TRACKING_USERNAME and MLFLOW_TRACKING_PASSWORD)";
-        }
+    private String reason(int status, String body) {
+        JsonNode error;
         try {
-            String message = OneLine.of(JSON.readTree(body).path("message").asText());
-            return message.isEmpty() ? "" : ": " + message.substring(0, Math.min(LONGEST_REASON, message.length()));
+            error = JSON.readTree(body);
         } catch (JsonProcessingException e) {
-            return status == 404 ? " (is it an MLflow server?)" : "";
+            return status == 404 ? " (is it an MLflow server?)" : advice(status, MissingNode.getInstance());
         }
+        // A 401 is about the credentials, and a 403 that is not MLflow's may be a proxy's copy of the request.
+        boolean isShown = status != 401 && (status != 403 || error.has("error_code"));
+        String message = isShown ? withoutCredentials(error.path("message").asText()) : "";
+        return (message.isEmpty() ? "" : ": " + message.substring(0, Math.min(LONGEST_REASON, message.length())))
+                + advice(status, error);
+    }
+
+    private static String advice(int status, JsonNode error) {
+        if (error.path("artifacts_presigned_only").asBoolean()) {
+            return " (Waggle cannot use presigned URLs: start the server without MLFLOW_ARTIFACTS_PRESIGNED_ONLY, or give the experiment an artifact location that Spark can write to)";
+        }
+        return status == 401 || status == 403
+                ? " (give the driver MLFLOW_TRACKING_TOKEN, DATABRICKS_TOKEN, or MLFLOW_TRACKING_USERNAME and MLFLOW_TRACKING_PASSWORD)"
+                : "";
+    }
+
+    /** Masks the token, or the password both as it was sent and as the server has decoded it. */
+    private String withoutCredentials(String message) {
+        String authorization = headers.getOrDefault("Authorization", "");
+        String sent = authorization.substring(authorization.indexOf(' ') + 1);
+        String pair = authorization.startsWith("Basic ")
+                ? new String(Base64.getDecoder().decode(sent), StandardCharsets.UTF_8)
+                : "";
+        List<String> secrets = List.of(sent, pair, pair.substring(pair.indexOf(':') + 1));
+        return OneLine.of(Secrets.redact(Secrets.mask(message, secrets)));
     }
 
     private static JsonNode json(String body) {

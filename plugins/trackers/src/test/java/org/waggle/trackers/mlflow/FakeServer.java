@@ -36,6 +36,7 @@ final class FakeServer implements AutoCloseable {
     String versions = "{}";
     boolean isFileStore;
     int refusal;
+    String error = "{\"message\": \"no bees\"}";
 
     private final HttpServer server;
 
@@ -56,7 +57,7 @@ final class FakeServer implements AutoCloseable {
         authorization = String.valueOf(exchange.getRequestHeaders().getFirst("Authorization"));
         workspace = String.valueOf(exchange.getRequestHeaders().getFirst("X-MLFLOW-WORKSPACE"));
         String answer = refusal > 0
-                ? "{\"message\": \"no bees\"}"
+                ? error
                 : path.startsWith(ARTIFACTS)
                         ? artifact(exchange.getRequestMethod(), path.substring(ARTIFACTS.length()), body)
                         : call(path.replace("/api/2.0/mlflow/", ""), body.isEmpty() ? "{}" : body);

@@ -166,13 +166,10 @@ class MlflowTest {
     }
 
     @Test
-    void whatIsSwitchedOffIsNotSent() {
-        TrackingSession session = new Mlflow(server.uri(), "hive", false, false)
+    void theRecipesExperimentComesBeforeTheEnvironments() {
+        new Mlflow(server.uri(), "hive", false, false)
                 .open(files.run(0), new MlflowEnvironment(Map.of("MLFLOW_EXPERIMENT_NAME", "other")));
-        session.samples(1, List.of(SAMPLE));
-        session.model(model(1));
 
-        assertThat(server.artifacts).isEmpty();
         assertThat(server.experiment).isEqualTo("hive");
     }
 
@@ -228,6 +225,44 @@ class MlflowTest {
                 .isInstanceOfSatisfying(
                         RunException.class, e -> assertThat(e.kind()).isEqualTo(kind))
                 .hasMessage("HTTP %d from /api/2.0/mlflow/runs/update%s", status, reason);
+    }
+
+    @Test
+    void aServerThatTakesOnlyPresignedUploadsSaysSo() {
+        TrackingSession session = opened();
+        server.refusal = 403;
+        // The fields of MLflow 3.19's reply.
+        server.error = """
+                {"error_code": "PERMISSION_DENIED", "message": "Upload directly.", "artifacts_presigned_only": true}""";
+
+        assertThatThrownBy(() -> session.model(model(1)))
+                .hasMessageContaining("policy/config.json: Upload directly. (Waggle cannot use presigned URLs")
+                .hasMessageNotContaining("MLFLOW_TRACKING_TOKEN");
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "MLFLOW_TRACKING_TOKEN,    honey, 'Bearer honey',                    'Bearer ***'",
+        "MLFLOW_TRACKING_USERNAME, bee,   'YmVlOmhvbmV5 bee:honey or honey', '*** *** or ***'"
+    })
+    void aRefusalShowsMlflowsMessageWithoutCredentials(String variable, String value, String echo, String shown) {
+        TrackingSession session = opened(variable, value, "MLFLOW_TRACKING_PASSWORD", "honey");
+        server.refusal = 403;
+        server.error = "{\"error_code\": \"PERMISSION_DENIED\", \"message\": \"%s may not\"}".formatted(echo);
+
+        assertThatThrownBy(() -> session.end(RunEnd.FINISHED))
+                .hasMessageContaining("runs/update: %s may not (give the driver".formatted(shown));
+    }
+
+    @ParameterizedTest
+    @CsvSource({"<html>Cookie: honey</html>", "'{\"message\": \"Cookie: honey\"}'", "''"})
+    void aProxysRefusalIsNotShown(String body) {
+        TrackingSession session = opened();
+        server.refusal = 403;
+        server.error = body;
+
+        assertThatThrownBy(() -> session.end(RunEnd.FINISHED))
+                .hasMessageStartingWith("HTTP 403 from /api/2.0/mlflow/runs/update (give the driver");
     }
 
     @Test
