@@ -177,9 +177,11 @@ def test_an_estimators_warnings_reach_its_run_and_survive_saving(spark, tmp_path
     assert "logging_steps has no effect" in (tmp_path / "run/report.html").read_text()
     assert capsys.readouterr().out.count("logging_steps has no effect") == 1  # In the closing summary.
     model.save(tmp_path / "saved")
+    saved = waggle.Model.load(tmp_path / "saved").warnings
+    assert [(one.name, one.step) for one in saved] == list(dict.fromkeys((one.name, one.step) for one in model.warnings))
     Pipeline(stages=[waggle.Model.load(tmp_path / "saved")]).fit(spark.range(1)).save(str(tmp_path / "pipeline"))
     PipelineModel.load(str(tmp_path / "pipeline")).write().overwrite().save(str(tmp_path / "pipeline"))
-    assert PipelineModel.load(str(tmp_path / "pipeline")).stages[0].warnings == model.warnings
+    assert PipelineModel.load(str(tmp_path / "pipeline")).stages[0].warnings == saved
     assert waggle.Model.load(BASE).warnings == []
 
 
@@ -217,7 +219,8 @@ def test_a_strict_trl_script_stops_and_records_what_it_allows(spark, tmp_path):
     trainer.save_model(tmp_path / "saved")
 
     assert names(trainer.warnings) == ["setting-without-effect"]
-    assert waggle.Model.load(tmp_path / "saved").warnings == trainer.spark_model.warnings == trainer.warnings
+    assert trainer.spark_model.warnings == trainer.warnings
+    assert names(waggle.Model.load(tmp_path / "saved").warnings) == ["setting-without-effect"]
 
 
 def test_a_warning_during_training_is_stored_with_the_run(spark, tmp_path):

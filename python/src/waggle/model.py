@@ -118,7 +118,10 @@ class Model(ml.Model, AssignableParams, JavaMLWritable, MLReadable["Model"]):
 
     @property
     def warnings(self) -> list[RunWarning]:
-        """The warnings of the run that trained the model, oldest first. A saved model keeps them."""
+        """The warnings of the run that trained the model, oldest first.
+
+        A saved model keeps their names and steps. Its messages only explain each name, since the run's can quote the data.
+        """
         return from_json(call(any_session(), "models.warnings", self._reference()))
 
     def _of_run(self, name: str) -> DataFrame:

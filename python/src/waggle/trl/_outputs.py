@@ -124,7 +124,7 @@ class Outputs(Events):
             self._policy.save(folder, _runs.checkpoint(self._run, self._running.step))
 
     def _write_records(self, folder: Folder) -> None:
-        """Writes the config and the warnings. Neither is uploaded, because they can hold secrets and training data."""
+        """Writes the config and the names of the warnings. Neither is uploaded, because the config names local paths."""
         _training_args.write(folder, self.args)
         if self._policy.source:
             call(any_session(), "runs.copyWarnings", self._run.uri, folder.uri)

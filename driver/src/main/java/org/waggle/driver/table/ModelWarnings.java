@@ -9,7 +9,7 @@ import org.waggle.driver.observe.progress.RunWarnings;
 import org.waggle.executor.model.RunFolders;
 
 /**
- * The warnings of the run that trained a model. A saved model keeps them in the same file as a run.
+ * The warnings of the run that trained a model. A saved model keeps their names and steps.
  *
  * @param source a run, a series, a model's folder or a Hub id
  */
@@ -19,15 +19,9 @@ public record ModelWarnings(Storage storage, String source) {
         return RunWarnings.read(storage, folder());
     }
 
-    /** Stores the warnings with a saved model, in place of those of any model that the folder held before. */
+    /** Stores their names with a saved model, in place of those of any model that the folder held before. */
     public void copyTo(Path model) {
-        Path own = folder().warnings();
-        Path copy = new RunFolder(model).warnings();
-        if (storage.exists(own)) {
-            storage.replace(copy, storage.read(own));
-        } else {
-            storage.delete(copy);
-        }
+        RunWarnings.saveNames(storage, new RunFolder(model), read());
     }
 
     private RunFolder folder() {

@@ -17,6 +17,7 @@ import org.apache.hadoop.fs.FileUtil;
 import org.apache.hadoop.fs.Path;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
+import org.waggle.common.checkpoint.RunFolder;
 import org.waggle.common.storage.Storage;
 import org.waggle.common.warning.ScriptWarning;
 import org.waggle.common.weights.WeightFiles;
@@ -67,7 +68,8 @@ final class ModelBackup {
 
     /**
      * Lists the files to back up, including those in direct subfolders, which hold a diffusion pipeline's networks and
-     * further chat templates. Skips {@code metadata}, which Spark writes itself.
+     * further chat templates. Skips {@code metadata}, which Spark writes itself, and the folders of runs, which quote
+     * their data.
      */
     private static List<String> names(FileSystem files, Path model) throws IOException {
         List<String> names = new ArrayList<>();
@@ -75,7 +77,7 @@ final class ModelBackup {
             String name = entry.getPath().getName();
             if (entry.isFile()) {
                 names.add(name);
-            } else if (!name.equals("metadata")) {
+            } else if (!name.equals("metadata") && !files.exists(new RunFolder(entry.getPath()).recipe())) {
                 Stream.of(files.listStatus(entry.getPath()))
                         .filter(FileStatus::isFile)
                         .forEach(file -> names.add(name + "/" + file.getPath().getName()));
@@ -130,13 +132,16 @@ final class ModelBackup {
         return kept;
     }
 
-    /** Writes the files into a new folder. */
+    /** Writes the files into a new folder, except the warnings, whose messages earlier releases saved too. */
     void copyTo(Storage storage, Path target) throws IOException {
         try {
             storage.makeFolder(target);
             for (String name : names) {
-                try (OutputStream bytes = storage.create(new Path(target, name))) {
-                    Files.copy(new File(folder, name).toPath(), bytes);
+                Path file = new Path(target, name);
+                if (!file.equals(new RunFolder(target).warnings())) {
+                    try (OutputStream bytes = storage.create(file)) {
+                        Files.copy(new File(folder, name).toPath(), bytes);
+                    }
                 }
             }
         } finally {

@@ -134,7 +134,7 @@ public final class PolicyModel extends SamplingParams implements DefaultParamsWr
         return backup().map(ModelBackup::path).orElseGet(() -> getOrDefault(source));
     }
 
-    /** Returns the warnings of the run that trained this model, oldest first. A saved model keeps them. */
+    /** Returns the warnings of the run that trained this model, oldest first; once saved, only by their kind. */
     public List<RunWarning> warnings() {
         return new ModelWarnings(HadoopSettings.storage(SparkSession.active()), files()).read();
     }
@@ -375,6 +375,6 @@ public final class PolicyModel extends SamplingParams implements DefaultParamsWr
      */
     @Override
     public MLWriter write() {
-        return new PolicyModelWriter(this, new ParamsWriter(DefaultParamsWritable.super.write()));
+        return new PolicyModelWriter(this);
     }
 }

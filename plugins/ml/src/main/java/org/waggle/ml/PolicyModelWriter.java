@@ -2,13 +2,18 @@ package org.waggle.ml;
 
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
 import java.util.UUID;
 import org.apache.hadoop.fs.Path;
+import org.apache.spark.ml.param.Param;
+import org.apache.spark.ml.param.ParamMap;
+import org.apache.spark.ml.util.DefaultParamsWriter;
 import org.apache.spark.ml.util.MLWriter;
 import org.waggle.common.checkpoint.RunFolder;
 import org.waggle.common.failure.RunException;
+import org.waggle.common.failure.Secrets;
 import org.waggle.common.recipe.AdapterRecipe.Lora;
 import org.waggle.common.recipe.Quantization;
 import org.waggle.common.storage.LiteralPaths;
@@ -32,11 +37,9 @@ final class PolicyModelWriter extends MLWriter {
     private static final String DTYPE = "dtype";
 
     private final PolicyModel model;
-    private final MLWriter params;
 
-    PolicyModelWriter(PolicyModel model, MLWriter params) {
+    PolicyModelWriter(PolicyModel model) {
         this.model = model;
-        this.params = params;
     }
 
     @Override
@@ -150,12 +153,26 @@ final class PolicyModelWriter extends MLWriter {
                 unchanged.get().copyTo(storage, folder);
             } else {
                 onChosenBase(open()).save(export);
-                new ModelWarnings(storage, model.files()).copyTo(folder);
             }
-            params.session(sparkSession()).saveImpl(path);
+            new ModelWarnings(storage, model.files()).copyTo(folder);
+            params().session(sparkSession()).saveImpl(path);
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }
+    }
+
+    /**
+     * Returns the writer of the params. An environment or a reward can hold secrets, and loading clears both, so they
+     * are only marked as having been set.
+     */
+    private MLWriter params() {
+        PolicyModel saved = model.copy(ParamMap.empty());
+        for (Param<String> code : List.of(saved.environment(), saved.reward())) {
+            if (!saved.getOrDefault(code).isEmpty()) {
+                saved.set(code, Secrets.MASK);
+            }
+        }
+        return new ParamsWriter(new DefaultParamsWriter(saved));
     }
 
     /**

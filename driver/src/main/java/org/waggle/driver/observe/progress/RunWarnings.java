@@ -8,13 +8,19 @@ import java.nio.charset.StandardCharsets;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.Collectors;
 import org.waggle.common.checkpoint.RunFolder;
 import org.waggle.common.failure.RunException;
 import org.waggle.common.storage.Storage;
 import org.waggle.common.warning.RunWarning;
 import org.waggle.common.warning.Warning;
+import org.waggle.common.warning.WarningKind;
+import org.waggle.common.warning.WarningKinds;
 
-/** A run's {@code warnings.jsonl}: one object with name, message and step for each distinct warning, oldest first. */
+/**
+ * A run's {@code warnings.jsonl}: one object with name, message and step for each distinct warning, oldest first. A
+ * saved model's file has no messages, and is read with the explanation of each kind in their place.
+ */
 public final class RunWarnings {
     private static final ObjectMapper JSON = new ObjectMapper();
 
@@ -52,12 +58,29 @@ public final class RunWarnings {
         new RunWarnings(storage, folder).add(first);
     }
 
+    /** Replaces a saved model's warnings. Messages are left out, because they can quote the training data. */
+    public static void saveNames(Storage storage, RunFolder model, List<RunWarning> warnings) {
+        String lines = warnings.stream()
+                .map(warning ->
+                        JSON.createObjectNode().put("name", warning.name()).put("step", warning.step()) + "\n")
+                .distinct()
+                .collect(Collectors.joining());
+        if (lines.isEmpty()) {
+            storage.delete(model.warnings());
+        } else {
+            storage.replace(model.warnings(), lines.getBytes(StandardCharsets.UTF_8));
+        }
+    }
+
     private void parse(String line) {
         try {
             JsonNode object = JSON.readTree(line);
+            String name = object.path("name").asText();
+            String explanation =
+                    WarningKinds.named(name).map(WarningKind::explanation).orElse(name);
             RunWarning printed = new RunWarning(
-                    object.path("name").asText(),
-                    object.path("message").asText(),
+                    name,
+                    object.path("message").asText(explanation),
                     object.path("step").asInt());
             String plain = object.path("plain").asText(printed.message());
             all.put(new RunWarning(printed.name(), plain, printed.step()), printed);
