@@ -2,6 +2,7 @@
 
 import json
 import os
+import re
 import shutil
 import signal
 import socket
@@ -16,7 +17,9 @@ import pytest
 import requests
 import waggle
 from test_manual import TINY_MODEL, example
+from waggle.trl import GRPOConfig, GRPOTrainer
 
+UPLOADING = [{"type": "mlflow", "model": True}]
 QUESTIONS = [f"What is {number} + 1?" for number in range(8)]
 ROWS = [{"ask": question} for question in QUESTIONS[:3]]
 CHAT = [{"role": "system", "content": "Be brief."}, {"role": "user", "content": "Hello"}]
@@ -83,7 +86,7 @@ def trained(mlflow, tmp_path_factory):
         max_completion_length=5,
         bf16=True,
         settings={"task.columns": {"prompt": "ask"}, "phases.grpo.sampler.settings.stop": ["e"]},
-        report_to="mlflow",
+        report_to=UPLOADING,
         output_dir=folder / "run",
     ).fit([{"ask": question} for question in QUESTIONS])
     moved = (folder / "run").rename(folder / "moved")
@@ -173,7 +176,7 @@ def test_a_registered_adapter_outlives_its_base_its_run_and_further_training(mlf
     (base / "private.json").write_text("{}")
     prompts = [{"prompt": question} for question in QUESTIONS]
     trainer = waggle.Sft(
-        base, lora=2, quantization="nf4", learning_rate=0.1, max_steps=1, batch_size=4, report_to="mlflow", output_dir=run
+        base, lora=2, quantization="nf4", learning_rate=0.1, max_steps=1, batch_size=4, report_to=UPLOADING, output_dir=run
     )
     first = answers(trainer.fit([row | {"completion": "yes"} for row in prompts]), prompts, **SAMPLING)
     logged = run_id(run)
@@ -188,11 +191,43 @@ def test_a_registered_adapter_outlives_its_base_its_run_and_further_training(mlf
     assert "policy/base/private.json" not in [file.path for file in mlflow.MlflowClient().list_artifacts(logged, "policy/base")]
 
 
+def test_a_trl_script_uploads_what_transformers_would(mlflow, tmp_path, monkeypatch):
+    def artifacts(steps):
+        sizes = {"per_device_train_batch_size": 2, "num_generations": 2, "max_completion_length": 2}
+        args = GRPOConfig(str(tmp_path), max_steps=steps, report_to=["tensorboard", "mlflow"], log_completions=True, **sizes)
+        rows = [{"prompt": f"Patient {number}"} for number in range(4)]
+        GRPOTrainer(TINY_MODEL, lambda completions, **_: list(map(len, completions)), args, rows).train(steps > 1)
+        return [file.path for file in mlflow.MlflowClient().list_artifacts(run_id(tmp_path / "run"))]
+
+    monkeypatch.delenv("HF_MLFLOW_LOG_ARTIFACTS", raising=False)
+    assert artifacts(1) == []
+    # An earlier release stored its defaults, although no script had asked for them.
+    recipe = tmp_path / "run/recipe.yaml"
+    earlier, count = re.subn(r"type: tensorboard\s+samples: false", "tensorboard", recipe.read_text())
+    recipe.write_text(earlier.replace("samples: false", "samples: true").replace("model: false", "model: true"))
+    (tmp_path / "run/.recipe.yaml.crc").unlink(missing_ok=True)
+    assert (count, artifacts(2)) == (1, [])
+    monkeypatch.setenv("HF_MLFLOW_LOG_ARTIFACTS", "yes")
+    assert artifacts(3) == ["policy"]
+
+    logged = mlflow.get_run(run_id(tmp_path / "run")).data
+    assert "reward/mean" in logged.metrics and "Patient" not in str(logged)
+    events = b"".join(file.read_bytes() for file in tmp_path.glob("run/tensorboard/events*"))
+    assert b"reward/mean" in events and b"Patient" not in events
+
+
+def test_a_trl_script_obeys_the_variable_that_disables_mlflow(monkeypatch, tmp_path):
+    monkeypatch.setenv("DISABLE_MLFLOW_INTEGRATION", "true")
+
+    with pytest.raises(waggle.Error, match=r"report_to=.*DISABLE_MLFLOW_INTEGRATION is set"):
+        GRPOTrainer(TINY_MODEL, len, GRPOConfig(str(tmp_path), report_to="mlflow"), [{"prompt": "Go"}])
+
+
 def test_a_reward_model_predicts_the_logits_of_transformers(mlflow, tmp_path):
     from transformers import AutoModelForSequenceClassification, AutoTokenizer
 
     trainer = waggle.RewardModel(
-        TINY_MODEL, learning_rate=0.01, max_steps=2, batch_size=4, bf16=False, report_to="mlflow", output_dir=tmp_path / "run"
+        TINY_MODEL, learning_rate=0.01, max_steps=2, batch_size=4, bf16=False, report_to=UPLOADING, output_dir=tmp_path / "run"
     )
     model = trainer.fit([{"prompt": question, "chosen": "yes", "rejected": "no"} for question in QUESTIONS])
     folder = mlflow.artifacts.download_artifacts(mlflow.get_run(run_id(tmp_path / "run")).data.tags["waggle.model.uri"])

@@ -4,8 +4,10 @@ import json
 import os
 import socket
 import struct
+import subprocess
 import sys
 import venv
+from pathlib import Path
 
 import pytest
 import waggle
@@ -68,6 +70,10 @@ def tables(folder):
     return [json.loads(file.read_bytes()) for file in folder.glob("wandb/offline-run-*/files/media/table/*")]
 
 
+def models(folder):
+    return [artifact for artifact in records(folder, "artifact") if artifact.type == "model"]
+
+
 def holds_secret(folder):
     return any(SECRET.encode() in file.read_bytes() for file in folder.rglob("*") if file.is_file())
 
@@ -81,7 +87,7 @@ def fit(folder, report_to="wandb"):
 def test_the_tracker_logs_each_step_once_to_one_run(tmp_path, monkeypatch):
     monkeypatch.setenv("WANDB_API_KEY", SECRET)
     monkeypatch.setenv("WANDB_TAGS", "nightly")
-    model = fit(tmp_path, [{"type": "wandb", "project": "hive"}])
+    model = fit(tmp_path, [{"type": "wandb", "project": "hive", "samples": True}])
     waggle.resume(model.path)
 
     first, resumed = records(tmp_path, "run")
@@ -100,6 +106,7 @@ def test_the_tracker_joins_the_run_that_the_script_opened(wandb, tmp_path):
         run.log({"step": 3, "reward/mean": 1})
 
     assert [run.display_name for run in records(tmp_path, "run")] == ["mine"]
+    assert tables(tmp_path) == []
     assert [step for step, _ in curve(tmp_path, "step", "reward/mean")] == [1, 2, 3]
 
 
@@ -139,7 +146,46 @@ def test_a_trl_trainer_logs_under_trls_names_and_resumes_its_run(wandb, tmp_path
     assert curve(tmp_path, "train/global_step", "train/rewards/length/mean") == list(zip((2, 4), rewards, strict=True))
     assert config(tmp_path)["num_generations"] == 2
     assert [table["columns"] for table in tables(tmp_path)] == [["step", "prompt", "completion", "length", "advantage"]] * 2
+    assert models(tmp_path) == []
     assert not holds_secret(tmp_path)
+
+
+@pytest.mark.parametrize(("value", "steps"), [("end", []), ("checkpoint", [1, 2])])
+def test_a_trl_trainer_uploads_the_models_that_the_variable_asks_for(wandb, tmp_path, monkeypatch, value, steps):
+    monkeypatch.setenv("WANDB_LOG_MODEL", value)
+
+    trainer_with(tmp_path / "out", report_to="wandb", run_name="named", max_steps=2, save_steps=1).train()
+    assert wandb.run.settings.console == "off"
+    wandb.finish()
+
+    aliases = [alias for model in models(tmp_path) for alias in model.aliases if alias.startswith(("checkpoint", "final"))]
+    assert aliases == [*(f"checkpoint_global_step_{step}" for step in steps), "final_model"]
+    final = models(tmp_path)[-1]
+    files = {entry.path: Path(entry.local_path) for entry in final.manifest.contents}
+    assert final.name == "model-named"
+    assert files["model.safetensors"].read_bytes() == (tmp_path / "out/checkpoint-2/model.safetensors").read_bytes()
+    assert not any("/" in name for name in files)
+
+
+def test_the_run_of_a_script_captures_its_own_output_but_not_waggles(tmp_path):
+    # W&B hooks the streams that it finds on import, which pytest has replaced since.
+    script = """if True:
+        import wandb
+        from waggle._warnings import Kind, hint, warn
+        from waggle.watching import Terminal
+
+        with wandb.init():
+            Terminal().show("Patient 1\\n")
+            hint(Kind.SECOND_BOS.of("Patient 2"))
+            warn(Kind.SECOND_BOS.of("Patient 3"))
+            print("of the script")
+    """
+
+    shown = subprocess.run([sys.executable, "-"], input=script, capture_output=True, text=True, check=True, cwd=tmp_path)
+
+    assert all(f"Patient {number}" in shown.stdout + shown.stderr for number in (1, 2, 3))
+    sent = b"".join(file.read_bytes() for file in tmp_path.glob("wandb/offline-run-*/**/*") if file.is_file())
+    assert b"of the script" in sent and b"Patient" not in sent
 
 
 def test_the_readme_runs_a_trl_script(spark, wandb, tmp_path, monkeypatch):

@@ -15,6 +15,7 @@ from typing import Any, cast
 from pyspark.errors import AnalysisException, PySparkException
 from pyspark.sql import DataFrame, SparkSession
 
+from waggle._console import uncaptured
 from waggle._failures import has_session_ended, translate_remote_actions, unanswered
 from waggle._jvm import GATEWAY, is_remote, java, remote_session, translated
 from waggle._reconnection import ended_sessions, renew
@@ -101,7 +102,8 @@ class Connection:
                 raise  # The user's own table is invalid.
             raise unanswered(failure) from None
         for hint in reply["hints"]:
-            print(hint, file=sys.stderr)
+            with uncaptured():
+                print(hint, file=sys.stderr)
         if "error" in reply:
             raise Error(reply["error"])
         return self.spark.table(reply["view"]) if "view" in reply else json.loads(reply["json"])

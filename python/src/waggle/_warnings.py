@@ -12,6 +12,8 @@ from dataclasses import dataclass, field
 from types import FrameType
 from typing import Any
 
+from waggle._console import uncaptured
+
 # Frames of these packages are never the user's line.
 _LIBRARIES = {"waggle", "pyspark", *sys.stdlib_module_names}
 
@@ -146,7 +148,8 @@ def hint(warning: RunWarning) -> None:
 def _report(warning: RunWarning, show: Callable[[RunWarning], None]) -> None:
     collector = current()
     if warning not in collector.shown:
-        show(warning)
+        with uncaptured():
+            show(warning)
         collector.shown.add(warning)
     collector.add(warning)
 

@@ -16,6 +16,7 @@ from concurrent.futures import Future, ThreadPoolExecutor, wait
 from contextlib import contextmanager
 from typing import Any, Protocol
 
+from waggle._console import uncaptured
 from waggle.errors import Error
 
 LINES = 12
@@ -154,7 +155,8 @@ class Terminal:
     """Prints each line."""
 
     def show(self, text: str) -> None:
-        print(text, end="", flush=True)
+        with uncaptured():
+            print(text, end="", flush=True)
 
     end = show
 

@@ -9,6 +9,7 @@ from typing import Any
 from waggle._warnings import Collector, RunWarning, collected, current
 from waggle.trl import _reporting
 from waggle.trl._flow import Flow
+from waggle.trl._folder import Folder
 from waggle.trl._handler import CallbackHandler
 from waggle.trl._state import TrainerControl, TrainerState
 
@@ -86,6 +87,10 @@ class Events(ABC):
     @abstractmethod
     def _export_checkpoint(self, step: int) -> None:
         """Writes checkpoint-N for a step that the run has saved."""
+
+    @abstractmethod
+    def _write_model(self, folder: Folder) -> None:
+        """Writes the current model and its tokenizer."""
 
     @abstractmethod
     def _expire_model(self) -> None:

@@ -16,6 +16,7 @@ from waggle._steps import Steps
 from waggle.errors import Error
 from waggle.trl import _logs
 from waggle.trl._callbacks import gain, watched_metric
+from waggle.trl._folder import Folder
 from waggle.trl._handler import CallbackHandler
 from waggle.trl._history import History
 from waggle.trl._plan import SAMPLING
@@ -46,6 +47,8 @@ class Steered(Protocol):
     def _evaluated(self, entries: Iterable[dict[str, float]]) -> dict[str, float]: ...
 
     def _export_checkpoint(self, step: int) -> None: ...
+
+    def _write_model(self, folder: Folder) -> None: ...
 
     def _expire_model(self) -> None: ...
 

@@ -3,15 +3,20 @@
 from __future__ import annotations
 
 import importlib.util
+import json
 import os
+import re
 from numbers import Real
 from typing import Any
 
+from waggle._tables import any_session
+from waggle._transport import call
 from waggle._warnings import Kind, warn
 from waggle.trl._callbacks import TrainerCallback
 from waggle.trl._completions import CompletionsCallback
 from waggle.trl._fields import honored, refused, without_effect
 from waggle.trl._flow import Steered
+from waggle.trl._folder import Folder
 from waggle.trl._plan import Plan
 from waggle.trl._wandb import WandbCallback
 
@@ -65,7 +70,9 @@ def translate(plan: Plan) -> None:
         plan.refuse("report_to", 'use "wandb", "tensorboard", "mlflow" or "none"')
     if "wandb" in names and not _is_installed("wandb"):
         plan.refuse("report_to", "wandb is not installed (run: pip install wandb)")
-    if trackers := [name for name in names if name in _TRACKERS]:
+    if "mlflow" in names and _is_mlflow_disabled():
+        plan.refuse("report_to", "DISABLE_MLFLOW_INTEGRATION is set (unset it, or remove mlflow)")
+    if trackers := [{"type": name, **_requests(name)} for name in names if name in _TRACKERS]:
         plan.keywords["report_to"] = trackers
     if skipped := [name for name in names if name in _SKIPPED]:
         warn(
@@ -84,12 +91,37 @@ def callbacks(trainer: Steered) -> list[TrainerCallback]:
     return [callback for callback in (wandb, completions) if callback]
 
 
+def overrides(run: Folder, plan: Plan) -> list[str]:
+    """Returns the overrides by which a resumed run's trackers follow the switches, which TRL reads at every start."""
+    if any(key.startswith("trackers") for key in plan.args.recipe_settings or {}):
+        return []
+    stored = call(any_session(), "runs.recipeKeys", run.uri)
+    # Earlier releases stored TensorBoard by its name alone.
+    trackers = {match[1]: value for key, value in stored.items() if (match := re.fullmatch(r"trackers\.(\d+)(\.type)?", key))}
+    return [
+        f"trackers[{index}].{key}={json.dumps(value)}"
+        for index, tracker in trackers.items()
+        if tracker in _TRACKERS
+        for key, value in _requests(tracker).items()
+    ]
+
+
+def _requests(tracker: str) -> dict[str, bool]:
+    """Returns what a tracker of the run gets besides metrics. TRL sends completions to neither, even with log_completions."""
+    uploads = os.environ.get("HF_MLFLOW_LOG_ARTIFACTS", "").upper() in ("1", "ON", "YES", "TRUE")
+    return {"samples": False} | ({"model": uploads} if tracker == "mlflow" else {})
+
+
+def _is_mlflow_disabled() -> bool:
+    return os.environ.get("DISABLE_MLFLOW_INTEGRATION", "").upper() == "TRUE"
+
+
 def _destinations(args: Any) -> list[str]:
     names = [args.report_to] if isinstance(args.report_to, str) else args.report_to or []
     if "all" not in names:
         return [name for name in names if name != "none"]
     installed = [name for name in ("wandb", "tensorboard") if _is_installed(name)]
-    return [*installed, "mlflow"] if os.environ.get("MLFLOW_TRACKING_URI") else installed
+    return [*installed, "mlflow"] if os.environ.get("MLFLOW_TRACKING_URI") and not _is_mlflow_disabled() else installed
 
 
 def _is_installed(package: str) -> bool:

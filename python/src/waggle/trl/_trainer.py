@@ -38,6 +38,7 @@ from waggle.trl import (
     _logs,
     _names,
     _omitted,
+    _reporting,
     _reward_funcs,
     _runs,
     _runtime,
@@ -229,7 +230,7 @@ class Trainer(Outputs, metaclass=_TrainerType):
     def _resuming(self, plan: Plan, start: bool | PathLike, script: Script, pickles: str) -> tuple[Flow, Callable[[], Model]]:
         _runtime.check_resuming(plan)
         run, step = _runs.find(self._output, start)
-        overrides = _runs.overrides(run, step, plan)
+        overrides = _runs.overrides(run, step, plan) + _reporting.overrides(run, plan)
         corrections = _reward_funcs.corrections(plan, run.uri, pickles)
         script.functions, overrides = corrections.in_script, overrides + corrections.overrides
         _runs.warn_of_changes(run, plan, corrections.adopted)
@@ -341,7 +342,7 @@ class Trainer(Outputs, metaclass=_TrainerType):
         # Not part of the plan, because a resumed run may change it.
         settings["validation.before-training"] = "always" if self.args.eval_on_start else "never"
         # By default, a run is named after its folder, which here is always "run". MLflow's experiment must keep that name.
-        if "mlflow" not in (keywords.get("report_to") or ()):
+        if all(tracker["type"] != "mlflow" for tracker in keywords.get("report_to") or ()):
             settings["name"] = re.sub(r"[^A-Za-z0-9._-]+", "-", self._output.name).strip("._-") or "run"
         rewards = _reward_funcs.rewards(plan, self._scratch)
         return self._method(source.path, rewards or None, settings | (plan.args.recipe_settings or {}), **keywords), data

@@ -64,16 +64,52 @@ class TrackersIT {
     }
 
     private Waggle.Outcome train(Path run) throws IOException {
-        String mlflow = "{type: mlflow, uri: \"http://127.0.0.1:%d\"}"
-                .formatted(server.getAddress().getPort());
+        return train(run, ", samples: true", ", samples: true, model: true");
+    }
+
+    private Waggle.Outcome train(Path run, String tensorBoardKeys, String mlflowKeys) throws IOException {
+        String trackers = "trackers=[{type: tensorboard%s}, {type: mlflow, uri: \"http://127.0.0.1:%d\"%s}]"
+                .formatted(tensorBoardKeys, server.getAddress().getPort(), mlflowKeys);
         return Waggle.spark(
                 "local[2]",
                 "train",
                 Waggle.tiny(folder),
                 "--run",
                 run.toString(),
+                "--resume",
+                "auto",
                 "--set",
-                "trackers=[tensorboard, %s]".formatted(mlflow));
+                trackers);
+    }
+
+    @Test
+    void samplesAndTheModelLeaveOnlyOnRequest() throws IOException {
+        RunFiles run = new RunFiles(folder.resolve("run"));
+
+        Waggle.Outcome outcome = train(run.root(), "", "");
+
+        assertThat(outcome.code()).as(outcome.err()).isZero();
+        assertThat(calls).anyMatch(call -> call.contains("reward/mean"));
+        assertThat(artifacts).isEmpty();
+        try (Stream<Path> events = Files.list(run.root().resolve("tensorboard"))) {
+            assertThat(Files.readString(events.findAny().orElseThrow(), ISO_8859_1))
+                    .contains("reward/mean")
+                    .doesNotContain("**completion**");
+        }
+
+        Waggle.Outcome asked =
+                Waggle.spark("local[2]", "train", "--resume", run.root().toString(), "--set", "trackers[1].model=true");
+
+        assertThat(asked.code()).as(asked.err()).isZero();
+        assertThat(artifacts)
+                .containsEntry("policy/model.safetensors", run.model(7))
+                .doesNotContainKey("samples.json");
+        assertThat(run.root().resolve("recipe.yaml")).content().contains("model: true");
+
+        Waggle.Outcome withdrawn = train(run.root(), "", ", model: false");
+
+        assertThat(withdrawn.code()).isNotZero();
+        assertThat(withdrawn.err()).contains("model");
     }
 
     @Test
@@ -96,7 +132,7 @@ class TrackersIT {
             assertThat(events.toList())
                     .singleElement()
                     .satisfies(file ->
-                            assertThat(Files.readString(file, ISO_8859_1)).contains("reward/mean", "samples"));
+                            assertThat(Files.readString(file, ISO_8859_1)).contains("reward/mean", "**completion**"));
         }
     }
 

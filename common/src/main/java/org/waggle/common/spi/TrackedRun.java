@@ -11,7 +11,8 @@ import java.util.TreeMap;
  * @param name name of its folder, which distinguishes runs of one recipe
  * @param given last step previously sent to the tracker, 0 for none. Data of later steps is stale, because they will be
  *     rerun. Earlier steps may be resent in case the tracker missed them
- * @param parameters the resolved recipe's values by key, such as {@code phases.grpo.steps}; without secrets
+ * @param parameters the resolved recipe's values by key, such as {@code phases.grpo.steps}; without secrets, queries
+ *     and listed rows
  * @param files the tracker's files in the run folder
  */
 public record TrackedRun(

@@ -29,8 +29,8 @@ import org.waggle.driver.train.plan.Lengths;
 import org.waggle.executor.python.PythonCode;
 
 /**
- * A stored run with the overrides that resume it. Its new length and corrected code are stored for later resumes, and
- * applying the same overrides again changes nothing.
+ * A stored run with the overrides that resume it. Its new length, its corrected code and what its trackers get are
+ * stored for later resumes, and applying the same overrides again changes nothing.
  */
 public final class Resumption {
 
@@ -80,7 +80,8 @@ public final class Resumption {
      */
     public void store(JavaSparkContext spark, RunConsole console) {
         boolean hasNewLength = new LengthChange(storage, folder).isChanged(stored, resumed);
-        Recipe lasting = hasNewLength ? Records.with(corrected, "phases", resumed.phases()) : corrected;
+        Recipe tracked = Records.with(corrected, "trackers", resumed.trackers());
+        Recipe lasting = hasNewLength ? Records.with(tracked, "phases", resumed.phases()) : tracked;
         if (corrections.overrides().isEmpty()) {
             write(lasting);
             return;

@@ -70,6 +70,25 @@ class FormerDefaultsTest {
     }
 
     @Test
+    void aBegunRunKeepsWhatItsTrackersGet() {
+        String stored = released
+                + "trackers: [tensorboard, {type: mlflow, uri: '', experiment: '', samples: true, model: true},"
+                + " {type: wandb, project: '', entity: '', name: '', samples: true}]\n";
+
+        assertThat(resumes(
+                        stored,
+                        "trackers[0]={type: tensorboard, samples: false}",
+                        "trackers[1].samples=false",
+                        "trackers[1].model=false",
+                        "trackers[2].samples=false"))
+                .isTrue();
+        assertThat(reader.resumed("stored", stored, List.of("trackers[0].samples=false", "trackers[1].model=false"))
+                        .trackers())
+                .hasToString("[TensorBoard[samples=false], Mlflow[uri=, experiment=, samples=true, model=false],"
+                        + " Wandb[project=, entity=, name=, samples=true]]");
+    }
+
+    @Test
     void otherChangesStillDiffer() {
         String stored = released + GYM.formatted("");
 

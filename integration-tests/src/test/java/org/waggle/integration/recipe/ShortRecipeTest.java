@@ -215,9 +215,9 @@ class ShortRecipeTest {
     @CsvSource(
             delimiter = '|',
             value = {
-                "tensorboard                                | [TensorBoard[]]",
-                "{type: mlflow, experiment: hive}           | [Mlflow[uri=, experiment=hive, samples=true, model=true]]",
-                "[tensorboard, {type: mlflow, model: no}]   | [TensorBoard[], Mlflow[uri=, experiment=, samples=true, model=false]]",
+                "tensorboard                                | [TensorBoard[samples=false]]",
+                "{type: mlflow, experiment: hive}           | [Mlflow[uri=, experiment=hive, samples=false, model=false]]",
+                "[tensorboard, {type: mlflow, model: yes}]  | [TensorBoard[samples=false], Mlflow[uri=, experiment=, samples=false, model=true]]",
                 "[]                                         | []"
             })
     void trackersAreOneOrSeveral(String trackers, String meant) {

@@ -150,8 +150,8 @@ public final class RecipeReader {
                     "Cannot resume with these settings: only urls, api-key, folder, concurrency, timeout-seconds and"
                             + " probe-tolerance of rollouts may change, and steps, passes, evaluate-every, warnings,"
                             + " checkpoints.every and .keep-last, and engine.state-replicas, .gradient-checkpointing,"
-                            + " .slots, .micro-batch-tokens, .head-chunk-tokens, .offload and .deterministic, and the keys of"
-                            + " Python rewards and environments");
+                            + " .slots, .micro-batch-tokens, .head-chunk-tokens, .offload and .deterministic, a tracker's"
+                            + " samples and model, and the keys of Python rewards and environments");
         }
         return resumed;
     }
@@ -167,10 +167,16 @@ public final class RecipeReader {
         return path.matches("(((phases|nodes)\\.[^.]+\\.)?rewards|environment)(\\..*)?");
     }
 
+    /** Returns whether a dotted path is that of a key which sends a tracker samples or the model. */
+    public static boolean isTrackerRequest(String path) {
+        return path.matches("trackers\\.(.+\\.)?(samples|model)");
+    }
+
     private static boolean isFree(String override) {
         String path = String.join(".", SetOption.parse(override).path().steps());
         return AttemptKeys.contains(path)
                 || isCorrection(override)
+                || isTrackerRequest(path)
                 || path.matches("phases\\.[^.]+\\.(steps|passes|evaluate-every)|@steps|@num-train-epochs"
                         + "|@strict|@allow-warnings");
     }

@@ -8,10 +8,13 @@ import org.apache.hadoop.fs.Path;
 import org.apache.spark.api.java.JavaSparkContext;
 import org.waggle.common.checkpoint.Lease;
 import org.waggle.common.checkpoint.RunFolder;
+import org.waggle.common.data.Records;
 import org.waggle.common.recipe.RawRecipe;
 import org.waggle.common.recipe.Recipe;
 import org.waggle.common.recipe.resolve.AttemptKeys;
 import org.waggle.common.recipe.resolve.FormerDefaults;
+import org.waggle.common.recipe.resolve.RecipeReader;
+import org.waggle.common.recipe.yaml.RecipeKeys;
 import org.waggle.common.spi.Sampler.Request;
 import org.waggle.common.storage.Storage;
 import org.waggle.driver.cli.option.RecipeOptions;
@@ -172,8 +175,12 @@ final class TrainingLauncher implements Launcher<Recipe> {
             Recipe resolved = reader(resolution)
                     .readToContinue(text.name(), text.text(), parts.with(recipes.overrides(), storage), folder);
             Recipe begun = begunLike(resolved, folder);
-            return FormerDefaults.resuming(
+            Recipe kept = FormerDefaults.resuming(
                     resolution.withEngineOf(begun, resolved), begun, stored.text(), System.err::println);
+            // A stated false equals today's default, but must not give way to the stored one, which sends data.
+            return RecipeKeys.of(text.name(), given.text()).keySet().stream().anyMatch(RecipeReader::isTrackerRequest)
+                    ? Records.with(kept, "trackers", resolved.trackers())
+                    : kept;
         }
 
         private boolean isGiven(String yaml) {

@@ -1,11 +1,19 @@
 package org.waggle.driver.report.track;
 
+import org.waggle.common.recipe.Components;
 import org.waggle.common.spi.RunEnd;
 import org.waggle.common.spi.TrackedModel;
 import org.waggle.common.spi.TrackedStep;
+import org.waggle.common.spi.Tracker;
+import org.waggle.common.spi.TrackerRequests;
 
 /** An event queued for a tracker. */
 sealed interface TrackerEvent {
+    /** Returns whether a tracker may get this event. */
+    default boolean isFor(Tracker tracker) {
+        return true;
+    }
+
     /**
      * The run starts or resumes.
      *
@@ -17,10 +25,24 @@ sealed interface TrackerEvent {
     record Metrics(TrackedStep step) implements TrackerEvent {}
 
     /** A few completions of a step, which are read only when the event is sent. */
-    record Samples(int step) implements TrackerEvent {}
+    record Samples(int step) implements TrackerEvent {
+        @Override
+        public boolean isFor(Tracker tracker) {
+            return Components.find(tracker, TrackerRequests.class).stream().allMatch(TrackerRequests::samples);
+        }
+    }
 
     /** The final model. */
-    record Model(TrackedModel model) implements TrackerEvent {}
+    record Model(TrackedModel model) implements TrackerEvent {
+        static boolean isRequestedBy(Tracker tracker) {
+            return Components.find(tracker, TrackerRequests.class).stream().allMatch(TrackerRequests::model);
+        }
+
+        @Override
+        public boolean isFor(Tracker tracker) {
+            return isRequestedBy(tracker);
+        }
+    }
 
     /** The run's final status, which is always the last event. */
     record End(RunEnd how) implements TrackerEvent {}

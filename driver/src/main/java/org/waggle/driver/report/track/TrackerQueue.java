@@ -60,9 +60,9 @@ final class TrackerQueue {
         thread.start();
     }
 
-    /** Queues an event, unless delivery has ended. */
+    /** Queues an event, unless delivery has ended or the user has not asked for it. */
     synchronized void add(TrackerEvent event) {
-        if (!isOver) {
+        if (!isOver && event.isFor(tracker)) {
             waiting.add(event);
             notifyAll();
         }

@@ -17,7 +17,6 @@ import org.apache.hadoop.util.ShutdownHookManager;
 import org.waggle.common.checkpoint.RunFolder;
 import org.waggle.common.failure.RunException;
 import org.waggle.common.recipe.Recipe;
-import org.waggle.common.recipe.yaml.RecipeKeys;
 import org.waggle.common.spi.RunEnd;
 import org.waggle.common.spi.TrackedModel;
 import org.waggle.common.spi.TrackedRun;
@@ -54,6 +53,7 @@ public final class Trackers {
     private static final long MIN_BYTES_PER_SECOND = 1_000_000;
 
     private final FinalModel finalModel;
+    private final boolean isModelRequested;
     private final Queue<String> drainMessages = new ConcurrentLinkedQueue<>();
 
     private final List<TrackerQueue> queues;
@@ -65,12 +65,14 @@ public final class Trackers {
     /** Starts the recipe's trackers for the run in a folder. */
     public Trackers(Recipe recipe, RunFolder folder, Storage storage) {
         finalModel = new FinalModel(storage, recipe.engine().precision());
+        isModelRequested = recipe.trackers().stream().anyMatch(TrackerEvent.Model::isRequestedBy);
 
         if (recipe.trackers().isEmpty()) {
             queues = List.of();
             return;
         }
-        SortedMap<String, String> parameters = RecipeKeys.of(folder.recipe().toString(), folder.readRecipe(storage));
+        SortedMap<String, String> parameters =
+                TrackedParameters.of(folder.recipe().toString(), folder.readRecipe(storage));
         TrackedRun run =
                 new TrackedRun(recipe.name(), folder.name(), 0, parameters, new FolderFiles(storage, folder.root()));
         RolloutReader reader = new RolloutReader(new RolloutTable(storage, folder.rollouts()));
@@ -145,13 +147,13 @@ public final class Trackers {
     }
 
     /**
-     * Logs the final model.
+     * Sends the final model to the trackers that ask for it.
      *
      * @param step the step of its checkpoint
      * @param folders the model folders of all nodes
      */
     public void model(int step, List<Path> folders) {
-        if (queues.isEmpty()) {
+        if (!isModelRequested) {
             return;
         }
         try {

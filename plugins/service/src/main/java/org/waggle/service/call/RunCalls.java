@@ -4,6 +4,7 @@ import java.io.File;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.util.List;
+import java.util.Map;
 import org.apache.spark.sql.Dataset;
 import org.apache.spark.sql.Row;
 import org.apache.spark.util.ShutdownHookManager;
@@ -11,6 +12,7 @@ import org.jspecify.annotations.Nullable;
 import org.waggle.common.checkpoint.CheckpointStore;
 import org.waggle.common.checkpoint.Manifest;
 import org.waggle.common.checkpoint.RunFolder;
+import org.waggle.common.recipe.yaml.RecipeKeys;
 import org.waggle.common.storage.Storage;
 import org.waggle.common.warning.RunWarning;
 import org.waggle.driver.observe.status.RunStatus;
@@ -97,6 +99,11 @@ record RunCalls(Caller caller) {
 
     void copyWarnings(String run, String model) {
         new ModelWarnings(caller.storage(), run).copyTo(caller.path(model));
+    }
+
+    /** Returns the values of a run's recipe by dotted key, without secrets. */
+    Map<String, String> recipeKeys(String run) {
+        return RecipeKeys.of(run, folder(run).readRecipe(caller.storage()));
     }
 
     boolean hasEnvironment(String run) {

@@ -27,7 +27,7 @@ sealed interface Artifacts {
         }
         if (root.startsWith("dbfs:/databricks/mlflow-tracking/")) {
             throw RunException.input(
-                    "only MLflow's Python client can write to %s (create the experiment with an artifact location that Spark can write to, or set samples: false and model: false)",
+                    "only MLflow's Python client can write to %s (create the experiment with an artifact location that Spark can write to, or ask for neither samples nor the model)",
                     root);
         }
         return new Direct(files, root.startsWith("/") ? "file:" + root : root);
@@ -83,7 +83,7 @@ sealed interface Artifacts {
                 return work.apply(files.at(root));
             } catch (RunException e) {
                 throw RunException.input(
-                        "%s (give the driver access to the artifact root, start the server with --serve-artifacts, or set samples: false and model: false)",
+                        "%s (give the driver access to the artifact root, start the server with --serve-artifacts, or ask for neither samples nor the model)",
                         String.valueOf(e.getMessage()));
             }
         }

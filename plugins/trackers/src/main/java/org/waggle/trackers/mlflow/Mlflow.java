@@ -4,13 +4,14 @@ import org.waggle.common.data.Default;
 import org.waggle.common.data.Doc;
 import org.waggle.common.failure.Check;
 import org.waggle.common.failure.Secrets;
+import org.waggle.common.recipe.FormerDefault;
 import org.waggle.common.spi.TrackedRun;
 import org.waggle.common.spi.Tracker;
+import org.waggle.common.spi.TrackerRequests;
 import org.waggle.common.spi.TrackingSession;
 
 /** An MLflow tracking server. MLflow's Java client isn't used, since it needs Python to upload artifacts. */
-@Doc(
-        "Logs to an MLflow tracking server: all metrics, the recipe as parameters, a table of samples, and the final model.")
+@Doc("Logs to an MLflow tracking server: all metrics, and the recipe as parameters.")
 public record Mlflow(
         @Default("\"\"")
         @Doc(
@@ -22,12 +23,12 @@ public record Mlflow(
                 "Name of the experiment, which is created if necessary; empty uses the driver's MLFLOW_EXPERIMENT_NAME or MLFLOW_EXPERIMENT_ID, else the recipe's name.")
         String experiment,
 
-        @Default("true") @Doc("Whether to log some prompts, completions, answers and rewards.")
+        @Default("false") @FormerDefault("true") @Doc("Whether to log some prompts, completions, answers and rewards.")
         boolean samples,
 
-        @Default("true") @Doc("Whether to upload the model at the end of the run.")
+        @Default("false") @FormerDefault("true") @Doc("Whether to upload the model at the end of the run.")
         boolean model)
-        implements Tracker {
+        implements Tracker, TrackerRequests {
     public Mlflow {
         Check.that(
                 uri.isEmpty() || uri.equals(ServerUrl.DATABRICKS) || ServerUrl.isOne(uri),
@@ -50,6 +51,6 @@ public record Mlflow(
     TrackingSession open(TrackedRun run, MlflowEnvironment environment) {
         Server server = environment.server(this);
         return new MlflowSession(
-                this, server, ServerRun.opened(server, environment.target(this, run.recipe()), run), run.files());
+                server, ServerRun.opened(server, environment.target(this, run.recipe()), run), run.files());
     }
 }

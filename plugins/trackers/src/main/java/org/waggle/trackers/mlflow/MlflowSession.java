@@ -24,15 +24,13 @@ final class MlflowSession implements TrackingSession {
     private static final String TABLE = "samples.json";
     private static final String TABLES = "mlflow.loggedArtifacts";
 
-    private final Mlflow settings;
     private final Server server;
     private final ServerRun run;
     private final TrackerFiles files;
     private final Map<String, Long> newest;
     private @Nullable SampleTable table;
 
-    MlflowSession(Mlflow settings, Server server, ServerRun run, TrackerFiles files) {
-        this.settings = settings;
+    MlflowSession(Server server, ServerRun run, TrackerFiles files) {
         this.server = server;
         this.run = run;
         this.files = files;
@@ -91,9 +89,6 @@ final class MlflowSession implements TrackingSession {
 
     @Override
     public void samples(int step, List<TrackedSample> samples) {
-        if (!settings.samples()) {
-            return;
-        }
         SampleTable rows = table;
         if (rows == null) {
             rows = new SampleTable(isListed() ? artifacts().read(TABLE) : "{}");
@@ -108,9 +103,7 @@ final class MlflowSession implements TrackingSession {
 
     @Override
     public void model(TrackedModel model) {
-        if (settings.model()) {
-            new ModelUpload(server, run, artifacts()).send(model);
-        }
+        new ModelUpload(server, run, artifacts()).send(model);
     }
 
     @Override

@@ -4,14 +4,15 @@ import java.util.Map;
 import org.waggle.common.data.Default;
 import org.waggle.common.data.Doc;
 import org.waggle.common.failure.RunException;
+import org.waggle.common.recipe.FormerDefault;
 import org.waggle.common.spi.SetupCheck;
 import org.waggle.common.spi.TrackedRun;
 import org.waggle.common.spi.Tracker;
+import org.waggle.common.spi.TrackerRequests;
 import org.waggle.common.spi.TrackingSession;
 
 /** Weights and Biases, which has no public logging protocol, so its Python client runs beside the driver. */
-@Doc(
-        "Logs to Weights & Biases: all metrics, the recipe as config, and tables of samples. The driver's Python needs the package wandb.")
+@Doc("Logs to Weights & Biases: all metrics, and the recipe as config. The driver's Python needs the package wandb.")
 public record Wandb(
         @Default("\"\"") @Doc("The project; empty uses the driver's WANDB_PROJECT, else waggle.")
         String project,
@@ -22,9 +23,9 @@ public record Wandb(
         @Default("\"\"") @Doc("The name in W&B; empty uses the driver's WANDB_NAME, else the name of Waggle's run.")
         String name,
 
-        @Default("true") @Doc("Whether to log some prompts, completions, answers and rewards.")
+        @Default("false") @FormerDefault("true") @Doc("Whether to log some prompts, completions, answers and rewards.")
         boolean samples)
-        implements Tracker, SetupCheck {
+        implements Tracker, TrackerRequests, SetupCheck {
     @Override
     public String title() {
         return "W&B";

@@ -19,13 +19,11 @@ final class WandbSession implements TrackingSession {
     private static final String STEP = "step";
     private static final String SAMPLES = "samples";
 
-    private final Wandb settings;
     private final TrackerFiles files;
     private final Client client;
     private final ObjectNode sent;
 
     WandbSession(Wandb settings, TrackedRun run, Client client) {
-        this.settings = settings;
         this.files = run.files();
         this.client = client;
         this.sent = (ObjectNode) client.call(
@@ -57,7 +55,7 @@ final class WandbSession implements TrackingSession {
 
     @Override
     public void samples(int step, List<TrackedSample> samples) {
-        if (settings.samples() && step > sent.path(SAMPLES).asInt()) {
+        if (step > sent.path(SAMPLES).asInt()) {
             client.call("log_samples", Map.of(STEP, step, SAMPLES, samples));
             files.write(FILE, sent.put(SAMPLES, step).toString());
         }

@@ -42,7 +42,7 @@ class TensorBoardTest {
 
     @Test
     void numbersHaveTheirNamesStepsAndTimes() throws IOException {
-        try (TrackingSession session = new TensorBoard().open(files.run(0))) {
+        try (TrackingSession session = new TensorBoard(true).open(files.run(0))) {
             session.steps(List.of(
                     new TrackedStep(1, NINE, Map.of("reward/mean", 0.25)),
                     new TrackedStep(300, NINE, Map.of("loss", Double.NaN))));
@@ -66,7 +66,7 @@ class TensorBoardTest {
     void samplesAreATableOfTextThatIsShownAsItIs() throws IOException {
         TrackedSample sample =
                 new TrackedSample("1+1=", "# 2\n\n*3*", "2", 0.5, new TreeMap<>(Map.of("exact", 1.0, "short", 0.0)));
-        try (TrackingSession session = new TensorBoard().open(files.run(0))) {
+        try (TrackingSession session = new TensorBoard(true).open(files.run(0))) {
             session.samples(4, List.of(sample));
         }
 
@@ -93,8 +93,8 @@ class TensorBoardTest {
 
     @Test
     void aResumedRunHasAFileOfItsOwnThatMakesLaterStepsVoid() throws IOException {
-        new TensorBoard().open(files.run(0)).close();
-        try (TrackingSession session = new TensorBoard().open(files.run(20))) {
+        new TensorBoard(true).open(files.run(0)).close();
+        try (TrackingSession session = new TensorBoard(true).open(files.run(20))) {
             session.steps(List.of(
                     new TrackedStep(20, NINE, Map.of("loss", 1.0)), new TrackedStep(21, NINE, Map.of("loss", 0.5))));
             session.samples(20, List.of(new TrackedSample("", "", "", 0, new TreeMap<>())));
@@ -109,7 +109,7 @@ class TensorBoardTest {
     @Test
     void aLongRunContinuesInFurtherFilesThatMakeNoStepVoid() throws IOException {
         Map<String, Double> kilobyte = Map.of("m".repeat(1_000), 1.0);
-        try (TrackingSession session = new TensorBoard().open(files.run(0))) {
+        try (TrackingSession session = new TensorBoard(true).open(files.run(0))) {
             IntStream.rangeClosed(1, 600)
                     .forEach(step -> session.steps(List.of(new TrackedStep(step, NINE, kilobyte))));
         }
@@ -129,7 +129,7 @@ class TensorBoardTest {
 
     @Test
     void theRecipeIsThereOnce() throws IOException {
-        new TensorBoard().open(files.run(0)).close();
+        new TensorBoard(true).open(files.run(0)).close();
 
         UnknownFieldSet recipe = value(events(0).get(2));
         assertThat(text(recipe, 1)).isEqualTo("recipe");
