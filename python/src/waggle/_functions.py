@@ -165,6 +165,11 @@ def is_stored(value: Any) -> bool:
     return isinstance(value, dict) and _STORED in value
 
 
+def is_in_json(text: str) -> bool:
+    """Returns whether JSON holds a result of `stored`."""
+    return f'"{_STORED}":' in text
+
+
 def restored(value: Any) -> Any:
     """Unpickles the result of `stored`, which runs code. Any other value is returned as it is."""
     return pickle.loads(base64.b64decode(value[_STORED])) if is_stored(value) else value

@@ -15,6 +15,7 @@ from pyspark.sql import SparkSession
 from waggle import versions
 from waggle._failures import translate_actions
 from waggle._launch import SUBMIT_ARGUMENTS
+from waggle._umask import umask
 from waggle.errors import Error
 from waggle.jars import jars
 
@@ -24,7 +25,7 @@ GATEWAY = "org.waggle.service.call.Gateway"
 
 # The jars that were added to a running JVM. Each later SparkContext must ship them too.
 _attached: list[str] = []
-# The context, environment, working folder and jars that the JVM was last prepared for.
+# The context, environment, working folder, umask and jars that the JVM was last prepared for.
 _prepared: list[object] = []
 
 
@@ -68,10 +69,11 @@ def java(spark: SparkSession) -> JavaObject:
         folder = os.getcwd()
     except FileNotFoundError:
         folder = ""
+    mask = umask()
     # Preparing takes over a hundred calls into the JVM.
-    if _prepared != [spark.sparkContext, environment, folder, *_attached]:
+    if _prepared != [spark.sparkContext, environment, folder, mask, *_attached]:
         _prepare(spark, jvm, environment, folder)
-        _prepared[:] = [spark.sparkContext, environment, folder, *_attached]
+        _prepared[:] = [spark.sparkContext, environment, folder, mask, *_attached]
     return jvm
 
 
@@ -100,7 +102,7 @@ def _prepare(spark: SparkSession, jvm: JavaObject, environment: dict[str, str], 
     load_waggle(jvm)
     _add_to_executors(spark, _attached)
     translate_actions()
-    jvm.org.waggle.common.storage.UserEnvironment.use(environment, folder)
+    jvm.org.waggle.common.storage.UserEnvironment.use(environment, folder, umask())
 
 
 def has_waggle(jvm: JavaObject) -> bool:

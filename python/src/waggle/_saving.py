@@ -1,5 +1,5 @@
 # ruff: noqa: N802 (Spark ML's names)
-"""Saves and loads a trainer's Params, also in a folder that only the driver has. Spark writes and reads them in a task."""
+"""Saves and loads a trainer's Params, also in a folder that only the driver has. Spark reads them in a task."""
 
 from __future__ import annotations
 
@@ -7,8 +7,9 @@ from typing import Any
 
 from pyspark.ml.util import DefaultParamsReader, DefaultParamsWriter
 
+from waggle import _functions
 from waggle._jvm import translated
-from waggle._transport import Handle, call
+from waggle._transport import call
 
 
 class ParamsWriter(DefaultParamsWriter):
@@ -17,13 +18,8 @@ class ParamsWriter(DefaultParamsWriter):
         call(self.sparkSession, "files.deleteStage", str(path))
 
     def saveImpl(self, path: str) -> None:
-        spark, folder = self.sparkSession, Handle()
-        writable = call(spark, "files.openStage", folder, str(path))
-        try:
-            with translated():
-                super().saveImpl(writable)
-        finally:
-            call(spark, "files.close", folder)
+        metadata = self._get_metadata_to_save(self.instance, self.sparkSession)
+        call(self.sparkSession, "files.saveStage", str(path), metadata, _functions.is_in_json(metadata))
 
 
 class ParamsReader(DefaultParamsReader[Any]):

@@ -16,6 +16,7 @@ from waggle._jvm import is_remote
 from waggle._params import PathLike, absolute
 from waggle._tables import any_session
 from waggle._transport import call
+from waggle._umask import open_weights
 from waggle.errors import Error
 
 
@@ -91,6 +92,7 @@ class Folder:
             raise Error(f"Cannot write {self}: {error.strerror} (choose another folder)") from None
         with draft as local:
             yield Path(local)
+            open_weights(Path(local))
             for entry in list(Path(local).iterdir()):
                 if entry.is_dir() and entry.name in self.names():
                     self.delete(entry.name)

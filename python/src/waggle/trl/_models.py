@@ -21,6 +21,7 @@ from huggingface_hub import try_to_load_from_cache
 
 from waggle._download import download
 from waggle._params import may_be_hub_id
+from waggle._umask import open_weights
 from waggle.errors import Error
 from waggle.trl import _adapters, _base_fingerprint, _names, _processors, _trainable
 from waggle.trl._changes import base_tensors, changed_settings, changed_weights, follows_file, is_same_tokenizer
@@ -300,6 +301,7 @@ def _saved(scratch: Path, write: Callable[[Path], None]) -> str:
         draft = Path(temporary, "model")
         draft.mkdir()
         write(draft)
+        open_weights(draft)
         folder = scratch.absolute() / (_COPY + _digest(draft))
         if not folder.exists():
             draft.rename(folder)

@@ -43,3 +43,12 @@ def test_the_files_of_ended_runs_are_deleted_and_sent_again_when_needed(server, 
 
     assert [path for path in copies() if path.name in first] == []
     train(1)
+
+
+def test_other_users_cannot_reach_what_a_client_has_sent(server, spark, tmp_path):
+    (tmp_path / "sent_module.py").write_text("KEY = 1")
+    spark.addArtifact(str(tmp_path / "sent_module.py"), pyfile=True)
+
+    temporary = server.machines.root / "tmp"
+    copies = [Path(parent) for parent, _, files in os.walk(temporary) if "sent_module.py" in files]
+    assert {(temporary / copy.relative_to(temporary).parts[0]).stat().st_mode & 0o777 for copy in copies} == {0o700}

@@ -51,7 +51,7 @@ public final class Ledger {
     public void write(int step) {
         storage.makeFolder(folder);
         storage.replaceBy(new Path(folder, "step-%06d.jsonl".formatted(step)), target -> {
-            try (FSDataOutputStream out = storage.fileSystem(target).create(target, true)) {
+            try (FSDataOutputStream out = storage.create(target)) {
                 pending.writeTo(out);
                 out.hsync();
             }

@@ -31,7 +31,7 @@ public record RecordedModels(Storage storage, RunFolder run) {
 
     private Optional<String> recorded(String node) {
         try {
-            Object yaml = new Yaml(new SafeConstructor(new LoaderOptions())).load(run.readRecipe(storage));
+            Object yaml = new Yaml(new SafeConstructor(new LoaderOptions())).load(run.readPublicRecipe(storage));
             String model = text(yaml, "nodes", node, "model").orElse(node);
             JsonNode absolute =
                     storage.exists(run.paths()) ? Json.parse(storage.read(run.paths())) : MissingNode.getInstance();

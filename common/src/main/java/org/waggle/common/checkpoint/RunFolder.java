@@ -8,8 +8,10 @@ import org.apache.hadoop.fs.Path;
 import org.waggle.common.failure.FailureKind;
 import org.waggle.common.failure.RunException;
 import org.waggle.common.message.Term;
+import org.waggle.common.recipe.yaml.RecipeSecrets;
 import org.waggle.common.storage.LiteralPaths;
 import org.waggle.common.storage.Storage;
+import org.waggle.common.storage.Umask;
 
 /**
  * The layout of a run folder.
@@ -59,7 +61,7 @@ public record RunFolder(Path root, Path owner) {
     /** Undoes the creation of a run that has not begun to train, so that a new one can start in its folder. */
     public void withdraw(Storage storage) {
         // The recipe goes first, since it is what makes the folder a run.
-        Stream.of(recipe(), rawRecipe(), placement()).forEach(storage::delete);
+        Stream.of(recipe(), redactedRecipe(), rawRecipe(), placement()).forEach(storage::delete);
     }
 
     static RunException unwritable(Path root, RunException cause) {
@@ -91,6 +93,7 @@ public record RunFolder(Path root, Path owner) {
     public static RunFolder open(Storage storage, Path root) {
         RunFolder folder = new RunFolder(root);
         if (!storage.exists(folder.recipe())) {
+            storage.requireAccess(root);
             throw RunException.input("Cannot resume %s: it is not a run folder (recipe.yaml is missing)", root);
         }
         return folder;
@@ -114,6 +117,34 @@ public record RunFolder(Path root, Path owner) {
     /** Reads the text of {@link #recipe()}. */
     public String readRecipe(Storage storage) {
         return new String(storage.read(recipe()), StandardCharsets.UTF_8);
+    }
+
+    /** Writes {@link #recipe()}. One that holds a secret is private, and other users get a redacted copy. */
+    public void writeRecipe(Storage storage, String yaml) {
+        if (RecipeSecrets.holdsSecret(yaml)) {
+            storage.replace(
+                    redactedRecipe(),
+                    RecipeSecrets.redact(recipe().toString(), yaml).getBytes(StandardCharsets.UTF_8));
+        } else {
+            storage.delete(redactedRecipe());
+        }
+        RecipeSecrets.store(storage, recipe(), yaml);
+    }
+
+    /** As {@link #readRecipe}, for readers that need no secrets. Any user who may read the run can call it. */
+    public String readPublicRecipe(Storage storage) {
+        try {
+            return readRecipe(storage);
+        } catch (RunException e) {
+            if (!storage.exists(redactedRecipe())) {
+                throw e;
+            }
+            return new String(storage.read(redactedRecipe()), StandardCharsets.UTF_8);
+        }
+    }
+
+    private Path redactedRecipe() {
+        return new Path(root, ".redacted-recipe.yaml");
     }
 
     /** The user's recipe, before defaults were applied. */
@@ -180,6 +211,13 @@ public record RunFolder(Path root, Path owner) {
     /** The Python code of the run's reward functions. */
     public Path code() {
         return new Path(owner, CODE);
+    }
+
+    /** Writes a file in or below {@link #code()}. It is private, since code often captures keys. */
+    public void writeCode(Storage storage, Path file, byte[] bytes) {
+        storage.makeFolder(code(), Umask.PRIVATE);
+        storage.makeFolder(file.getParent(), Umask.PRIVATE);
+        storage.replace(file, bytes, Umask.PRIVATE);
     }
 
     /** The versions of the Python code that trained the run, each with its first step. Release 0.2.0 wrote none. */

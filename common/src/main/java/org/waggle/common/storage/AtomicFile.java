@@ -1,7 +1,6 @@
 package org.waggle.common.storage;
 
 import java.io.IOException;
-import java.io.OutputStream;
 import java.nio.file.Files;
 import java.nio.file.StandardCopyOption;
 import java.nio.file.StandardOpenOption;
@@ -49,9 +48,9 @@ final class AtomicFile {
         if (files instanceof RawLocalFileSystem local) {
             // Hadoop checks and then renames, so two writers could win.
             java.nio.file.Path file = local.pathToFile(path).toPath();
-            OutputStream out = Files.newOutputStream(file, StandardOpenOption.CREATE_NEW);
-            try (out) {
-                out.write(bytes);
+            storage.umask(path).createFile(file);
+            try {
+                Files.write(file, bytes, StandardOpenOption.WRITE);
             } catch (IOException e) {
                 // A full disk still takes the empty file, which would keep all later writers out.
                 Files.deleteIfExists(file);
@@ -60,7 +59,7 @@ final class AtomicFile {
         } else if (renamesAtomically()) {
             Path temporary = temporary();
             try {
-                write(files.create(temporary, false), bytes);
+                write(storage.open(temporary, storage.umask(path), false), bytes);
                 rename(temporary, Options.Rename.NONE);
             } finally {
                 files.delete(temporary, false);
@@ -68,7 +67,7 @@ final class AtomicFile {
         } else if (files.hasPathCapability(path, PutIfAbsent.OPTION)) {
             PutIfAbsent.put(files, path, bytes);
         } else {
-            write(files.create(path, false), bytes);
+            write(storage.open(path, storage.umask(path), false), bytes);
         }
     }
 

@@ -1,10 +1,15 @@
 package org.waggle.common.storage;
 
+import java.io.File;
 import java.io.FileNotFoundException;
 import java.io.IOException;
+import java.io.OutputStream;
+import java.nio.file.AccessDeniedException;
 import java.nio.file.DirectoryIteratorException;
 import java.nio.file.DirectoryStream;
+import java.nio.file.FileAlreadyExistsException;
 import java.nio.file.Files;
+import java.nio.file.LinkOption;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.util.ArrayList;
@@ -12,10 +17,12 @@ import java.util.Iterator;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Predicate;
+import org.apache.hadoop.fs.FSDataInputStream;
 import org.apache.hadoop.fs.FileStatus;
 import org.apache.hadoop.fs.Path;
 import org.apache.hadoop.fs.RawLocalFileSystem;
 import org.apache.hadoop.fs.permission.FsPermission;
+import org.jspecify.annotations.Nullable;
 
 /**
  * A local file system that starts no child processes and omits no file from a listing. Hadoop's runs {@code chmod} for
@@ -75,6 +82,53 @@ public final class PlainLocalFileSystem extends RawLocalFileSystem {
                     ? Optional.of(new UndecodableFile(entry, makeQualified(path)))
                     : Optional.empty();
         }
+    }
+
+    /** Tells a file that this user may not read from a missing one. */
+    @Override
+    public FSDataInputStream open(Path path, int bufferSize) throws IOException {
+        try {
+            return super.open(path, bufferSize);
+        } catch (FileNotFoundException e) {
+            File file = pathToFile(path);
+            throw file.isFile() && !file.canRead() ? new AccessDeniedException(file.getPath()) : e;
+        }
+    }
+
+    /** Hadoop creates a file by the umask of the process, and narrows its permissions only once it is open. */
+    @Override
+    protected OutputStream createOutputStreamWithMode(Path path, boolean append, @Nullable FsPermission permission)
+            throws IOException {
+        if (append) {
+            return super.createOutputStreamWithMode(path, true, permission);
+        }
+        java.nio.file.Path file = pathToFile(path).toPath();
+        Umask umask = umask(permission, FsPermission.getFileDefault()).at(file);
+        if (!umask.and(Umask.OF_PROCESS).equals(Umask.OF_PROCESS) && !Files.exists(file, LinkOption.NOFOLLOW_LINKS)) {
+            umask.createFile(file);
+        }
+        return super.createOutputStreamWithMode(path, false, umask.file());
+    }
+
+    /**
+     * Hadoop would also clear the setgid bit, so that files further down would not belong to a shared folder's group.
+     */
+    @Override
+    protected boolean mkOneDirWithMode(Path path, File folder, @Nullable FsPermission permission) throws IOException {
+        try {
+            if (!folder.exists()) {
+                umask(permission, FsPermission.getDirDefault()).createFolder(folder.toPath());
+                return true;
+            }
+        } catch (FileAlreadyExistsException e) {
+            // Another writer was first.
+        }
+        return false;
+    }
+
+    private Umask umask(@Nullable FsPermission asked, FsPermission whole) {
+        int withheld = asked == null ? 0 : whole.toShort() & ~asked.toShort();
+        return new Umask(withheld | FsPermission.getUMask(getConf()).toShort());
     }
 
     @Override

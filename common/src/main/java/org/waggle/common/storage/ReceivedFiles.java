@@ -51,6 +51,16 @@ public final class ReceivedFiles {
     }
 
     /**
+     * Closes the working folder of a standalone cluster's executor to other users. Its worker leaves it open, unlike
+     * YARN, and only that worker sets this variable.
+     */
+    public static void keepPrivate() throws IOException {
+        if (System.getenv("SPARK_EXECUTOR_DIRS") != null) {
+            Umask.PRIVATE.restrict(PROCESS.folder);
+        }
+    }
+
+    /**
      * An unpacked bundle.
      *
      * @param root has the driver's files under their absolute paths, so relative paths between them hold
@@ -136,6 +146,7 @@ public final class ReceivedFiles {
 
     private Copy unpack(Path archive) {
         try (ZipFile zip = new ZipFile(archive.toFile())) {
+            keepPrivate();
             Path root = Files.createTempDirectory(folder, "waggle-copy-");
             for (ZipEntry entry : Collections.list(zip.entries())) {
                 extract(zip, entry, root);

@@ -54,6 +54,10 @@ public final class SerializableStorage implements Serializable {
             write(setting.getKey(), out);
             write(setting.getValue(), out);
         }
+        UmaskSettings.of(settings).chosen().forEach((key, value) -> {
+            write(key, out);
+            write(value, out);
+        });
         return out.toByteArray();
     }
 

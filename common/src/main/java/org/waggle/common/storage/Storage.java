@@ -1,21 +1,25 @@
 package org.waggle.common.storage;
 
+import java.io.File;
 import java.io.FileNotFoundException;
 import java.io.IOException;
+import java.nio.file.AccessDeniedException;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
+import java.util.Set;
 import org.apache.hadoop.conf.Configuration;
+import org.apache.hadoop.fs.CommonConfigurationKeysPublic;
 import org.apache.hadoop.fs.FSDataInputStream;
 import org.apache.hadoop.fs.FSDataOutputStream;
 import org.apache.hadoop.fs.FSError;
 import org.apache.hadoop.fs.FileAlreadyExistsException;
 import org.apache.hadoop.fs.FileStatus;
 import org.apache.hadoop.fs.FileSystem;
-import org.apache.hadoop.fs.FileUtil;
 import org.apache.hadoop.fs.Path;
 import org.apache.hadoop.fs.permission.FsPermission;
 import org.apache.hadoop.hdfs.client.HdfsClientConfigKeys;
@@ -28,7 +32,8 @@ import org.waggle.common.message.Term;
  * writers wins. The mechanism depends on the file system (see {@link AtomicFile}); {@link #weakness} warns where writes
  * are not atomic.
  *
- * <p>Every failure is a {@link RunException} that names the path.
+ * <p>New files and folders follow the user's umask (see {@link UmaskSettings}). Every failure is a {@link RunException}
+ * that names the path.
  */
 public final class Storage {
     /** The scheme under which executors reach local files of the driver. Renaming there replaces a file atomically. */
@@ -38,6 +43,7 @@ public final class Storage {
 
     private final Configuration configuration;
     private final Configuration local;
+    private final UmaskSettings umasks;
 
     /**
      * Creates storage from a Hadoop configuration. Local files get no {@code .crc} files, which would prevent appending
@@ -47,13 +53,35 @@ public final class Storage {
      */
     public Storage(Configuration base) {
         configuration = new Configuration(base);
+        umasks = UmaskSettings.of(base);
+        umasks.chosen().forEach(configuration::set);
         configuration.setClassLoader(Connectors.classLoader());
         // Otherwise an open log fails when it loses a datanode and no replacement is available.
         configuration.setBoolean(HdfsClientConfigKeys.BlockWrite.ReplaceDatanodeOnFailure.BEST_EFFORT_KEY, true);
         local = new Configuration(configuration);
-        local.set("fs.file.impl", PlainLocalFileSystem.class.getName());
+        localSettings().forEach(local::set);
+    }
+
+    private Map<String, String> localSettings() {
         // Hadoop's cache ignores settings, so it would return the first local file system created.
-        local.setBoolean("fs.file.impl.disable.cache", true);
+        return Map.of(
+                "fs.file.impl",
+                PlainLocalFileSystem.class.getName(),
+                "fs.file.impl.disable.cache",
+                "true",
+                FsPermission.UMASK_LABEL,
+                umasks.local().toString());
+    }
+
+    /** Returns the options with which Spark's writers create local files as this class does; none for other paths. */
+    public Map<String, String> writerOptions(Path folder) {
+        return LOCAL.equals(scheme(folder)) ? localSettings() : Map.of();
+    }
+
+    /** Returns the umask of new files and folders at a path. */
+    public Umask umask(Path path) {
+        Umask umask = Set.of(LOCAL, DRIVER).contains(scheme(path)) ? umasks.local() : umasks.remote();
+        return PrivateFolder.holds(path.toUri().getPath()) ? umask.and(Umask.PRIVATE) : umask;
     }
 
     /** Hadoop's settings; not a copy. */
@@ -66,9 +94,13 @@ public final class Storage {
      * files, and needs Hadoop's own local file system.
      */
     public Configuration configuration(Path path) {
+        return LOCAL.equals(scheme(path)) ? local : configuration;
+    }
+
+    private String scheme(Path path) {
         String scheme = path.toUri().getScheme();
-        String named = scheme == null ? FileSystem.getDefaultUri(configuration).getScheme() : scheme;
-        return LOCAL.equals(named) ? local : configuration;
+        return String.valueOf(
+                scheme == null ? FileSystem.getDefaultUri(configuration).getScheme() : scheme);
     }
 
     /** The file system of a path; shared, never to be closed. */
@@ -108,6 +140,20 @@ public final class Storage {
     /** Returns whether a file or folder exists. */
     public boolean exists(Path path) {
         return reading(path, () -> fileSystem(path).exists(path));
+    }
+
+    /** Throws a {@link RunException} if this user may not read a folder, whose files would then seem to be missing. */
+    public void requireAccess(Path folder) {
+        Path above = folder;
+        while (above != null && !exists(above)) {
+            above = above.getParent();
+        }
+        if (above != null && fileSystem(folder) instanceof PlainLocalFileSystem disk) {
+            File nearest = disk.pathToFile(above);
+            if (nearest.isDirectory() && !nearest.canExecute()) {
+                throw denied(above);
+            }
+        }
     }
 
     /** Length of a file in bytes; -1 if there is none. */
@@ -178,8 +224,13 @@ public final class Storage {
 
     /** Creates a folder and its parents, unless they exist. */
     public void makeFolder(Path folder) {
+        makeFolder(folder, umask(folder));
+    }
+
+    /** As {@link #makeFolder(Path)}, but the folder itself has this umask. */
+    public void makeFolder(Path folder, Umask umask) {
         writing(folder, () -> {
-            if (!fileSystem(folder).mkdirs(folder)) {
+            if (!fileSystem(folder).mkdirs(folder, umask.folder())) {
                 throw new IOException("the folder cannot be created");
             }
             return folder;
@@ -199,9 +250,12 @@ public final class Storage {
         writing(path, () -> fileSystem(path).delete(path, true));
     }
 
-    /** Copies a file, or a folder to a path that does not exist yet. */
+    /** Copies a file, or a folder to a path that does not exist yet. What only its owner may read stays so. */
     public void copy(Path from, Path to) {
-        writing(to, () -> FileUtil.copy(fileSystem(from), from, fileSystem(to), to, false, configuration()));
+        writing(to, () -> {
+            new FileCopy(this).copy(from, to);
+            return to;
+        });
     }
 
     /** Moves a file within its file system, replacing any at the target. This is not atomic. */
@@ -218,12 +272,33 @@ public final class Storage {
 
     /** Opens a file for writing, overwriting any existing one. */
     public FSDataOutputStream create(Path path) {
-        return writing(path, () -> fileSystem(path).create(path, true));
+        return writing(path, () -> open(path, umask(path), true));
+    }
+
+    /** Names the permissions, because Hadoop's cached file systems keep the umask that they were first opened with. */
+    FSDataOutputStream open(Path path, Umask umask, boolean overwrites) throws IOException {
+        FileSystem files = fileSystem(path);
+        int bufferBytes = configuration.getInt(
+                CommonConfigurationKeysPublic.IO_FILE_BUFFER_SIZE_KEY,
+                CommonConfigurationKeysPublic.IO_FILE_BUFFER_SIZE_DEFAULT);
+        return files.create(
+                path,
+                umask.file(),
+                overwrites,
+                bufferBytes,
+                files.getDefaultReplication(path),
+                files.getDefaultBlockSize(path),
+                null);
     }
 
     /** Atomically creates or replaces a small file. */
     public void replace(Path path, byte[] bytes) {
-        replaceBy(path, target -> AtomicFile.write(fileSystem(target).create(target, true), bytes));
+        replace(path, bytes, umask(path));
+    }
+
+    /** As {@link #replace(Path, byte[])}, but the file has this umask. */
+    public void replace(Path path, byte[] bytes, Umask umask) {
+        replaceBy(path, target -> AtomicFile.write(open(target, umask, true), bytes));
     }
 
     /**
@@ -276,11 +351,17 @@ public final class Storage {
     public static <T> T reading(Path path, Work<T> work) {
         try {
             return work.run();
+        } catch (AccessDeniedException e) {
+            throw denied(path);
         } catch (FileNotFoundException e) {
             throw new RunException(FailureKind.INPUT, "Cannot read " + Term.path(path) + ": there is no such file", e);
         } catch (IOException | FSError e) {
             throw new RunException(FailureKind.RESOURCE, "Cannot read %s: %s".formatted(Term.path(path), reason(e)), e);
         }
+    }
+
+    private static RunException denied(Path path) {
+        return RunException.input("Cannot read %s: permission denied (ask its owner for access)", Term.path(path));
     }
 
     /** Runs a write, converting I/O errors to a {@code RunException} that names the file. */
@@ -296,6 +377,9 @@ public final class Storage {
         // Hadoop's local file system reports a full or failing disk as an Error.
         if (e instanceof FSError && e.getCause() != null) {
             return reason(e.getCause());
+        }
+        if (e instanceof AccessDeniedException) {
+            return "permission denied for " + e.getMessage();
         }
         String message = e.getMessage() == null ? e.getClass().getSimpleName() : e.getMessage();
         return message.lines().findFirst().orElse(message);

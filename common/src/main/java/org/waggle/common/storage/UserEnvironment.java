@@ -10,9 +10,9 @@ import java.util.TreeMap;
 import java.util.stream.Collectors;
 
 /**
- * The environment variables and the working folder of the user's program. A notebook changes both after its JVM has
- * started, so Python keeps the driver's up to date. Elsewhere they are the JVM's own. Not a record, which would print
- * secrets.
+ * The environment variables, the working folder and the umask of the user's program. A notebook changes them after its
+ * JVM has started, so Python keeps the driver's up to date. Elsewhere they are the JVM's own. Not a record, which would
+ * print secrets.
  */
 public final class UserEnvironment {
     private static final List<VariableSource> SOURCES =
@@ -20,12 +20,14 @@ public final class UserEnvironment {
                     .map(ServiceLoader.Provider::get)
                     .toList();
 
-    private static volatile UserEnvironment current = new UserEnvironment(System.getenv(), "");
+    private static volatile UserEnvironment current = new UserEnvironment(System.getenv(), "", Umask.OF_PROCESS);
 
     private final Map<String, String> variables;
     private final File folder;
+    private final Umask umask;
 
-    private UserEnvironment(Map<String, String> variables, String folder) {
+    private UserEnvironment(Map<String, String> variables, String folder, Umask umask) {
+        this.umask = umask;
         this.variables = Map.copyOf(variables);
         this.folder = new File(folder).getAbsoluteFile();
     }
@@ -41,7 +43,16 @@ public final class UserEnvironment {
      * @param folder the working folder; empty for the JVM's
      */
     public static void use(Map<String, String> variables, String folder) {
-        current = new UserEnvironment(variables, folder);
+        use(variables, folder, Umask.OF_PROCESS.bits());
+    }
+
+    /** As {@link #use(Map, String)}, for a program whose umask may not be the JVM's. */
+    public static void use(Map<String, String> variables, String folder, int umask) {
+        current = new UserEnvironment(variables, folder, new Umask(umask));
+    }
+
+    Umask umask() {
+        return umask;
     }
 
     /** Returns all variables, including those of the calling thread's session. */

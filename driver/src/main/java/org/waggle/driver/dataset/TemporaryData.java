@@ -8,11 +8,15 @@ import org.apache.hadoop.util.ShutdownHookManager;
 import org.apache.spark.api.java.JavaSparkContext;
 import org.waggle.common.failure.FailureKind;
 import org.waggle.common.failure.RunException;
+import org.waggle.common.storage.PrivateFolder;
 import org.waggle.common.storage.Storage;
 import org.waggle.driver.spark.HadoopSettings;
 import org.waggle.driver.spark.files.DriverFiles;
 
-/** A temporary folder for data snapshots that belong to no run. The driver and all executors can read and write it. */
+/**
+ * A temporary folder for data snapshots that belong to no run. The driver and all executors can read and write it, and
+ * no other user can.
+ */
 public final class TemporaryData implements AutoCloseable {
     private static final String PARENT = "spark.waggle.tmpdir";
 
@@ -29,7 +33,7 @@ public final class TemporaryData implements AutoCloseable {
         String parent = spark.getConf().get(PARENT, "");
         location = new Path(
                 parent.isEmpty() ? defaultParent(storage) : storage.qualified(parent),
-                ".waggle-data-" + UUID.randomUUID());
+                PrivateFolder.DATA.prefix() + UUID.randomUUID());
         access = new DriverFiles(spark).writable(location);
     }
 

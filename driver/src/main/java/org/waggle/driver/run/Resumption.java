@@ -1,6 +1,5 @@
 package org.waggle.driver.run;
 
-import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
@@ -97,7 +96,7 @@ public final class Resumption {
         RecipeWriter writer = new RecipeWriter(components);
         String yaml = writer.write(recipe);
         if (!yaml.equals(writer.write(stored))) {
-            storage.replace(folder.recipe(), yaml.getBytes(StandardCharsets.UTF_8));
+            folder.writeRecipe(storage, yaml);
         }
     }
 

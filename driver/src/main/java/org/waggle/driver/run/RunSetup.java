@@ -1,6 +1,5 @@
 package org.waggle.driver.run;
 
-import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.LongSupplier;
@@ -91,7 +90,7 @@ public record RunSetup(JavaSparkContext spark, Recipe recipe, String yaml, Log l
         new StoredCode(storage, folder).store(recipe);
         new PlainRewardFiles(storage, folder).store(recipe);
         RewardModels.markNewRun(recipe, storage, folder);
-        storage.replace(folder.recipe(), yaml.getBytes(StandardCharsets.UTF_8));
+        folder.writeRecipe(storage, yaml);
         return Optional.of(folder);
     }
 

@@ -163,7 +163,11 @@ public final class EveryExecutor {
                 .makeRDD(SparkTypes.seq(location, any -> new Tuple2<>(0, SparkTypes.seq(location))), tag)
                 .toJavaRDD()
                 .filter(any -> SparkEnv.get().executorId().equals(executor))
-                .map(any -> new Answer<>(executor, host, question.answer()));
+                .map(any -> {
+                    // A run asks its executors before it sends them any code.
+                    LocalDisk.keepPrivate(SparkEnv.get());
+                    return new Answer<>(executor, host, question.answer());
+                });
     }
 
     /** Returns the registered executors; in local mode, the driver itself. */

@@ -31,6 +31,7 @@ final class SessionAccess implements AutoCloseable {
     /** This suffices for a context with only one session. The endpoints stop with the context. */
     static void startEndpoints(SparkContext context) {
         SecretSettings.protect(context);
+        LocalDisk.keepPrivate(context.env());
         SettingsEndpoint.offer(context.env());
         SessionVariables.offer(context.env());
         SparkPythons.offer(context.env());

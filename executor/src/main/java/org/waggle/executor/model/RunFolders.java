@@ -66,6 +66,7 @@ public record RunFolders(Storage storage) {
     }
 
     private String lack(RunFolder folder) {
+        storage.requireAccess(folder.root());
         return storage.exists(folder.root()) ? "it " + Term.NOT_A_RUN.of() : "there is no such folder";
     }
 
@@ -89,6 +90,11 @@ public record RunFolders(Storage storage) {
     /** The resolved recipe of a run, as text. */
     public String recipe(String run) {
         return open(run).readRecipe(storage);
+    }
+
+    /** As {@link #recipe}, but without its secrets if this user may not read them. */
+    public String publicRecipe(String run) {
+        return open(run).readPublicRecipe(storage);
     }
 
     /**

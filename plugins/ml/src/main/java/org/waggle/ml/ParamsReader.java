@@ -7,12 +7,14 @@ import org.apache.spark.ml.util.DefaultParamsReader;
 import org.waggle.common.storage.LiteralPaths;
 import org.waggle.common.warning.ScriptWarning;
 import org.waggle.driver.spark.files.DriverFiles;
+import org.waggle.driver.spark.files.SavedParams;
 import org.waggle.driver.table.InferenceHints;
 
 /** Loads Params, even from a folder that only the driver can access. Spark's own reader runs in a task. */
 class ParamsReader<T> extends DefaultParamsReader<T> {
     @Override
     public T load(String path) {
+        new SavedParams(sparkSession(), path).requireAccess();
         Path metadata = DriverFiles.of(sparkSession()).readable(new Path(path, "metadata"));
         return super.load(LiteralPaths.glob(metadata.getParent()));
     }

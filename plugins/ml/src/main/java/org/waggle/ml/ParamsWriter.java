@@ -1,24 +1,23 @@
 package org.waggle.ml;
 
-import org.apache.hadoop.fs.Path;
+import org.apache.spark.ml.param.Params;
+import org.apache.spark.ml.util.DefaultParamsWriter;
 import org.apache.spark.ml.util.MLWriter;
-import org.waggle.driver.spark.files.DriverFiles;
-import org.waggle.driver.spark.files.SharedPaths;
+import org.waggle.driver.spark.files.SavedParams;
+import scala.Option;
 
-/** Saves Params, even to a folder that only the driver can access. Spark's own writer runs in a task. */
+/** Saves a stage's Params as {@link SavedParams}. */
 final class ParamsWriter extends MLWriter {
-    private final MLWriter standard;
+    private final Params stage;
 
-    ParamsWriter(MLWriter standard) {
-        this.standard = standard;
+    ParamsWriter(Params stage) {
+        this.stage = stage;
     }
 
     @Override
+    @SuppressWarnings("deprecation") // Spark 3.5 has no such method for a session.
     public void saveImpl(String path) {
-        DriverFiles files = DriverFiles.of(sparkSession());
-        new SharedPaths(files.spark()).requirePipelineMetadata(new Path(path));
-        try (DriverFiles.Writable folder = files.writable(new Path(path))) {
-            standard.session(sparkSession()).saveImpl(folder.path().toString());
-        }
+        new SavedParams(sparkSession(), path)
+                .write(DefaultParamsWriter.getMetadataToSave(stage, sc(), Option.empty(), Option.empty()));
     }
 }

@@ -95,7 +95,7 @@ public final class PolicyTrainer extends Estimator<PolicyModel> implements Defau
 
     @Override
     public MLWriter write() {
-        return new ParamsWriter(DefaultParamsWritable.super.write());
+        return new ParamsWriter(this);
     }
 
     /** Loads a trainer saved by {@code save}. */

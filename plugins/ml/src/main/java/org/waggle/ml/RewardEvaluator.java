@@ -65,7 +65,7 @@ public final class RewardEvaluator extends Evaluator implements DefaultParamsWri
 
     @Override
     public MLWriter write() {
-        return new ParamsWriter(DefaultParamsWritable.super.write());
+        return new ParamsWriter(this);
     }
 
     @Override

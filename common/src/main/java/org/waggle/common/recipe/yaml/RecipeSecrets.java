@@ -1,11 +1,19 @@
 package org.waggle.common.recipe.yaml;
 
+import java.nio.charset.StandardCharsets;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Set;
+import java.util.regex.MatchResult;
+import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
+import org.apache.hadoop.fs.Path;
+import org.waggle.common.failure.RunException;
 import org.waggle.common.failure.Secrets;
+import org.waggle.common.storage.Storage;
+import org.waggle.common.storage.Umask;
 
 /** Applies the rules of {@link Secrets} to recipes and arms files. */
 public final class RecipeSecrets {
@@ -16,6 +24,9 @@ public final class RecipeSecrets {
             Set.of("models", "rewards", "weights", "evaluators", "phases", "nodes", "columns");
 
     private static final Pattern REFERENCE = Pattern.compile("(?:Bearer |Basic )?\\$\\{\\w+}");
+
+    private static final Pattern COMMENT = Pattern.compile("#.*");
+    private static final Pattern OVERRIDE = Pattern.compile("([\\w.\\[\\]-]+)=(.+)", Pattern.DOTALL);
 
     private RecipeSecrets() {}
 
@@ -37,6 +48,52 @@ public final class RecipeSecrets {
     public static boolean containsSecrets(String source, String yamlText) {
         YamlNode original = parse(source, yamlText);
         return !redact("", original).equals(original);
+    }
+
+    /**
+     * Replaces a file that stores recipes or overrides. It is private if it holds a secret, be it in a comment.
+     *
+     * @param text YAML or JSON, whose texts may be recipes or overrides in turn
+     */
+    public static void store(Storage storage, Path file, String text) {
+        storage.replace(
+                file, text.getBytes(StandardCharsets.UTF_8), holdsSecret(text) ? Umask.PRIVATE : storage.umask(file));
+    }
+
+    /** Returns whether {@link #store} would keep a text private. */
+    public static boolean holdsSecret(String text) {
+        try {
+            YamlNode node = parse("", text);
+            return !redact("", node).equals(node)
+                    || COMMENT.matcher(text).results().map(MatchResult::group).anyMatch(RecipeSecrets::quotesSecret)
+                    || texts(node)
+                            .filter(inner -> inner.length() < text.length())
+                            .anyMatch(RecipeSecrets::holdsSecret)
+                    || overridesSecret(text);
+        } catch (RunException e) {
+            return quotesSecret(text) || overridesSecret(text);
+        }
+    }
+
+    private static boolean overridesSecret(String text) {
+        Matcher override = OVERRIDE.matcher(text);
+        return override.matches()
+                && (isSecret(override.group(1))
+                        ? !REFERENCE.matcher(override.group(2)).matches()
+                        : holdsSecret(override.group(2)));
+    }
+
+    private static boolean quotesSecret(String text) {
+        return !Secrets.redact(text).equals(text);
+    }
+
+    private static Stream<String> texts(YamlNode node) {
+        if (node instanceof YamlNode.Mapping mapping) {
+            return mapping.values().values().stream().flatMap(RecipeSecrets::texts);
+        }
+        return node instanceof YamlNode.Items list
+                ? list.items().stream().flatMap(RecipeSecrets::texts)
+                : Stream.of(((YamlNode.Scalar) node).text()).filter(text -> text.contains(":") || text.contains("="));
     }
 
     private static YamlNode parse(String source, String yamlText) {

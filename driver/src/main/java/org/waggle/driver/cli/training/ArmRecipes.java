@@ -13,6 +13,7 @@ import org.waggle.common.checkpoint.RunFolder;
 import org.waggle.common.recipe.DeferredRecipeError;
 import org.waggle.common.recipe.RawRecipe;
 import org.waggle.common.recipe.Recipe;
+import org.waggle.common.recipe.yaml.RecipeSecrets;
 import org.waggle.common.storage.Storage;
 import org.waggle.driver.cli.option.RecipeOptions;
 import org.waggle.driver.cli.option.RecipeText;
@@ -91,8 +92,8 @@ final class ArmRecipes implements ArmRuns.Arms {
         Storage storage = context.storage();
         recipes.forEach((name, kept) -> {
             if (!isKept(name, kept.given())) {
-                storage.replace(file(name), bytes(options.write(kept.recipe())));
-                storage.replace(rawRecipe(name), bytes(kept.given()));
+                RecipeSecrets.store(storage, file(name), options.write(kept.recipe()));
+                RecipeSecrets.store(storage, rawRecipe(name), kept.given());
             }
         });
     }
@@ -128,9 +129,5 @@ final class ArmRecipes implements ArmRuns.Arms {
      */
     private Path rawRecipe(String name) {
         return new Path(folder, name + ".given.yaml");
-    }
-
-    private static byte[] bytes(String text) {
-        return text.getBytes(StandardCharsets.UTF_8);
     }
 }

@@ -1,6 +1,5 @@
 package org.waggle.driver.cli.training;
 
-import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Function;
@@ -15,6 +14,7 @@ import org.waggle.common.recipe.resolve.AttemptKeys;
 import org.waggle.common.recipe.resolve.FormerDefaults;
 import org.waggle.common.recipe.resolve.RecipeReader;
 import org.waggle.common.recipe.yaml.RecipeKeys;
+import org.waggle.common.recipe.yaml.RecipeSecrets;
 import org.waggle.common.spi.Sampler.Request;
 import org.waggle.common.storage.Storage;
 import org.waggle.driver.cli.option.RecipeOptions;
@@ -191,8 +191,7 @@ final class TrainingLauncher implements Launcher<Recipe> {
         public void create(JavaSparkContext context, Recipe recipe, RunFolder folder) {
             new RunSetup(context, recipe, recipes.write(recipe), console).of(folder.root());
             hasCreatedRun = true;
-            HadoopSettings.storage(context)
-                    .replace(folder.rawRecipe(), given.text().getBytes(StandardCharsets.UTF_8));
+            RecipeSecrets.store(HadoopSettings.storage(context), folder.rawRecipe(), given.text());
         }
     }
 }

@@ -46,7 +46,7 @@ public record RunProgress(
         if (!storage.exists(folder.recipe())) {
             return NONE;
         }
-        Map<String, String> keys = RecipeKeys.of(folder.recipe().toString(), folder.readRecipe(storage));
+        Map<String, String> keys = RecipeKeys.of(folder.recipe().toString(), folder.readPublicRecipe(storage));
         List<String> lines = lines(storage, folder.metrics());
         Optional<MetricsLine> last = newestFirst(lines).findFirst().map(MetricsLine::parse);
         Optional<Accuracy> score = newestFirst(lines)

@@ -5,8 +5,10 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import java.util.List;
 import java.util.stream.Stream;
 import org.apache.hadoop.fs.Path;
+import org.waggle.common.recipe.yaml.RecipeSecrets;
 import org.waggle.common.storage.Json;
 import org.waggle.common.storage.Storage;
+import org.waggle.common.storage.Umask;
 
 /**
  * What a server keeps about a run, in the run's folder. It has no values of a session's settings, which may be secrets.
@@ -64,7 +66,11 @@ public record Submission(
         if (state == RunState.CANCELLED) {
             storage.replace(new Path(folder, CANCELLED), new byte[0]);
         }
-        storage.replace(new Path(folder, FILE), Json.page(this));
+        Path file = new Path(folder, FILE);
+        storage.replace(
+                file,
+                Json.page(this),
+                overrides.stream().anyMatch(RecipeSecrets::holdsSecret) ? Umask.PRIVATE : storage.umask(file));
         storage.delete(new Path(folder, CANCELLED));
     }
 

@@ -1,6 +1,5 @@
 package org.waggle.driver.run.arms;
 
-import java.nio.charset.StandardCharsets;
 import java.util.Collection;
 import java.util.Set;
 import java.util.TreeSet;
@@ -68,7 +67,7 @@ record ArmFolders(
             new StoredPaths(storage, folder).store(recipe);
             RewardModels.markNewRun(recipe, storage, folder);
         }
-        storage.replace(folder.recipe(), writer.write(recipe).getBytes(StandardCharsets.UTF_8));
+        folder.writeRecipe(storage, writer.write(recipe));
         storage.delete(mark);
     }
 

@@ -1,6 +1,5 @@
 package org.waggle.driver.run.arms;
 
-import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.IntStream;
@@ -16,6 +15,7 @@ import org.waggle.common.recipe.Recipe;
 import org.waggle.common.recipe.TuningRecipe;
 import org.waggle.common.recipe.resolve.TrialRecipes;
 import org.waggle.common.recipe.resolve.TrialRecipes.Variant;
+import org.waggle.common.recipe.yaml.RecipeSecrets;
 import org.waggle.common.recipe.yaml.RecipeWriter;
 import org.waggle.common.storage.Json;
 import org.waggle.common.storage.Storage;
@@ -79,8 +79,8 @@ public record TunedRun(
             // The stored recipe lacks the settings that hold only for this attempt.
             String yaml = new RecipeWriter(PhasePlugin.components())
                     .write(variants(stored).get(winner).recipe());
-            storage().replace(folder.untunedRecipe(), storage().read(folder.recipe()));
-            storage().replace(folder.recipe(), yaml.getBytes(StandardCharsets.UTF_8));
+            RecipeSecrets.store(storage(), folder.untunedRecipe(), folder.readRecipe(storage()));
+            folder.writeRecipe(storage(), yaml);
             console.info("tuning chose " + variants.get(winner).settings());
             return variants.get(winner).recipe();
         });

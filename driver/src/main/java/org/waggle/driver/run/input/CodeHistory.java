@@ -36,8 +36,7 @@ public record CodeHistory(Storage storage, RunFolder folder, Log log) {
                             add(new Entry(finished + 1, use.key(), use.file(), use.functions(), digest), entries));
         }
         if (!entries.equals(stored)) {
-            storage.makeFolder(folder.code());
-            storage.replace(folder.codeHistory(), Json.page(entries));
+            folder.writeCode(storage, folder.codeHistory(), Json.page(entries));
         }
     }
 

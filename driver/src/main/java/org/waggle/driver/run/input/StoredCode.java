@@ -60,8 +60,7 @@ public record StoredCode(Storage storage, RunFolder folder) {
     }
 
     private void write(Path path, PythonCode code) {
-        storage.makeFolder(path.getParent());
-        storage.replace(path, code.archive());
+        folder.writeCode(storage, path, code.archive());
     }
 
     private PythonCode current(String file) {
@@ -76,6 +75,7 @@ public record StoredCode(Storage storage, RunFolder folder) {
     /** Returns the stored copy of a file if there is one, else the original. */
     public PythonCode read(String file) {
         Path path = path(file);
+        storage.requireAccess(folder.code());
         return storage.exists(path) ? PythonCode.checked(storage.read(path), Storage.shown(path)) : current(file);
     }
 

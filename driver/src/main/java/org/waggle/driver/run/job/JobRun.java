@@ -1,6 +1,5 @@
 package org.waggle.driver.run.job;
 
-import java.nio.charset.StandardCharsets;
 import java.time.InstantSource;
 import java.util.List;
 import java.util.Map;
@@ -88,7 +87,7 @@ public final class JobRun {
         new ClusterResources(spark).prepare(recipe);
         RunFolder folder = RunFolder.create(storage, root);
         new StoredPaths(storage, folder).store(recipe);
-        storage.replace(folder.recipe(), recipeYaml.getBytes(StandardCharsets.UTF_8));
+        folder.writeRecipe(storage, recipeYaml);
     }
 
     /** Runs the remaining steps in a folder that has the recipe, and returns the metrics of all steps. */

@@ -73,7 +73,7 @@ public final class Reports {
                     .map(run -> new RunFolder(storage.qualified(run.folder())))
                     .orElseThrow(() -> RunException.input("Unknown run: %s (waggle runs lists the ids)", id));
             Map<String, String> keys = storage.exists(folder.recipe())
-                    ? RecipeKeys.of(folder.recipe().toString(), folder.readRecipe(storage))
+                    ? RecipeKeys.of(folder.recipe().toString(), folder.readPublicRecipe(storage))
                     : Map.of();
             chosen.add(new RunComparison.Run(id, keys, withInitial(storage, folder, lines(storage, folder))));
         }
@@ -87,7 +87,7 @@ public final class Reports {
 
     /** Returns the report as HTML. The run may still be in progress. */
     public static String page(Storage storage, RunFolder folder, List<MetricsLine> lines) {
-        String recipe = folder.readRecipe(storage);
+        String recipe = folder.readPublicRecipe(storage);
         String name = RecipeReader.name(folder.recipe().toString(), recipe);
         int step = lines.isEmpty() ? 0 : lines.get(lines.size() - 1).step();
         String placement = storage.exists(folder.placement())

@@ -67,8 +67,8 @@ public record EnvironmentSpec(EnvironmentRecipe recipe, Optional<RunFolder> run,
 
     /** Returns the type of a run's environment, if it has one, without loading it. */
     public static Optional<String> typeOfRun(RunFolders runs, String run) {
-        return Optional.ofNullable(
-                        RecipeKeys.of(run + "/recipe.yaml", runs.recipe(run)).get("environment.type"))
+        return Optional.ofNullable(RecipeKeys.of(run + "/recipe.yaml", runs.publicRecipe(run))
+                        .get("environment.type"))
                 .filter(type -> !type.equals("none"));
     }
 

@@ -27,7 +27,7 @@ public record CountedParquet(Storage storage, Path folder) {
             written.add(1);
             return true;
         };
-        rows.filter(counting).write().option("compression", "snappy").parquet(folder.toString());
+        new ParquetFolder(storage, folder).write(rows.filter(counting).write().option("compression", "snappy"));
         requireWritten(parts(), written.sum());
         storage.replace(countFile(), Long.toString(written.sum()).getBytes(UTF_8));
     }

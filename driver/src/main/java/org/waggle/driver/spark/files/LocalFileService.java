@@ -8,9 +8,14 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.util.stream.Stream;
+import org.apache.hadoop.conf.Configuration;
 import org.apache.hadoop.fs.FileStatus;
 import org.apache.hadoop.fs.FileUtil;
 import org.waggle.common.storage.Storage;
+import org.waggle.common.storage.Umask;
+import org.waggle.common.storage.UmaskSettings;
+import org.waggle.driver.spark.HadoopSettings;
+import org.waggle.driver.spark.SparkSessions;
 import org.waggle.executor.hub.CacheUse;
 
 /** Performs the file operations on this process's local disk. */
@@ -61,7 +66,7 @@ final class LocalFileService implements FileService {
         if (overwrite) {
             Files.deleteIfExists(Path.of(path));
         }
-        Files.createFile(Path.of(path));
+        umask().createFile(Path.of(path));
     }
 
     @Override
@@ -71,9 +76,13 @@ final class LocalFileService implements FileService {
 
     @Override
     public void makeFolder(String path) throws IOException {
-        if (!Files.isDirectory(Path.of(path))) {
-            Files.createDirectories(Path.of(path));
-        }
+        umask().createFolders(Path.of(path));
+    }
+
+    private static Umask umask() {
+        return UmaskSettings.of(
+                        SparkSessions.running().map(HadoopSettings::of).orElseGet(() -> new Configuration(false)))
+                .local();
     }
 
     @Override

@@ -31,10 +31,9 @@ public record PlainRewardFiles(Storage storage, RunFolder run) {
     public void store(Recipe recipe, Predicate<String> isCurrent) {
         files(recipe)
                 .filter(file -> isCurrent.test(file.value()))
-                .forEach(file -> digest(file.value()).ifPresent(digest -> {
-                    storage.makeFolder(run.code());
-                    storage.replace(path(file), digest.getBytes(StandardCharsets.UTF_8));
-                }));
+                .forEach(file -> digest(file.value())
+                        .ifPresent(
+                                digest -> run.writeCode(storage, path(file), digest.getBytes(StandardCharsets.UTF_8))));
     }
 
     /** Returns a warning for each file that was edited since the run started. Earlier releases recorded no digests. */

@@ -1,11 +1,15 @@
 package org.waggle.driver.spark.files;
 
 import java.io.File;
+import java.io.Serializable;
+import java.nio.file.Files;
 import java.util.Optional;
 import java.util.UUID;
+import org.apache.hadoop.fs.FileStatus;
 import org.apache.hadoop.fs.Path;
 import org.apache.spark.api.java.JavaSparkContext;
 import org.waggle.common.failure.RunException;
+import org.waggle.common.storage.SerializableStorage;
 import org.waggle.common.storage.Storage;
 import org.waggle.driver.spark.EveryExecutor;
 import org.waggle.driver.spark.HadoopSettings;
@@ -20,7 +24,8 @@ public record SharedPaths(JavaSparkContext spark) {
      * path.
      *
      * @param what describes the folder in the error message
-     * @throws RunException if an executor does not share the folder, which is then removed if it is empty
+     * @throws RunException if an executor does not share the folder, which is then removed if it is empty, or if it and
+     *     the driver may not use each other's files
      */
     public void requireSameFolder(Path folder, String what) {
         Storage storage = HadoopSettings.storage(spark);
@@ -31,17 +36,60 @@ public record SharedPaths(JavaSparkContext spark) {
         }
         Path marker = new Path(qualified, ".shared-" + UUID.randomUUID());
         storage.replace(marker, new byte[0]);
-        Optional<String> lacking;
+        Optional<RunException> failure;
         try {
-            lacking = lacking(marker);
+            failure = exchange(storage, marker, what);
         } finally {
-            storage.delete(marker);
+            storage.list(qualified).stream()
+                    .map(FileStatus::getPath)
+                    .filter(file -> file.getName().startsWith(marker.getName()))
+                    .forEach(storage::delete);
         }
-        if (lacking.isPresent()) {
+        if (failure.isPresent()) {
             if (storage.list(qualified).isEmpty()) {
                 storage.delete(qualified);
             }
-            throw onlyOnDriver(what, lacking.get(), qualified);
+            throw failure.get();
+        }
+    }
+
+    /**
+     * Has each executor read the driver's file and reply with one of its own, which the driver must be able to read.
+     */
+    private Optional<RunException> exchange(Storage storage, Path marker, String what) {
+        SerializableStorage sent = new SerializableStorage(storage.configuration());
+        String name = marker.toString();
+        for (EveryExecutor.Answer<Reply> answer : EveryExecutor.runOnEach(spark, () -> Reply.to(sent.open(), name))) {
+            Reply reply = answer.value();
+            if (reply.lacksFile()) {
+                return Optional.of(onlyOnDriver(what, answer.displayName(), marker.getParent()));
+            }
+            if (!new File(reply.file()).canRead()) {
+                return Optional.of(RunException.input(
+                        "Cannot use %s: %s, which runs as the user %s, and the driver may not use each other's files in %s under the umask %s (run both as one user, or set the umask 002 and use a setgid folder of a group that both are in)",
+                        what,
+                        answer.displayName(),
+                        reply.user(),
+                        Storage.shown(marker.getParent()),
+                        storage.umask(marker)));
+            }
+        }
+        return Optional.empty();
+    }
+
+    /** An executor's reply, whose file does not exist if it was denied access. */
+    private record Reply(boolean lacksFile, String file, String user) implements Serializable {
+        static Reply to(Storage storage, String marker) {
+            Path own = new Path(marker + "-" + UUID.randomUUID());
+            // Behind a closed folder, a file is not known to be missing.
+            boolean lacksFile = Files.notExists(
+                    java.nio.file.Path.of(new Path(marker).toUri().getPath()));
+            try {
+                storage.replace(own, storage.read(new Path(marker)));
+            } catch (RunException e) {
+                // The driver finds no reply, and says why.
+            }
+            return new Reply(lacksFile, own.toUri().getPath(), System.getProperty("user.name"));
         }
     }
 

@@ -10,7 +10,9 @@ import org.apache.parquet.hadoop.ParquetFileWriter;
 import org.apache.parquet.hadoop.ParquetWriter;
 import org.apache.parquet.hadoop.api.WriteSupport;
 import org.apache.parquet.hadoop.metadata.CompressionCodecName;
-import org.apache.parquet.hadoop.util.HadoopOutputFile;
+import org.apache.parquet.hadoop.util.HadoopStreams;
+import org.apache.parquet.io.OutputFile;
+import org.apache.parquet.io.PositionOutputStream;
 import org.apache.parquet.io.api.RecordConsumer;
 import org.apache.parquet.schema.MessageType;
 import org.jspecify.annotations.Nullable;
@@ -31,8 +33,7 @@ final class ParquetRows {
         }
         storage.replaceBy(file, path -> {
             Configuration configuration = storage.configuration(path);
-            try (ParquetWriter<Consumer<RowConsumer>> writer = new Builder(
-                            HadoopOutputFile.fromPath(path, configuration), schema)
+            try (ParquetWriter<Consumer<RowConsumer>> writer = new Builder(new StoredFile(storage, path), schema)
                     .withConf(configuration)
                     // In an object store a retried task finds the file of the first attempt.
                     .withWriteMode(ParquetFileWriter.Mode.OVERWRITE)
@@ -45,10 +46,33 @@ final class ParquetRows {
         });
     }
 
+    /** Parquet's own would take the umask of Hadoop's cached file system. */
+    private record StoredFile(Storage storage, Path path) implements OutputFile {
+        @Override
+        public PositionOutputStream create(long blockSizeHint) {
+            return createOrOverwrite(blockSizeHint);
+        }
+
+        @Override
+        public PositionOutputStream createOrOverwrite(long blockSizeHint) {
+            return HadoopStreams.wrap(storage.create(path));
+        }
+
+        @Override
+        public boolean supportsBlockSize() {
+            return false;
+        }
+
+        @Override
+        public long defaultBlockSize() {
+            return 0;
+        }
+    }
+
     private static final class Builder extends ParquetWriter.Builder<Consumer<RowConsumer>, Builder> {
         private final MessageType schema;
 
-        Builder(HadoopOutputFile file, MessageType schema) {
+        Builder(OutputFile file, MessageType schema) {
             super(file);
             this.schema = schema;
         }

@@ -1,22 +1,21 @@
 package org.waggle.service.call;
 
 import java.io.File;
-import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.StandardOpenOption;
 import java.util.List;
 import java.util.UUID;
 import org.apache.hadoop.fs.FSDataInputStream;
-import org.apache.hadoop.fs.FileSystem;
 import org.apache.hadoop.fs.Path;
 import org.apache.spark.SparkContext;
 import org.waggle.common.storage.JsonLinesLog;
 import org.waggle.common.storage.LiteralPaths;
+import org.waggle.common.storage.PrivateFolder;
 import org.waggle.common.storage.Storage;
 import org.waggle.common.storage.UserEnvironment;
 import org.waggle.driver.spark.HadoopSettings;
 import org.waggle.driver.spark.files.DriverFiles;
-import org.waggle.driver.spark.files.SharedPaths;
+import org.waggle.driver.spark.files.SavedParams;
 import org.waggle.service.store.RunDirectory;
 import org.waggle.service.store.UploadRoom;
 
@@ -88,14 +87,16 @@ record FileCalls(Caller caller) {
     void append(String path, byte[] content) {
         File file = new File(caller.path(path).toUri());
         Storage.writing(caller.path(path), () -> {
-            Files.createDirectories(file.getParentFile().toPath());
-            return Files.write(file.toPath(), content, StandardOpenOption.CREATE, StandardOpenOption.APPEND);
+            if (!file.exists()) {
+                caller.storage().create(caller.path(path)).close();
+            }
+            return Files.write(file.toPath(), content, StandardOpenOption.APPEND);
         });
     }
 
     /** Returns a new folder on the driver's own disk, which the caller creates and deletes. */
     String scratch() {
-        return "file:" + UserEnvironment.current().file(".waggle-transfer-" + UUID.randomUUID());
+        return "file:" + UserEnvironment.current().file(PrivateFolder.TRANSFER.prefix() + UUID.randomUUID());
     }
 
     void delete(String path) {
@@ -116,24 +117,24 @@ record FileCalls(Caller caller) {
         caller.handles().get(handle, JsonLinesLog.class).append(line);
     }
 
-    /** Returns the path at which tasks can write a stage's params until the handle is closed. */
-    String openStage(String handle, String path) {
-        DriverFiles files = DriverFiles.of(caller.spark());
-        new SharedPaths(files.spark()).requirePipelineMetadata(new Path(path));
-        DriverFiles.Writable folder = files.writable(new Path(path));
-        caller.handles().put(handle, folder);
-        return folder.path().toString();
+    /** Saves a stage's params, which are private if they hold code or a secret. */
+    void saveStage(String path, String json, boolean holdsCode) {
+        SavedParams params = new SavedParams(caller.spark(), path);
+        if (holdsCode) {
+            params.writePrivately(json);
+        } else {
+            params.write(json);
+        }
     }
 
-    /** Resolves a relative path as Spark does when it writes the stage, which may differ from {@link #delete}. */
-    void deleteStage(String path) throws IOException {
-        Path stage = new Path(path);
-        FileSystem files = stage.getFileSystem(caller.spark().sessionState().newHadoopConf());
-        caller.storage().delete(files.makeQualified(stage));
+    /** A relative path may mean another folder here than in {@link #delete}. */
+    void deleteStage(String path) {
+        caller.storage().delete(new SavedParams(caller.spark(), path).stage());
     }
 
     /** Returns the pattern by which tasks can read a stage's params. */
     String readableStage(String path) {
+        new SavedParams(caller.spark(), path).requireAccess();
         return LiteralPaths.glob(DriverFiles.of(caller.spark()).readable(new Path(path)));
     }
 

@@ -23,6 +23,7 @@ import org.waggle.common.storage.UserEnvironment;
 import org.waggle.driver.cli.option.SparkOptions;
 import org.waggle.driver.observe.ObservedRun;
 import org.waggle.driver.spark.BrokenGpu;
+import org.waggle.driver.spark.LocalDisk;
 import org.waggle.driver.spark.SparkSessions;
 import org.waggle.executor.hub.ModelCache;
 import org.waggle.service.page.ServerPage;
@@ -100,6 +101,7 @@ final class ServeCommand implements Callable<Integer> {
     public Integer call() throws InterruptedException, IOException, ReflectiveOperationException {
         Map<String, String> settings = settings(spark.conf());
         ConnectServer server = ConnectServer.find();
+        LocalDisk.usePrivateTemporaryFolder();
         SparkContext context = SparkSessions.open("serve", "", settings).sc();
         SparkSession.builder().getOrCreate();
         Path home = RunDirectory.home(context);

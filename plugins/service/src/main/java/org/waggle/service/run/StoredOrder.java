@@ -12,9 +12,11 @@ import org.apache.spark.sql.functions;
 import org.waggle.common.storage.Json;
 import org.waggle.common.storage.LiteralPaths;
 import org.waggle.common.storage.Storage;
+import org.waggle.common.storage.Umask;
 import org.waggle.common.warning.Warning;
 import org.waggle.driver.cli.option.RecipeText;
 import org.waggle.driver.spark.HadoopSettings;
+import org.waggle.driver.spark.files.ParquetFolder;
 import org.waggle.driver.table.TableViews;
 
 /**
@@ -39,6 +41,7 @@ record StoredOrder(SparkSession spark, Path run) {
     }
 
     void write(Order order) {
+        Storage storage = HadoopSettings.storage(spark);
         Map<String, Dataset<Row>> tables = new TreeMap<>(order.views());
         Stream.ofNullable(order.table()).forEach(table -> tables.put(TABLE, table));
         try (TableViews views = new TableViews(spark)) {
@@ -46,22 +49,23 @@ record StoredOrder(SparkSession spark, Path run) {
                 // The table's own session may end at any time.
                 String view = TableViews.newName();
                 views.add(view, table);
-                spark.table(view)
-                        .withColumn(POSITION, functions.monotonically_increasing_id())
-                        .write()
-                        .mode("overwrite")
-                        .parquet(path(name).toString());
+                storage.delete(path(name));
+                new ParquetFolder(storage, path(name))
+                        .write(spark.table(view)
+                                .withColumn(POSITION, functions.monotonically_increasing_id())
+                                .write());
             });
         }
-        Storage storage = HadoopSettings.storage(spark);
         storage.makeFolder(new Path(run, FOLDER));
+        // The recipe and the overrides may hold secrets, and only the server reads them.
         storage.replace(
                 new Path(run, FILE),
                 Json.page(new Content(
                         Stream.ofNullable(order.recipe()).toList(),
                         order.overrides(),
                         order.warnings(),
-                        List.copyOf(tables.keySet()))));
+                        List.copyOf(tables.keySet()))),
+                Umask.PRIVATE);
     }
 
     Order read() {

@@ -20,6 +20,7 @@ import org.apache.spark.SparkFiles;
 import org.apache.spark.api.java.JavaSparkContext;
 import org.apache.spark.sql.SparkSession;
 import org.slf4j.LoggerFactory;
+import org.waggle.common.storage.PrivateFolder;
 import org.waggle.common.storage.Sha256;
 import org.waggle.common.storage.Storage;
 import org.waggle.driver.spark.HadoopSettings;
@@ -36,8 +37,8 @@ public record Artifacts(SparkSession spark, Path run) {
     /** Tells Python workers that folder's name. */
     private static final String VARIABLE = SessionVariables.PREFIX + "WAGGLE_ARTIFACTS";
 
-    private static final String FILES = ".waggle-artifacts/files";
-    private static final String ARCHIVES = ".waggle-artifacts/archives";
+    private static final String FILES = PrivateFolder.ARTIFACTS.prefix() + "/files";
+    private static final String ARCHIVES = PrivateFolder.ARTIFACTS.prefix() + "/archives";
 
     /** Copies the session's artifacts into the run's folder, in place of earlier ones with their names. */
     public void store() {

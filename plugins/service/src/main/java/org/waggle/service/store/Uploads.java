@@ -7,6 +7,7 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.apache.hadoop.fs.FileStatus;
 import org.apache.hadoop.fs.Path;
+import org.waggle.common.storage.PrivateFolder;
 import org.waggle.common.storage.Storage;
 import org.waggle.common.storage.UserEnvironment;
 
@@ -18,7 +19,7 @@ public final class Uploads {
     /** Held while uploads are deleted or put back. */
     static final Object LOCK = new Object();
 
-    private static final String FOLDER = ".waggle-uploads";
+    private static final String FOLDER = PrivateFolder.UPLOADS.prefix();
     private static final String ORIGIN = ".origin";
     private static final Pattern NAME = Pattern.compile(Pattern.quote(FOLDER) + "/([0-9a-f-]{36})/");
 
