@@ -54,7 +54,8 @@ def as_colleague(run: Path, *arguments: str) -> subprocess.CompletedProcess[str]
     try:
         for path in closed:
             path.chmod(0)
-        return subprocess.run([*prefix, "waggle", *arguments], capture_output=True, text=True)
+        variables = os.environ | {"WAGGLE_JAVA_OPTS": "-XX:TieredStopAtLevel=1"}
+        return subprocess.run([*prefix, "waggle", *arguments], env=variables, capture_output=True, text=True)
     finally:
         for path, before in closed.items():
             path.chmod(before)

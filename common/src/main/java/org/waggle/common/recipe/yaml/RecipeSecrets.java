@@ -62,25 +62,21 @@ public final class RecipeSecrets {
 
     /** Returns whether {@link #store} would keep a text private. */
     public static boolean holdsSecret(String text) {
+        Matcher override = OVERRIDE.matcher(text);
+        if (override.matches()) {
+            String value = override.group(2);
+            return isSecret(override.group(1)) ? !REFERENCE.matcher(value).matches() : holdsSecret(value);
+        }
         try {
             YamlNode node = parse("", text);
             return !redact("", node).equals(node)
                     || COMMENT.matcher(text).results().map(MatchResult::group).anyMatch(RecipeSecrets::quotesSecret)
                     || texts(node)
                             .filter(inner -> inner.length() < text.length())
-                            .anyMatch(RecipeSecrets::holdsSecret)
-                    || overridesSecret(text);
+                            .anyMatch(RecipeSecrets::holdsSecret);
         } catch (RunException e) {
-            return quotesSecret(text) || overridesSecret(text);
+            return quotesSecret(text);
         }
-    }
-
-    private static boolean overridesSecret(String text) {
-        Matcher override = OVERRIDE.matcher(text);
-        return override.matches()
-                && (isSecret(override.group(1))
-                        ? !REFERENCE.matcher(override.group(2)).matches()
-                        : holdsSecret(override.group(2)));
     }
 
     private static boolean quotesSecret(String text) {
