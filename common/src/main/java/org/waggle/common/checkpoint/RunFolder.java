@@ -133,14 +133,19 @@ public record RunFolder(Path root, Path owner) {
 
     /** As {@link #readRecipe}, for readers that need no secrets. Any user who may read the run can call it. */
     public String readPublicRecipe(Storage storage) {
-        try {
-            return readRecipe(storage);
-        } catch (RunException e) {
-            if (!storage.exists(redactedRecipe())) {
-                throw e;
+        return new String(storage.read(publicRecipe(storage)), StandardCharsets.UTF_8);
+    }
+
+    /** Returns {@link #recipe()}, or its redacted copy if this user may read only that. */
+    public Path publicRecipe(Storage storage) {
+        if (storage.exists(redactedRecipe())) {
+            try {
+                storage.read(recipe(), 1);
+            } catch (RunException e) {
+                return redactedRecipe();
             }
-            return new String(storage.read(redactedRecipe()), StandardCharsets.UTF_8);
         }
+        return recipe();
     }
 
     private Path redactedRecipe() {

@@ -71,7 +71,7 @@ public record ModelLoader(Storage storage) {
         RunFolders runs = new RunFolders(storage);
         return runs.isRun(source)
                 ? new RecipeReader(new ComponentRegistry())
-                        .engine(source + "/recipe.yaml", runs.recipe(source))
+                        .engine(source + "/recipe.yaml", runs.publicRecipe(source))
                         .precision()
                 : new SavedSettings(
                                 storage, ModelSource.resolve(storage, source).path())

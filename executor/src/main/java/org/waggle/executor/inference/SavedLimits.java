@@ -3,7 +3,6 @@ package org.waggle.executor.inference;
 import java.nio.charset.StandardCharsets;
 import java.util.Optional;
 import org.apache.hadoop.fs.Path;
-import org.waggle.common.checkpoint.RunFolder;
 import org.waggle.common.recipe.resolve.CompletionLimits;
 import org.waggle.common.storage.Storage;
 import org.waggle.executor.model.ModelFolder;
@@ -20,7 +19,7 @@ record SavedLimits(Storage storage, Path folder) {
         }
         return new ModelFolder(storage, folder)
                 .run()
-                .map(RunFolder::recipe)
+                .map(run -> run.publicRecipe(storage))
                 .flatMap(recipe -> CompletionLimits.ofRun(Storage.shown(recipe), text(recipe), folder.getName()));
     }
 

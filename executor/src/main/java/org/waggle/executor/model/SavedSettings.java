@@ -5,7 +5,6 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Stream;
 import org.apache.hadoop.fs.Path;
-import org.waggle.common.checkpoint.RunFolder;
 import org.waggle.common.data.Precision;
 import org.waggle.common.failure.RunException;
 import org.waggle.common.recipe.PromptRecipe;
@@ -94,7 +93,7 @@ public record SavedSettings(Storage storage, Path folder) {
     private Optional<PromptRecipe> promptsOfRun() {
         return new ModelFolder(storage, folder)
                 .run()
-                .map(RunFolder::recipe)
+                .map(run -> run.publicRecipe(storage))
                 .flatMap(recipe -> StoredPrompts.ofRun(
                         Storage.shown(recipe),
                         new String(storage.read(recipe), StandardCharsets.UTF_8),
@@ -126,7 +125,7 @@ public record SavedSettings(Storage storage, Path folder) {
     public Map<String, String> columns() {
         return Optional.of(new Path(folder, COLUMNS_FILE))
                 .filter(storage::exists)
-                .or(() -> new ModelFolder(storage, folder).run().map(RunFolder::recipe))
+                .or(() -> new ModelFolder(storage, folder).run().map(run -> run.publicRecipe(storage)))
                 .map(file -> StoredPrompts.columns(
                         Storage.shown(file), new String(storage.read(file), StandardCharsets.UTF_8)))
                 .orElse(Map.of());

@@ -9,7 +9,6 @@ import java.util.UUID;
 import org.apache.hadoop.fs.Path;
 import org.apache.spark.ml.param.Param;
 import org.apache.spark.ml.param.ParamMap;
-import org.apache.spark.ml.util.DefaultParamsWriter;
 import org.apache.spark.ml.util.MLWriter;
 import org.waggle.common.checkpoint.RunFolder;
 import org.waggle.common.failure.RunException;
@@ -172,7 +171,7 @@ final class PolicyModelWriter extends MLWriter {
                 saved.set(code, Secrets.MASK);
             }
         }
-        return new ParamsWriter(new DefaultParamsWriter(saved));
+        return new ParamsWriter(saved);
     }
 
     /**

@@ -5,7 +5,6 @@ import java.util.HashSet;
 import java.util.Optional;
 import java.util.Set;
 import org.apache.hadoop.fs.Path;
-import org.waggle.common.checkpoint.RunFolder;
 import org.waggle.common.checkpoint.SavedInputs;
 import org.waggle.common.failure.RunException;
 import org.waggle.common.recipe.PromptRecipe;
@@ -52,7 +51,7 @@ record OriginalModel(Model model) {
         Path folder = new Path(new Path(stored.file()), up);
         return new ModelFolder(storage, folder)
                 .run()
-                .map(RunFolder::recipe)
+                .map(run -> run.publicRecipe(storage))
                 .flatMap(recipe -> StoredPrompts.sourceOfRun(
                         Storage.shown(recipe),
                         new String(storage.read(recipe), StandardCharsets.UTF_8),
