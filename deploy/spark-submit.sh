@@ -105,6 +105,8 @@ fi
 arguments=("$@")
 if [[ -n $cluster ]]; then
   send_recipes
+  # The driver's process gets the umask of the cluster's daemon.
+  options=(--conf "spark.hadoop.waggle.umask=$(umask)" ${options[@]+"${options[@]}"})
   # Standalone clusters start the driver without the module options that Spark needs; elsewhere these are redundant.
   opens=
   for package in java.lang java.lang.invoke java.lang.reflect java.io java.net java.nio java.util java.util.concurrent \
