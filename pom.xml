@@ -399,6 +399,9 @@
                 <!-- The parts of JUnit that its API re-exports. -->
                 <dependency>org.junit.platform:*</dependency>
                 <dependency>org.apiguardian:*</dependency>
+                <!-- Spark's own, in the versions that its distribution ships. -->
+                <dependency>io.netty:*</dependency>
+                <dependency>org.apache.commons:commons-lang3</dependency>
                 <!-- The parts of Parquet come with parquet-hadoop. -->
                 <dependency>org.apache.parquet:*</dependency>
               </ignoredUsedUndeclaredDependencies>

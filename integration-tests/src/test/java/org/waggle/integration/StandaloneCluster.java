@@ -14,6 +14,8 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import org.apache.spark.SparkConf;
+import org.apache.spark.api.java.JavaSparkContext;
 
 /** Spark's standalone master and workers, each in a JVM of its own, from the jars on the class path. */
 final class StandaloneCluster implements AutoCloseable {
@@ -35,8 +37,10 @@ final class StandaloneCluster implements AutoCloseable {
     private final Path folder;
     private final int port;
     private final int cores;
+    private final Map<String, String> daemonSettings;
 
-    private StandaloneCluster(Path folder, int port, int cores) {
+    private StandaloneCluster(Path folder, int port, int cores, Map<String, String> daemonSettings) {
+        this.daemonSettings = daemonSettings;
         this.folder = folder;
         this.port = port;
         this.cores = cores;
@@ -53,8 +57,22 @@ final class StandaloneCluster implements AutoCloseable {
 
     /** As {@link #start(Path, int)}, with so many cores per worker. */
     static StandaloneCluster start(Path folder, int workers, int cores) throws IOException, InterruptedException {
+        return start(folder, workers, cores, Map.of());
+    }
+
+    /**
+     * As {@link #start(Path, int)}, with Spark settings for the master and the workers. A shuffle service listens on
+     * all addresses, so only the first worker runs one.
+     */
+    static StandaloneCluster start(Path folder, int workers, Map<String, String> settings)
+            throws IOException, InterruptedException {
+        return start(folder, workers, 1, settings);
+    }
+
+    private static StandaloneCluster start(Path folder, int workers, int cores, Map<String, String> settings)
+            throws IOException, InterruptedException {
         Files.createDirectories(Path.of(Objects.requireNonNull(System.getenv("SPARK_HOME")), "jars"));
-        StandaloneCluster cluster = new StandaloneCluster(folder, Program.freePort(), cores);
+        StandaloneCluster cluster = new StandaloneCluster(folder, Program.freePort(), cores, settings);
         try {
             cluster.launch("master", "org.apache.spark.deploy.master.Master", Map.of(), cluster.masterArguments());
             cluster.awaitLine("master", "New state: ALIVE");
@@ -103,6 +121,23 @@ final class StandaloneCluster implements AutoCloseable {
         List<ProcessHandle> executors = process.descendants().toList();
         process.destroyForcibly();
         executors.forEach(ProcessHandle::destroyForcibly);
+    }
+
+    /** Stops a worker and its executors with SIGSTOP. Their connections stay open, and new ones are still accepted. */
+    void freeze(int worker) {
+        Process process = processes.get(worker + 1);
+        List<String> command = new ArrayList<>(List.of("sh", "-c", "kill -STOP \"$@\"", "sh"));
+        Stream.concat(process.descendants(), Stream.of(process.toHandle()))
+                .forEach(each -> command.add(Long.toString(each.pid())));
+        Waggle.Outcome outcome = Program.run(command);
+        if (outcome.code() != 0) {
+            throw new AssertionError("Cannot freeze the worker: " + outcome.err());
+        }
+    }
+
+    /** Returns the address of a worker and its executors. */
+    static String host(int worker) {
+        return WORKER_HOST.formatted(worker + 2);
     }
 
     /** Returns the number of executor processes. */
@@ -165,6 +200,19 @@ final class StandaloneCluster implements AutoCloseable {
                 .collect(Collectors.toMap(pair -> pair[0], pair -> pair[1]));
     }
 
+    /** Starts a context without Waggle's defaults, as a notebook does. Tasks run where they prefer, if they can. */
+    JavaSparkContext open(Map<String, String> settings) {
+        SparkConf conf = new SparkConf()
+                .setAppName("test")
+                .setMaster(master())
+                .set("spark.scheduler.minRegisteredResourcesRatio", "1.0")
+                .set("spark.scheduler.maxRegisteredResourcesWaitingTime", "5m")
+                .set("spark.locality.wait", "10s");
+        sparkSettings().forEach(conf::set);
+        settings.forEach(conf::set);
+        return new JavaSparkContext(conf);
+    }
+
     private String[] masterArguments() {
         return new String[] {"--host", HOST, "--port", String.valueOf(port), "--webui-port", "0"};
     }
@@ -172,7 +220,7 @@ final class StandaloneCluster implements AutoCloseable {
     private String[] workerArguments(int worker) {
         return new String[] {
             "--host",
-            WORKER_HOST.formatted(worker + 2),
+            host(worker),
             "--cores",
             String.valueOf(cores),
             "--memory",
@@ -187,7 +235,13 @@ final class StandaloneCluster implements AutoCloseable {
 
     private void launch(String name, String type, Map<String, String> variables, String... arguments)
             throws IOException {
-        List<String> command = Program.java(List.of("-Xmx256m", "-Dlog4j2.level=INFO"), type);
+        List<String> options =
+                new ArrayList<>(List.of("-Xmx256m", "-Dlog4j2.level=INFO", "-Dspark.master.rest.enabled=false"));
+        daemonSettings.forEach((key, value) -> options.add("-D%s=%s".formatted(key, value)));
+        if (workers() > 0) {
+            options.add("-Dspark.shuffle.service.enabled=false");
+        }
+        List<String> command = Program.java(options, type);
         command.addAll(List.of(arguments));
         ProcessBuilder process = new ProcessBuilder(command)
                 .redirectErrorStream(true)

@@ -5,6 +5,7 @@ import java.util.Arrays;
 import java.util.List;
 import org.apache.spark.TaskContext;
 import org.apache.spark.api.java.JavaRDD;
+import org.waggle.driver.spark.peer.ConnectionWatch;
 import scala.collection.Iterator;
 import scala.runtime.AbstractFunction2;
 
@@ -27,12 +28,19 @@ public final class Actions {
      */
     @SuppressWarnings("unchecked") // The array holds the function's results, and does not escape.
     static <T, R> List<R> run(JavaRDD<T> values, PartitionFunction<T, R> function) {
+        ConnectionWatch.start();
         return Arrays.asList((R[]) values.context().runJob(values.rdd(), function, SparkTypes.<R>anyTag()));
     }
 
     /** Computes the result of one partition. */
     abstract static class PartitionFunction<T, R> extends AbstractFunction2<TaskContext, Iterator<T>, R>
-            implements Serializable {}
+            implements Serializable {
+        /** Runs on an executor before the task reads anything. A session that already runs accepts no plugin. */
+        Object readResolve() {
+            ConnectionWatch.start();
+            return this;
+        }
+    }
 
     private static final class Count<T> extends PartitionFunction<T, Integer> {
         @Override

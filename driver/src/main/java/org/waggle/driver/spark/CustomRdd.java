@@ -4,6 +4,7 @@ import java.util.List;
 import org.apache.spark.Dependency;
 import org.apache.spark.SparkContext;
 import org.apache.spark.rdd.RDD;
+import org.waggle.driver.spark.peer.ConnectionWatch;
 import scala.reflect.ClassTag;
 
 /**
@@ -17,6 +18,12 @@ abstract class CustomRdd<T> extends RDD<T> {
 
     CustomRdd(RDD<?> parent, ClassTag<T> tag) {
         super(parent, tag);
+    }
+
+    /** Runs on an executor before a task reads anything, also in a stage that ends in a shuffle. */
+    Object readResolve() {
+        ConnectionWatch.start();
+        return this;
     }
 
     @Override

@@ -19,6 +19,7 @@ import org.apache.spark.resource.ResourceProfile;
 import org.apache.spark.resource.ResourceProfileBuilder;
 import org.apache.spark.resource.TaskResourceRequests;
 import org.apache.spark.storage.BlockManagerId;
+import org.waggle.driver.spark.peer.Peers;
 import scala.Tuple2;
 import scala.reflect.ClassTag;
 
@@ -172,10 +173,9 @@ public final class EveryExecutor {
 
     /** Returns the registered executors; in local mode, the driver itself. */
     private static List<BlockManagerId> present(JavaSparkContext spark) {
-        List<BlockManagerId> all = SparkTypes.list(
-                SparkEnv.get().blockManager().master().getMemoryStatus().keys());
-        all.removeIf(id -> id.isDriver() && !spark.isLocal());
-        all.sort(Comparator.comparing(BlockManagerId::executorId));
-        return all;
+        return Peers.now(SparkEnv.get()).members().stream()
+                .filter(id -> !id.isDriver() || spark.isLocal())
+                .sorted(Comparator.comparing(BlockManagerId::executorId))
+                .toList();
     }
 }

@@ -58,6 +58,7 @@ public final class LentGradients implements GradientTransfer {
         if (!Lending.isPossible()) {
             return GradientTransfer.keyed(parts);
         }
+        Lending.keepExecutorFor(loans.rdd());
         long bytes = parts.values().stream()
                 .mapToLong(part -> (long) ((DeviceValues) part.held()).length() * LentGradient.width(part.transport()))
                 .sum();

@@ -46,9 +46,6 @@ public final class SparkDefaults {
                     "-XX:+UseTransparentHugePages -XX:-G1UseAdaptiveIHOP -XX:InitiatingHeapOccupancyPercent=85"),
             // With epoll, Spark 4.1's default, a file is copied to the socket in small pieces instead of by sendfile.
             Map.entry("spark.shuffle.io.mode", "NIO"),
-            // How long a fetch from a dead executor waits before it retries or tries another executor.
-            Map.entry("spark.shuffle.io.retryWait", "1s"),
-            Map.entry("spark.shuffle.io.maxRetries", "15"),
             // Fetch larger blocks to disk, because fetching to memory puts three copies on the heap.
             Map.entry("spark.network.maxRemoteBlockSizeFetchToMem", "64m"),
             // Each write to a socket first copies this much of a block off the heap, however little the socket accepts.

@@ -93,8 +93,19 @@ public final class Transfers {
     /**
      * Unpersists an RDD that may have been checkpointed locally. {@code RDD.unpersist} would warn that it cannot be
      * computed again, which is intended, and happens at every update.
+     *
+     * @param blocking whether to wait for the executors, as long as none of them is lost or silent
      */
     public static void unpersist(JavaRDD<?> persisted, boolean blocking) {
+        if (!blocking || persisted.context().isLocal()) {
+            remove(persisted, blocking);
+        } else if (!BlockRemoval.await(persisted.context().env(), () -> remove(persisted, true))) {
+            // Spark forgets the RDD only when such a call returns.
+            remove(persisted, false);
+        }
+    }
+
+    private static void remove(JavaRDD<?> persisted, boolean blocking) {
         if (persisted.rdd().isLocallyCheckpointed()) {
             persisted.context().unpersistRDD(persisted.id(), blocking);
         } else {

@@ -77,6 +77,16 @@ final class BlockManagerCalls {
         return manager().memoryStore().contains(id(loan));
     }
 
+    /**
+     * Tells the driver that this executor has cached a block of an RDD that no task reads. The block is empty and is
+     * not stored, so it cannot be evicted. Its level is memory, since a shuffle service could serve a file.
+     */
+    static void reportCached(int rdd) {
+        manager()
+                .master()
+                .updateBlockInfo(manager().blockManagerId(), new RDDBlockId(rdd, 0), StorageLevel.MEMORY_ONLY(), 0, 0);
+    }
+
     /** Waits until Spark has stopped sending the block. */
     static void remove(Loan loan) {
         manager().removeBlock(id(loan), false);

@@ -5,12 +5,16 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
+import java.time.Duration;
 import java.util.Map;
 import java.util.concurrent.CancellationException;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ExecutionException;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
 import org.jspecify.annotations.Nullable;
+import org.waggle.driver.spark.peer.Peers;
 
 /** A loan's bytes on their way into a destination. Nothing is written there after {@link #await} has ended. */
 public final class Fetch {
@@ -44,11 +48,16 @@ public final class Fetch {
         this.chunk = ByteBuffer.allocate(Math.min(CHUNK_BYTES, loan.bytes())).order(ByteOrder.LITTLE_ENDIAN);
     }
 
-    /** Starts to fetch a loan of another executor in the background. One of this executor is read by {@link #await}. */
+    /**
+     * Starts to fetch a loan of another executor in the background. One of this executor is read by {@link #await}. The
+     * loan is lost as soon as Spark removes its executor.
+     */
     public static Fetch start(Loan loan, Destination destination) {
         Fetch fetch = new Fetch(loan, destination);
         if (LOST.getOrDefault(loan.executor(), -1) == loan.rdd()) {
             fetch.fail(new IOException("Another of its loans was lost"));
+        } else if (!loan.isHere() && Peers.isRemoved(loan.executor())) {
+            fetch.fail(new IOException("Spark has removed that executor"));
         } else if (!loan.isHere()) {
             BlockManagerCalls.startFetch(loan, fetch);
         }
@@ -61,6 +70,12 @@ public final class Fetch {
             readHere();
         }
         awaitDone();
+    }
+
+    /** Counts the loan as lost unless it has arrived within this time. */
+    void limitTo(Duration limit) {
+        CompletableFuture.delayedExecutor(limit.toMillis(), TimeUnit.MILLISECONDS, Runnable::run)
+                .execute(() -> fail(new TimeoutException("No answer in %d s".formatted(limit.toSeconds()))));
     }
 
     void awaitDone() throws LostLoanException {

@@ -10,6 +10,7 @@ import org.apache.spark.storage.StorageLevel;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
+import org.waggle.driver.spark.peer.Peers;
 
 /** Bytes that this executor has lent to Spark's block manager, until their RDD is unpersisted. Thread-safe. */
 public final class Lending {
@@ -51,6 +52,8 @@ public final class Lending {
             Lending trial = new Lending(Integer.MAX_VALUE, ByteBuffer.allocate(1), () -> {});
             trial.store(roomFor(1, 1));
             Fetch fetch = new Fetch(trial.loan, (offset, chunk) -> {});
+            // On an unknown Spark, a linkage error on a network thread may never reach the fetch.
+            fetch.limitTo(Peers.networkTimeout(SparkEnv.get()));
             BlockManagerCalls.startFetch(trial.loan, fetch);
             fetch.awaitDone();
             BlockManagerCalls.readHere(trial.loan, new Fetch(trial.loan, (offset, chunk) -> {}));
@@ -87,6 +90,20 @@ public final class Lending {
     public static Optional<Lending> of(int rdd, ByteBuffer bytes, StorageLevel level, Runnable returned) {
         Lending lending = new Lending(rdd, bytes, returned);
         return lending.tryToStore(level) ? Optional.of(lending) : Optional.empty();
+    }
+
+    /**
+     * Keeps dynamic allocation from releasing this executor as idle until the RDD of its loans is unpersisted. Spark
+     * knows nothing of the loans themselves.
+     */
+    public static void keepExecutorFor(int rdd) {
+        if (SparkEnv.get().conf().getBoolean("spark.dynamicAllocation.enabled", false)) {
+            try {
+                BlockManagerCalls.reportCached(rdd);
+            } catch (LinkageError e) {
+                LOG.debug("If this executor is released, its loans will be computed again", e);
+            }
+        }
     }
 
     /** Returns the address for other tasks. */
