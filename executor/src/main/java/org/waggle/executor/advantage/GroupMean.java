@@ -1,6 +1,5 @@
 package org.waggle.executor.advantage;
 
-import java.util.Arrays;
 import org.waggle.common.data.Default;
 import org.waggle.common.data.Doc;
 import org.waggle.common.data.Moments;
@@ -66,16 +65,13 @@ public record GroupMean(
     @Override
     public double[] advantages(double[] rewards) {
         Moments moments = Moments.of(rewards);
-        double divisor = divisor(moments);
-        return Arrays.stream(rewards)
-                .map(reward -> (reward - moments.mean()) / divisor)
-                .toArray();
+        return new Standardized(moments.mean(), divisor(moments)).advantages(rewards);
     }
 
     private double divisor(Moments moments) {
         return switch (divideByStd) {
             case NONE -> 1;
-            case SAMPLE, BATCH -> Math.sqrt(moments.squares() / Math.max(1, moments.count() - 1)) + epsilon;
+            case SAMPLE, BATCH -> moments.sampleDeviation() + epsilon;
             case POPULATION -> moments.deviation() + epsilon;
         };
     }

@@ -137,8 +137,7 @@ public record NormalizeThenSum(
             Moments known = Moments.of(DoubleStream.of(values)
                     .filter(value -> !Double.isNaN(value))
                     .toArray());
-            return new Standardized(
-                    known.mean(), Math.sqrt(known.squares() / Math.max(1, known.count() - 1)) + epsilon);
+            return new Standardized(known.mean(), known.sampleDeviation() + epsilon);
         }
     }
 }

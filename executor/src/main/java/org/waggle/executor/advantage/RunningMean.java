@@ -1,9 +1,7 @@
 package org.waggle.executor.advantage;
 
 import java.util.List;
-import java.util.Map;
 import java.util.SortedMap;
-import java.util.TreeMap;
 import org.waggle.common.data.Doc;
 import org.waggle.common.data.GroupSummary;
 import org.waggle.common.data.Moments;
@@ -19,17 +17,9 @@ import org.waggle.common.spi.StepContext;
  */
 @Doc("Normalizes rewards by their running mean and standard deviation over the phase.")
 public record RunningMean() implements SequenceAdvantage {
-    private static final String COUNT = "count";
-    private static final String MEAN = "mean";
-    private static final String SQUARES = "squares";
-
     /** Returns the reward moments of the phase so far, including this batch. */
     private static Moments seen(List<GroupSummary> batch, StepContext context) {
-        SortedMap<String, Double> before = context.state();
-        return new Moments(
-                        before.getOrDefault(COUNT, 0.0),
-                        before.getOrDefault(MEAN, 0.0),
-                        before.getOrDefault(SQUARES, 0.0))
+        return Moments.ofNumbers(name -> context.state().getOrDefault(name, 0.0))
                 .and(Moments.ofRewards(batch));
     }
 
@@ -41,8 +31,7 @@ public record RunningMean() implements SequenceAdvantage {
 
     @Override
     public SortedMap<String, Double> stateAfter(List<GroupSummary> batch, StepContext context) {
-        Moments rewards = seen(batch, context);
-        return new TreeMap<>(Map.of(COUNT, rewards.count(), MEAN, rewards.mean(), SQUARES, rewards.squares()));
+        return seen(batch, context).numbers();
     }
 
     /** Returns the raw rewards, because there are no statistics until the estimator is fitted to a batch. */

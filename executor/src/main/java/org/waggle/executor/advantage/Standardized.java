@@ -7,6 +7,11 @@ import org.waggle.common.spi.SequenceAdvantage;
 record Standardized(double mean, double divisor) implements SequenceAdvantage {
     @Override
     public double[] advantages(double[] rewards) {
-        return Arrays.stream(rewards).map(reward -> (reward - mean) / divisor).toArray();
+        return Arrays.stream(rewards).map(this::advantage).toArray();
+    }
+
+    private double advantage(double reward) {
+        // The difference of two finite numbers can overflow, but that of their halves cannot.
+        return Double.isInfinite(reward - mean) ? (reward / 2 - mean / 2) / (divisor / 2) : (reward - mean) / divisor;
     }
 }

@@ -11,6 +11,7 @@ import java.util.regex.Pattern;
 import java.util.stream.DoubleStream;
 import org.waggle.common.data.GroupSummary;
 import org.waggle.common.data.LoggedMetrics;
+import org.waggle.common.data.Moments;
 import org.waggle.common.data.SampleSummary;
 import org.waggle.common.data.Split;
 import org.waggle.common.data.StopReason;
@@ -215,7 +216,6 @@ public final class StepMetrics {
     }
 
     private static double deviation(double[] values) {
-        double mean = mean(DoubleStream.of(values));
-        return Math.sqrt(mean(DoubleStream.of(values).map(value -> (value - mean) * (value - mean))));
+        return Moments.of(values).deviation();
     }
 }

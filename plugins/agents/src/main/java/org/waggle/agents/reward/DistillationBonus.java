@@ -59,7 +59,18 @@ public record DistillationBonus(
      *
      * @param bonuses moments of the discounted sums of unnormalized bonuses, over all visits so far
      */
-    record State(byte[] target, byte[] predictor, Moments bonuses) {}
+    record State(byte[] target, byte[] predictor, Sums bonuses) {}
+
+    /** The stored form of {@link Moments}. */
+    record Sums(double count, double mean, double squares) {
+        Moments moments() {
+            return new Moments(count, mean, squares);
+        }
+
+        double deviation() {
+            return moments().deviation();
+        }
+    }
 
     public DistillationBonus {
         Check.that(sigma >= 0 && Double.isFinite(sigma), "sigma", sigma, "must be finite and >= 0");
@@ -131,9 +142,11 @@ public record DistillationBonus(
         for (int update = 0; update < updates; update++) {
             predictor.update(loss, learningRate);
         }
-        Moments returns =
-                episodes.stream().map(episode -> returns(episode, bonuses)).reduce(before.bonuses(), Moments::and);
-        return Bytes.of(new State(before.target(), predictor.bytes(), returns));
+        Moments returns = episodes.stream()
+                .map(episode -> returns(episode, bonuses))
+                .reduce(before.bonuses().moments(), Moments::and);
+        return Bytes.of(new State(
+                before.target(), predictor.bytes(), new Sums(returns.count(), returns.mean(), returns.squares())));
     }
 
     private Moments returns(String[] episode, Map<String, Double> bonuses) {
@@ -148,7 +161,7 @@ public record DistillationBonus(
         return new State(
                 TextMlp.random(dimensions, seed.at("target")).bytes(),
                 TextMlp.random(dimensions, seed.at("predictor")).bytes(),
-                Moments.NONE);
+                new Sums(0, 0, 0));
     }
 
     /**

@@ -1,7 +1,6 @@
 package org.waggle.flow.method;
 
 import java.util.List;
-import java.util.Map;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.stream.IntStream;
@@ -28,10 +27,7 @@ final class PromptHistory {
         SortedMap<String, Double> state = context.state();
         pooled.replaceAll((problem, now) -> IntStream.rangeClosed(1, history)
                 .filter(age -> state.containsKey(age + COUNT + problem))
-                .mapToObj(age -> new Moments(
-                        state.getOrDefault(age + COUNT + problem, 0.0),
-                        state.getOrDefault(age + "/mean/" + problem, 0.0),
-                        state.getOrDefault(age + "/squares/" + problem, 0.0)))
+                .mapToObj(age -> Moments.ofNumbers(name -> state.getOrDefault(age + "/" + name + "/" + problem, 0.0)))
                 .reduce(now, Moments::and));
         return pooled;
     }
@@ -48,13 +44,8 @@ final class PromptHistory {
         });
         if (history > 0) {
             current(batch)
-                    .forEach((problem, moments) -> state.putAll(Map.of(
-                            1 + COUNT + problem,
-                            moments.count(),
-                            "1/mean/" + problem,
-                            moments.mean(),
-                            "1/squares/" + problem,
-                            moments.squares())));
+                    .forEach((problem, moments) -> moments.numbers()
+                            .forEach((name, number) -> state.put("1/" + name + "/" + problem, number)));
         }
         return state;
     }
