@@ -20,7 +20,7 @@ FIELDS = (
 )
 
 MAX_UPDATES = "phases[0].max-updates"
-_KEEP_ALL = 2**31 - 1
+_KEEP_ALL = _MOST_UPDATES = 2**31 - 1
 
 
 def translate(plan: Plan) -> None:
@@ -43,6 +43,9 @@ def _length(plan: Plan) -> None:
     steps, passes = -1, 0.0
     if not isinstance(args.max_steps, numbers.Real) or args.max_steps == 0:
         plan.refuse("max_steps", "must be positive, or -1 to train for num_train_epochs")
+    elif float(args.max_steps) > _MOST_UPDATES:
+        # No run gets that far, so this means "until a callback stops it".
+        steps = _MOST_UPDATES // updates
     elif _is_amount(args.max_steps):
         steps = math.ceil(float(args.max_steps) / updates)
         if args.max_steps % 1:

@@ -218,12 +218,12 @@ public record Recipe(
     public List<Recipe> parts(IntPredicate isSaved) {
         List<Recipe> parts = new ArrayList<>();
         int from = 0;
-        int step = 0;
+        long step = 0;
         for (int to = 1; to <= phases.size(); to++) {
             step += phases.get(to - 1).steps();
             if (to == phases.size()
                     || !phases.get(to).model().equals(phases.get(from).model())
-                    || (phases.get(to).judgesItself(this) && isSaved.test(step))) {
+                    || (phases.get(to).judgesItself(this) && isSaved.test(limitedSteps(step)))) {
                 parts.add(withPhases(name, phases.subList(from, to)));
                 from = to;
             }
@@ -349,7 +349,15 @@ public record Recipe(
 
     /** Number of steps of all phases together; requires {@link #hasAllSteps}. */
     public int totalSteps() {
-        return phases.stream().mapToInt(PhaseRecipe::steps).sum();
+        return limitedSteps(phases.stream().mapToLong(PhaseRecipe::steps).sum());
+    }
+
+    /**
+     * Limits a number of steps to the largest step number. No run gets that far, so a greater length can only mean
+     * "until it stops early".
+     */
+    public static int limitedSteps(long steps) {
+        return (int) Math.min(steps, Integer.MAX_VALUE);
     }
 
     /**

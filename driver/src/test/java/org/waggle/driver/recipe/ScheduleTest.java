@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import java.util.List;
 import java.util.Map;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.waggle.common.recipe.Recipe;
@@ -48,5 +49,20 @@ class ScheduleTest {
 
         assertThat(steps.stream().filter(Step::isEvaluated).map(Step::number).toList())
                 .hasToString(evaluated);
+    }
+
+    @Test
+    void phasesOfBillionsOfStepsAreNotListed() {
+        List<Step> steps = steps("{type: sft, batch-size: 4, steps: 2147483647}, {type: grpo, steps: 2147483647}", 11);
+
+        assertThat(steps.size()).isEqualTo(Integer.MAX_VALUE);
+        Step last = steps.get(Integer.MAX_VALUE - 1);
+        assertThat(last.isLastOfPhase()).isTrue();
+        assertThat(last.firstProblem()).isEqualTo(4L * (Integer.MAX_VALUE - 1));
+    }
+
+    @Test
+    void passesBeyondTheLargestStepEndThere() {
+        assertThat(steps("{type: sft, batch-size: 4, passes: 1e18}", 11).size()).isEqualTo(Integer.MAX_VALUE);
     }
 }

@@ -14,6 +14,7 @@ import org.waggle.common.recipe.yaml.YamlNode;
 /** Converts the values of {@link Setting}s from TRL's terms to the recipe's. */
 final class SettingValues {
     private static final Map<Setting, UnaryOperator<YamlNode>> CONVERSIONS = Map.ofEntries(
+            Map.entry(Setting.STEPS, SettingValues::steps),
             Map.entry(Setting.LORA, SettingValues::adapter),
             Map.entry(Setting.TUNE, SettingValues::tuning),
             Map.entry(Setting.FROZEN, SettingValues::names),
@@ -125,5 +126,13 @@ final class SettingValues {
 
     static YamlNode word(String text, YamlNode near) {
         return new YamlNode.Scalar(text, false, near.place());
+    }
+
+    /** Scripts write a huge number, such as {@code sys.maxsize}, to train until early stopping. */
+    private static YamlNode steps(YamlNode value) {
+        boolean isHuge = value instanceof YamlNode.Scalar scalar
+                && scalar.text().matches("[1-9]\\d*(\\.\\d+)?([eE]\\+?\\d+)?")
+                && Double.parseDouble(scalar.text()) > Integer.MAX_VALUE;
+        return isHuge ? word(String.valueOf(Integer.MAX_VALUE), value) : value;
     }
 }

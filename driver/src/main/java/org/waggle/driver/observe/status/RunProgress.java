@@ -9,6 +9,7 @@ import java.util.stream.Stream;
 import org.apache.hadoop.fs.Path;
 import org.jspecify.annotations.Nullable;
 import org.waggle.common.checkpoint.RunFolder;
+import org.waggle.common.recipe.Recipe;
 import org.waggle.common.recipe.yaml.RecipeKeys;
 import org.waggle.common.storage.GrowingFile;
 import org.waggle.common.storage.Storage;
@@ -87,8 +88,9 @@ public record RunProgress(
     /** A phase whose length is given in epochs has no number here. */
     private static int steps(Map<String, String> keys) {
         List<String> lengths = values(keys, STEPS).toList();
-        return lengths.stream().allMatch(length -> length.matches("[1-9]\\d{0,8}"))
-                ? lengths.stream().mapToInt(Integer::parseInt).sum()
+        return lengths.stream().allMatch(length -> length.matches("[1-9]\\d{0,9}"))
+                ? Recipe.limitedSteps(
+                        lengths.stream().mapToLong(Long::parseLong).sum())
                 : 0;
     }
 

@@ -7,11 +7,10 @@ import java.util.ArrayList;
 import java.util.Deque;
 import java.util.List;
 import java.util.Queue;
-import java.util.Set;
 import java.util.SortedMap;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.atomic.AtomicBoolean;
-import java.util.stream.Collectors;
+import java.util.function.IntPredicate;
 import org.apache.hadoop.fs.Path;
 import org.apache.hadoop.util.ShutdownHookManager;
 import org.waggle.common.checkpoint.RunFolder;
@@ -59,7 +58,7 @@ public final class Trackers {
     private final List<TrackerQueue> queues;
     private final AtomicBoolean isEnded = new AtomicBoolean();
     private final Runnable hook = this::endNow;
-    private Set<Integer> sampled = Set.of();
+    private IntPredicate sampled = number -> false;
     private long modelBytes;
 
     /** Starts the recipe's trackers for the run in a folder. */
@@ -99,10 +98,7 @@ public final class Trackers {
      * @param lines the metrics up to that step, resent because a tracker may have missed some
      */
     public void begin(Schedule schedule, int finished, List<MetricsLine> lines) {
-        sampled = schedule.after(0).stream()
-                .filter(Trackers::isSampled)
-                .map(Step::number)
-                .collect(Collectors.toSet());
+        sampled = number -> number <= schedule.size() && isSampled(schedule.at(number));
         if (queues.isEmpty()) {
             return;
         }
@@ -126,7 +122,7 @@ public final class Trackers {
     /** Queues a step's metrics and, for some steps, a few completions. */
     private void show(TrackedStep step) {
         add(new TrackerEvent.Metrics(step));
-        if (sampled.contains(step.number())) {
+        if (sampled.test(step.number())) {
             add(new TrackerEvent.Samples(step.number()));
         }
     }

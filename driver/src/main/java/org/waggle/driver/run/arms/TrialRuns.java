@@ -126,7 +126,7 @@ final class TrialRuns {
         CheckpointStore store = new CheckpointStore(storage, folder.checkpoints());
         Lengths lengths = Lengths.of(store);
         List<PhaseRecipe> phases = lengths.resolve(recipe).phases();
-        int before = phases.stream().limit(tuned).mapToInt(PhaseRecipe::steps).sum();
+        long before = phases.stream().limit(tuned).mapToLong(PhaseRecipe::steps).sum();
         return lengths.stopped().containsKey(pause.phase())
                 || (store.latest().isPresent()
                         && TrainingRun.ended(store) >= before + pause.lastStep(phases.get(tuned)));

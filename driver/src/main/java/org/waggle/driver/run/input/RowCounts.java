@@ -31,8 +31,8 @@ import org.waggle.executor.task.RowTask;
 /** Counts, before the first step, the usable rows of each phase whose schedule depends on passes over its data. */
 public final class RowCounts {
     /**
-     * Maximum steps of a phase whose length is given in passes; a longer phase is rejected. One pass over a generated
-     * task can have billions of problems.
+     * Maximum steps of one pass, in a phase whose length is given in passes. A generated task can have billions of
+     * problems, and a pass over them is a mistake.
      */
     private static final long MAX_STEPS = 10_000_000;
 
@@ -135,7 +135,8 @@ public final class RowCounts {
                     "Cannot train phase %s: its %,d usable rows do not fill a batch of %,d (lower the batch size, or set last-batch: smaller)",
                     phase.name(), passes.rows(), passes.batchSize());
         }
-        if (phase.steps() == PhaseRecipe.BY_PASSES && lengths.steps(phase) > MAX_STEPS) {
+        if (phase.steps() == PhaseRecipe.BY_PASSES
+                && Math.min(passes.stepsPerPass(), lengths.steps(phase)) > MAX_STEPS) {
             throw uncountable(phase, "they would take %,d steps".formatted(lengths.steps(phase)));
         }
         return lengths;

@@ -56,7 +56,7 @@ public record RunPart(Recipe recipe, int from, int to, Map<String, String> folde
         int from = 0;
         for (Recipe own : recipe.parts(isSaved)) {
             String model = own.phases().get(0).model();
-            int to = from + own.totalSteps();
+            int to = Recipe.limitedSteps((long) from + own.totalSteps());
             String before = folders.get(
                     recipe.models().get(model) instanceof ModelRecipe.Copy copy && !model.equals(previous)
                             ? copy.model()

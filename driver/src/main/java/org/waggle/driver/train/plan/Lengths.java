@@ -104,6 +104,7 @@ public record Lengths(Map<String, Long> rows, Map<String, Long> stopped) {
     /** Returns the steps of a phase; {@link PhaseRecipe#BY_PASSES} if its rows are still to be counted. */
     public long steps(PhaseRecipe phase) {
         boolean isDerived = phase.steps() == PhaseRecipe.BY_PASSES && rows.containsKey(phase.name());
-        return stopped.getOrDefault(phase.name(), isDerived ? passes(phase).steps(phase.passes()) : phase.steps());
+        return stopped.getOrDefault(phase.name(), (long)
+                (isDerived ? Recipe.limitedSteps(passes(phase).steps(phase.passes())) : phase.steps()));
     }
 }

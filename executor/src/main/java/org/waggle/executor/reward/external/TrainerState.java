@@ -14,15 +14,16 @@ import org.waggle.common.spi.Task;
  * @param epoch passes over the training problems that the finished steps have made
  * @param numTrainEpochs passes of the whole phase, rounded up
  */
-public record TrainerState(int globalStep, int maxSteps, double epoch, int numTrainEpochs) implements Serializable {
+public record TrainerState(long globalStep, long maxSteps, double epoch, long numTrainEpochs) implements Serializable {
     /** The state outside a run. */
     public static final TrainerState NONE = new TrainerState(0, 1, 0, 1);
 
     /** Returns the state after a number of steps of a phase that trains on a task. */
     public static TrainerState after(int steps, PhaseRecipe phase, Task task) {
         Passes passes = Passes.of(phase, Math.max(1, task.size(Split.TRAIN)));
-        int updates = (int) phase.updates();
-        return new TrainerState(Math.min(steps * phase.updatesPerStep(), updates), updates, passes.after(steps), (int)
-                Math.ceil(passes.after(phase.steps())));
+        long updates = phase.updates();
+        return new TrainerState(
+                Math.min((long) steps * phase.updatesPerStep(), updates), updates, passes.after(steps), (long)
+                        Math.ceil(passes.after(phase.steps())));
     }
 }
