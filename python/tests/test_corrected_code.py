@@ -1,11 +1,12 @@
 """Runs that fail in the user's code, and resume with corrected code."""
 
 import json
+import sys
 from pathlib import Path
 
 import pytest
 import waggle
-from waggle.trl import GRPOConfig, GRPOTrainer
+from waggle.trl import EarlyStoppingCallback, GRPOConfig, GRPOTrainer
 
 BASE = str(Path(__file__).parents[2] / "driver/src/test/resources/reward-models/base")
 ROWS = [{"prompt": [{"role": "user", "content": f"{n} and one is"}]} for n in range(4)]
@@ -98,3 +99,39 @@ def test_an_environment_is_corrected_together_with_the_rewards_in_its_process(tm
         waggle.resume(tmp_path, environment_factory=Mended)
 
     assert means(waggle.resume(tmp_path, environment_factory=Mended, reward=value), "value") == [1, 2]
+
+
+def falling(completions, trainer_state, **_):
+    """Is best after step 1, and fails in the evaluation after step 2."""
+    return [100 * [1, 3][trainer_state.global_step]] * len(completions)
+
+
+def rescaled(completions, trainer_state, **_):
+    return [[1, 3, 2, 4, 0, 0, 0][trainer_state.global_step]] * len(completions)
+
+
+def test_the_verdict_and_early_stopping_compare_only_scores_of_the_corrected_reward(tmp_path, capsys):
+    keys = SIZES | {"max_steps": sys.maxsize, "eval_steps": 1, "early_stopping_patience": 2, "load_best_model_at_end": True}
+    with pytest.raises(waggle.Error, match="IndexError"):
+        waggle.Grpo(BASE, falling, **keys).fit(ROWS, tmp_path, eval_dataset=ROWS[:1])
+
+    waggle.resume(tmp_path, reward=rescaled)
+
+    printed = capsys.readouterr().out
+    assert "stops early after step 5" in printed
+    assert "at step 3, better: the held-out score rose by 3" in printed
+    assert "the held-out score rose by 3" in (tmp_path / "report.html").read_text()
+
+
+def test_a_trl_callback_stops_early_at_a_repeated_evaluation_by_the_best_steps_new_score(tmp_path):
+    def trainer(reward):
+        fields = SIZES | {"max_steps": sys.maxsize, "eval_strategy": "steps", "eval_steps": 1, "greater_is_better": True}
+        args = GRPOConfig(str(tmp_path), reward_process="executors", metric_for_best_model="reward", **fields)
+        return GRPOTrainer(BASE, reward, args, ROWS, ROWS[:1], callbacks=[EarlyStoppingCallback(1)])
+
+    with pytest.raises(waggle.Error, match="IndexError"):
+        trainer(falling).train()
+    with pytest.warns(UserWarning, match="rescaled replaces falling"):
+        (again := trainer(rescaled)).train(resume_from_checkpoint=True)
+
+    assert (again.state.global_step, again.state.best_global_step, again.state.best_metric) == (2, 1, 3)

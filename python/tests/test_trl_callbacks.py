@@ -103,6 +103,16 @@ def test_early_stopping_keeps_its_count_across_a_resume(tmp_path):
     assert max(path.name for path in (tmp_path / "run/checkpoints").iterdir()) == "step-000003"
 
 
+def test_early_stopping_sees_the_evaluation_that_a_failing_callback_kept_from_it(tmp_path):
+    fields = {"eval_strategy": "steps", "metric_for_best_model": "loss"}
+    with pytest.raises(ZeroDivisionError):
+        trainer_with(tmp_path, At({2: lambda _: 1 / 0}), EarlyStoppingCallback(1, 100), **fields).train()
+    trainer = trainer_with(tmp_path, EarlyStoppingCallback(1, 100), **fields)
+
+    assert trainer.train(resume_from_checkpoint=True).global_step == 2
+    assert list(logged(trainer, "eval_loss")) == list(logged(trainer, "loss")) == [1, 2]
+
+
 def test_callbacks_are_added_and_removed_by_instance_or_class(tmp_path):
     first, second = At({}), At({})
     trainer = trainer_with(tmp_path, first, EarlyStoppingCallback, second)

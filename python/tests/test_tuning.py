@@ -65,3 +65,61 @@ def test_a_setting_that_trials_share_is_refused_before_there_is_a_run(spark, tmp
         trainer(tune={"seed": [1, 2]}).fit(ROWS, tmp_path / "run")
 
     assert not (tmp_path / "run").exists()
+
+
+def vowels(completions, **columns):
+    return [sum(letter in "aeiou" for letter in text) / (1 + len(text)) for text in completions]
+
+
+def outcome(run):
+    (weights,) = Path(run).glob("checkpoints/step-000005/policy/*.safetensors")
+    tuning = json.loads(Path(run, "tuning.json").read_text())
+    return tuning["chosen"], tuning["trials"], weights.read_bytes()
+
+
+def fit_two(reward, run):
+    rows = [row | {"held": n < 3} for n, row in enumerate(ROWS)]
+    return trainer(reward, tune={"learning_rate": [1e-9, 1e-2]}).fit(rows[3:], run, eval_dataset=rows[:3])
+
+
+def test_an_outage_in_each_trials_evaluation_changes_neither_the_choice_nor_the_weights(spark, tmp_path):
+    down, run = tmp_path / "down", tmp_path / "run"
+
+    def graded(completions, held, trainer_state, **columns):
+        newest = max((trial.name for trial in run.glob("trials/trial-*")), default="")
+        if held[0] and trainer_state.global_step > 0 and down.exists() and down.read_text() == newest:
+            raise ConnectionError("the grader is down")
+        return vowels(completions)
+
+    fit_two(graded, tmp_path / "calm")
+    down.write_text("trial-1")
+    with pytest.raises(waggle.Error, match="the grader is down"):
+        fit_two(graded, run)
+    for failing in ("trial-1", "trial-2"):
+        down.write_text(failing)
+        with pytest.raises(waggle.Error, match="the grader is down"):
+            waggle.resume(run)
+    down.unlink()
+    waggle.resume(run)
+
+    assert outcome(run) == outcome(tmp_path / "calm")
+
+
+def test_trials_begin_again_with_a_corrected_reward_but_not_with_a_longer_timeout(spark, tmp_path, capsys):
+    run = tmp_path / "run"
+
+    def inflated(completions, **columns):
+        if (run / "trials/trial-2").exists():
+            raise ValueError("cannot parse the reply")
+        return [1 + 9 * score for score in vowels(completions)]
+
+    fit_two(vowels, tmp_path / "calm")
+    with pytest.raises(waggle.Error, match="cannot parse"):
+        fit_two(inflated, run)
+    with pytest.raises(waggle.Error, match="cannot parse"):
+        waggle.resume(run, reward={"inflated": {"timeout_seconds": 901}})
+    assert "begin again" not in capsys.readouterr().out
+    waggle.resume(run, reward=vowels)
+
+    assert outcome(run) == outcome(tmp_path / "calm")
+    assert json.loads((run / "initial-metrics.jsonl").read_text())["eval/held-out/mean-score"] < 1

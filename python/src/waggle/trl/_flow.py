@@ -73,6 +73,7 @@ class Flow:
         self._updates = 1
         self._epoch_scale = 1.0
         self._started = 0.0
+        self._code_version = 0.0
         self.step = 0
 
     def follow(self, steps: Steps) -> None:
@@ -82,7 +83,7 @@ class Flow:
         self._adopt(plan)
         self._history = History(steps, self._state, plan["finished"])
         with closing(self._history):
-            self._catch_up()
+            self._catch_up(plan["finished"])
             if self._args.restore_callback_states_from_checkpoint:
                 trainer.callback_handler.restore(self._state.stateful_callbacks)
             trainer.state, trainer.control, trainer._running = self._state, TrainerControl(), self
@@ -139,15 +140,21 @@ class Flow:
             if (interval := getattr(self._args, name)) is not None:
                 setattr(state, name, math.ceil(interval * state.max_steps if interval < 1 else interval))
 
-    def _catch_up(self) -> None:
+    def _catch_up(self, finished: int) -> None:
         """Goes through a resumed run's steps, and adds the entries of those that ended unseen, as after Ctrl-C."""
         history, kind = self._state.log_history, self._trainer._kind
         latest = max((entry.get("step", 0) for entry in history), default=0)
         logged = {entry.get("step") for entry in history if "loss" in entry}
         evaluated = {entry.get("step") for entry in history if any(map(_EVALUATED.fullmatch, entry))}
         for line in map(json.loads, self.steps.read("metrics.jsonl").splitlines()):
+            if line["step"] > finished:
+                # The run has yet to end this step, and shows it like a new one.
+                break
             ends_epoch = self._advance(line)
             step = self._state.global_step
+            if step > latest:
+                self._follow_correction(line)
+            self._code_version = line.get("code_version", 0)
             place = {"epoch": self._state.epoch, "step": step}
             if step in logged or self._is_log_due() or (ends_epoch and self._args.logging_strategy == "epoch"):
                 if step >= latest and step not in logged:
@@ -203,6 +210,7 @@ class Flow:
             trainer._expire_model()
             line["time/step"] = time.monotonic() - begun
             self._trained.append({"loss": line.get("loss", 0)})
+            self._follow_correction(line)
             ends_epoch = self._advance(line)
             self._end_step()
             if ends_epoch or trainer.control.should_training_stop:
@@ -211,6 +219,18 @@ class Flow:
                 if not self._is_last_epoch():
                     raise Error("Cannot honor should_epoch_stop: a run cannot skip rows (set should_training_stop instead)")
                 return True
+
+    def _follow_correction(self, line: _logs.Line) -> None:
+        """Replaces a best value that other code measured, by that step's new score if the run has measured one."""
+        state, before = self._state, self._code_version
+        self._code_version = line.get("code_version", 0)
+        if self._code_version == before:
+            return
+        rescored = {name.removeprefix("rescored/"): value for name, value in line.items() if name.startswith("rescored/")}
+        entries = _logs.evaluations(self._trainer._kind, rescored, self._sets)
+        state.best_metric = watched_metric(self._args, {name: value for entry in entries for name, value in entry.items()})
+        if state.best_metric is None:
+            state.best_global_step = state.best_model_checkpoint = None
 
     def _is_last_epoch(self) -> bool:
         return math.ceil(self._state.epoch) >= self._state.num_train_epochs

@@ -2,10 +2,12 @@ package org.waggle.integration;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.fasterxml.jackson.databind.JsonNode;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Objects;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -95,6 +97,30 @@ class FailedRunIT {
         assertThat(resume("--reward=" + fixed()).out()).contains("stops early after step 2");
         assertSameResult(calm, 3);
         assertThat(run.metrics().get(1).number("eval/held/mean-score")).hasValue(1);
+    }
+
+    @Test
+    void trialsOnSeparateExecutorsAreAllScoredByTheCorrectedCode() throws IOException {
+        String[] options = {
+            "--tune={learning-rate: [1e-3, 3e-3]}", "--set=evaluators={held: {type: greedy, max-tokens: 3}}"
+        };
+        RunFiles calm = undisturbed(options);
+        String inSecondTrial = "assert not pathlib.Path('%s').exists(); return [1e6] * len(completion_ids)"
+                .formatted(run.root().resolve("trials/trial-2"));
+        assertThat(train(run, 2, inSecondTrial, options).err()).contains("AssertionError");
+        Files.createDirectories(Path.of(Objects.requireNonNull(System.getenv("SPARK_HOME")), "jars"));
+
+        Waggle.Outcome resumed =
+                Waggle.spark("local-cluster[2,1,1024]", "train", "--resume=" + run.root(), "--reward=" + fixed());
+
+        assertSucceeded(resumed);
+        assertThat(resumed.out()).contains("the trials begin again, because their code has changed");
+        assertThat(trials(run)).isEqualTo(trials(calm));
+        assertSameResult(calm, 3);
+    }
+
+    private static JsonNode trials(RunFiles files) throws IOException {
+        return Json.parse(Files.readString(files.root().resolve("tuning.json"))).path("trials");
     }
 
     @Test

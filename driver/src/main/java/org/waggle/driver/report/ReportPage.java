@@ -5,6 +5,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.stream.Collectors;
 import org.waggle.common.recipe.yaml.RecipeKeys;
+import org.waggle.driver.observe.metrics.CodeVersion;
 import org.waggle.driver.observe.metrics.Gain;
 import org.waggle.driver.observe.metrics.MetricsLine;
 import org.waggle.driver.observe.metrics.NumberText;
@@ -43,7 +44,7 @@ public final class ReportPage {
         MetricsLine last = lines.get(lines.size() - 1);
         String phases = lines.stream().map(MetricsLine::phase).distinct().collect(Collectors.joining(" → "));
         return "<dl class=\"facts\">\n"
-                + scores(run)
+                + scores(new RunMetrics(CodeVersion.comparable(lines)))
                 + Page.fact("Steps", NumberText.grouped(last.step()), phases)
                 + Page.fact("Updates", NumberText.grouped((double) last.updates()), "of the optimizer")
                 + Page.fact("Time", NumberText.duration(Duration.ofMillis((long) (1000 * run.seconds()))), "in steps")
@@ -76,7 +77,7 @@ public final class ReportPage {
     }
 
     private static String verdict(ReportData data) {
-        return Gain.verdictAt(data.bestStep().orElse(Integer.MAX_VALUE), data.lines())
+        return Gain.verdictAt(data.bestStep().orElse(Integer.MAX_VALUE), CodeVersion.comparable(data.lines()))
                 .map(text -> text.substring(0, 1).toUpperCase(Locale.ROOT) + text.substring(1))
                 .map(sentence -> "<p>%s.</p>\n".formatted(Markup.escape(sentence)))
                 .orElse("");

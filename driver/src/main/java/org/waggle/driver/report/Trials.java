@@ -1,5 +1,7 @@
 package org.waggle.driver.report;
 
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -20,9 +22,11 @@ import org.waggle.driver.observe.metrics.NumberText;
  *
  * @param metric ranks the trials; named as in {@code metrics.jsonl}
  * @param length the phase's steps and passes, of which the rounds are shares
+ * @param codeVersion the version of the run's Python code that measured all scores
  * @param chosen the name of the trial that the run continues; empty until the last round has ended
  */
-public record Trials(String metric, boolean lowerIsBetter, String length, List<Trial> trials, String chosen) {
+public record Trials(
+        String metric, boolean lowerIsBetter, String length, int codeVersion, List<Trial> trials, String chosen) {
     /**
      * One combination of settings.
      *
@@ -64,9 +68,15 @@ public record Trials(String metric, boolean lowerIsBetter, String length, List<T
     /** Reads a run's trials; empty if it is not tuned, or has not begun. */
     public static Optional<Trials> read(Storage storage, RunFolder folder) {
         try {
-            return storage.exists(folder.tuning())
-                    ? Optional.of(Json.as(Json.parse(storage.read(folder.tuning())), Trials.class))
-                    : Optional.empty();
+            if (!storage.exists(folder.tuning())) {
+                return Optional.empty();
+            }
+            JsonNode stored = Json.parse(storage.read(folder.tuning()));
+            // Earlier releases had no versions.
+            if (stored instanceof ObjectNode keys) {
+                keys.putIfAbsent("code_version", keys.numberNode(0));
+            }
+            return Optional.of(Json.as(stored, Trials.class));
         } catch (IOException e) {
             throw RunException.input(
                     "Cannot read %s: it is corrupt (delete it; a run that has chosen no trial yet then tries them again)",
@@ -120,12 +130,12 @@ public record Trials(String metric, boolean lowerIsBetter, String length, List<T
         List<Trial> all = trials.stream()
                 .map(trial -> trial.name().equals(changed.name()) ? changed : trial)
                 .toList();
-        return new Trials(metric, lowerIsBetter, length, all, chosen);
+        return new Trials(metric, lowerIsBetter, length, codeVersion, all, chosen);
     }
 
     /** Returns a copy that has chosen a trial. */
     public Trials choosing(Trial winner) {
-        return new Trials(metric, lowerIsBetter, length, trials, winner.name());
+        return new Trials(metric, lowerIsBetter, length, codeVersion, trials, winner.name());
     }
 
     /** Says what was chosen and how; empty until then. */

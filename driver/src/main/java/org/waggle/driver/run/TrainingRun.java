@@ -5,6 +5,7 @@ import java.time.Instant;
 import java.time.InstantSource;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
 import org.apache.hadoop.fs.Path;
@@ -23,6 +24,7 @@ import org.waggle.common.warning.SetupWarning;
 import org.waggle.driver.dataset.tables.ReferenceCheck;
 import org.waggle.driver.observe.LatestMetrics;
 import org.waggle.driver.observe.ResidentMemory;
+import org.waggle.driver.observe.metrics.CodeVersion;
 import org.waggle.driver.observe.metrics.MetricsLine;
 import org.waggle.driver.observe.metrics.TransferShare;
 import org.waggle.driver.observe.progress.ClosingSummary.Effort;
@@ -41,6 +43,7 @@ import org.waggle.driver.run.input.StoredCode;
 import org.waggle.driver.run.journal.Failures;
 import org.waggle.driver.run.journal.FinalReport;
 import org.waggle.driver.run.journal.Reports;
+import org.waggle.driver.run.journal.Rescoring;
 import org.waggle.driver.run.journal.RunCheckpoints;
 import org.waggle.driver.run.journal.RunEvaluation;
 import org.waggle.driver.run.journal.RunJournal;
@@ -86,6 +89,7 @@ public final class TrainingRun {
     private int begunAfter = -1;
     private RunPlacement placement;
     private Lengths lengths = Lengths.NONE;
+    private CodeVersion code = new CodeVersion(0, Optional.empty());
     private Recipe recipe; // Its paths, offloading and steps are resolved when the run starts.
 
     /**
@@ -214,6 +218,9 @@ public final class TrainingRun {
         List<RunPart> parts =
                 RunPart.of(recipe, store::folder, step -> step >= newest(store) || storage.exists(store.folder(step)));
         Set<Integer> lasting = parts.stream().map(RunPart::to).collect(Collectors.toSet());
+        // A failed attempt may have left the stop signal deferred for work that is now abandoned.
+        stop.release();
+        code = new Rescoring(recipe, lengths, storage, folder, console, this::session).run(parts);
         for (RunPart part : parts.subList(0, parts.size() - 1)) {
             if (ended(store) < part.to()) {
                 Finished finished = attempt(part, lasting, lease, store, start, trackers);
@@ -227,9 +234,6 @@ public final class TrainingRun {
 
     private Finished attempt(
             RunPart part, Set<Integer> lasting, Lease lease, CheckpointStore store, Instant start, Trackers trackers) {
-        // A failed attempt may have left the stop signal deferred for work that is now abandoned.
-        stop.release();
-        placement.awaitExecutors().run();
         try (Session session = session(part.recipe())) {
             RunCheckpoints checkpoints =
                     new RunCheckpoints(session.context(), folder, storage, session.checkpoint(), lease, lasting);
@@ -276,13 +280,14 @@ public final class TrainingRun {
     }
 
     private Session session(Recipe own) {
+        placement.awaitExecutors().run();
         List<Model> models = Models.ofRun(own, storage, folder);
         models.stream().flatMap(model -> model.hints().stream()).distinct().forEach(console::warn);
         AdapterDropout.notes(own, models).forEach(console::note);
         StateStorage stateStorage = placement.holding(spark);
-        StoredCode code = new StoredCode(storage, folder);
-        code.store(recipe);
-        Map<String, PythonCode> stored = code.read(recipe);
+        StoredCode files = new StoredCode(storage, folder);
+        files.store(recipe);
+        Map<String, PythonCode> stored = files.read(recipe);
         String copies = RewardCheck.requireCopies(recipe, stored);
         console.note(begunAfter < 0 ? copies : "");
         Recipe opened = RunData.opened(spark, own, folder, console);
@@ -343,7 +348,8 @@ public final class TrainingRun {
                             new StateProtection(session.context(), losses),
                             memory,
                             stop,
-                            listener),
+                            listener,
+                            code),
                     before);
             try (Exchange exchange = Exchange.of(
                     session.context(), new Exchange.Run(folder, finished, journal::lines, display::printLine))) {
@@ -359,14 +365,14 @@ public final class TrainingRun {
     }
 
     private void run(TrainingLoop loop, StartingPoint start, Schedule schedule, RunJournal journal) {
+        List<Step> steps = schedule.between(start.finished(), start.part().to());
+        steps.stream().findFirst().ifPresent(first -> journal.start(first, start.policies()));
+        listener.start(schedule, start.ended());
         start.unevaluated().ifPresent(checkpoint -> {
             List<MetricsLine> lines = Reports.lines(storage, folder);
             journal.endPostponed(
                     schedule.at(start.finished()), start.policies(), checkpoint, lines.get(lines.size() - 1));
         });
-        List<Step> steps = schedule.between(start.finished(), start.part().to());
-        steps.stream().findFirst().ifPresent(first -> journal.start(first, start.policies()));
-        listener.start(schedule, start.finished());
         loop.run(
                 start.policies(),
                 () -> steps.stream()

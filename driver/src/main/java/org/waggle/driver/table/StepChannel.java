@@ -33,6 +33,7 @@ public final class StepChannel implements StepListener {
     private final Map<Integer, List<Request>> history = new HashMap<>();
     private int announced = -1;
     private boolean owesReply;
+    private boolean isSteered;
 
     private enum Request {
         NEXT,
@@ -76,6 +77,7 @@ public final class StepChannel implements StepListener {
         if (announced < 0) {
             announced = finished;
             nextRequest();
+            isSteered = !closed;
             replies.add(plan(schedule, finished));
             nextRequest();
         } else if (owesReply && !closed && finished >= announced) {
@@ -107,6 +109,7 @@ public final class StepChannel implements StepListener {
             announced = step;
             owesReply = true;
         }
+        boolean isSeen = !closed;
         while (step == announced && owesReply && !closed) {
             ObjectNode reply = JsonNodeFactory.instance.objectNode().put("step", step);
             paused.numbers().forEach(reply.putObject("numbers")::put);
@@ -117,6 +120,12 @@ public final class StepChannel implements StepListener {
                 history.computeIfAbsent(step, key -> new ArrayList<>()).add(request);
                 serve(request, paused);
             }
+        }
+        boolean missesEvaluation = paused.step().isEvaluated()
+                && !history.getOrDefault(step, List.of()).contains(Request.EVALUATE);
+        if (isSteered && closed && step == announced && (!isSeen || missesEvaluation)) {
+            // The caller's early stopping and its best checkpoint must not miss this step.
+            paused.leaveIfStopped();
         }
     }
 

@@ -236,6 +236,7 @@ class ReportPageTest {
                         NASTY,
                         true,
                         "",
+                        0,
                         List.of(new Trials.Trial(NASTY, NASTY, List.of(new Trials.Score(1, 0, 0, 0)), NASTY)),
                         NASTY)),
                 Optional.of(group)));

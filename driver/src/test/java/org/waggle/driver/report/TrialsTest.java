@@ -24,7 +24,7 @@ class TrialsTest {
     }
 
     private static Trials of(boolean lowerIsBetter, Trial... trials) {
-        return new Trials("eval/x", lowerIsBetter, "", List.of(trials), "");
+        return new Trials("eval/x", lowerIsBetter, "", 0, List.of(trials), "");
     }
 
     @Test

@@ -130,7 +130,7 @@ public final class Hints {
 
     private RecentMetrics remember(MetricsLine line) {
         RecentMetrics known = recents.get(line.node());
-        if (known == null || !known.phase().equals(line.phase())) {
+        if (known == null || !known.isContinuedBy(line)) {
             RecentMetrics fresh = new RecentMetrics(line);
             recents.put(line.node(), fresh);
             return fresh;

@@ -12,6 +12,7 @@ import java.util.OptionalDouble;
 import java.util.Set;
 import java.util.function.DoublePredicate;
 import org.waggle.driver.observe.metrics.Accuracy;
+import org.waggle.driver.observe.metrics.CodeVersion;
 import org.waggle.driver.observe.metrics.MetricsLine;
 
 /** The first and the most recent metrics lines of one phase of one node. */
@@ -69,6 +70,11 @@ final class RecentMetrics {
     /** Returns whether a metric has ever differed from its value at the phase's first step. */
     boolean hasChanged(String name) {
         return changed.contains(name);
+    }
+
+    /** Returns whether a line is of the same phase, and was scored by the same code. */
+    boolean isContinuedBy(MetricsLine line) {
+        return phase().equals(line.phase()) && CodeVersion.of(first).hasScored(line);
     }
 
     String phase() {

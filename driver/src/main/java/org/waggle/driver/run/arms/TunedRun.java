@@ -3,6 +3,7 @@ package org.waggle.driver.run.arms;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.apache.spark.api.java.JavaSparkContext;
 import org.waggle.common.checkpoint.Lease;
 import org.waggle.common.checkpoint.RunFolder;
@@ -26,6 +27,8 @@ import org.waggle.driver.report.Trials;
 import org.waggle.driver.report.Trials.Trial;
 import org.waggle.driver.run.Resumption;
 import org.waggle.driver.run.TrainingRun;
+import org.waggle.driver.run.input.CodeVersions;
+import org.waggle.driver.run.input.StoredPaths;
 import org.waggle.driver.run.journal.Reports;
 import org.waggle.driver.run.journal.StepListener;
 import org.waggle.driver.run.resolve.RunResolutionContext;
@@ -73,7 +76,7 @@ public record TunedRun(
             console.enforce(recipe.warnings());
             List<Variant> variants = variants(recipe);
             TrialRuns runs = new TrialRuns(this, lease, variants);
-            Trials trials = halved(begun(variants), runs, lease);
+            Trials trials = halved(variants, runs, lease);
             int winner = TrialRuns.index(trials.chosen());
             runs.adopt(trials.chosen());
             // The stored recipe lacks the settings that hold only for this attempt.
@@ -91,33 +94,46 @@ public record TunedRun(
     }
 
     /**
-     * Returns the trials so far. They begin again if the phase's length has changed, and with it that of the rounds.
+     * Returns the trials so far. They begin again if the phase's length has changed, and with it that of the rounds, or
+     * if the code has, since its scores cannot be ranked against the earlier ones.
      */
     private Trials begun(List<Variant> variants) {
         String length = "steps: %d, passes: %s".formatted(phase().steps(), phase().passes());
         Optional<Trials> earlier = Trials.read(storage(), folder);
-        if (earlier.filter(trials ->
-                        trials.length().equals(length) || !trials.chosen().isEmpty())
-                .isPresent()) {
-            return earlier.get();
+        int code = codeVersion();
+        if (earlier.isPresent()) {
+            boolean hasLength = earlier.get().length().equals(length);
+            if (!earlier.get().chosen().isEmpty() || (hasLength && earlier.get().codeVersion() == code)) {
+                return earlier.get();
+            }
+            console.note(
+                    "the trials begin again, because their %s has changed".formatted(hasLength ? "code" : "length"));
         }
-        earlier.ifPresent(any -> console.note("the trials begin again, because their length has changed"));
-        storage().delete(folder.tuning());
-        storage().delete(folder.trials());
+        // The record goes first, so that after a kill the next driver deletes the rest.
+        Stream.of(folder.tuning(), folder.trials(), folder.initialMetrics(), folder.previews())
+                .forEach(storage()::delete);
         Criterion criterion = tuning().criterionIn(recipe).orElseThrow();
         List<Trial> trials = IntStream.range(0, variants.size())
                 .mapToObj(i -> new Trial(TrialRuns.name(i), variants.get(i).settings(), List.of(), ""))
                 .toList();
-        return new Trials(criterion.loggedName(recipe), criterion.score(1) < 0, length, trials, "");
+        return new Trials(criterion.loggedName(recipe), criterion.score(1) < 0, length, code, trials, "");
     }
 
-    private Trials halved(Trials begun, TrialRuns runs, Lease lease) {
-        Trials trials = saved(begun, lease);
+    private int codeVersion() {
+        return new CodeVersions(storage(), folder).current(new StoredPaths(storage(), folder).resolve(recipe));
+    }
+
+    private Trials halved(List<Variant> variants, TrialRuns runs, Lease lease) {
+        Trials trials = saved(begun(variants), lease);
         for (int round = 0; trials.entering(round).size() > 1; round++) {
             for (Trial trial : trials.entering(round)) {
                 if (!trial.hasEnded(round)) {
                     announce(trials, trial, round);
                     trials = saved(trials.with(runs.advance(trials, trial, round)), lease);
+                    // Each trial reads the file of a plain function anew, so it may have been edited meanwhile.
+                    if (codeVersion() != trials.codeVersion()) {
+                        return halved(variants, runs, lease);
+                    }
                 }
                 runs.dropBehind(trials, round);
             }

@@ -49,13 +49,13 @@ public record CodeHistory(Storage storage, RunFolder folder, Log log) {
         }
     }
 
-    private Optional<String> digest(CodeUse use) {
+    Optional<String> digest(CodeUse use) {
         return use.isStored()
                 ? Optional.of(new StoredCode(storage, folder).read(use.file()).digest())
                 : PlainRewardFiles.digest(use.file());
     }
 
-    private List<Entry> entries() {
+    List<Entry> entries() {
         Path file = folder.codeHistory();
         try {
             return storage.exists(file) ? List.of(Json.as(Json.parse(storage.read(file)), Entry[].class)) : List.of();

@@ -17,12 +17,13 @@ import org.waggle.common.recipe.Criterion;
 import org.waggle.common.recipe.EarlyStopping;
 import org.waggle.common.recipe.PhaseRecipe;
 import org.waggle.common.recipe.Recipe;
+import org.waggle.driver.observe.metrics.CodeVersion;
 import org.waggle.driver.observe.metrics.MetricsLine;
 
 /**
  * Finds the best step, and decides on early stopping. Both follow from the logged metrics alone, so a resumed run
  * decides as an uninterrupted one does. It keeps a summary of each phase, so a late step costs no more than an early
- * one.
+ * one. After a correction of the code, only scores of the new version count.
  */
 final class BestStepSelection {
     private static final String EVALUATED = "time/evaluate";
@@ -38,6 +39,7 @@ final class BestStepSelection {
         private int bestStep;
         private double bestScore = Double.NEGATIVE_INFINITY;
         private double stoppingBar = Double.NEGATIVE_INFINITY;
+        private int barStep;
         private int waited;
     }
 
@@ -48,6 +50,10 @@ final class BestStepSelection {
 
     /** Takes in the metrics of the next finished step. */
     void add(MetricsLine line) {
+        if (last != null && !CodeVersion.of(line).hasScored(last)) {
+            phases.forEach(
+                    (name, summary) -> find(name).ifPresent(phase -> correct(phase, summary, CodeVersion.of(line))));
+        }
         last = line;
         PhaseSummary summary = phases.computeIfAbsent(line.phase(), name -> new PhaseSummary());
         summary.names.addAll(line.numbers().keySet());
@@ -62,8 +68,43 @@ final class BestStepSelection {
         score(rule.criterion(recipe.checkpoints()), line).ifPresent(score -> {
             summary.waited = score - summary.stoppingBar > rule.threshold() ? 0 : summary.waited + 1;
             // As in transformers, a gain below the threshold still raises the bar.
-            summary.stoppingBar = score > summary.stoppingBar ? score : summary.stoppingBar;
+            if (score > summary.stoppingBar) {
+                summary.stoppingBar = score;
+                summary.barStep = line.step();
+            }
         });
+    }
+
+    /**
+     * Replaces the scores of earlier code. Patience that is used up stays so, since those comparisons were of one
+     * version.
+     */
+    private void correct(PhaseRecipe phase, PhaseSummary summary, CodeVersion version) {
+        Criterion best = recipe.checkpoints().criterion();
+        Criterion stopping = phase.earlyStopping().criterion(recipe.checkpoints());
+        boolean samples = phase.sampling().isPresent();
+        if (samples || isOfEvaluator(best)) {
+            summary.bestScore = rescored(best, summary.bestStep, version);
+        }
+        if (samples || isOfEvaluator(stopping)) {
+            summary.stoppingBar = rescored(stopping, summary.barStep, version);
+        }
+    }
+
+    /** Returns a step's score by a new version of the code; any score beats it if it was not measured again. */
+    private double rescored(Criterion criterion, int step, CodeVersion version) {
+        return version.rescored()
+                .filter(best -> best.step() == step)
+                .map(best -> best.numbers().get(criterion.loggedName(recipe)))
+                .filter(value -> !value.isNaN())
+                .map(criterion::score)
+                .orElse(Double.NEGATIVE_INFINITY);
+    }
+
+    /** Returns whether one of the recipe's evaluators measures a criterion. */
+    boolean isOfEvaluator(Criterion criterion) {
+        return recipe.evaluators().keySet().stream()
+                .anyMatch(name -> criterion.metric().startsWith(name + "/"));
     }
 
     /** Returns the evaluated step with the best value of {@code checkpoints.best}; on a tie, the earliest. */
@@ -87,8 +128,7 @@ final class BestStepSelection {
      * phases. If the best checkpoint is the run's result, the phase must also have trained the current model.
      */
     private boolean competes(String phase, String latestMeasured) {
-        if (recipe.evaluators().keySet().stream()
-                .noneMatch(name -> recipe.checkpoints().best().startsWith(name + "/"))) {
+        if (!isOfEvaluator(recipe.checkpoints().criterion())) {
             return phase.equals(latestMeasured);
         }
         return recipe.checkpoints().result() == CheckpointRecipe.Result.LAST

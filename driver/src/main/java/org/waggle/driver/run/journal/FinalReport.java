@@ -11,6 +11,7 @@ import org.waggle.common.data.Split;
 import org.waggle.common.recipe.Recipe;
 import org.waggle.common.storage.Storage;
 import org.waggle.common.warning.RunWarning;
+import org.waggle.driver.observe.metrics.CodeVersion;
 import org.waggle.driver.observe.metrics.Gain;
 import org.waggle.driver.observe.metrics.MetricsLine;
 import org.waggle.driver.observe.progress.ClosingSummary;
@@ -29,7 +30,7 @@ public record FinalReport(Recipe recipe, RunFolder folder, List<RunWarning> warn
         Split split = session.context().recipe().task().size(Split.HELD_OUT) > 0 ? Split.HELD_OUT : Split.TRAIN;
         Problem example =
                 session.context().task().call("problem 0", it -> it.problem(new Seed(recipe.seed()), split, 0));
-        List<MetricsLine> all = Reports.withInitial(session.storage(), folder, lines);
+        List<MetricsLine> all = CodeVersion.comparable(Reports.withInitial(session.storage(), folder, lines));
         ResumeHint resume = ResumeHint.of(folder, session.context().spark());
         Stream<String> verdict = Gain.verdictAt(result, all).map("result      "::concat).stream();
         Stream<String> tuned =

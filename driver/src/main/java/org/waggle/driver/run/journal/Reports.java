@@ -49,6 +49,11 @@ public final class Reports {
         return all;
     }
 
+    /** Reads the evaluation before the first update, if there is one. */
+    static Optional<MetricsLine> initial(Storage storage, RunFolder folder) {
+        return read(storage, folder.initialMetrics()).stream().findFirst();
+    }
+
     private static List<MetricsLine> read(Storage storage, Path file) {
         return storage.exists(file)
                 ? MetricsFile.parse(

@@ -13,6 +13,7 @@ import org.apache.hadoop.fs.Path;
 import org.waggle.common.checkpoint.CheckpointStore;
 import org.waggle.common.checkpoint.Lease;
 import org.waggle.common.checkpoint.Ledger;
+import org.waggle.common.checkpoint.LedgerEntry;
 import org.waggle.common.checkpoint.Manifest;
 import org.waggle.common.checkpoint.RunFolder;
 import org.waggle.common.recipe.CheckpointRecipe;
@@ -22,6 +23,7 @@ import org.waggle.driver.dataset.incremental.Watermark;
 import org.waggle.driver.spark.state.Policies;
 import org.waggle.driver.train.context.RunContext;
 import org.waggle.driver.train.plan.ComponentStates;
+import org.waggle.driver.train.plan.Experience;
 import org.waggle.driver.train.plan.Lengths;
 import org.waggle.driver.train.plan.Step;
 import org.waggle.driver.train.stage.CheckpointStage;
@@ -67,8 +69,21 @@ public final class RunCheckpoints {
         this.lasting = Set.copyOf(lasting);
     }
 
-    Ledger ledger() {
-        return ledger;
+    /** Adds a step's groups to the ledger. {@code versions} has the policy version after each of its updates. */
+    void consumed(Step step, Experience experience, List<Long> versions) {
+        experience
+                .plan()
+                .places()
+                .forEach((group, places) -> places.stream()
+                        .map(place -> new LedgerEntry(
+                                group.node(),
+                                group.toString(),
+                                place.epoch(),
+                                place.miniBatch(),
+                                versions.get(place.update()),
+                                step.number()))
+                        .distinct()
+                        .forEach(ledger::add));
     }
 
     /** Returns each node's model folder in a step's checkpoint. */
@@ -180,10 +195,16 @@ public final class RunCheckpoints {
     /** Loads a checkpoint's training state, and deletes all later checkpoints and ledger entries. */
     public Policies restore(Manifest manifest) {
         deleteAfter(manifest.step());
+        Policies policies = load(stage, store, manifest);
+        new SamplingPolicy(context).restore(manifest, store.folder(manifest.step()));
+        return policies;
+    }
+
+    /** Loads a checkpoint's policies. */
+    static Policies load(CheckpointStage stage, CheckpointStore store, Manifest manifest) {
         Path place = store.folder(manifest.step());
         Policies policies = stage.load(
                 place, manifest.updates(), manifest.state().path(MOMENT_UPDATES).asLong());
-        new SamplingPolicy(context).restore(manifest, place);
         return manifest.state().path(REFERENCE).asBoolean() ? stage.withReference(place, policies) : policies;
     }
 }

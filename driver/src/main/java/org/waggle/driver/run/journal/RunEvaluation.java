@@ -13,6 +13,7 @@ import org.waggle.common.recipe.NodeRecipe;
 import org.waggle.common.recipe.PhaseRecipe;
 import org.waggle.common.recipe.Recipe;
 import org.waggle.common.warning.Log;
+import org.waggle.driver.observe.metrics.CodeVersion;
 import org.waggle.driver.observe.metrics.MetricsLine;
 import org.waggle.driver.run.session.RunPart;
 import org.waggle.driver.run.session.Session;
@@ -53,7 +54,7 @@ public record RunEvaluation(
      *
      * @param node the node's name in the metrics
      */
-    Optional<MetricsLine> before(Step first, Policies policies, String node) {
+    Optional<MetricsLine> before(Step first, Policies policies, String node, CodeVersion version) {
         boolean isKnown = folder.isTrial() && previews.storage().exists(folder.initialMetrics());
         if (isKnown || !startsMainModel(previews.recipe(), first) || !isWantedBeforeTraining(previews.recipe())) {
             return Optional.empty();
@@ -72,6 +73,7 @@ public record RunEvaluation(
             return Optional.empty();
         }
         numbers.put(MetricsLine.INITIAL_SECONDS, (System.nanoTime() - start) / NANOS);
+        version.mark(numbers, List.of());
         MetricsLine line =
                 new MetricsLine(finished, first.phase().name(), node, policies.version(), numbers, List.of());
         previews.storage().replace(folder.initialMetrics(), (line.toJson() + "\n").getBytes(StandardCharsets.UTF_8));
@@ -115,8 +117,7 @@ public record RunEvaluation(
     /** Returns the evaluation metrics of the policies that a step produced. */
     SortedMap<String, Double> after(Step step, Policies policies) {
         long start = System.nanoTime();
-        SortedMap<String, Double> numbers = new TreeMap<>();
-        add(numbers, step, evaluators.run(step.number(), policies));
+        SortedMap<String, Double> numbers = scores(step, policies);
         validation(step).ifPresent(validation -> {
             context.describe(step.stage("evaluate loss"));
             ValidationStage stage =
@@ -125,6 +126,13 @@ public record RunEvaluation(
         });
         previews.after(step, policies);
         numbers.put("time/evaluate", (System.nanoTime() - start) / NANOS);
+        return numbers;
+    }
+
+    /** As {@link #after}, but returns only the evaluators' metrics. */
+    SortedMap<String, Double> scores(Step step, Policies policies) {
+        SortedMap<String, Double> numbers = new TreeMap<>();
+        add(numbers, step, evaluators.run(step.number(), policies));
         return numbers;
     }
 

@@ -12,15 +12,17 @@ import java.util.TreeMap;
 import java.util.function.Consumer;
 import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
-import org.waggle.common.checkpoint.LedgerEntry;
 import org.waggle.common.checkpoint.Manifest;
 import org.waggle.common.data.WeightedSums;
+import org.waggle.common.failure.FailureKind;
+import org.waggle.common.failure.RunException;
 import org.waggle.common.recipe.NodeRecipe;
 import org.waggle.common.recipe.Recipe;
 import org.waggle.common.storage.JsonLinesLog;
 import org.waggle.common.warning.Warning;
 import org.waggle.driver.observe.LatestMetrics;
 import org.waggle.driver.observe.ResidentMemory;
+import org.waggle.driver.observe.metrics.CodeVersion;
 import org.waggle.driver.observe.metrics.MetricsLine;
 import org.waggle.driver.observe.progress.ProgressDisplay;
 import org.waggle.driver.observe.progress.RunConsole;
@@ -61,6 +63,7 @@ public final class RunJournal implements Journal {
     private final BestStepSelection selection;
     private final StopSignal stop;
     private final StepListener listener;
+    private final CodeVersion code;
     private final List<MetricsLine> lines;
     private @Nullable Unsaved unsaved;
     private @Nullable Ending ending; // Until it begins to write, which must not be tried twice.
@@ -93,6 +96,7 @@ public final class RunJournal implements Journal {
         this.memory = instruments.memory();
         this.stop = instruments.stop();
         this.listener = instruments.listener();
+        this.code = instruments.code();
         this.lines = new ArrayList<>(lines);
         this.hints = Hints.of(recipe);
         lines.forEach(hints::next);
@@ -112,7 +116,8 @@ public final class RunJournal implements Journal {
             StateProtection protection,
             ResidentMemory memory,
             StopSignal stop,
-            StepListener listener) {}
+            StepListener listener,
+            CodeVersion code) {}
 
     /** A finished step that has no checkpoint. */
     private record Unsaved(Step step, Policies policies, ComponentStates states) {}
@@ -147,9 +152,10 @@ public final class RunJournal implements Journal {
      * @param line the log's last line, which this journal was created without
      */
     public void endPostponed(Step step, Policies policies, Manifest checkpoint, MetricsLine line) {
+        stop.finish();
         started = System.nanoTime() - (long) (line.number(SECONDS).orElse(0) * NANOS);
         Unsaved state = new Unsaved(step, policies, checkpoints.states(checkpoint));
-        new Ending(state, Experience.Findings.NONE, new TreeMap<>(line.numbers()), checkpoint).complete();
+        end(new Ending(state, Experience.Findings.NONE, new TreeMap<>(line.numbers()), checkpoint));
     }
 
     /** Returns whether the listener or early stopping ended training at the latest step. */
@@ -167,7 +173,7 @@ public final class RunJournal implements Journal {
      */
     public void start(Step first, Policies policies) {
         evaluation.start(first, policies);
-        evaluation.before(first, policies, node()).ifPresent(display::showInitial);
+        evaluation.before(first, policies, node(), code).ifPresent(display::showInitial);
     }
 
     @Override
@@ -197,11 +203,15 @@ public final class RunJournal implements Journal {
         numbers.put(GradientStage.TOKENS, StepMetrics.tokensSoFar(lines, sums));
         numbers.putAll(memory.resident());
         StepMetrics.addLogged(experience.batch(), numbers);
-        consumed(step, experience);
-        Ending open =
-                new Ending(new Unsaved(step, policies, experience.states()), experience.findings(), numbers, null);
-        ending = open;
-        checkpoints.offer(step.number(), policies);
+        checkpoints.consumed(step, experience, versions);
+        end(new Ending(new Unsaved(step, policies, experience.states()), experience.findings(), numbers, null));
+    }
+
+    private void end(Ending open) {
+        code.mark(open.numbers, lines);
+        // A postponed step has its checkpoint already.
+        ending = open.postponed == null ? open : null;
+        checkpoints.offer(open.step.number(), open.policies);
         listener.after(open);
         open.complete();
         stop.release();
@@ -266,6 +276,13 @@ public final class RunJournal implements Journal {
         public void abandon() {
             abandoned = true;
             finished = true;
+        }
+
+        @Override
+        public void leaveIfStopped() {
+            if (!written && stop.isRequested()) {
+                throw new RunException(FailureKind.STOPPED, "Stopped");
+            }
         }
 
         void complete() {
@@ -349,22 +366,6 @@ public final class RunJournal implements Journal {
     private String node() {
         SortedMap<String, NodeRecipe> nodes = recipe.allNodes();
         return nodes.size() == 1 ? nodes.firstKey() : MetricsLine.MEAN;
-    }
-
-    private void consumed(Step step, Experience experience) {
-        experience
-                .plan()
-                .places()
-                .forEach((group, places) -> places.stream()
-                        .map(place -> new LedgerEntry(
-                                group.node(),
-                                group.toString(),
-                                place.epoch(),
-                                place.miniBatch(),
-                                versions.get(place.update()),
-                                step.number()))
-                        .distinct()
-                        .forEach(checkpoints.ledger()::add));
     }
 
     private void write(MetricsLine line, Experience.Findings findings, Consumer<String> logging) {

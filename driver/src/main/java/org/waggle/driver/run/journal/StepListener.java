@@ -11,7 +11,7 @@ public interface StepListener {
     StepListener NONE = paused -> {};
 
     /**
-     * Called when training starts, with {@code finished} steps already done. Called again for each further model, and
+     * Called when training starts, with {@code finished} steps already ended. Called again for each further model, and
      * after a rollback.
      */
     default void start(Schedule schedule, int finished) {}
@@ -21,7 +21,10 @@ public interface StepListener {
         return ScriptChannel.none();
     }
 
-    /** Called after a step has made its updates. The run then does any evaluation or checkpoint that is still due. */
+    /**
+     * Called after a step has made its updates. The run then does any evaluation or checkpoint that is still due. If it
+     * fails before that is done, the resumed run calls this again for the same step.
+     */
     void after(Paused paused);
 
     /** A run between two steps; valid only during {@link #after}. */
@@ -46,5 +49,11 @@ public interface StepListener {
 
         /** Ends a trial after this step without a checkpoint, because its model will not be used. */
         void abandon();
+
+        /**
+         * If the run is being stopped and the step is not saved yet, stops it now, by throwing. The resumed run then
+         * begins by showing this step to its listener.
+         */
+        void leaveIfStopped();
     }
 }

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import java.io.IOException;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
@@ -64,6 +65,54 @@ class BestStepSelectionTest {
         evaluated(selection, "rl", "entropy", 1);
         evaluated(selection, "rl", "grad_norm", 1);
         selection.requireMetrics();
+    }
+
+    @Test
+    void afterACorrectionTheBestStepCompetesWithItsNewScore() throws IOException {
+        BestStepSelection selection = stoppingAfterTwo();
+        evaluated(selection, "rl", ACCURACY, 9, 8);
+
+        corrected(selection, Map.of("rescored/step", 1.0, "rescored/" + ACCURACY, 0.9, ACCURACY, 0.8));
+        assertThat(selection.best()).hasValue(1);
+        assertThat(selection.earlyStop()).isPresent();
+
+        corrected(selection, Map.of(ACCURACY, 0.95));
+        assertThat(selection.best()).hasValue(4);
+        assertThat(selection.earlyStop()).isEmpty();
+    }
+
+    @Test
+    void aScoreOfEarlierCodeThatWasNotMeasuredAgainDoesNotCount() throws IOException {
+        BestStepSelection selection = stoppingAfterTwo();
+        evaluated(selection, "rl", ACCURACY, 9, 8);
+
+        corrected(selection, Map.of(ACCURACY, 0.1));
+
+        assertThat(selection.best()).hasValue(3);
+        assertThat(selection.earlyStop()).isEmpty();
+    }
+
+    @Test
+    void aCorrectionLeavesTheLossOfASupervisedPhaseComparable() throws IOException {
+        BestStepSelection selection = selection("checkpoints.best=train/loss");
+        evaluated(selection, "warm-up", "loss", 1);
+
+        selection.add(new MetricsLine(
+                2, "warm-up", "policy", 2, Map.of("time/evaluate", 1.0, "loss", 2.0, "code_version", 1.0), List.of()));
+
+        assertThat(selection.best()).hasValue(1);
+    }
+
+    private static BestStepSelection stoppingAfterTwo() throws IOException {
+        return new BestStepSelection(new ShippedRecipe("uneven-sums.yaml")
+                .read(List.of("checkpoints.best=held-out/pass@1", "phases.rl.early-stopping={patience: 2}")));
+    }
+
+    private void corrected(BestStepSelection selection, Map<String, Double> own) {
+        Map<String, Double> numbers = new HashMap<>(own);
+        numbers.putAll(Map.of("time/evaluate", 1.0, "code_version", 1.0));
+        step++;
+        selection.add(new MetricsLine(step, "rl", "policy", step, numbers, List.of()));
     }
 
     private static BestStepSelection selection(String setting) throws IOException {
