@@ -333,24 +333,20 @@ public final class TrainingRun {
                 ProgressDisplay display = console.display(new Progress(start.ended(), schedule.size()))) {
             List<MetricsLine> before = start.endedOf(Reports.lines(storage, folder));
             trackers.begin(schedule, start.ended(), before);
-            RunJournal journal = new RunJournal(
-                    session.context().recipe(),
-                    recipe,
-                    lengths,
-                    new RunJournal.Instruments(
-                            RunEvaluation.of(recipe, start.part(), session, folder, console.on(display)),
-                            session.clock(),
-                            log,
-                            display,
-                            console,
-                            trackers,
-                            checkpoints,
-                            new StateProtection(session.context(), losses),
-                            memory,
-                            stop,
-                            listener,
-                            code),
-                    before);
+            RunJournal.Instruments instruments = new RunJournal.Instruments(
+                    RunEvaluation.of(recipe, start.part(), session, folder, console.on(display)),
+                    session.clock(),
+                    log,
+                    display,
+                    console,
+                    trackers,
+                    checkpoints,
+                    new StateProtection(session.context(), losses),
+                    memory,
+                    stop,
+                    listener,
+                    code);
+            RunJournal journal = new RunJournal(session.context().recipe(), recipe, lengths, instruments, before);
             try (Exchange exchange = Exchange.of(
                     session.context(), new Exchange.Run(folder, finished, journal::lines, display::printLine))) {
                 PhaseTasks tasks = new PhaseTasks(
