@@ -155,8 +155,8 @@ security:
   # Requires the application's secret for connections to the driver and executors.
   authentication:
     enabled: true
-    # A Secret with the key `secret`. If empty, Spark generates one at each start and puts it in the executors' pod
-    # specs, where anyone who can read pods sees it.
+    # A Secret with the key `secret`. If empty, the chart generates one. Set it if you install from `helm template`, as
+    # Argo CD does, since each rendering has another value.
     existingSecret: ""
   # Encrypts traffic between the driver and executors, and Spark's local disk files.
   encryption:

@@ -3,9 +3,7 @@
 {{- with .Values.security }}
 {{- if .authentication.enabled }}
 spark.authenticate: "true"
-{{- if .authentication.existingSecret }}
 spark.authenticate.secret.file: /etc/waggle/auth/secret
-{{- end }}
 {{- end }}
 {{- if .encryption.enabled }}
 spark.network.crypto.enabled: "true"

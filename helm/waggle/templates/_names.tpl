@@ -30,6 +30,10 @@ app.kubernetes.io/managed-by: {{ .Release.Service }}
 {{- .Values.serviceAccounts.executor | default (printf "%s-executor" (include "waggle.name" .)) -}}
 {{- end -}}
 
+{{- define "waggle.authSecret" -}}
+{{- .Values.security.authentication.existingSecret | default (printf "%s-auth" (include "waggle.name" .)) -}}
+{{- end -}}
+
 {{- define "waggle.recipeMap" -}}
 {{- .Values.recipe.configMap | default (printf "%s-recipe" (include "waggle.name" .)) -}}
 {{- end -}}

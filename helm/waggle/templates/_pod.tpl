@@ -123,7 +123,7 @@ livenessProbe:
 - name: model-cache
   mountPath: /var/cache/huggingface
 {{- end }}
-{{- if and $values.security.authentication.enabled $values.security.authentication.existingSecret }}
+{{- if $values.security.authentication.enabled }}
 - name: spark-auth
   mountPath: /etc/waggle/auth
   readOnly: true
@@ -166,10 +166,10 @@ livenessProbe:
   persistentVolumeClaim:
     claimName: {{ $values.storage.modelCache.claim | quote }}
 {{- end }}
-{{- if and $values.security.authentication.enabled $values.security.authentication.existingSecret }}
+{{- if $values.security.authentication.enabled }}
 - name: spark-auth
   secret:
-    secretName: {{ $values.security.authentication.existingSecret }}
+    secretName: {{ include "waggle.authSecret" .root }}
     defaultMode: 0440
     items:
       - key: secret

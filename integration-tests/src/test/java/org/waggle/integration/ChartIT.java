@@ -152,6 +152,27 @@ class ChartIT {
     }
 
     @Test
+    void sparksSecretIsGeneratedAsAFileOfBothAndInNoSpecification() throws IOException {
+        HelmChart chart = HelmChart.of(folder, HelmChart.LEAST);
+        String secret = chart.object("Secret", "first-auth").at("/data/secret").asText();
+
+        assertThat(secret).hasSize(88);
+        assertThat(HelmChart.of(folder, HelmChart.LEAST).objects().toString()).doesNotContain(secret);
+        assertThat(chart.application().toString()).doesNotContain(secret);
+        assertThat(chart.conf("spark.authenticate.secret.file")).isEqualTo("/etc/waggle/auth/secret");
+        for (String role : List.of("driver", "executor")) {
+            assertThat(chart.application().at("/" + role).findValuesAsText("secretName"))
+                    .containsExactly("first-auth");
+            assertThat(chart.container(role).at("/volumeMounts").findValuesAsText("mountPath"))
+                    .contains("/etc/waggle/auth");
+        }
+        assertThat(HelmChart.of(folder, EVERYTHING)
+                        .object("Secret", "first-auth")
+                        .isMissingNode())
+                .isTrue();
+    }
+
+    @Test
     void anExistingSecretIsAFileOfBothAndInNoSpecification() throws IOException {
         HelmChart chart = HelmChart.of(folder, EVERYTHING);
         assertThat(chart.conf("spark.authenticate.secret.file")).isEqualTo("/etc/waggle/auth/secret");

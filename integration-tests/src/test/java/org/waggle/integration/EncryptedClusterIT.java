@@ -37,7 +37,7 @@ class EncryptedClusterIT {
                 .at("/sparkConf")
                 .properties()
                 .forEach(each -> {
-                    if (each.getKey().matches("spark\\.(authenticate|network\\.crypto|io\\.encryption|plugins).*")) {
+                    if (each.getKey().matches("spark\\.(authenticate|(network\\.crypto|io\\.encryption|plugins).*)")) {
                         setting(command, each.getKey(), each.getValue().asText());
                     }
                 });
