@@ -1,10 +1,8 @@
 package org.waggle.common.failure;
 
-import java.util.Objects;
 import java.util.Optional;
 import java.util.regex.MatchResult;
 import java.util.regex.Pattern;
-import java.util.stream.Stream;
 
 /** Recognizes that a native library was unpacked into a folder that is mounted {@code noexec}. */
 public final class NoExec {
@@ -22,9 +20,8 @@ public final class NoExec {
 
     /** Returns an error with a remedy, if any cause of the failure points to a {@code noexec} mount. */
     public static Optional<RunException> explain(Throwable failure) {
-        return Stream.iterate(failure, Objects::nonNull, Throwable::getCause)
-                .flatMap(cause ->
-                        SIGN.matcher(String.valueOf(cause.getMessage())).results())
+        return Symptoms.of(failure)
+                .flatMap(text -> SIGN.matcher(text).results())
                 .findFirst()
                 .map(sign -> new RunException(
                         FailureKind.RESOURCE,

@@ -7,6 +7,7 @@ import org.apache.spark.api.java.JavaSparkContext;
 import org.apache.spark.broadcast.Broadcast;
 import org.jspecify.annotations.Nullable;
 import org.waggle.common.failure.RunException;
+import org.waggle.common.failure.Symptoms;
 
 /**
  * Runs checks in Spark tasks. Some checks need software that only executors may have, such as an environment's
@@ -77,7 +78,9 @@ public final class OnExecutor {
         try {
             return new Result<>(List.copyOf(check.get()), null);
         } catch (RunException e) {
-            return new Result<>(List.of(), new RunException(e.kind(), e.marked()));
+            // The causes may not be serializable, but the driver needs what they say of this machine.
+            String symptoms = String.join("\n", Symptoms.of(e).toList());
+            return new Result<>(List.of(), new RunException(e.kind(), e.marked(), new RuntimeException(symptoms)));
         }
     }
 }

@@ -1,12 +1,11 @@
 package org.waggle.driver.spark.files;
 
 import java.io.File;
-import java.util.Objects;
 import java.util.Optional;
 import java.util.regex.Pattern;
-import java.util.stream.Stream;
 import org.waggle.common.failure.FailureKind;
 import org.waggle.common.failure.RunException;
+import org.waggle.common.failure.Symptoms;
 import org.waggle.common.message.Term;
 import org.waggle.executor.engine.runtime.CudaErrors;
 import org.waggle.executor.engine.runtime.OutOfMemory;
@@ -51,9 +50,8 @@ public final class ClusterFailures {
     }
 
     private static Optional<String> find(Pattern pattern, Throwable failure) {
-        return Stream.iterate(failure, Objects::nonNull, Throwable::getCause)
-                .flatMap(cause ->
-                        pattern.matcher(String.valueOf(cause.getMessage())).results())
+        return Symptoms.of(failure)
+                .flatMap(text -> pattern.matcher(text).results())
                 .map(match -> match.group(1))
                 .findFirst();
     }

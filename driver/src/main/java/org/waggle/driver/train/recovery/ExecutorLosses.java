@@ -12,6 +12,7 @@ import org.apache.spark.SparkConf;
 import org.apache.spark.scheduler.SparkListener;
 import org.apache.spark.scheduler.SparkListenerExecutorRemoved;
 import org.apache.spark.scheduler.SparkListenerTaskEnd;
+import org.waggle.common.failure.Symptoms;
 
 /**
  * Tracks whether a run is likely to lose executors and their cached Spark blocks. The same instance is kept across
@@ -53,8 +54,7 @@ public final class ExecutorLosses extends SparkListener {
     @Override
     public synchronized void onTaskEnd(SparkListenerTaskEnd event) {
         if (event.reason() instanceof ExceptionFailure failure) {
-            // Only the error itself counts: a reward's message may quote any exit code.
-            noteShortage(failure.toErrorString()
+            noteShortage(Symptoms.in(failure.toErrorString())
                     .lines()
                     .filter(line -> line.contains("OutOfMemoryError"))
                     .findFirst()

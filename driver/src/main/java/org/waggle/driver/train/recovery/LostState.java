@@ -3,9 +3,9 @@ package org.waggle.driver.train.recovery;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
-import org.jspecify.annotations.Nullable;
 import org.waggle.common.failure.FailureKind;
 import org.waggle.common.failure.RunException;
+import org.waggle.common.failure.Symptoms;
 import org.waggle.driver.spark.state.LostStateException;
 
 /** Detects that Spark has lost state permanently: all replicas of a block, or a shuffle that cannot be recomputed. */
@@ -41,25 +41,18 @@ public final class LostState {
 
     /** Returns the part of Spark's message that indicates lost state, or empty for any other failure. */
     public static Optional<String> sign(Throwable failure) {
-        return Optional.ofNullable(found(failure));
-    }
-
-    /** Returns the part of a task's error message that says it found no replica of a shard. */
-    static Optional<String> missingBlock(@Nullable String message) {
-        return Stream.of(MISSING_BLOCK, UNNAMED_MISSING_BLOCK)
-                .filter(String.valueOf(message)::contains)
-                .findFirst();
-    }
-
-    private static @Nullable String found(Throwable failure) {
-        String found = null;
-        for (Throwable cause = failure; cause != null; cause = cause.getCause()) {
-            if (cause instanceof RunException) {
-                return null;
-            }
-            String message = String.valueOf(cause);
-            found = SIGNS.stream().filter(message::contains).findFirst().orElse(found);
+        if (RunException.in(failure).isPresent()) {
+            return Optional.empty();
         }
-        return found;
+        return Symptoms.of(failure)
+                .flatMap(text -> SIGNS.stream().filter(text::contains).limit(1))
+                .reduce((outer, inner) -> inner);
+    }
+
+    /** Returns the part of a task's error, with its class name, that says it found no replica of a shard. */
+    static Optional<String> missingBlock(String error) {
+        return Stream.of(MISSING_BLOCK, UNNAMED_MISSING_BLOCK)
+                .filter(Symptoms.in(error)::contains)
+                .findFirst();
     }
 }

@@ -82,7 +82,7 @@ final class OwnJobs extends SparkListener implements AutoCloseable {
     public void onTaskEnd(SparkListenerTaskEnd event) {
         if (endsOwnTask(event) && hasLoneExecutor && event.reason() instanceof ExceptionFailure failure) {
             // No retry can find the block. Under spark.excludeOnFailure, each would also cost a healthy executor.
-            LostState.missingBlock(failure.description())
+            LostState.missingBlock(failure.className() + ": " + failure.description())
                     .ifPresent(sign -> spark.sc().cancelStage(event.stageId(), sign));
         }
     }
