@@ -1,6 +1,7 @@
 """Runs that depend on each other, give way to each other, and are deleted."""
 
 import shutil
+import subprocess
 from concurrent.futures import ThreadPoolExecutor
 from pathlib import Path
 
@@ -107,6 +108,40 @@ def test_a_run_is_deleted_only_once_it_has_ended_and_no_other_needs_it(spark, ga
     assert whole.wait().transform(ROWS[:1], max_tokens=1).count() == 1
     with pytest.raises(waggle.Error, match="it was deleted"):
         base.wait()
+
+
+def test_a_run_whose_deletion_was_interrupted_is_not_finished(spark, server):
+    run = trainer().submit(ROWS)
+    run.wait()
+    # Not even root can delete a mount point.
+    stuck = Path(run.folder, "stuck")
+    stuck.mkdir()
+    inside = ["nsenter", f"--target={server.mounts.pid}", "-U", "-m", "--preserve-credentials"]
+    subprocess.run([*inside, "mount", "-t", "tmpfs", "none", stuck], check=True)
+    with pytest.raises(waggle.Error, match="Cannot"):
+        run.delete()
+
+    assert run.state == "failed"
+    with pytest.raises(waggle.Error, match="delete it again"):
+        run.wait()
+
+    subprocess.run([*inside, "umount", stuck], check=True)
+    run.delete()
+    assert not Path(run.folder).exists()
+
+
+@pytest.mark.parametrize("text", ["the grader answered 507: Disk quota exceeded", "java.io.IOException: No space left on device"])
+def test_a_reward_that_speaks_of_a_full_disk_fails_only_its_own_run(spark, text):
+    def graded(completions, trainer_state, **columns):
+        if trainer_state.global_step:
+            raise RuntimeError(text)
+        return [len(completion) for completion in completions]
+
+    first, second = trainer(graded, steps=2).submit(ROWS), trainer().submit(ROWS)
+    wait_for(lambda: first.state == "failed" or "paused" in first.message)
+
+    assert (first.state, text in first.message) == ("failed", True)
+    assert second.wait().metrics.count() == 1
 
 
 def test_deleting_a_run_that_was_refused_its_folder_leaves_the_files_there(spark, server):

@@ -26,6 +26,7 @@ record RunDeletion(RunService service, Storage storage, Path folder) {
         RunFolder run = new RunFolder(folder);
         if (storage.exists(run.recipe())) {
             requireUnneeded();
+            mark();
             // These two go last, so that a deletion that is interrupted can be repeated.
             deleteEntries(file ->
                     !file.getName().equals(Submission.FILE) && !run.recipe().equals(file));
@@ -35,6 +36,8 @@ record RunDeletion(RunService service, Storage storage, Path folder) {
             deleteEntries(
                     file -> file.getName().startsWith(".waggle-") || run.log().equals(file));
         }
+        // Otherwise a record that waits for room would bring the folder back.
+        service.records().forget(folder);
         storage.delete(new Path(folder, Submission.FILE));
         if (storage.list(folder).isEmpty()) {
             storage.delete(folder);
@@ -43,9 +46,20 @@ record RunDeletion(RunService service, Storage storage, Path folder) {
         catalog.storage().delete(catalog.link(folder));
     }
 
+    /** Keeps the run from passing for whole if its deletion is interrupted. */
+    private void mark() {
+        try {
+            service.records()
+                    .find(storage, folder)
+                    .map(run ->
+                            run.in(RunState.FAILED, "Its deletion has begun (if that has stopped, delete it again)"))
+                    .ifPresent(run -> service.records().put(storage, folder, run));
+        } catch (RunException e) {
+            // A run whose record is damaged is listed as unreadable, and can still be deleted.
+        }
+    }
+
     private void deleteEntries(Predicate<Path> isDeleted) {
-        // Otherwise a record that waits for room would bring the folder back.
-        service.records().forget(folder);
         storage.list(folder).stream()
                 .map(FileStatus::getPath)
                 .filter(isDeleted)
