@@ -144,7 +144,7 @@
                 <id>yarn</id>
                 <goals><goal>integration-test</goal><goal>verify</goal></goals>
                 <configuration>
-                  <includes><include>**/YarnRuns.java</include></includes>
+                  <includes><include>**/YarnRuns.java</include><include>**/YarnServer.java</include></includes>
                   <systemPropertyVariables><waggle.spark>${waggle.spark}</waggle.spark></systemPropertyVariables>
                 </configuration>
               </execution>

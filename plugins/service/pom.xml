@@ -27,7 +27,7 @@
       <id>spark-3.5</id>
       <build><plugins>
         <plugin><groupId>org.apache.maven.plugins</groupId><artifactId>maven-compiler-plugin</artifactId>
-          <configuration><excludes><exclude>**/AccessFilter.java</exclude><exclude>**/RunsServlet.java</exclude></excludes></configuration></plugin>
+          <configuration><excludes><exclude>**/AccessFilter.java</exclude><exclude>**/RunsServlet.java</exclude><exclude>**/YarnUi.java</exclude></excludes></configuration></plugin>
       </plugins></build>
     </profile>
   </profiles>

@@ -11,6 +11,7 @@ import typing as _typing
 
 from waggle import trainers
 from waggle._downloads import download
+from waggle._own_server import find_own_servers as _find_own_servers
 from waggle._plugins import by_class_name as _by_class_name
 from waggle._plugins import method
 from waggle._service import Run, attach, runs
@@ -28,6 +29,8 @@ from waggle.trainers import *  # noqa: F403
 __all__ = ["Error", "Method", "Model", "RewardEvaluator", "Run", "RunWarning"]
 __all__ += ["attach", "download", "jars", "method", "resume", "runs", "session"]
 __all__ += trainers.__all__
+
+_find_own_servers()
 
 # Hidden from type checkers, which would otherwise accept any misspelt name.
 if not _typing.TYPE_CHECKING:

@@ -20,17 +20,22 @@ def renew(spark: Any, ended_id: str) -> None:
     with _LOCK:
         if spark.session_id != ended_id:
             return
-        other = type(spark)(spark.client._builder)
-        other.client.set_retry_policies(spark.client.get_retry_policies())
-        spark._client, other._client = other._client, spark._client
-        spark._session_id = other._session_id
-        # At exit, PySpark sends each client's server a request, and would repeat it for ten minutes if that is gone.
-        other.client.set_retry_policies([])
-        _ENDED.append(other)
+        replace_client(spark)
     print(
         "note: the server had ended this session, so it has reconnected, without its settings, temporary views and artifacts",
         file=sys.stderr,
     )
+
+
+def replace_client(spark: Any) -> None:
+    """Gives the session object a new client, with its own session and channel."""
+    other = type(spark)(spark.client._builder)
+    other.client.set_retry_policies(spark.client.get_retry_policies())
+    spark._client, other._client = other._client, spark._client
+    spark._session_id = other._session_id
+    # At exit, PySpark sends each client's server a request, and would repeat it for ten minutes if that is gone.
+    other.client.set_retry_policies([])
+    _ENDED.append(other)
 
 
 def ended_sessions() -> list[Any]:

@@ -5,6 +5,7 @@ from __future__ import annotations
 import argparse
 import importlib
 import os
+import re
 import signal
 import sys
 import time
@@ -82,7 +83,7 @@ def _connected(url: str) -> Iterator[SparkSession]:
         raise Error("Cannot use --remote: PySpark lacks its client's libraries (pip install 'pyspark[connect]')") from None
     except (PySparkException, ValueError):
         # PySpark's message would quote the URL, which may have the token.
-        raise Error("Invalid --remote: it must have the form sc://HOST:PORT or sc://HOST:PORT/;token=TOKEN") from None
+        raise Error("Invalid --remote: it must have the form sc://HOST:PORT") from None
     COMMANDS.add(spark)
     # PySpark waits ten minutes for a server. That carries a follower through a restart, but hides a wrong address.
     patient = spark.client.get_retry_policies()
@@ -129,9 +130,16 @@ def _configure(settings: list[str]) -> None:
         if not equals:
             raise Error("Invalid --conf: it must be KEY=VALUE")
         try:
-            session(gpu=None, **{key: value})
+            session(gpu=None, **{key: re.sub(r"\$\{env:(\w+)}", _variable, value)})
         except PySparkException:
             raise Error(f"Cannot set {key} in a session (check its value, or pass it to `waggle serve` with --conf)") from None
+
+
+def _variable(reference: re.Match[str]) -> str:
+    """Resolves Spark's syntax for a variable on this machine, which keeps a secret off the command line."""
+    if reference[1] not in os.environ:
+        raise Error(f"Missing value: environment variable {reference[1]} (--conf names it)")
+    return os.environ[reference[1]]
 
 
 def _runs(spark: SparkSession, options: argparse.Namespace, words: list[str]) -> None:

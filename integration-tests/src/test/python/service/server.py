@@ -135,7 +135,8 @@ class Server:
 
     def get(self, path, headers=None, method="GET"):
         """Returns the status and the text of a page of the UI. By default the request has the token."""
-        sent = {"Authorization": f"Bearer {self.token}"} if headers is None else headers
+        token = self.token or Path(re.search("The token is in (.*)", self.log.read_text())[1]).read_text()
+        sent = {"Authorization": f"Bearer {token}"} if headers is None else headers
         try:
             with urllib.request.urlopen(urllib.request.Request(self.ui + path, headers=sent, method=method)) as response:
                 return response.status, response.read().decode()

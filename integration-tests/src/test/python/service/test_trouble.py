@@ -1,4 +1,4 @@
-"""A small server without a token, which meets idle clients, large tables, a restart and an exhausted heap."""
+"""A small server that makes its own token, and meets idle clients, large tables, a restart and an exhausted heap."""
 
 import datetime
 import os
@@ -36,8 +36,7 @@ def test_the_page_is_only_for_this_machine_and_spark_has_the_settings_of_trainin
     listening = [one.laddr for one in server.process.net_connections() if one.status == psutil.CONN_LISTEN]
 
     assert [address.ip.removeprefix("::ffff:") for address in listening if address.port == port] == ["127.0.0.1"]
-    assert server.get("/runs/", {})[0] == 200
-    assert server.get("/runs/", {"Host": "site.example"})[0] == 403
+    assert [server.get("/runs/", headers)[0] for headers in (None, {})] == [200, 401]
     assert [spark.conf.get(f"spark.{key}") for key in ("shuffle.compress", "locality.wait")] == ["false", "0s"]
 
 

@@ -19,10 +19,19 @@ second = trainer.setParams(model=first).submit(rows)
 second.wait()
 
 assert Path(first.folder, ".waggle-artifacts/files/notes.txt").read_text() == "kept"
-assert b"<svg" in urllib.request.urlopen(second.url).read()
-assert b'href="/runs/"' in urllib.request.urlopen(second.url.partition("/runs")[0]).read()
-with pytest.raises(urllib.error.HTTPError, match="403"):
-    urllib.request.urlopen(urllib.request.Request(second.url, headers={"Host": "site.example"}))
+(file,) = Path.home().glob(f".waggle/tokens/*/*-{os.environ['SPARK_REMOTE'].rpartition(':')[2]}")
+token = file.read_text()
+
+
+def page(url):
+    return urllib.request.urlopen(urllib.request.Request(url, headers={"Authorization": f"Bearer {token}"})).read()
+
+
+assert b"<svg" in page(second.url)
+assert b'href="/runs/"' in page(second.url.partition("/runs")[0])
+with pytest.raises(urllib.error.HTTPError, match="401"):
+    urllib.request.urlopen(second.url)
 events = b"".join(file.read_bytes() for file in Path().rglob("events_*"))
 assert b"JUDGE" in events
 assert b"planted" not in events
+assert token.encode() not in events

@@ -11,7 +11,7 @@ import org.apache.spark.package$;
  * Admits to a UI on loopback only the user who started it, and root. Linux knows who owns the other end of such a
  * connection, so nobody has to sign in, and an SSH tunnel or a notebook's proxy works as it is.
  */
-final class OwnerOnly {
+public final class OwnerOnly {
     static final String REFUSAL = "This Spark UI answers only the user who started it";
 
     private static final List<Path> SOCKET_TABLES = List.of(Path.of("/proc/net/tcp"), Path.of("/proc/net/tcp6"));
@@ -33,8 +33,13 @@ final class OwnerOnly {
      * @param section the request's context path, such as {@code /SQL}
      */
     static boolean admits(String section, int clientPort, int serverPort) throws IOException {
-        if (section.startsWith("/metrics") || !Files.exists(SOCKET_TABLES.get(0))) {
-            return true;
+        return section.startsWith("/metrics") || !Files.exists(SOCKET_TABLES.get(0)) || isOwner(clientPort, serverPort);
+    }
+
+    /** Returns whether this process's user or root has made a connection on loopback; false except on Linux. */
+    public static boolean isOwner(int clientPort, int serverPort) throws IOException {
+        if (!Files.exists(SOCKET_TABLES.get(0))) {
+            return false;
         }
         List<String> rows = new ArrayList<>();
         for (Path table : SOCKET_TABLES) {

@@ -50,7 +50,7 @@ record RunCalls(Caller caller) {
     /** Returns the URL of a run's report, for a client that knows the server by a host name; null without a page. */
     @Nullable
     String page(String host, String id) {
-        return ServerPage.url(caller.spark().sparkContext(), host)
+        return ServerPage.url(host)
                 .map(list -> list + ServerPage.link(ServerPage.REPORT, id))
                 .orElse(null);
     }

@@ -6,6 +6,7 @@ import org.apache.spark.SparkContext;
 import org.waggle.common.failure.FailureKind;
 import org.waggle.common.failure.OneLine;
 import org.waggle.common.failure.RunException;
+import scala.Option;
 
 /** Spark's Connect server. It is called by reflection, because only distributions of Spark 4 have it. */
 record ConnectServer(Object service) {
@@ -27,6 +28,22 @@ record ConnectServer(Object service) {
                 FailureKind.RESOURCE,
                 "Cannot serve: %s (install Waggle's wheel with PySpark 4, or set SPARK_HOME to Spark 4)"
                         .formatted(reason));
+    }
+
+    /**
+     * Fails unless Spark has found the token that this process has made, since it would serve without asking for it.
+     */
+    static void requireToken(String token) {
+        try {
+            Object found = Class.forName("org.apache.spark.sql.connect.config.Connect")
+                    .getMethod("getAuthenticateToken")
+                    .invoke(null);
+            if (!Option.apply(token).equals(found)) {
+                throw missing("this Spark's Connect server does not take the token");
+            }
+        } catch (ReflectiveOperationException e) {
+            throw missing("this Spark has no authentication for Spark Connect");
+        }
     }
 
     /** Listens where the context's settings say, and returns the port. Messages name the address. */

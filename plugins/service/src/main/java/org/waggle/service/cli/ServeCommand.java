@@ -5,6 +5,7 @@ import java.lang.management.ManagementFactory;
 import java.net.InetAddress;
 import java.net.UnknownHostException;
 import java.util.Map;
+import java.util.Optional;
 import java.util.TreeMap;
 import java.util.concurrent.Callable;
 import java.util.concurrent.TimeUnit;
@@ -41,8 +42,8 @@ import picocli.CommandLine.Option;
         description = {
             "Starts a Spark Connect server, on which Python clients train and run models.",
             "It resumes the runs that were interrupted when it last ended. Clients run code",
-            "as the server's user. If " + ServerToken.VARIABLE + " is set, they must",
-            "present that token."
+            "as the server's user, and need its token: " + ServerToken.VARIABLE + ",",
+            "or else one that the same user's clients on this machine find by themselves."
         })
 final class ServeCommand implements Callable<Integer> {
     private static final String EXIT_WITHOUT_HEAP = "-XX:+ExitOnOutOfMemoryError";
@@ -72,10 +73,7 @@ final class ServeCommand implements Callable<Integer> {
             "spark.metrics.conf.driver.sink.prometheusServlet.class", "org.apache.spark.metrics.sink.PrometheusServlet",
             "spark.metrics.conf.driver.sink.prometheusServlet.path", "/metrics/prometheus");
 
-    @Option(
-            names = "--host",
-            paramLabel = "ADDRESS",
-            description = "Address to listen on (default: 127.0.0.1). Any but loopback needs a token.")
+    @Option(names = "--host", paramLabel = "ADDRESS", description = "Address to listen on (default: 127.0.0.1).")
     private @Nullable String host;
 
     @Option(names = "--port", paramLabel = "N", description = "Port to listen on (default: 15002); 0 takes a free one.")
@@ -99,7 +97,9 @@ final class ServeCommand implements Callable<Integer> {
 
     @Override
     public Integer call() throws InterruptedException, IOException, ReflectiveOperationException {
-        Map<String, String> settings = settings(spark.conf());
+        SparkConf given = spark.conf();
+        Map<String, String> settings = settings(given);
+        InetAddress address = resolved(String.valueOf(settings.get(ADDRESS)));
         ConnectServer server = ConnectServer.find();
         LocalDisk.usePrivateTemporaryFolder();
         SparkContext context = SparkSessions.open("serve", "", settings).sc();
@@ -107,20 +107,23 @@ final class ServeCommand implements Callable<Integer> {
         Path home = RunDirectory.home(context);
         enter(home, context.hadoopConfiguration());
         RunService service = RunService.of(context);
-        ServerPage.attach(context);
+        Optional<Integer> page = ServerPage.attach(context, given);
         BrokenGpu.endLocalModeToo();
-        // A second server on the same port must fail before it touches the first one's runs.
+        ServerToken.made().ifPresent(ConnectServer::requireToken);
+        // A second server on the same port must fail before it touches the first one's token and runs.
         int bound = server.start(context, settings.get(ADDRESS) + ":" + settings.get(PORT));
+        OtherLoopback.reserve(address, bound);
+        if (page.isPresent()) {
+            OtherLoopback.reserve(address, page.get());
+        }
+        ServerToken.made()
+                .ifPresent(token -> System.out.println("The token is in " + TokenFile.write(token, address, bound)));
         service.recover();
         String name = reachable(String.valueOf(settings.get(ADDRESS)));
         // Reading the runs that have ended now spares the first visitor the wait.
         service.queries(new Storage(context.hadoopConfiguration())).list();
-        if (!ManagementFactory.getRuntimeMXBean().getInputArguments().contains(EXIT_WITHOUT_HEAP)) {
-            System.err.printf(
-                    "note: add %s to the driver's Java options, so that a server without heap exits%n",
-                    EXIT_WITHOUT_HEAP);
-        }
-        ServerPage.url(context, name).ifPresent(url -> System.out.println("The page of runs is at " + url));
+        noteHeap();
+        ServerPage.url(name).ifPresent(url -> System.out.println("The page of runs is at " + url));
         System.out.printf("Serving sc://%s:%d, with runs in %s/runs%n", name, bound, RunDirectory.plain(context, home));
         while (!context.isStopped()) {
             TimeUnit.SECONDS.sleep(1);
@@ -128,6 +131,14 @@ final class ServeCommand implements Callable<Integer> {
         throw new RunException(
                 FailureKind.LOST,
                 "Cannot continue: Spark has stopped (start the server again, which resumes its runs)");
+    }
+
+    private static void noteHeap() {
+        if (!ManagementFactory.getRuntimeMXBean().getInputArguments().contains(EXIT_WITHOUT_HEAP)) {
+            System.err.printf(
+                    "note: add %s to the driver's Java options, so that a server without heap exits%n",
+                    EXIT_WITHOUT_HEAP);
+        }
     }
 
     /**
@@ -157,13 +168,13 @@ final class ServeCommand implements Callable<Integer> {
                 "--port",
                 number,
                 "must be from 1024 to 65535, or 0 for any");
-        requireProtected(address, ServerToken.of(conf));
         UploadRoom.of(conf);
         Map<String, String> settings = new TreeMap<>(DEFAULTS);
         if (conf.getBoolean("spark.ui.prometheus.enabled", true)) {
             settings.putAll(PROMETHEUS);
         }
         Stream.of(conf.getAll()).forEach(setting -> settings.put(setting._1(), setting._2()));
+        settings.putAll(ServerToken.settings(conf));
         settings.putAll(ServerPage.settings(conf, address));
         settings.put(ADDRESS, address);
         settings.put(PORT, Integer.toString(number));
@@ -190,19 +201,9 @@ final class ServeCommand implements Callable<Integer> {
                 : address;
     }
 
-    static void requireProtected(String address, @Nullable String token) {
-        if (token != null && !token.matches("[!-~]+")) {
-            throw RunException.input(
-                    "Invalid %s: it must be ASCII text without spaces or a line break, and not empty",
-                    ServerToken.VARIABLE);
-        }
+    private static InetAddress resolved(String address) {
         try {
-            if (token == null
-                    && !Stream.of(InetAddress.getAllByName(address)).allMatch(InetAddress::isLoopbackAddress)) {
-                throw RunException.input(
-                        "Cannot listen on %s without a token: anyone who reaches it could run code as this user (set %s)",
-                        address, ServerToken.VARIABLE);
-            }
+            return InetAddress.getByName(address);
         } catch (UnknownHostException e) {
             throw RunException.input("Invalid --host: %s (must be a name or an address of this machine)", address);
         }

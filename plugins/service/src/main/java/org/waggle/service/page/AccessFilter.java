@@ -9,29 +9,27 @@ import java.io.IOException;
 import java.util.Objects;
 import java.util.regex.Pattern;
 import org.apache.spark.SparkEnv;
-import org.jspecify.annotations.Nullable;
-import org.waggle.driver.spark.access.UiAddress;
+import org.waggle.driver.spark.access.OwnerOnly;
 
-/**
- * Guards all of Spark's UI, since its jobs, queries and metrics tell about runs too. A server that has a token asks for
- * it. Any other answers only its own machine.
- */
+/** Asks for the server's token on all of Spark's UI, since its jobs, queries and metrics tell about runs too. */
 public final class AccessFilter extends HttpFilter {
     /** A web site can point its own name to loopback, but the browser then sends that name. */
     private static final Pattern LOOPBACK = Pattern.compile("(?i)localhost|127(\\.\\d+){3}|\\[?(::|(0:){7})1]?");
 
-    private final @Nullable String token = ServerToken.of(SparkEnv.get().conf());
-    private final String address = SparkEnv.get().conf().get(UiAddress.SETTING);
+    private final String token = ServerToken.of(SparkEnv.get().conf());
+    private final boolean isOnYarn = ServerPage.isOnYarn(SparkEnv.get().conf());
 
     @Override
     protected void doFilter(HttpServletRequest request, HttpServletResponse response, FilterChain chain)
             throws IOException, ServletException {
-        if (request.getRequestURI().equals(ServerPage.HEALTH) || isAllowed(request)) {
+        if (isOnYarn) {
+            // Whenever an application master starts, Spark points the links of its pages to YARN's proxy.
+            System.setProperty("spark.ui.proxyBase", "");
+        }
+        if (request.getRequestURI().equals(ServerPage.HEALTH)
+                || ServerToken.isIn(Objects.toString(request.getHeader("Authorization"), ""), token)
+                || isOwnBrowser(request)) {
             chain.doFilter(request, response);
-        } else if (token == null) {
-            response.sendError(
-                    HttpServletResponse.SC_FORBIDDEN,
-                    "Open this page at localhost, or start the server with " + ServerToken.VARIABLE);
         } else {
             response.setHeader("WWW-Authenticate", "Basic realm=\"Waggle\"");
             response.sendError(
@@ -40,11 +38,15 @@ public final class AccessFilter extends HttpFilter {
         }
     }
 
-    private boolean isAllowed(HttpServletRequest request) {
-        if (token != null) {
-            return ServerToken.isIn(Objects.toString(request.getHeader("Authorization"), ""), token);
-        }
-        return LOOPBACK.matcher(request.getRemoteAddr()).matches()
-                && (LOOPBACK.matcher(request.getServerName()).matches() || address.equals(request.getServerName()));
+    /**
+     * The user could read the token's file, but their browser cannot. Their other programs need the token, since they
+     * may fetch URLs that others choose, as a policy's tool does.
+     */
+    private static boolean isOwnBrowser(HttpServletRequest request) throws IOException {
+        return ServerToken.made().isPresent()
+                && request.getHeader("Sec-Fetch-Dest") != null
+                && LOOPBACK.matcher(request.getServerName()).matches()
+                && LOOPBACK.matcher(request.getRemoteAddr()).matches()
+                && OwnerOnly.isOwner(request.getRemotePort(), request.getLocalPort());
     }
 }

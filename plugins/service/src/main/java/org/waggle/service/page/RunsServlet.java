@@ -39,10 +39,11 @@ final class RunsServlet extends HttpServlet implements RunsPage.Links {
         this.storage = new Storage(context.hadoopConfiguration());
     }
 
-    static void attach(SparkContext context) {
-        SparkUI ui = context.ui().get();
+    static SparkUI attach(SparkContext context) throws ReflectiveOperationException {
+        SparkUI ui = context.ui().isDefined() ? context.ui().get() : YarnUi.start(context);
         ui.attachHandler("/" + ServerPage.TAB, new RunsServlet(context), "/*");
         ui.attachTab(new WebUITab(ui, ServerPage.TAB) {});
+        return ui;
     }
 
     @Override

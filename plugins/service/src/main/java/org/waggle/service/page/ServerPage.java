@@ -7,6 +7,7 @@ import java.util.Optional;
 import org.apache.spark.SparkConf;
 import org.apache.spark.SparkContext;
 import org.apache.spark.ui.SparkUI;
+import org.jspecify.annotations.Nullable;
 import org.waggle.driver.report.RunsPage;
 import org.waggle.driver.spark.access.UiAddress;
 
@@ -21,7 +22,11 @@ public final class ServerPage {
     static final String TAB = "runs";
     static final String HEALTH = "/" + TAB + "/health";
 
-    private static final String FILTERS = "spark.ui.filters";
+    static final String FILTERS = "spark.ui.filters";
+
+    private static final String ENABLED = "spark.ui.enabled";
+
+    private static volatile @Nullable SparkUI served;
 
     private ServerPage() {}
 
@@ -29,26 +34,48 @@ public final class ServerPage {
     public static Map<String, String> settings(SparkConf conf, String address) {
         String guard = ServerPage.class.getPackageName() + ".AccessFilter";
         return Map.of(
-                UiAddress.SETTING, address, FILTERS, conf.contains(FILTERS) ? conf.get(FILTERS) + "," + guard : guard);
+                UiAddress.SETTING,
+                address,
+                FILTERS,
+                conf.contains(FILTERS) ? conf.get(FILTERS) + "," + guard : guard,
+                ENABLED,
+                Boolean.toString(isEnabled(conf) && !isOnYarn(conf)));
     }
 
-    /** Serves the page, unless the UI is turned off. */
-    public static void attach(SparkContext context) throws ReflectiveOperationException {
-        if (context.ui().isDefined()) {
-            Class.forName(ServerPage.class.getPackageName() + ".RunsServlet")
-                    .getDeclaredMethod("attach", SparkContext.class)
-                    .invoke(null, context);
-        }
+    private static boolean isEnabled(SparkConf conf) {
+        return conf.getBoolean(ENABLED, true);
     }
 
-    /** Returns the URL of the list under a host name, if the context serves it. */
-    public static Optional<String> url(SparkContext context, String host) {
-        if (context.ui().isEmpty() || !context.conf().contains(UiAddress.SETTING)) {
+    static boolean isOnYarn(SparkConf conf) {
+        return conf.get("spark.master").equals("yarn");
+    }
+
+    /**
+     * Serves the page, unless the user has turned the UI off.
+     *
+     * @param given the user's settings, without those of {@link #settings}
+     * @return the port; empty without a page
+     */
+    public static Optional<Integer> attach(SparkContext context, SparkConf given) throws ReflectiveOperationException {
+        if (!isEnabled(given)) {
             return Optional.empty();
         }
-        SparkUI ui = context.ui().get();
-        return Optional.of("%s%s:%d/%s/"
-                .formatted(ui.scheme(), host.matches("[^\\[]*:.*") ? "[" + host + "]" : host, ui.boundPort(), TAB));
+        SparkUI ui = (SparkUI) Class.forName(ServerPage.class.getPackageName() + ".RunsServlet")
+                .getDeclaredMethod("attach", SparkContext.class)
+                .invoke(null, context);
+        served = ui;
+        return Optional.of(ui.boundPort());
+    }
+
+    /** Returns the URL of the list under a host name, if this process serves it. */
+    public static Optional<String> url(String host) {
+        return Optional.ofNullable(served)
+                .map(ui -> "%s%s:%d/%s/"
+                        .formatted(
+                                ui.scheme(),
+                                host.matches("[^\\[]*:.*") ? "[" + host + "]" : host,
+                                ui.boundPort(),
+                                TAB));
     }
 
     /** Returns the URL of one of a run's pages, relative to the list. */

@@ -1,15 +1,16 @@
 package org.waggle.service.cli;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.assertThatCode;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import java.net.UnknownHostException;
 import java.util.Map;
+import org.apache.spark.SparkConf;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
+import org.waggle.service.page.ServerToken;
 
 class ServeCommandTest {
     @Test
@@ -21,28 +22,16 @@ class ServeCommandTest {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"0.0.0.0", "::", "192.0.2.1"})
-    void anAddressBeyondLoopbackNeedsAToken(String address) {
-        assertThatThrownBy(() -> ServeCommand.requireProtected(address, null)).hasMessageContaining("without a token");
-        assertThatCode(() -> ServeCommand.requireProtected(address, "secret")).doesNotThrowAnyException();
-    }
-
-    @ParameterizedTest
     @CsvSource({"0.0.0.0, localhost", "::, localhost", "127.0.0.1, localhost", "192.0.2.1, 192.0.2.1"})
     void theServerNamesAHostThatClientsCanConnectTo(String address, String host) throws UnknownHostException {
         assertThat(ServeCommand.reachable(address)).isEqualTo(host);
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"127.0.0.1", "localhost", "::1"})
-    void loopbackNeedsNoToken(String address) {
-        assertThatCode(() -> ServeCommand.requireProtected(address, null)).doesNotThrowAnyException();
-    }
-
-    @ParameterizedTest
     @ValueSource(strings = {"", " ", "secret\n"})
     void aTokenThatNoClientCouldSendIsRefused(String token) {
-        assertThatThrownBy(() -> ServeCommand.requireProtected("0.0.0.0", token))
-                .hasMessageContaining("not empty");
+        SparkConf conf = new SparkConf(false).set("spark.connect.authenticate.token", token);
+
+        assertThatThrownBy(() -> ServerToken.settings(conf)).hasMessageContaining("not empty");
     }
 }
