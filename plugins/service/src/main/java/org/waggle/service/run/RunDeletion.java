@@ -64,7 +64,17 @@ record RunDeletion(RunService service, Storage storage, Path folder) {
                 .map(FileStatus::getPath)
                 .filter(isDeleted)
                 .filter(Predicate.not(service.directory()::holdsSharedFiles))
-                .forEach(storage::delete);
+                .forEach(this::delete);
+    }
+
+    /** Hadoop throws nothing for a file that it may not delete. */
+    private void delete(Path entry) {
+        storage.delete(entry);
+        if (storage.exists(entry)) {
+            throw RunException.input(
+                    "Cannot delete %s: it is protected or in use (free it, and delete the run again)",
+                    Storage.shown(entry));
+        }
     }
 
     private void requireUnneeded() {
