@@ -1,15 +1,16 @@
 {{/* Spark settings derived from the values. */}}
 {{- define "waggle.ownConf" -}}
 {{- with .Values.security }}
+# Stated also when they are off, since the driver would otherwise turn them on.
+spark.authenticate: {{ .authentication.enabled | quote }}
+spark.network.crypto.enabled: {{ .encryption.enabled | quote }}
+spark.io.encryption.enabled: {{ .encryption.enabled | quote }}
 {{- if .authentication.enabled }}
-spark.authenticate: "true"
 spark.authenticate.secret.file: /etc/waggle/auth/secret
 {{- end }}
 {{- if .encryption.enabled }}
-spark.network.crypto.enabled: "true"
 spark.network.crypto.authEngineVersion: "2"
 spark.network.crypto.saslFallback: "false"
-spark.io.encryption.enabled: "true"
 spark.io.encryption.keySizeBits: "256"
 {{- end }}
 {{- end }}

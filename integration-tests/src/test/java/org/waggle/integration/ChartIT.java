@@ -148,7 +148,8 @@ class ChartIT {
         expected.forEach((key, value) -> assertThat(chart.conf(key)).isEqualTo(value));
         HelmChart open = HelmChart.of(
                 folder, HelmChart.LEAST, "security.authentication.enabled=false", "security.encryption.enabled=false");
-        expected.forEach((key, value) -> assertThat(open.conf(key)).isEmpty());
+        List.of("spark.authenticate", "spark.network.crypto.enabled", "spark.io.encryption.enabled")
+                .forEach(key -> assertThat(open.conf(key)).isEqualTo("false"));
     }
 
     @Test
