@@ -4,6 +4,7 @@ import json
 import tempfile
 from collections.abc import Iterable, Iterator, Mapping
 from contextlib import contextmanager
+from dataclasses import replace
 from pathlib import Path
 from typing import NamedTuple
 
@@ -13,6 +14,7 @@ from gpu.users import GPU_EXECUTORS, options
 from support.cli import LAUNCHER, QUICK_START, ROOT, Row, SharedJvm, from_jsonl, shared_jvm, to_jsonl
 
 CPU = "none"
+FULL_FLOAT32 = Gpus(tf32=False)
 
 
 class Outcome(NamedTuple):
@@ -113,10 +115,10 @@ def cluster(
     folder: Path,
     settings: Mapping[str, str] | None = None,
     *,
-    gpu_mib: int = 23028,
+    gpus: Gpus = FULL_FLOAT32,
 ) -> Iterator[Machine]:
-    """Starts executors with a core for each of their GPUs, which compute in full float32. Each logs to a file of its own."""
-    variables = Gpus(memory_mib=(gpu_mib,) * gpus_each, tf32=False).environment(folder / "log")
+    """Starts executors with a core for each of their GPUs, which are like the one given. Each logs to a file of its own."""
+    variables = replace(gpus, memory_mib=gpus.memory_mib * gpus_each).environment(folder / "log")
     # The workers are threads of the driver, so they would discover its GPUs.
     discovery = folder / "gpus.sh"
     discovery.write_text(f"#!/bin/sh\nCUDA_EMULATOR_GPUS={gpus_each} exec '{ROOT}/deploy/gpus.sh'\n")

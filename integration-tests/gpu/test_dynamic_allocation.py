@@ -2,7 +2,7 @@
 
 from gpu.machine import cluster
 from gpu.recipes import KL, rl
-from gpu.test_too_large import GPU_MIB, SMALL_WORKSPACES, model, with_defaults
+from gpu.test_too_large import SMALL_GPU, SMALL_WORKSPACES, model, with_defaults
 
 DYNAMIC = {
     "spark.dynamicAllocation.enabled": "true",
@@ -15,7 +15,7 @@ DYNAMIC = {
 
 def test_a_model_that_exceeds_one_gpu_trains_on_the_two_of_each_task(driver, tmp_path):
     # Scoring gets an executor of its own, for which the third worker has room.
-    with cluster(driver, 3, 2, tmp_path, SMALL_WORKSPACES | DYNAMIC, gpu_mib=GPU_MIB) as executors:
+    with cluster(driver, 3, 2, tmp_path, SMALL_WORKSPACES | DYNAMIC, gpus=SMALL_GPU) as executors:
         run = executors.train(with_defaults(rl(model=model(0), phase=KL)))
         passes = [counts.of("backward_pass").gpus for counts in executors.log.by_process().values()]
 

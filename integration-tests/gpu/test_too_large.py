@@ -8,6 +8,7 @@ from pathlib import Path
 import pytest
 
 from gpu.cache import cached
+from gpu.emulator.gpus import Gpus
 from gpu.machine import Machine, cluster
 from gpu.recipes import ENGINE, KL, distillation, rl
 from gpu.test_gpu_executors import REWARD
@@ -15,6 +16,7 @@ from support.cli import ROOT, Row, SharedJvm, from_jsonl
 
 # The model has 42 MiB in float32. So has its gradient, and so has a reference, a reward model or a teacher.
 GPU_MIB = 120
+SMALL_GPU = Gpus(memory_mib=(GPU_MIB,), tf32=False)
 SIZES = {"hidden_size": 256, "intermediate_size": 768, "num_hidden_layers": 12, "num_attention_heads": 4}
 RESOURCE = 4
 # With its usual workspaces, cuBLAS alone would fill half of such a GPU.
@@ -50,7 +52,7 @@ def with_defaults(recipe: Row) -> Row:
 
 @pytest.fixture(scope="module")
 def executors(driver: SharedJvm, tmp_path_factory: pytest.TempPathFactory) -> Iterator[Machine]:
-    with cluster(driver, 2, 2, tmp_path_factory.mktemp("small"), SMALL_WORKSPACES, gpu_mib=GPU_MIB) as started:
+    with cluster(driver, 2, 2, tmp_path_factory.mktemp("small"), SMALL_WORKSPACES, gpus=SMALL_GPU) as started:
         yield started
 
 

@@ -26,8 +26,21 @@ struct Arguments {
   double scale() const { return (*this)["scale"].toOptional<double>().value_or(1 / sqrt(floats("query").size(-1))); }
 };
 
+// The memory-efficient kernel has a shortcut for a block of one query whose heads share their keys and values. In libtorch
+// 2.7.1, that query reads the mask's first row instead of its own (PyTorch issue 191937).
+Tensor mask_as_read(const Arguments& in) {
+  const Tensor mask = in.floats("attn_bias"), q = in["query"].toTensor();
+  const bool is_inference = in["compute_log_sumexp"].isBool() && !in["compute_log_sumexp"].toBool();
+  const bool shares_keys = in["key"].toTensor().stride(1) == 0 && in["value"].toTensor().stride(1) == 0;
+  const int64_t block = q.size(3) > (emulator::setting("CAPABILITY", 80) >= 80 ? 128 : 64) ? 32 : 64;
+  if (!mask.defined() || !is_inference || !shares_keys || q.size(2) % block != 1) return mask;
+  const Tensor read = mask.clone(at::MemoryFormat::Contiguous);
+  read.select(2, -1).copy_(mask.select(2, 0));
+  return read;
+}
+
 Stack dense_attention(const Arguments& in, bool backward) {
-  const Tensor q = in.floats("query"), k = in.floats("key"), v = in.floats("value"), bias = in.floats("attn_bias");
+  const Tensor q = in.floats("query"), k = in.floats("key"), v = in.floats("value"), bias = mask_as_read(in);
   Tensor scores = q.matmul(k.mT()).mul_(in.scale());
   if (bias.defined()) scores.add_(bias);
   if (in["is_causal"].toBool()) scores.add_(q.new_full({q.size(2), k.size(2)}, -INFINITY).triu(1));

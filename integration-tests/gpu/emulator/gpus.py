@@ -2,11 +2,22 @@
 
 import os
 from dataclasses import dataclass
+from enum import IntEnum
 from pathlib import Path
 
 from gpu.emulator import build
 
 GRAPH_EXTENSION = build.HERE.parents[2] / "executor/src/main/cpp/graph.cpp"
+
+
+class Peers(IntEnum):
+    """What becomes of a copy from one GPU to another."""
+
+    NO_ACCESS = 0
+    SOUND = 1
+    ZEROS = 2
+    # Copies from GPU 1 that change the type lose their second half.
+    CONVERSIONS_CUT = 3
 
 
 @dataclass(frozen=True)
@@ -17,9 +28,12 @@ class Gpus:
         memory_mib: the memory of each GPU, so that one process can have several sizes. Processes do not share it.
         context_mib: how much of that a CUDA context takes.
         values: without, nothing is computed and downloads give zeros, so that a model of real size costs little.
-        capability: 70, 75, 80, 86, 89, 90 or 120.
+        capability: 60, 70, 75, 80, 86, 89, 90 or 120.
         kernels: without, every launch fails as on a GPU that libtorch was not built for.
         virtual_memory: without, the allocator's expandable segments fail, as on some virtual GPUs.
+        mig: NVML refuses to list a GPU's processes, as on a MIG slice.
+        peers: whether the GPUs report peer access, and whether it works.
+        most_peers: how many other GPUs one can get access to.
         tf32: without, Waggle is told to multiply in full float32, which can be compared closely with the CPU.
         graphs: builds and loads the CUDA graph extension.
         delay_ms: each call of a script first waits for a random time up to this.
@@ -31,6 +45,9 @@ class Gpus:
     capability: int = 80
     kernels: bool = True
     virtual_memory: bool = True
+    mig: bool = False
+    peers: Peers = Peers.NO_ACCESS
+    most_peers: int = 8
     tf32: bool = True
     graphs: bool = False
     delay_ms: int = 0
@@ -46,6 +63,9 @@ class Gpus:
             "DELAY_MS": self.delay_ms,
             "KERNELS": int(self.kernels),
             "VIRTUAL_MEMORY": int(self.virtual_memory),
+            "MIG": int(self.mig),
+            "PEERS": int(self.peers),
+            "MOST_PEERS": self.most_peers,
         }
         variables = {f"CUDA_EMULATOR_{name}": str(value) for name, value in settings.items()} | driver_variables()
         if log:
