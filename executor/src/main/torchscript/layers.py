@@ -109,4 +109,6 @@ def repeat_heads(x: Tensor, times: int) -> Tensor:
     """Each key/value head once for every query head of its group: [B, K, T, D] -> [B, K * times, T, D]."""
     if times == 1:
         return x
-    return x.unsqueeze(2).expand(-1, -1, times, -1, -1).flatten(1, 2)
+    # A lone head would otherwise stay a view with a stride of 0. Given such keys, libtorch 2.7.1's attention on a GPU applies
+    # the wrong row of the mask to the last of 32 n + 1 queries (PyTorch issue 191937).
+    return x.unsqueeze(2).expand(-1, -1, times, -1, -1).flatten(1, 2).contiguous()

@@ -135,14 +135,16 @@ def inverse_cdf(weights: Tensor, u: Tensor) -> Tensor:
     blocks = weights.view(weights.size(0), -1, size)
     sums = blocks.sum(-1)
     ends = sums.cumsum(-1)
-    block = first_beyond(ends, u)
+    block = first_beyond(ends, sums, u)
     own = sums.gather(1, block)
     share = (u * ends[:, -1:] - (ends.gather(1, block) - own)) / own
     inside = blocks.gather(1, block.unsqueeze(2).expand(-1, 1, size)).squeeze(1)
     # Rounding may take the share out of [0, 1).
-    return block * size + first_beyond(inside.cumsum(-1), share.clamp(0, 1 - 2.0**-22))
+    return block * size + first_beyond(inside.cumsum(-1), inside, share.clamp(0, 1 - 2.0**-22))
 
 
-def first_beyond(sums: Tensor, u: Tensor) -> Tensor:
-    """The first place [R, 1] at which running sums [R, n] pass the share u [R, 1] of the last one."""
-    return (sums <= u * sums[:, -1:]).sum(-1, keepdim=True)
+def first_beyond(sums: Tensor, weights: Tensor, u: Tensor) -> Tensor:
+    """The first place [R, 1] with a weight at which the running sums of weights [R, n] pass the share u [R, 1] of the whole."""
+    # A GPU adds as a tree, so a sum may differ from the one before it even where the weight is 0 (PyTorch issue 21780).
+    reached = sums * weights.sign()
+    return (reached > u * reached.amax(-1, keepdim=True)).max(-1, keepdim=True)[1]

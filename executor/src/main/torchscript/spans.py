@@ -49,10 +49,11 @@ def suffix_attention(q: Tensor, k: Tensor, v: Tensor, how: Attention) -> Tensor:
     mask = position_mask(positions[N - q.size(1) :], positions, how.window, q)
     if needs_eager(how):
         return eager_attention(q.unsqueeze(0), k.unsqueeze(0), v.unsqueeze(0), mask, how)[0]
-    # With key heads as the batch axis, the query heads that share one need no copy of it.
-    shared = [K, how.heads // K, N, D]
-    k, v = k.unsqueeze(1).expand(shared), v.unsqueeze(1).expand(shared)
-    return F.scaled_dot_product_attention(torch.unflatten(q, 0, [K, -1]), k, v, mask, scale=how.scale).flatten(0, 1)
+    # The query heads that share a key are the batch axis, so they need no copy of it. See repeat_heads() for why the keys
+    # must not be shared along the axis of heads.
+    shared, grouped = [how.heads // K, K, N, D], torch.unflatten(q, 0, [K, -1]).transpose(0, 1)
+    out = F.scaled_dot_product_attention(grouped, k.expand(shared), v.expand(shared), mask, scale=how.scale)
+    return out.transpose(0, 1).flatten(0, 1)
 
 
 def store_last(last: Tensor, hidden: Tensor, spans: List[Span]) -> None:

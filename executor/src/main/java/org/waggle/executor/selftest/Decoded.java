@@ -16,10 +16,11 @@ import org.waggle.executor.policy.OpenPolicy;
 /**
  * Two completions of each of two prompts, in two turns with a KV cache. The second turn samples with filters.
  *
+ * @param appended the tokens between the turns
  * @param tokens [slots][steps]
  * @param logp their log-probabilities, [slots][steps]
  */
-record Decoded(List<int[]> prompts, int[][] tokens, float[][] logp) {
+record Decoded(List<int[]> prompts, int[] appended, int[][] tokens, float[][] logp) {
     /** Tokens decoded per turn; enough to capture a CUDA graph and replay it. */
     private static final int TURN = 6;
 
@@ -32,21 +33,27 @@ record Decoded(List<int[]> prompts, int[][] tokens, float[][] logp) {
      */
     private static final SamplingSettings FILTERED = new SamplingSettings(1, 0, 0.9999, 1e-6, STEPS);
 
-    private static final int[] APPENDED = TinyModel.tokens(8, 3);
+    private static final int SHORT_APPEND = 3;
+
+    /**
+     * With the first turn's last token it makes 65 queries, of which the last is alone in a block of a GPU's kernel.
+     */
+    private static final int LONG_APPEND = 64;
 
     private static final int[] PROMPT_OF_SLOT = {0, 1, 0, 1};
     private static final int SLOTS = PROMPT_OF_SLOT.length;
 
     static Decoded by(TinyModel model, OpenPolicy policy) {
         List<int[]> prompts = List.of(TinyModel.tokens(0, 5), TinyModel.tokens(1, 14 + model.extraTokens()));
-        Decoded decoded = new Decoded(prompts, new int[SLOTS][STEPS], new float[SLOTS][STEPS]);
+        int[] appended = TinyModel.tokens(8, model.extraTokens() > 0 ? LONG_APPEND : SHORT_APPEND);
+        Decoded decoded = new Decoded(prompts, appended, new int[SLOTS][STEPS], new float[SLOTS][STEPS]);
         int[] slots = IntStream.range(0, SLOTS).toArray();
-        try (DecodingSession session = policy.decoding(SLOTS, prompts.get(1).length + APPENDED.length + STEPS);
+        try (DecodingSession session = policy.decoding(SLOTS, prompts.get(1).length + appended.length + STEPS);
                 DecodingSession.Prefix prefix = session.prefill(prompts)) {
             session.seat(prefix, PROMPT_OF_SLOT, slots);
             for (int step = 0; step < STEPS; step++) {
                 if (step == TURN) {
-                    session.append(slots, Collections.nCopies(SLOTS, APPENDED).toArray(int[][]::new));
+                    session.append(slots, Collections.nCopies(SLOTS, appended).toArray(int[][]::new));
                 }
                 DecodingSession.Draw draw = session.step(slots, uniforms(step), step < TURN ? PLAIN : FILTERED);
                 for (int slot : slots) {
@@ -100,7 +107,7 @@ record Decoded(List<int[]> prompts, int[][] tokens, float[][] logp) {
         return Stream.of(
                         prompts.get(PROMPT_OF_SLOT[slot]),
                         Arrays.copyOf(tokens[slot], first),
-                        step < TURN ? new int[0] : APPENDED,
+                        step < TURN ? new int[0] : appended,
                         Arrays.copyOfRange(tokens[slot], first, step))
                 .flatMapToInt(Arrays::stream)
                 .toArray();

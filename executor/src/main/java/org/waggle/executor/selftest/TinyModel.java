@@ -30,7 +30,7 @@ import org.waggle.executor.policy.QuantizedLayers;
  * @param spec its shape and adapter
  * @param activations whether the device under test uses gradient checkpointing
  * @param offload what it keeps in host memory during training
- * @param extraTokens lengthens one prompt of its decoding and of its backward pass
+ * @param extraTokens lengthens one prompt of its decoding and of its backward pass; with any, its append is long too
  */
 record TinyModel(String name, ModelSpec spec, Activations activations, Offload offload, int extraTokens) {
     static final int VOCABULARY = 64;
