@@ -17,6 +17,7 @@ from onednn import reordered
 from operands import add_copies
 from optimizer import add_gradient, measure_gradient, update_shard
 from paged_cache import paging_error
+from peer_copies import brought, copies_arrive, copy_vector
 from recording import forget, prepare_recording, replay
 from sampling import Sampling, filter_scores, sample
 from slots import copy_slots, empty_slots, has_rows
@@ -49,13 +50,17 @@ def low_rank_product(a: Tensor, b: Tensor, transposed: bool) -> Tensor:
     return (a.t() @ b.t() if transposed else b @ a).flatten()
 
 
-def copy(to: Tensor, source: Tensor) -> None:
-    to.copy_(source)
+def copy(to: Tensor, source: Tensor, through_host: bool) -> None:
+    copy_vector(to, source, through_host)
 
 
-def round_copy(to: Tensor, source: Tensor, number: int) -> None:
+def round_copy(to: Tensor, source: Tensor, through_host: bool, number: int) -> None:
     """copy() of float32, rounded to a type, whichever is held."""
-    to.copy_(source if to.dtype == dtype(number) else source.to(dtype(number)))
+    copy_vector(to, source if to.dtype == dtype(number) else source.to(dtype(number)), through_host)
+
+
+def check_copies(target: Tensor, origin: Tensor) -> bool:
+    return copies_arrive(target, origin)
 
 
 def zero(flat: Tensor) -> None:
@@ -79,8 +84,8 @@ def adapt(weights: Tensor, adapter: Tensor, cuts: Tensor, transposed: Tensor, wh
 # ---- the optimizer on the device that computes: DeviceValues, DeviceShard
 
 
-def add(to: Tensor, part: Tensor) -> None:
-    add_gradient(to, part)
+def add(to: Tensor, part: Tensor, through_host: bool) -> None:
+    add_gradient(to, part, through_host)
 
 
 def measure(gradient: Tensor, out: Tensor) -> None:
@@ -92,10 +97,12 @@ def update(
     first: Tensor,
     second: Tensor,
     gradient: Tensor,
+    through_host: bool,
     decaying: Tensor,
     settings: Tensor,
 ) -> None:
-    update_shard(weights, first, second, gradient, decaying, settings)
+    # The gradient is on another GPU if no lane had work on this one.
+    update_shard(weights, first, second, brought(gradient, weights, through_host), decaying, settings)
 
 
 # ---- generation: DecodingWeights, ComputedPrompts, AppendPass, SlotCache, CachedDecoding

@@ -5,6 +5,8 @@ from typing import List, NamedTuple
 import torch
 from torch import Tensor
 
+from peer_copies import brought, pieces
+
 
 class Step(NamedTuple):
     number: float  # counted from 1
@@ -15,18 +17,13 @@ class Step(NamedTuple):
     epsilon: float
 
 
-def pieces(values: Tensor) -> List[Tensor]:
-    """Splits a vector, so that temporary copies of it stay small."""
-    return values.split(4194304)
-
-
-def add_gradient(to: Tensor, part: Tensor) -> None:
+def add_gradient(to: Tensor, part: Tensor, through_host: bool) -> None:
     """to += part, where the part may be on another GPU."""
     if part.device == to.device:
         to.add_(part)
     else:
         for own, other in zip(pieces(to), pieces(part)):
-            own.add_(other.to(device=to.device))
+            own.add_(brought(other, to, through_host))
 
 
 def measure_gradient(gradient: Tensor, out: Tensor) -> None:
@@ -49,8 +46,6 @@ def update_shard(
     settings: Tensor,  # [10], float64, named below; weights from head_from on are the value head's
 ) -> None:
     """Decays the weights, then takes Adam's step. The fused step may leave the scaled gradient in place of the given one."""
-    # It is on another GPU if no lane had work on this one.
-    gradient = gradient.to(device=weights.device)
     numbers: List[float] = settings.tolist()
     number, rate, scale, decay, beta1, beta2, epsilon, head_from, head_rate, fused = numbers
     places: List[List[int]] = decaying.tolist()

@@ -104,7 +104,7 @@ public record DeviceShard(
                     .tensor(weights.tensor(scope))
                     .tensor(firstMoment.tensor(scope))
                     .tensor(secondMoment.tensor(scope))
-                    .tensor(tensor(gradient, scope))
+                    .source(tensor(gradient, scope), scope.getDevice())
                     .tensor(decaying(optimizer.decaying(), scope))
                     .tensor(numbers(optimizer.settings(), update, scope));
             flat.run("update", arguments);

@@ -121,7 +121,7 @@ public record DeviceValues(Name vector, long from, int length) implements Gradie
     public void add(DeviceValues others) {
         try (PtNDManager scope = flat().scope();
                 TorchArguments arguments = new TorchArguments()) {
-            flat().run("add", arguments.tensor(tensor(scope)).tensor(others.tensor(scope)));
+            flat().run("add", arguments.tensor(tensor(scope)).source(others.tensor(scope), scope.getDevice()));
         }
     }
 

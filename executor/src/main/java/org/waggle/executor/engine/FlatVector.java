@@ -107,7 +107,7 @@ public final class FlatVector {
                 TorchArguments arguments = new TorchArguments()) {
             arguments
                     .tensor(piece(offset, values.length(), scope))
-                    .tensor(values.tensor(scope))
+                    .source(values.tensor(scope), scope.getDevice())
                     .integer(Tensors.dtypeCode(precision));
             run("round_copy", arguments);
         }
@@ -207,7 +207,8 @@ public final class FlatVector {
     public void copy(long to, FlatVector source, long first, long count) {
         try (PtNDManager scope = scope();
                 TorchArguments arguments = new TorchArguments()) {
-            run("copy", arguments.tensor(piece(to, count, scope)).tensor(source.piece(first, count, scope)));
+            arguments.tensor(piece(to, count, scope)).source(source.piece(first, count, scope), scope.getDevice());
+            run("copy", arguments);
         }
     }
 
@@ -235,7 +236,7 @@ public final class FlatVector {
                 TorchArguments arguments = new TorchArguments()) {
             PtNDArray source = vector(cpu, precision, count);
             Tensors.bytes(source).put(piece);
-            run("copy", arguments.tensor(place).tensor(source));
+            run("copy", arguments.tensor(place).source(source, place.getDevice()));
         }
     }
 

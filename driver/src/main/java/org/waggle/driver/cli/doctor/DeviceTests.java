@@ -22,7 +22,7 @@ import org.waggle.executor.engine.runtime.CudaErrors;
 import org.waggle.executor.engine.runtime.Libtorch;
 import org.waggle.executor.selftest.SelfTest;
 
-/** Runs the {@link SelfTest} on the devices of every executor, in each precision. */
+/** Runs the {@link SelfTest} on the devices of every executor, in each precision, and the {@link CopyTests}. */
 final class DeviceTests {
     private static final String SUBJECT = "self-test";
 
@@ -35,6 +35,13 @@ final class DeviceTests {
             return test.passed()
                     ? Finding.ok(SUBJECT, location, found)
                     : Finding.failed(SUBJECT, location, found, test.remedy());
+        }
+    }
+
+    /** The outcomes of one process. */
+    record Outcomes(List<Tested> devices, CopyTests copies) implements Serializable {
+        Stream<Finding> at(String location) {
+            return Stream.concat(devices.stream().map(each -> each.at(location)), copies.at(location).stream());
         }
     }
 
@@ -52,13 +59,13 @@ final class DeviceTests {
         }
     }
 
-    private static List<Answer<List<Tested>>> onExecutors(JavaSparkContext spark) throws SparkException {
+    private static List<Answer<Outcomes>> onExecutors(JavaSparkContext spark) throws SparkException {
         return EveryExecutor.runWithAllGpus(spark, DeviceTests::here);
     }
 
-    static List<Finding> findings(List<String> places, List<Answer<List<Tested>>> answers) {
+    static List<Finding> findings(List<String> places, List<Answer<Outcomes>> answers) {
         Stream<Finding> tested =
-                answers.stream().flatMap(answer -> answer.value().stream().map(each -> each.at(answer.displayName())));
+                answers.stream().flatMap(answer -> answer.value().at(answer.displayName()));
         Stream<Finding> missing = places.stream()
                 .filter(location -> answers.stream()
                         .noneMatch(answer -> answer.displayName().equals(location)))
@@ -66,7 +73,7 @@ final class DeviceTests {
         return Stream.concat(tested, missing).toList();
     }
 
-    private static List<Tested> here() {
+    private static Outcomes here() {
         List<OptionalInt> devices;
         try {
             devices = devices(
@@ -75,14 +82,21 @@ final class DeviceTests {
                     Libtorch.loaded().gpus());
         } catch (RunException | LinkageError e) {
             // The libtorch finding reports it.
-            return List.of();
+            devices = List.of();
         }
         // All at once, as the lanes of a run use them.
         List<CompletableFuture<List<Tested>>> running = devices.stream()
                 .map(gpu -> CompletableFuture.supplyAsync(
                         () -> on(gpu), work -> new Thread(work, "waggle-self-test").start()))
                 .toList();
-        return running.stream().flatMap(each -> each.join().stream()).toList();
+        List<Tested> tested =
+                running.stream().flatMap(each -> each.join().stream()).toList();
+        return new Outcomes(
+                tested,
+                CopyTests.among(devices.stream()
+                        .flatMapToInt(OptionalInt::stream)
+                        .boxed()
+                        .toList()));
     }
 
     private static List<Tested> on(OptionalInt gpu) {

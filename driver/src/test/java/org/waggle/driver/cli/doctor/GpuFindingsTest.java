@@ -10,6 +10,7 @@ import org.apache.hadoop.conf.Configuration;
 import org.apache.spark.SparkConf;
 import org.junit.jupiter.api.Test;
 import org.waggle.common.storage.Storage;
+import org.waggle.driver.cli.doctor.DeviceTests.Outcomes;
 import org.waggle.driver.cli.doctor.DeviceTests.Tested;
 import org.waggle.driver.cli.doctor.Finding.Verdict;
 import org.waggle.driver.recipe.ShippedRecipe;
@@ -54,12 +55,28 @@ class GpuFindingsTest {
     @Test
     void aFailureNamesItsExecutorAndALostExecutorFails() {
         Tested wrong = new Tested("GPU 5, float32", new SelfTest("wrong result", "replace it"));
+        Outcomes outcomes = new Outcomes(List.of(wrong), CopyTests.among(List.of(5)));
 
         assertThat(DeviceTests.findings(
-                        List.of("executor 0 (a)", "executor 1 (b)"), List.of(new Answer<>("0", "a", List.of(wrong)))))
+                        List.of("executor 0 (a)", "executor 1 (b)"), List.of(new Answer<>("0", "a", outcomes))))
                 .containsExactly(
                         Finding.failed("self-test", "executor 0 (a)", "GPU 5, float32: wrong result", "replace it"),
                         Finding.failed("self-test", "executor 1 (b)", "stopped responding", "see the executor's log"));
+    }
+
+    @Test
+    void copiesThatARunAvoidsAreWarningsAndAnErrorFails() {
+        CopyTests tests = new CopyTests(
+                10, List.of("GPU 0 to GPU 1"), List.of("GPU 0 to GPU 9"), "GPU 1 to GPU 0: unknown error");
+
+        assertThat(tests.at("driver"))
+                .extracting(finding -> finding.verdict() + ": " + finding.found())
+                .containsExactly(
+                        "FAILED: cannot copy from GPU 1 to GPU 0: unknown error",
+                        "WARNING: direct copies arrive wrong from GPU 0 to GPU 1; runs copy through host memory instead,"
+                                + " which is slower",
+                        "WARNING: direct copies exceed the driver's limit on peers from GPU 0 to GPU 9; runs copy through"
+                                + " host memory instead, which is slower");
     }
 
     @Test

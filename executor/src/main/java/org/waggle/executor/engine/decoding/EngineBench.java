@@ -82,7 +82,7 @@ public final class EngineBench {
             PtNDArray to = policy.onDevice(Tensors.empty(scope, DataType.FLOAT32, COPIED));
             double seconds = new LaneTimer(1).seconds(() -> {
                 try (TorchArguments arguments = new TorchArguments()) {
-                    policy.decode("copy", arguments.tensor(to).tensor(from));
+                    policy.decode("copy", arguments.tensor(to).source(from, to.getDevice()));
                 }
                 await(to);
             });

@@ -1,5 +1,6 @@
 package org.waggle.executor.engine.runtime;
 
+import ai.djl.Device;
 import ai.djl.pytorch.engine.PtNDArray;
 import ai.djl.pytorch.jni.IValue;
 import java.util.ArrayList;
@@ -14,6 +15,15 @@ public final class TorchArguments implements AutoCloseable {
     /** Appends a {@code Tensor}. */
     public TorchArguments tensor(PtNDArray tensor) {
         return own(IValue.from(tensor));
+    }
+
+    /**
+     * Appends a {@code Tensor} that the script copies to a device, and a {@code bool}: whether peer_copies.py must take
+     * it through the host. Whatever may be on another GPU is passed in this way, so that {@link PeerCopies} tests the
+     * pair.
+     */
+    public TorchArguments source(PtNDArray tensor, Device to) {
+        return tensor(tensor).flag(PeerCopies.needsHost(tensor.getDevice(), to));
     }
 
     /** Appends a {@code Dict[str, Tensor]}. */

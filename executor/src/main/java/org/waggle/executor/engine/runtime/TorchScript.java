@@ -72,8 +72,12 @@ public final class TorchScript {
 
     /** Like {@link #run}, while no other call of this process runs on any device. */
     public void runAlone(String method, TorchArguments arguments) {
-        guarded(method, () -> THREADS.runAlone(device, () -> invoke(1, method, arguments)))
-                .close();
+        valueAlone(method, arguments).close();
+    }
+
+    /** Like {@link #runAlone}; the caller closes what it returns. */
+    IValue valueAlone(String method, TorchArguments arguments) {
+        return guarded(method, () -> THREADS.runAlone(device, () -> invoke(1, method, arguments)));
     }
 
     /** Calls a method of the script without gradients; the caller closes what it returns. */
