@@ -87,7 +87,8 @@ public record EngineRecipe(
 
         @Default("bfloat16")
         @Doc("Compute precision. bfloat16 is mixed precision, with float32 master weights, gradients and optimizer"
-                + " state. CPUs without bfloat16 instructions compute in float32 on the rounded weights.")
+                + " state. CPUs without bfloat16 instructions compute in float32 on the rounded weights. So do GPUs"
+                + " before Volta, on which it defaults to float32.")
         Precision precision,
 
         @Later

@@ -19,6 +19,7 @@ public final class CudaDriver {
     private static final int CAPABILITY_MAJOR = 75;
     private static final int CAPABILITY_MINOR = 76;
     private static final int VIRTUAL_MEMORY = 102;
+    private static final int VOLTA = 70;
 
     /** The environment variable that turns TF32 off if it is 0. */
     public static final String TF32 = "TORCH_ALLOW_TF32_CUBLAS_OVERRIDE";
@@ -65,6 +66,16 @@ public final class CudaDriver {
     /** Returns the GPUs in device index order. */
     public static List<Gpu> gpus() {
         return FOUND.gpus();
+    }
+
+    /**
+     * Returns whether all the GPUs with these indices multiply bfloat16, which cuBLAS refuses before Volta (PyTorch
+     * issue 57773).
+     */
+    public static boolean multiplyBfloat16(List<Integer> indices) {
+        return IntStream.range(0, gpus().size())
+                .filter(indices::contains)
+                .allMatch(index -> gpus().get(index).capability() >= VOLTA);
     }
 
     /** Returns default values for those environment variables of CUDA and libtorch that are not set. */

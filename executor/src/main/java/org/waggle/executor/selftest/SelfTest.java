@@ -12,6 +12,7 @@ import java.util.function.Supplier;
 import org.waggle.common.data.Precision;
 import org.waggle.executor.engine.decoding.PagingCheck;
 import org.waggle.executor.engine.runtime.CudaErrors;
+import org.waggle.executor.engine.runtime.OutOfMemory;
 
 /**
  * The outcome of decoding, a backward pass and an update on one device, compared with float32 on the CPU.
@@ -91,7 +92,7 @@ public record SelfTest(String summary, String remedy) implements Serializable {
     }
 
     private static SelfTest crashed(String model, Precision precision, String reason) {
-        String remedy = reason.contains("out of memory") || reason.contains("ALLOC_FAILED")
+        String remedy = OutOfMemory.isReason(reason)
                 ? "free the device's memory; nvidia-smi lists the processes on a GPU"
                 : CudaErrors.remedy(reason).orElse(generalRemedy(precision));
         return new SelfTest("cannot run a tiny %s: %s".formatted(model, reason), remedy);

@@ -107,6 +107,8 @@ class SelfTestTest {
         "CUDA driver version is insufficient for CUDA runtime version, update the NVIDIA driver",
         "CUDA-capable device(s) is/are busy or unavailable, exclusively",
         "out of memory, free the device's memory",
+        "NVML_SUCCESS == r INTERNAL ASSERT FAILED at CUDACachingAllocator.cpp, free the device's memory",
+        "CUBLAS_STATUS_NOT_SUPPORTED when calling cublasGemmEx(CUDA_R_16BF), set the precision to float32",
         "an illegal memory access was encountered, do not train on this device"
     })
     void aCudaErrorIsOneLineWithARemedy(String error, String remedy) {

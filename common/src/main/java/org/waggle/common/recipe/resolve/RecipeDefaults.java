@@ -8,6 +8,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Collectors;
 import org.waggle.common.data.Choice;
+import org.waggle.common.data.Precision;
 import org.waggle.common.data.Records;
 import org.waggle.common.failure.FailureKind;
 import org.waggle.common.failure.RunException;
@@ -30,6 +31,7 @@ import org.waggle.common.recipe.yaml.YamlPath;
 record RecipeDefaults(RecipeSchema schema, RecordReader records, ResolutionContext context) {
     private static final String NODES = "nodes";
     private static final String KV_CACHE = "engine.kv-cache-mib";
+    private static final String PRECISION = "engine.precision";
 
     /** The engine keys whose {@code auto} the memory plan may change. */
     private static final Map<Choice, String> FITTED = Map.of(
@@ -49,6 +51,7 @@ record RecipeDefaults(RecipeSchema schema, RecordReader records, ResolutionConte
         requireEssentials(source, recipe);
         YamlNode nodes = recipe.values().remove(NODES);
         complete(Recipe.class, recipe, "", recipe);
+        followGpusInPrecision(recipe);
         followAutomaticLanes(recipe);
         AutoValues choices = new AutoValues(recipe, schema, records, context);
         new CompletionLengths(choices, settings.of(Setting.MAX_TOKENS).map(SetOption::value)).adjust();
@@ -59,6 +62,20 @@ record RecipeDefaults(RecipeSchema schema, RecordReader records, ResolutionConte
         NodeInheritance.fill(recipe);
         Type type = RecipeSchema.key(Recipe.class, NODES).component().getGenericType();
         YamlPath.child(recipe, NODES).ifPresent(filled -> complete(type, filled, NODES, recipe));
+    }
+
+    /** A GPU without bfloat16 computes in float32 in any case, and the memory plan must count that. */
+    private void followGpusInPrecision(YamlNode.Mapping recipe) {
+        if (recipe.values().get("engine") instanceof YamlNode.Mapping engine
+                && engine.values().get("precision") instanceof YamlNode.Scalar value
+                && Term.DEFAULT_OF.isIn(value.place())) {
+            Optional<Precision> narrowest = context.gpuPrecision();
+            narrowest.ifPresent(any -> context.followsCluster(PRECISION));
+            if (narrowest.equals(Optional.of(Precision.FLOAT32))) {
+                engine.values().put("precision", new YamlNode.Scalar("float32", false, value.place()));
+                context.decided(PRECISION, "float32", "the GPUs cannot multiply bfloat16");
+            }
+        }
     }
 
     /**

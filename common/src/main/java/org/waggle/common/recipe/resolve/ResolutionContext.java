@@ -7,6 +7,7 @@ import java.util.OptionalLong;
 import java.util.Set;
 import java.util.function.Function;
 import org.waggle.common.data.Choice;
+import org.waggle.common.data.Precision;
 import org.waggle.common.recipe.EngineRecipe;
 import org.waggle.common.recipe.PromptRecipe;
 import org.waggle.common.recipe.Recipe;
@@ -61,6 +62,11 @@ public interface ResolutionContext {
     /** Returns how many GPUs a task can reserve for lanes of its own; at least 1. */
     default int gpusPerTask() {
         return 1;
+    }
+
+    /** Returns the narrowest type that the GPUs multiply, which is bfloat16 if they are unknown; empty on CPUs. */
+    default Optional<Precision> gpuPrecision() {
+        return Optional.empty();
     }
 
     /** Returns the metadata of the model in a folder. */

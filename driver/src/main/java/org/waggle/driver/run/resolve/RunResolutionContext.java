@@ -21,6 +21,7 @@ import org.apache.spark.sql.SparkSession;
 import org.slf4j.LoggerFactory;
 import org.waggle.common.checkpoint.RunFolder;
 import org.waggle.common.data.Choice;
+import org.waggle.common.data.Precision;
 import org.waggle.common.data.Records;
 import org.waggle.common.failure.FailureKind;
 import org.waggle.common.failure.OneLine;
@@ -41,9 +42,7 @@ import org.waggle.driver.dataset.source.DataOrigins;
 import org.waggle.driver.dataset.source.FileSchemaInference;
 import org.waggle.driver.dataset.source.TableSchemaInference;
 import org.waggle.driver.run.memory.GpuFit;
-import org.waggle.driver.run.memory.Hardware;
 import org.waggle.driver.run.memory.estimate.RunMemory;
-import org.waggle.driver.spark.ConfiguredCluster;
 import org.waggle.driver.spark.GpuSize;
 import org.waggle.driver.spark.RunningCluster;
 import org.waggle.driver.spark.SparkSessions;
@@ -91,7 +90,7 @@ public final class RunResolutionContext implements ResolutionContext {
      *     determine the size
      */
     public RunResolutionContext(Storage storage, SparkConf settings, LongSupplier executorGpu) {
-        this(storage, settings, new ExecutorFacts(() -> ConfiguredCluster.of(settings), executorGpu));
+        this(storage, settings, ExecutorFacts.configured(settings, executorGpu));
     }
 
     private RunResolutionContext(Storage storage, SparkConf settings, ExecutorFacts executors) {
@@ -104,14 +103,7 @@ public final class RunResolutionContext implements ResolutionContext {
      * @param running starts Spark, if it is not yet running; called only if the recipe needs it
      */
     public static RunResolutionContext forRun(Storage storage, SparkConf settings, Supplier<RunningCluster> running) {
-        return new RunResolutionContext(
-                storage,
-                settings,
-                new ExecutorFacts(
-                        () -> ConfiguredCluster.isAssumed(settings)
-                                ? running.get().size()
-                                : ConfiguredCluster.of(settings),
-                        () -> Hardware.ofExecutor(running.get().spark()).gpu()));
+        return new RunResolutionContext(storage, settings, ExecutorFacts.asking(settings, running));
     }
 
     private RunResolutionContext(
@@ -199,6 +191,11 @@ public final class RunResolutionContext implements ResolutionContext {
     @Override
     public Cluster cluster() {
         return executors.size();
+    }
+
+    @Override
+    public Optional<Precision> gpuPrecision() {
+        return executors.gpuPrecision(settings);
     }
 
     @Override

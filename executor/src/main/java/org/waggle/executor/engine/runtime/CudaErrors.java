@@ -45,6 +45,9 @@ public final class CudaErrors {
         if (mentions(reason, "CUBLAS_WORKSPACE_CONFIG")) {
             return Optional.of("unset CUBLAS_WORKSPACE_CONFIG, or set engine.deterministic: false");
         }
+        if (mentions(reason, "CUBLAS_STATUS_NOT_SUPPORTED") && mentions(reason, "CUDA_R_16BF")) {
+            return Optional.of("this GPU cannot multiply in bfloat16; set the precision to float32");
+        }
         if (mentions(reason, "CUDA driver error: operation not supported")) {
             return Optional.of("a virtual GPU may need PYTORCH_CUDA_ALLOC_CONF=expandable_segments:False");
         }

@@ -21,7 +21,14 @@ public final class OutOfMemory {
     private static final String SIZE = "([\\d.]+ \\w+)";
     private static final Pattern SIZES = Pattern.compile(
             "Tried to allocate %s\\..*total capacity of %s of which %s is free".formatted(SIZE, SIZE, SIZE));
-    private static final Pattern ON_GPU = Pattern.compile("CUDA.* out of memory|_ALLOC_FAILED");
+
+    /**
+     * The allocator calls NVML only to word its message about a lack of memory. Where that is forbidden, as on a MIG
+     * slice, it fails an assertion instead (PyTorch issue 112377).
+     */
+    private static final Pattern ON_GPU =
+            Pattern.compile("CUDA.* out of memory|_ALLOC_FAILED|NVML_SUCCESS == .*CUDACachingAllocator");
+
     private static final Pattern ON_HOST = Pattern.compile("allocate memory|out of memory");
 
     private OutOfMemory() {}
@@ -50,6 +57,11 @@ public final class OutOfMemory {
                     causes(e).anyMatch(Advised.class::isInstance) ? Optional.empty() : message(e, advice);
             throw message.isEmpty() ? e : new RunException(FailureKind.RESOURCE, message.get(), new Advised(e));
         }
+    }
+
+    /** Returns whether a {@link CudaErrors#reason} is a lack of GPU memory or host memory. */
+    public static boolean isReason(String reason) {
+        return ON_GPU.matcher(reason).find() || ON_HOST.matcher(reason).find();
     }
 
     private static Optional<String> message(Throwable failure, String advice) {

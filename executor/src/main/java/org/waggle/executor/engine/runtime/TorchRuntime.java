@@ -8,6 +8,7 @@ import ai.djl.pytorch.engine.PtNDManager;
 import ai.djl.util.Platform;
 import java.util.HashMap;
 import java.util.HashSet;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
@@ -118,7 +119,7 @@ public final class TorchRuntime {
 
     /** Returns the dtype in which a language model's weights are held in memory. */
     public Precision held(Precision precision, Device device) {
-        return device.isGpu() ? precision : arithmetic.held(precision);
+        return device.isGpu() ? computed(precision, device) : arithmetic.held(precision);
     }
 
     /** Whether this libtorch has the extension that records CUDA graphs. */
@@ -128,10 +129,14 @@ public final class TorchRuntime {
 
     /**
      * Returns the dtype in which a precision is computed. It falls back to float32 if the CPU has no bfloat16
-     * instructions or libtorch lacks oneDNN, because bfloat16 is then the slower one (decision 0046).
+     * instructions or libtorch lacks oneDNN, because bfloat16 is then the slower one (decision 0046). So does a GPU
+     * that cannot multiply bfloat16.
      */
     public Precision computed(Precision precision, Device device) {
-        return device.isGpu() ? precision : arithmetic.computed(precision);
+        if (!device.isGpu()) {
+            return arithmetic.computed(precision);
+        }
+        return CudaDriver.multiplyBfloat16(List.of(device.getDeviceId())) ? precision : Precision.FLOAT32;
     }
 
     /**

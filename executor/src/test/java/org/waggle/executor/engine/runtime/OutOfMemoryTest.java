@@ -44,6 +44,16 @@ class OutOfMemoryTest {
     }
 
     @Test
+    void theAllocatorsAssertionOnAMigSliceIsALackOfGpuMemory() {
+        EngineException onSlice = new EngineException("NVML_SUCCESS == r INTERNAL ASSERT FAILED at"
+                + " \"/pytorch/c10/cuda/CUDACachingAllocator.cpp\":1016, please report a bug to PyTorch.");
+
+        assertThatThrownBy(() -> OutOfMemory.advising("lower --slots", () -> fail(onSlice)))
+                .hasMessage("Cannot continue: the GPU is out of memory (lower --slots; nvidia-smi shows if other"
+                        + " processes use it)");
+    }
+
+    @Test
     void hostMemoryIsToldApartFromTheGpus() {
         EngineException onHost = new EngineException("DefaultCPUAllocator: can't allocate memory: 8 bytes");
 
