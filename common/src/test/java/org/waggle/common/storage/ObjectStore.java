@@ -103,7 +103,14 @@ public final class ObjectStore extends FilterFileSystem {
     }
 
     @Override
-    public FSDataOutputStream create(Path path, boolean overwrite) throws IOException {
+    public FSDataOutputStream create(
+            Path path,
+            FsPermission permission,
+            boolean overwrite,
+            int buffer,
+            short replication,
+            long blockSize,
+            Progressable progress) {
         return new FSDataOutputStream(
                 new ByteArrayOutputStream() {
                     @Override
