@@ -103,10 +103,11 @@ public final class ConnectionWatch {
     private boolean isInVain(Stall stall, Peers peers) {
         BlockManager blocks = env.blockManager();
         InetSocketAddress peer = stall.at().peer();
-        return blocks.externalShuffleServiceEnabled()
-                        && peer.getPort() == blocks.shuffleServerId().port()
-                ? stall.seconds() > timeoutSeconds / 2 && !peers.mayRunOn(peer.getAddress())
-                : stall.seconds() > 0 && !peers.mayListenAt(peer);
+        if (blocks.externalShuffleServiceEnabled()
+                && peer.getPort() == blocks.shuffleServerId().port()) {
+            return stall.seconds() > timeoutSeconds / 2 && !peers.mayRunOn(peer.getAddress());
+        }
+        return stall.seconds() > 0 && !peers.mayListenAt(peer);
     }
 
     private void endStalledSends() throws ExecutionException, InterruptedException {

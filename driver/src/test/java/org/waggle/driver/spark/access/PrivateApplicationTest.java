@@ -14,6 +14,7 @@ import java.util.stream.Stream;
 import org.apache.spark.SparkConf;
 import org.apache.spark.api.java.JavaSparkContext;
 import org.apache.spark.sql.SparkSession;
+import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -109,7 +110,7 @@ class PrivateApplicationTest {
         }
     }
 
-    private static SparkConf prepared(String master, String setting) {
+    private static SparkConf prepared(String master, @Nullable String setting) {
         SparkConf conf = new SparkConf(false).setMaster(master);
         if (setting != null) {
             conf.set(setting.split("=")[0], setting.split("=")[1]);
