@@ -150,6 +150,16 @@ def test_a_trl_trainer_logs_under_trls_names_and_resumes_its_run(wandb, tmp_path
     assert not holds_secret(tmp_path)
 
 
+def test_a_trl_trainer_sends_its_last_completions_with_its_totals(wandb, tmp_path):
+    sizes = {"per_device_train_batch_size": 2, "num_generations": 2, "max_completion_length": 3}
+    args = GRPOConfig(str(tmp_path / "out"), max_steps=2, report_to="wandb", log_completions=True, **sizes)
+
+    GRPOTrainer(TINY, lambda completions, **_: [1] * len(completions), args, [{"prompt": "1+1="}, {"prompt": "2+2="}]).train()
+    wandb.finish()
+
+    assert [[row[0] for row in table["data"]] for table in tables(tmp_path)] == [[2, 2]]
+
+
 @pytest.mark.parametrize(("value", "steps"), [("end", []), ("checkpoint", [1, 2])])
 def test_a_trl_trainer_uploads_the_models_that_the_variable_asks_for(wandb, tmp_path, monkeypatch, value, steps):
     monkeypatch.setenv("WANDB_LOG_MODEL", value)
