@@ -5,6 +5,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import org.apache.spark.SparkEnv;
 import org.apache.spark.package$;
 
 /**
@@ -15,6 +16,7 @@ public final class OwnerOnly {
     static final String REFUSAL = "This Spark UI answers only the user who started it";
 
     private static final List<Path> SOCKET_TABLES = List.of(Path.of("/proc/net/tcp"), Path.of("/proc/net/tcp6"));
+    private static final String PROMETHEUS = "spark.ui.prometheus.enabled";
     private static final String ESTABLISHED = "01";
     private static final String ROOT = "0";
 
@@ -27,13 +29,15 @@ public final class OwnerOnly {
     }
 
     /**
-     * Returns whether to answer a request. Metrics are open to all, because they are only numbers and a monitoring
-     * agent has an account of its own. So is everything on a system other than Linux, which does not name the owner.
+     * Returns whether to answer a request. Metrics are open if the user has asked for Prometheus, which has an account
+     * of its own. So is everything on a system other than Linux, which does not name the owner.
      *
      * @param section the request's context path, such as {@code /SQL}
      */
     static boolean admits(String section, int clientPort, int serverPort) throws IOException {
-        return section.startsWith("/metrics") || !Files.exists(SOCKET_TABLES.get(0)) || isOwner(clientPort, serverPort);
+        boolean isScraped =
+                section.startsWith("/metrics") && SparkEnv.get().conf().getBoolean(PROMETHEUS, false);
+        return isScraped || !Files.exists(SOCKET_TABLES.get(0)) || isOwner(clientPort, serverPort);
     }
 
     /** Returns whether this process's user or root has made a connection on loopback; false except on Linux. */
