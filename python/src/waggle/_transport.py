@@ -19,6 +19,7 @@ from waggle._console import uncaptured
 from waggle._failures import has_session_ended, translate_remote_actions, unanswered
 from waggle._jvm import GATEWAY, is_remote, java, remote_session, translated
 from waggle._reconnection import ended_sessions, renew
+from waggle._umask import umask
 from waggle._version import __version__
 from waggle.errors import Error
 
@@ -77,8 +78,8 @@ class Connection:
             attachments.append(value)
             return len(attachments) - 1
 
-        request = {"version": __version__, "call": name, "released": _drained(self._released), "arguments": arguments}
-        text = json.dumps(request, default=encoded)
+        program = {"version": __version__, "umask": umask(), "released": _drained(self._released)}
+        text = json.dumps({**program, "call": name, "arguments": arguments}, default=encoded)
         if self._gateway is not None:
             return self._by_py4j(text, attachments)
         return self._by_connect(text, attachments, repeats=name not in _ONLY_ONCE)

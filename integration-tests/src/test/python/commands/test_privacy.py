@@ -48,11 +48,11 @@ trainer = GRPOTrainer(model="{model}", reward_funcs=scored, args=arguments, trai
 trainer.train()
 trainer.save_model("saved")
 """
-# The server gets free ports, since other suites may be serving too.
+# The server gets free ports, since other suites may be serving too. Its own umask would let everyone read.
 SERVE = f"""
-{WAGGLE} serve --folder served --port 0 --conf spark.ui.port=0 >server.log 2>&1 &
+(umask 022 && exec {WAGGLE} serve --folder served --port 0 --conf spark.ui.port=0) >server.log 2>&1 &
 until url=$(grep -om1 'sc://[^ ,]*' server.log); do kill -0 $! || exit; sleep 1; done
-{WAGGLE} train recipe.yaml --remote "$url" --follow && {WAGGLE} export served/private --out saved
+{WAGGLE} train recipe.yaml --remote "$url" --follow && {WAGGLE} export served/runs/private --out saved
 code=$?; kill $!; wait; exit $code
 """
 TRAIN = f"train recipe.yaml --run run && {WAGGLE} export run --out saved"
@@ -185,7 +185,7 @@ def test_another_user_a_tracker_and_the_saved_model_get_nothing(interface, folde
         assert other_user.readable_files(folder) == [folder / "public"]
         addresses = listening(process)
         assert [one for one in addresses if not ipaddress.ip_address(one.ip.removeprefix("::ffff:")).is_loopback] == []
-        pages = [other_user.page(one.port, path) for one in addresses for path in ("/environment/", "/runs/")]
+        pages = [other_user.page(one.port, path) for one in addresses for path in ("/environment/", "/metrics/json/", "/runs/")]
         assert {status[1] for page in pages if (status := re.match(rb"HTTP/1.\d (\d+)", page))} in ({b"401"}, {b"403"})
         failures = [reply for one in addresses if b"Exception" in (reply := other_user.rpc_reply(one.port))]
         assert failures and all(b"Expected SaslMessage" in reply for reply in failures)

@@ -63,6 +63,14 @@ public record Umask(int bits) {
         return new Umask(bits | other.bits);
     }
 
+    /**
+     * Returns the umask that shuts out whom this one keeps from reading, and nobody else. So the usual 022 of a client
+     * does not stop a server's executors, which may need to write as its group.
+     */
+    public Umask ofReaders() {
+        return new Umask(((bits & 0040) == 0 ? 0 : 0070) | ((bits & 0004) == 0 ? 0 : 0007));
+    }
+
     /** Returns the permissions of a new file. Hadoop applies no umask of its own to them on HDFS. */
     public FsPermission file() {
         return FsCreateModes.applyUMask(FsPermission.getFileDefault(), new FsPermission((short) bits));

@@ -14,6 +14,9 @@ import org.apache.hadoop.fs.permission.FsPermission;
  * @param remote for HDFS and Hadoop's other file systems
  */
 public record UmaskSettings(Umask local, Umask remote) {
+    /** A session's setting for what its client withholds besides, as {@link Umask#ofReaders} gives it. */
+    public static final String OF_CLIENT = "waggle.umask.client";
+
     /** The user's umask, for a driver that the cluster starts with another. */
     private static final String OF_USER = "waggle.umask";
 
@@ -22,9 +25,15 @@ public record UmaskSettings(Umask local, Umask remote) {
 
     /**
      * Returns the umasks. {@code fs.permissions.umask-mode} wins, except that a value from the cluster's XML files
-     * gives way on local disks to a user who has a umask other than 022.
+     * gives way on local disks to a user who has a umask other than 022. A server's client can only narrow them.
      */
     public static UmaskSettings of(Configuration hadoop) {
+        UmaskSettings own = ofDriver(hadoop);
+        Umask client = Umask.parse(hadoop.get(OF_CLIENT, "0"));
+        return new UmaskSettings(own.local.and(client), own.remote.and(client));
+    }
+
+    private static UmaskSettings ofDriver(Configuration hadoop) {
         if (hadoop.get(CHOSEN_LOCAL) != null) {
             return new UmaskSettings(Umask.parse(hadoop.get(CHOSEN_LOCAL)), Umask.parse(hadoop.get(CHOSEN_REMOTE)));
         }

@@ -71,6 +71,15 @@ class UmaskTest {
         assertThat(hadoop.get(FsPermission.UMASK_LABEL)).isEqualTo(set == null ? "022" : set);
     }
 
+    @ParameterizedTest
+    @CsvSource({"002, 022, 002", "022, 077, 077", "002, 027, 007", "077, 022, 077"})
+    void aClientShutsOutOnlyThoseWhoMayNotReadItsFiles(String server, String client, String expected) {
+        Configuration hadoop = ofUser(server);
+        hadoop.set(UmaskSettings.OF_CLIENT, Umask.parse(client).ofReaders().toString());
+
+        assertThat(UmaskSettings.of(onExecutor(hadoop).configuration()).local()).hasToString(expected);
+    }
+
     @Test
     void aGroupsFolderKeepsPassingItsGroupOn() throws IOException {
         Files.setAttribute(folder, "unix:mode", 02775);

@@ -3,6 +3,8 @@ package org.waggle.service.call;
 import org.apache.hadoop.fs.Path;
 import org.apache.spark.sql.SparkSession;
 import org.waggle.common.storage.Storage;
+import org.waggle.common.storage.Umask;
+import org.waggle.common.storage.UmaskSettings;
 import org.waggle.driver.spark.HadoopSettings;
 import org.waggle.service.run.RunQueries;
 import org.waggle.service.run.RunService;
@@ -13,6 +15,15 @@ import org.waggle.service.run.RunService;
  * @param isRemote whether it is a Spark Connect client
  */
 record Caller(SparkSession spark, Handles handles, boolean isRemote) {
+    /** Keeps what a server writes for this client from those whom its umask shuts out. A classic JVM has that umask. */
+    void follow(Umask umask) {
+        if (isRemote && umask.ofReaders().bits() != 0) {
+            spark.conf().set(UmaskSettings.OF_CLIENT, umask.ofReaders().toString());
+        } else {
+            spark.conf().unset(UmaskSettings.OF_CLIENT);
+        }
+    }
+
     Storage storage() {
         return HadoopSettings.storage(spark);
     }

@@ -24,6 +24,7 @@ import java.util.stream.Stream;
 import org.apache.spark.sql.Dataset;
 import org.apache.spark.sql.SparkSession;
 import org.waggle.common.failure.RunException;
+import org.waggle.common.storage.Umask;
 import org.waggle.driver.spark.Release;
 import org.waggle.driver.spark.SparkSessions;
 import org.waggle.driver.table.TableModel;
@@ -31,9 +32,9 @@ import org.waggle.ml.PolicyModel;
 
 /**
  * Answers the calls of the Python package. A request is a JSON object with the package's {@code version}, a
- * {@code call} such as {@code files.read}, its {@code arguments}, and the handles that Python has {@code released}
- * since its last request. Values without a JSON form, such as tables, are attached to the request, and their indices
- * stand for them.
+ * {@code call} such as {@code files.read}, its {@code arguments}, the program's {@code umask}, and the handles that it
+ * has {@code released} since its last request. Values without a JSON form, such as tables, are attached to the request,
+ * and their indices stand for them.
  */
 public final class Gateway {
     static final ObjectMapper JSON = JsonMapper.builder()
@@ -68,6 +69,7 @@ public final class Gateway {
     static Object answer(Caller caller, JsonNode request, List<?> attachments) throws Throwable {
         requireVersion(request.path("version").asText());
         request.path("released").forEach(handle -> caller.handles().release(handle.asText()));
+        caller.follow(new Umask(request.path("umask").asInt()));
         String call = request.path("call").asText();
         Object group = Optional.ofNullable(GROUPS.get(call.replaceFirst("\\..*", "")))
                 .orElseThrow(() -> unknown(call))
