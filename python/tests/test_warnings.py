@@ -131,7 +131,7 @@ def test_an_actions_failure_is_in_pythons_words(spark):
     search = {"reward": {"type": "http", "url": "http://localhost/${UNSET}"}, "sampler": {"type": "best-of-n", "n": 2}}
     lazy = waggle.Model(BASE).transform([{"prompt": "one"}], max_tokens=1, **search)
 
-    with pytest.raises(waggle.Error, match=r"executors with spark\.executorEnv\.UNSET=…"):
+    with pytest.raises(waggle.Error, match=r"set spark\.executorEnv\.UNSET in waggle\.session\(\)"):
         lazy.collect()
 
 

@@ -58,6 +58,8 @@ public enum Term {
     LIST_RUNS("waggle runs", "waggle.runs()"),
     PACKAGES("--packages %s", "spark.jars.packages=%s"),
     CONF("--conf %s", "%s"),
+    /** Where a Spark setting that is a secret belongs. */
+    SECRET_CONF("%s in spark-defaults.conf", "%s in waggle.session()"),
     HEAP("WAGGLE_JAVA_OPTS=-Xmx…", "spark.driver.memory=…"),
     ALLOW_WARNINGS("--allow-warnings %s", "allow_warnings=\"%s\""),
     MISSING_REWARD(

@@ -23,6 +23,7 @@ import org.waggle.common.failure.FailureKind;
 import org.waggle.common.failure.OneLine;
 import org.waggle.common.failure.RunException;
 import org.waggle.common.failure.Secrets;
+import org.waggle.common.message.Term;
 import org.waggle.common.storage.UserEnvironment;
 
 /**
@@ -194,8 +195,8 @@ public record Service(String url, Map<String, String> headers, int timeoutSecond
         if (value == null) {
             throw new RunException(
                     FailureKind.RESOURCE,
-                    "Missing value: environment variable %s (%s of %s; on a cluster, set spark.executorEnv.%s in spark-defaults.conf)"
-                            .formatted(variable, usedIn, name(), variable));
+                    "Missing value: environment variable %s (%s of %s; on a cluster, set %s)"
+                            .formatted(variable, usedIn, name(), Term.SECRET_CONF.of("spark.executorEnv." + variable)));
         }
         return value;
     }
