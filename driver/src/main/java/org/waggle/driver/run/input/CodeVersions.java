@@ -54,7 +54,7 @@ public record CodeVersions(Storage storage, RunFolder folder) {
         versions.add(number, now);
         if (!versions.equals(stored)) {
             storage.makeFolder(folder.code());
-            storage.replace(file(), Json.page(versions));
+            folder.writeCode(storage, file(), Json.page(versions));
         }
         return number;
     }
