@@ -45,7 +45,10 @@ class ArchitectureTest {
 
     @Test
     void theRulesSeeEverySourceFile() throws IOException {
-        assertThat(sources().keySet()).isNotEmpty().allMatch(PRODUCTION::contain);
+        // Only the build for Spark 3.5 compiles that one.
+        assertThat(sources().keySet())
+                .filteredOn(name -> !PRODUCTION.contain(name))
+                .containsExactly("org.waggle.driver.spark.access.JavaxOwnerFilter");
     }
 
     @Test
