@@ -74,7 +74,7 @@ class UmaskTest {
     @ParameterizedTest
     @CsvSource({"002, 022, 002", "022, 077, 077", "002, 027, 007", "077, 022, 077"})
     void aClientShutsOutOnlyThoseWhoMayNotReadItsFiles(String server, String client, String expected)
-            throws IOException {
+            throws IOException, ClassNotFoundException {
         Configuration hadoop = ofUser(server);
         hadoop.set(UmaskSettings.OF_CLIENT, Umask.parse(client).ofReaders().toString());
 
