@@ -4,6 +4,7 @@ import json
 import os
 import re
 import sys
+from base64 import b64encode
 from pathlib import Path
 
 import pyarrow.parquet as pq
@@ -104,6 +105,26 @@ def test_spark_submit_trains_a_recipe(tmp_path):
     run(ROOT / SPARK_SUBMIT, *options, recipe, cwd=tmp_path, SPARK_HOME=pyspark.__path__[0], SPARK_LOCAL_IP="127.0.0.1")
 
     assert (tmp_path / "runs/sums/checkpoints/step-000002/policy/model.safetensors").is_file()
+
+
+def test_spark_submit_sends_a_recipe_in_a_private_file_after_the_clusters_settings(tmp_path):
+    """A vendor's wrapper alone knows the cluster's settings. This one prints what it would submit."""
+    recipe, wrapper = Path(__file__).with_name("sums.yaml"), tmp_path / "spark-submit"
+    (tmp_path / "spark-defaults.conf").write_text("spark.yarn.queue site")
+    wrapper.write_text(f"""#!/bin/bash
+        export SPARK_HOME={pyspark.__path__[0]} SPARK_CONF_DIR={tmp_path} SPARK_LOCAL_IP=127.0.0.1
+        [[ $* != *--version ]] || exec $SPARK_HOME/bin/spark-submit "$@"
+        echo "$@" && until [[ $1 == --properties-file ]]; do shift || exit; done && stat -c '%a %n' "$2" && cat "$2"
+    """)
+    wrapper.chmod(0o755)
+    variables = {"PATH": f"{tmp_path}:{os.environ['PATH']}", "SPARK_HOME": "", "WAGGLE_JAR": "local:///waggle.jar"}
+
+    output = run(ROOT / SPARK_SUBMIT, "--master", "yarn", "--deploy-mode", "cluster", recipe, cwd=tmp_path, **variables)
+
+    arguments, mode_and_file, *settings = filter(None, output.splitlines())
+    assert arguments.endswith(" train setting:spark.waggle.secret.recipe1;name=sums.yaml")
+    assert settings == ["spark.yarn.queue site", f"spark.waggle.secret.recipe1={b64encode(recipe.read_bytes()).decode()}"]
+    assert mode_and_file.startswith("600 ") and not Path(mode_and_file.removeprefix("600 ")).exists()
 
 
 def test_the_shop_data_is_what_its_generator_writes(tmp_path):
