@@ -93,7 +93,8 @@ class YarnRuns {
                 --master yarn --deploy-mode client --num-executors 2 --executor-memory 3g
                 -c spark.executor.memoryOverhead=5g
                 train --model HuggingFaceTB/SmolLM2-135M-Instruct --data %s --run %s
-                --steps 2 --problems 4 --max-tokens 128 --set evaluators.held-out.problems=2
+                --steps 2 --problems 4 --max-tokens 128
+                --set evaluators.held-out.problems=2 --set evaluators.held-out.channel=right
                 """.formatted(problems.toRealPath().toUri(), run);
         List<String> arguments = new ArrayList<>(List.of(command.split("\\s+")));
         // This model solves too few problems for so short a run to be sure of a gradient from its answers alone.
