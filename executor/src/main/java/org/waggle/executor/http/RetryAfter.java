@@ -4,10 +4,7 @@ import java.net.http.HttpHeaders;
 import java.time.DateTimeException;
 import java.time.Duration;
 import java.time.Instant;
-import java.time.ZoneOffset;
 import java.time.format.DateTimeFormatter;
-import java.util.List;
-import java.util.Locale;
 import java.util.Optional;
 import java.util.regex.Pattern;
 
@@ -20,14 +17,6 @@ final class RetryAfter {
     private static final String NAME = "Retry-After";
     /** Matches a numeric delay. The HTTP standard allows only integer seconds, but some services send fractions. */
     private static final Pattern NUMBER = Pattern.compile("[0-9]{1,9}(?:\\.[0-9]{1,9})?");
-
-    /** The current HTTP date format, and the two obsolete ones that recipients must accept (RFC 9110, 5.6.7). */
-    private static final List<DateTimeFormatter> DATES = List.of(
-            DateTimeFormatter.RFC_1123_DATE_TIME,
-            DateTimeFormatter.ofPattern("EEEE, dd-MMM-yy HH:mm:ss 'GMT'", Locale.ENGLISH)
-                    .withZone(ZoneOffset.UTC),
-            DateTimeFormatter.ofPattern("EEE MMM ppd HH:mm:ss yyyy", Locale.ENGLISH)
-                    .withZone(ZoneOffset.UTC));
 
     private RetryAfter() {}
 
@@ -51,13 +40,10 @@ final class RetryAfter {
     }
 
     private static Optional<Instant> date(String text) {
-        for (DateTimeFormatter form : DATES) {
-            try {
-                return Optional.of(form.parse(text, Instant::from));
-            } catch (DateTimeException e) {
-                // Try the next format.
-            }
+        try {
+            return Optional.of(DateTimeFormatter.RFC_1123_DATE_TIME.parse(text, Instant::from));
+        } catch (DateTimeException e) {
+            return Optional.empty();
         }
-        return Optional.empty();
     }
 }

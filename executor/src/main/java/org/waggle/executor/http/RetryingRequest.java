@@ -3,6 +3,7 @@ package org.waggle.executor.http;
 import dev.failsafe.Failsafe;
 import dev.failsafe.FailsafeException;
 import dev.failsafe.RetryPolicy;
+import dev.failsafe.RetryPolicyBuilder;
 import dev.failsafe.Timeout;
 import dev.failsafe.TimeoutExceededException;
 import java.io.IOException;
@@ -11,17 +12,17 @@ import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
 import java.time.Duration;
+import java.time.temporal.ChronoUnit;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
-import org.waggle.common.data.Seed;
 import org.waggle.common.failure.RunException;
 import org.waggle.executor.guard.TimeLeft;
 
 /**
  * Sends a request, and retries transient failures: no connection, a timeout, status 408, 429 or 5xx. It waits as long
- * as {@link RetryAfter} requires, else by {@link Backoff}, and gives up at once if the required wait is too long.
+ * as {@link RetryAfter} requires, else by {@link #backoff}, and gives up at once if the required wait is too long.
  *
  * @param url for messages, without secrets
  * @param timeoutSeconds seconds that one attempt may take
@@ -45,6 +46,7 @@ record RetryingRequest(String url, int timeoutSeconds, int retries) {
     /** Timeouts of at least this many seconds are logged, because silent retries would look like a hang. */
     private static final int LOGGED_TIMEOUT_SECONDS = 60;
 
+    private static final double JITTER = 0.1;
     private static final int REQUEST_TIMEOUT = 408;
     private static final int TOO_MANY_REQUESTS = 429;
     private static final int SERVER_ERROR = 500;
@@ -52,17 +54,16 @@ record RetryingRequest(String url, int timeoutSeconds, int retries) {
     /**
      * Returns the last response, whatever its status.
      *
-     * @param seed of the jitter
      * @throws RunException if the last attempt got no complete response
      */
-    HttpResponse<String> send(HttpRequest request, Seed seed) {
+    HttpResponse<String> send(HttpRequest request) {
         // Covers the whole attempt: the client's timeout ends once the headers arrive.
         Timeout<HttpResponse<String>> attempt = Timeout.<HttpResponse<String>>builder(
                         Duration.ofSeconds(timeoutSeconds))
                 .withInterrupt()
                 .build();
         try {
-            return Failsafe.with(policy(new Backoff(retries, seed)), attempt)
+            return Failsafe.with(policy(), attempt)
                     .get(() -> CLIENT.send(request, any -> new LimitedBody(Service.MAX_RESPONSE_SIZE)));
         } catch (FailsafeException e) {
             if (e.getCause() instanceof InterruptedException) {
@@ -76,19 +77,36 @@ record RetryingRequest(String url, int timeoutSeconds, int retries) {
         }
     }
 
-    private RetryPolicy<HttpResponse<String>> policy(Backoff backoff) {
-        return RetryPolicy.<HttpResponse<String>>builder()
+    private RetryPolicy<HttpResponse<String>> policy() {
+        return backoff(TimeLeft.here())
                 .abortOn(RetryingRequest::isTooLong)
                 .abortIf(response -> requiredWait(response)
                         .filter(RetryingRequest::isTooLate)
                         .isPresent())
                 .handle(IOException.class, TimeoutExceededException.class)
                 .handleResultIf(response -> response != null && isTransient(response.statusCode()))
+                // Failsafe's jitter also shortens a required wait, and it takes a negative one for none.
                 .withDelayFn(failed -> requiredWait(failed.getLastResult())
-                        .orElseGet(() -> backoff.before(failed.getAttemptCount(), TimeLeft.here())))
+                        .map(wait -> Duration.ofMillis((long) Math.ceil(wait.toMillis() / (1 - JITTER))))
+                        .orElse(Duration.ofMillis(-1)))
                 .onRetry(retry -> logTimeout(retry.getLastException()))
-                .withMaxRetries(retries)
                 .build();
+    }
+
+    /**
+     * Returns waits of 0.5 s that double up to 30 s. Jitter keeps requests that failed together from being retried
+     * together.
+     *
+     * @param budget time left for all attempts, if limited; waits shrink so that all retries fit into it
+     */
+    RetryPolicyBuilder<HttpResponse<String>> backoff(Optional<Duration> budget) {
+        long share = budget.map(left -> (long) (left.toMillis() / (1 + JITTER) / (retries + 1.0)))
+                .orElse(Long.MAX_VALUE);
+        long longest = Math.max(2, Math.min(share, 30_000));
+        return RetryPolicy.<HttpResponse<String>>builder()
+                .withBackoff(Math.min(500, longest / 2), longest, ChronoUnit.MILLIS)
+                .withJitter(JITTER)
+                .withMaxRetries(retries);
     }
 
     private void logTimeout(@Nullable Throwable failure) {

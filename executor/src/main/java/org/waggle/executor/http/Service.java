@@ -17,7 +17,6 @@ import java.util.TreeMap;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
-import org.waggle.common.data.Seed;
 import org.waggle.common.failure.Check;
 import org.waggle.common.failure.FailureKind;
 import org.waggle.common.failure.OneLine;
@@ -82,14 +81,15 @@ public record Service(String url, Map<String, String> headers, int timeoutSecond
      * @throws RunException if there is no response; of kind RESOURCE if an environment variable is missing or invalid
      */
     public HttpResponse<String> post(String json) {
-        return send(
-                withHeaders(target().header("Content-Type", "application/json")).POST(BodyPublishers.ofString(json)),
-                json);
+        return attempts()
+                .send(withHeaders(target().header("Content-Type", "application/json"))
+                        .POST(BodyPublishers.ofString(json))
+                        .build());
     }
 
     /** As {@link #post}, for a GET request. */
     public HttpResponse<String> fetch() {
-        return send(request(), url);
+        return attempts().send(request().build());
     }
 
     /**
@@ -121,10 +121,6 @@ public record Service(String url, Map<String, String> headers, int timeoutSecond
     private HttpRequest.Builder withHeaders(HttpRequest.Builder request) {
         headers.forEach((name, value) -> add(request, name, value));
         return request;
-    }
-
-    private HttpResponse<String> send(HttpRequest.Builder request, String content) {
-        return attempts().send(request.build(), new Seed(content.hashCode()));
     }
 
     /**

@@ -1,5 +1,8 @@
 package org.waggle.sql.database;
 
+import dev.failsafe.Failsafe;
+import dev.failsafe.FailsafeException;
+import dev.failsafe.RetryPolicy;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.sql.SQLTransientException;
@@ -8,6 +11,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.regex.Pattern;
 import org.waggle.common.failure.RunException;
 
@@ -23,8 +27,6 @@ final class JdbcServer {
             Pattern.compile("(?i)too many|connection slots|max_\\w*connections|maximum number of");
 
     private static final Duration FIRST_CONTACT = Duration.ofSeconds(5);
-    private static final long FIRST_PAUSE_MILLIS = 50;
-    private static final long LONGEST_PAUSE_MILLIS = 2000;
 
     private final JdbcUrl url;
     private final Slots slots;
@@ -63,28 +65,27 @@ final class JdbcServer {
      * responded, since its URL may be mistyped.
      */
     <T> T withConnection(Work<T> work) throws QueryException {
-        long waited = 0;
-        for (long pause = FIRST_PAUSE_MILLIS; ; pause = Math.min(2 * pause, LONGEST_PAUSE_MILLIS)) {
-            try {
-                return slots.run(deadline, () -> on(work));
-            } catch (Refusal e) {
-                if (waited >= (hasAnswered ? deadline.duration() : FIRST_CONTACT).toMillis()) {
-                    throw RunException.input(
-                            "Cannot connect to %s: %s (tried for %d s; each executor opens up to"
-                                    + " limits.max-connections)",
-                            url, String.valueOf(e.getMessage()), waited / 1000);
-                }
-            }
-            pause(pause);
-            waited += pause;
-        }
-    }
-
-    private void pause(long millis) {
+        AtomicLong waitedMillis = new AtomicLong();
+        RetryPolicy<T> refusals = RetryPolicy.<T>builder()
+                .handle(Refusal.class)
+                .abortOn(
+                        failure -> waitedMillis.get() >= (hasAnswered ? deadline.duration() : FIRST_CONTACT).toMillis())
+                .withBackoff(Duration.ofMillis(50), Duration.ofSeconds(2))
+                .withMaxRetries(-1)
+                .onRetryScheduled(
+                        retry -> waitedMillis.addAndGet(retry.getDelay().toMillis()))
+                .build();
         try {
-            Thread.sleep(millis);
-        } catch (InterruptedException e) {
-            throw deadline.interrupted(e);
+            return Failsafe.with(refusals).get(() -> slots.run(deadline, () -> on(work)));
+        } catch (Refusal e) {
+            throw RunException.input(
+                    "Cannot connect to %s: %s (tried for %d s; each executor opens up to limits.max-connections)",
+                    url, String.valueOf(e.getMessage()), waitedMillis.get() / 1000);
+        } catch (FailsafeException e) {
+            if (e.getCause() instanceof QueryException invalid) {
+                throw invalid;
+            }
+            throw e.getCause() instanceof InterruptedException stop ? deadline.interrupted(stop) : e;
         }
     }
 
