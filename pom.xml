@@ -38,8 +38,11 @@
     <!-- The version that hadoop-aws is built with; only for S3A tests. -->
     <aws.version>2.29.52</aws.version>
     <arrow.version>18.3.0</arrow.version>
+    <commons-codec.version>1.19.0</commons-codec.version>
     <commons-math.version>3.6.1</commons-math.version>
+    <commons-text.version>1.14.0</commons-text.version>
     <flatbuffers.version>25.2.10</flatbuffers.version>
+    <guava.version>33.4.8-jre</guava.version>
     <jackson.version>2.20.0</jackson.version>
     <kryo.version>4.0.3</kryo.version>
     <parquet.version>1.16.0</parquet.version>
@@ -61,7 +64,7 @@
     <picocli.version>4.7.7</picocli.version>
     <!-- Arbitrary-precision real and complex arithmetic, for the math reward. -->
     <apfloat.version>1.14.0</apfloat.version>
-    <!-- Retries with backoff, for the http reward. -->
+    <!-- Retries with backoff. -->
     <failsafe.version>3.3.2</failsafe.version>
     <!-- Linear-time regular expressions, since they run on the policy's output. -->
     <re2j.version>1.8</re2j.version>
@@ -172,6 +175,20 @@
       <dependency><groupId>org.apache.arrow</groupId><artifactId>arrow-memory-netty</artifactId><version>${arrow.version}</version></dependency>
       <dependency><groupId>com.esotericsoftware</groupId><artifactId>kryo-shaded</artifactId><version>${kryo.version}</version></dependency>
       <dependency><groupId>org.apache.parquet</groupId><artifactId>parquet-hadoop</artifactId><version>${parquet.version}</version></dependency>
+      <dependency><groupId>commons-codec</groupId><artifactId>commons-codec</artifactId><version>${commons-codec.version}</version></dependency>
+      <!-- The edit distance needs no Commons Lang. -->
+      <dependency>
+        <groupId>org.apache.commons</groupId><artifactId>commons-text</artifactId><version>${commons-text.version}</version>
+        <exclusions><exclusion><groupId>org.apache.commons</groupId><artifactId>commons-lang3</artifactId></exclusion></exclusions>
+      </dependency>
+      <!-- Without its compile-time annotations. -->
+      <dependency>
+        <groupId>com.google.guava</groupId><artifactId>guava</artifactId><version>${guava.version}</version>
+        <exclusions>
+          <exclusion><groupId>com.google.errorprone</groupId><artifactId>*</artifactId></exclusion>
+          <exclusion><groupId>com.google.j2objc</groupId><artifactId>*</artifactId></exclusion>
+        </exclusions>
+      </dependency>
       <dependency><groupId>com.univocity</groupId><artifactId>univocity-parsers</artifactId><version>${univocity.version}</version></dependency>
       <dependency><groupId>com.github.luben</groupId><artifactId>zstd-jni</artifactId><version>${zstd.version}</version></dependency>
       <dependency><groupId>org.slf4j</groupId><artifactId>slf4j-api</artifactId><version>${slf4j.version}</version></dependency>
@@ -485,7 +502,10 @@
         <scala.version>2.12.18</scala.version>
         <hadoop.version>3.3.4</hadoop.version>
         <arrow.version>12.0.1</arrow.version>
+        <!-- Spark 3.5 ships Commons Codec 1.16 and Guava 14, but DJL and Curator ask for later ones. -->
+        <commons-text.version>1.10.0</commons-text.version>
         <flatbuffers.version>1.12.0</flatbuffers.version>
+        <guava.version>16.0.1</guava.version>
         <jackson.version>2.15.2</jackson.version>
         <kryo.version>4.0.2</kryo.version>
         <parquet.version>1.13.1</parquet.version>

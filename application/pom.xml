@@ -62,8 +62,10 @@
                   <exclude>org.slf4j</exclude>
                   <exclude>com.google.code.gson</exclude>
                   <exclude>commons-codec</exclude>
+                  <exclude>com.google.guava</exclude>
                   <exclude>org.jline</exclude>
                   <exclude>org.apache.commons:commons-compress</exclude>
+                  <exclude>org.apache.commons:commons-text</exclude>
                   <!-- Compile-time annotations. -->
                   <exclude>org.jspecify</exclude>
                   <!-- These ship as separate jars. -->
@@ -173,6 +175,7 @@
                       <exclude>org.yaml</exclude>
                       <exclude>org.slf4j</exclude>
                       <exclude>commons-codec</exclude>
+                      <exclude>com.google.guava</exclude>
                       <exclude>org.apache.commons</exclude>
                       <exclude>org.jspecify</exclude>
                       <exclude>ai.djl.pytorch:pytorch-native-cpu</exclude>

@@ -71,6 +71,7 @@ class ApplicationJarIT {
                                 "org/apache/",
                                 "scala/",
                                 "com/fasterxml/",
+                                "com/google/common",
                                 "com/google/gson",
                                 "com/esotericsoftware/",
                                 "io/netty/",

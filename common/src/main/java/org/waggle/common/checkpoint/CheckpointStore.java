@@ -17,13 +17,13 @@ import java.util.function.Consumer;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
+import org.apache.commons.codec.digest.DigestUtils;
 import org.apache.hadoop.fs.FileStatus;
 import org.apache.hadoop.fs.Path;
 import org.waggle.common.failure.RunException;
 import org.waggle.common.message.Term;
 import org.waggle.common.storage.ChecksummedFile;
 import org.waggle.common.storage.ChecksummedOutput;
-import org.waggle.common.storage.Sha256;
 import org.waggle.common.storage.Storage;
 
 /**
@@ -305,7 +305,7 @@ public final class CheckpointStore {
     }
 
     private String sha256(Path path) throws IOException {
-        MessageDigest digest = Sha256.digest();
+        MessageDigest digest = DigestUtils.getSha256Digest();
         try (InputStream in = new DigestInputStream(storage.fileSystem(path).open(path, BUFFER_BYTES), digest)) {
             byte[] buffer = new byte[BUFFER_BYTES];
             int count = in.read(buffer);

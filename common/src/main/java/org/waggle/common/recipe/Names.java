@@ -3,7 +3,7 @@ package org.waggle.common.recipe;
 import java.util.Collection;
 import java.util.Comparator;
 import java.util.Optional;
-import java.util.stream.IntStream;
+import org.apache.commons.text.similarity.LevenshteinDistance;
 import org.waggle.common.data.Records;
 
 /** Converts Java names to recipe names, and suggests spelling corrections. */
@@ -34,25 +34,11 @@ public final class Names {
     /** Returns the known name closest to a misspelt one, if any is similar enough. */
     public static Optional<String> nearest(String given, Collection<String> known) {
         int tolerated = Math.min(3, Math.max(1, given.length() / 2));
+        LevenshteinDistance distance = LevenshteinDistance.getDefaultInstance();
         return known.stream()
                 .filter(name -> !name.startsWith("["))
-                .filter(name -> distance(given, name) <= tolerated)
-                .min(Comparator.comparingInt((String name) -> distance(given, name))
+                .filter(name -> distance.apply(given, name) <= tolerated)
+                .min(Comparator.comparingInt((String name) -> distance.apply(given, name))
                         .thenComparing(Comparator.naturalOrder()));
-    }
-
-    /** Returns the Levenshtein distance. */
-    private static int distance(String from, String to) {
-        int[] row = IntStream.rangeClosed(0, to.length()).toArray();
-        for (int i = 1; i <= from.length(); i++) {
-            int diagonal = row[0];
-            row[0] = i;
-            for (int j = 1; j <= to.length(); j++) {
-                int replaced = diagonal + (from.charAt(i - 1) == to.charAt(j - 1) ? 0 : 1);
-                diagonal = row[j];
-                row[j] = Math.min(replaced, 1 + Math.min(row[j - 1], diagonal));
-            }
-        }
-        return row[to.length()];
     }
 }

@@ -8,10 +8,10 @@ import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.HexFormat;
 import java.util.Map;
+import org.apache.commons.codec.digest.DigestUtils;
 import org.waggle.common.data.Problem;
 import org.waggle.common.data.SharedGroup;
 import org.waggle.common.data.SharedGroup.SharedCompletion;
-import org.waggle.common.storage.Sha256;
 
 /** Hashes that identify a shared group. Each string of its content is length-prefixed. */
 final class GroupHash {
@@ -19,7 +19,7 @@ final class GroupHash {
 
     /** Returns the group's id: the hexadecimal SHA-256 of its signer's key, round, index in the round and content. */
     static String id(PeerKey key, SharedGroup group) {
-        return Sha256.hex(written(out -> {
+        return DigestUtils.sha256Hex(written(out -> {
             out.write(key.bytes());
             out.writeInt(group.round());
             out.writeInt(group.ordinal());
@@ -38,12 +38,12 @@ final class GroupHash {
 
     /** 64-bit hash of the group's content, without its sender. */
     static long contentBits(SharedGroup group) {
-        return bits(Sha256.digest().digest(content(group)));
+        return bits(DigestUtils.sha256(content(group)));
     }
 
     /** Returns a 64-bit hash of a peer and a content hash. */
     static long peerContentBits(String peer, long content) {
-        return bits(Sha256.of(peer + "#" + content));
+        return bits(DigestUtils.sha256(peer + "#" + content));
     }
 
     private static byte[] content(SharedGroup group) {

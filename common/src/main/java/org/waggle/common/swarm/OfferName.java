@@ -3,8 +3,8 @@ package org.waggle.common.swarm;
 import java.util.Optional;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import org.apache.commons.codec.digest.DigestUtils;
 import org.apache.hadoop.fs.Path;
-import org.waggle.common.storage.Sha256;
 
 /**
  * A parsed batch file name, which is checked against the signed header when the file is read. The name determines the
@@ -59,7 +59,7 @@ record OfferName(long createdMillis, String peer, String node, int round, int gr
      * file name.
      */
     int slot() {
-        byte[] hash = Sha256.of(text());
+        byte[] hash = DigestUtils.sha256(text());
         return Math.floorMod(hash[0], DIGITS) * DIGITS + Math.floorMod(hash[1], DIGITS);
     }
 
@@ -78,6 +78,6 @@ record OfferName(long createdMillis, String peer, String node, int round, int gr
 
     /** Returns a 64-bit hash of the file name and a group index. */
     long positionHash(int index) {
-        return GroupHash.bits(Sha256.of(text() + "#" + index));
+        return GroupHash.bits(DigestUtils.sha256(text() + "#" + index));
     }
 }

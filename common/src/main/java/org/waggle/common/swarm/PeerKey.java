@@ -6,8 +6,8 @@ import java.security.PublicKey;
 import java.security.Signature;
 import java.security.spec.X509EncodedKeySpec;
 import java.util.HexFormat;
+import org.apache.commons.codec.digest.DigestUtils;
 import org.waggle.common.failure.Check;
-import org.waggle.common.storage.Sha256;
 
 /**
  * Public key of a peer: Ed25519 (RFC 8032).
@@ -37,7 +37,7 @@ public record PeerKey(String hex) {
 
     /** Names the peer: the first 32 hexadecimal digits of the key's SHA-256. */
     public String fingerprint() {
-        return Sha256.hex(bytes()).substring(0, FINGERPRINT_DIGITS);
+        return DigestUtils.sha256Hex(bytes()).substring(0, FINGERPRINT_DIGITS);
     }
 
     /** Verifies this key's signature of the first {@code length} bytes. */

@@ -19,6 +19,7 @@ import org.apache.hadoop.fs.FSDataInputStream;
 import org.apache.hadoop.fs.Path;
 import org.waggle.common.failure.RunException;
 import org.waggle.common.storage.Json;
+import org.waggle.common.storage.LruCache;
 import org.waggle.common.storage.Storage;
 import org.waggle.common.weights.SafetensorsFile.Entry;
 
@@ -35,7 +36,8 @@ record SafetensorsHeader(long dataBegin, long dataBytes, SortedMap<String, Entry
     /** Maximum header size in bytes, enough for about 300,000 tensors. The format allows 100,000,000 bytes. */
     private static final long LARGEST = 1 << 25;
 
-    private static final LastParsed<SafetensorsHeader> HEADER = new LastParsed<>();
+    /** A file is reopened for each tensor that is loaded, and a mixture of experts has tens of thousands. */
+    private static final LruCache<Contents, SafetensorsHeader> HEADER = new LruCache<>(1);
 
     private static final String METADATA = "__metadata__";
 
@@ -47,13 +49,21 @@ record SafetensorsHeader(long dataBegin, long dataBytes, SortedMap<String, Entry
             .enable(JsonParser.Feature.STRICT_DUPLICATE_DETECTION)
             .enable(DeserializationFeature.FAIL_ON_TRAILING_TOKENS);
 
+    /** Hashing megabytes of JSON would take much longer than comparing them. */
+    private record Contents(long fileBytes, ByteBuffer json) {
+        @Override
+        public int hashCode() {
+            return Long.hashCode(fileBytes);
+        }
+    }
+
     SafetensorsHeader {
         entries = Collections.unmodifiableSortedMap(entries);
     }
 
     static SafetensorsHeader read(Path path, FSDataInputStream in, long fileBytes) {
         byte[] json = Storage.reading(path, () -> json(path, in, fileBytes));
-        return HEADER.of(List.of(fileBytes, ByteBuffer.wrap(json)), () -> checked(path, json, fileBytes));
+        return HEADER.of(new Contents(fileBytes, ByteBuffer.wrap(json)), () -> checked(path, json, fileBytes));
     }
 
     private static SafetensorsHeader checked(Path path, byte[] json, long fileBytes) {

@@ -15,6 +15,7 @@ import java.util.stream.LongStream;
 import org.apache.hadoop.fs.Path;
 import org.waggle.common.failure.RunException;
 import org.waggle.common.storage.Json;
+import org.waggle.common.storage.LruCache;
 import org.waggle.common.storage.Storage;
 
 /**
@@ -44,7 +45,7 @@ public final class WeightFiles implements Closeable {
     private static final int CHUNK_BYTES = 1 << 20;
     private static final long LARGEST_INDEX_BYTES = 1 << 25;
     private static final long KEPT_INDEX_BYTES = 1 << 18;
-    private static final LastParsed<JsonNode> LARGE_INDEX = new LastParsed<>();
+    private static final LruCache<List<?>, JsonNode> LARGE_INDEX = new LruCache<>(1);
 
     private final Storage storage;
     private final Path single;

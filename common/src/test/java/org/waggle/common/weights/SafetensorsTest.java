@@ -11,6 +11,7 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.util.Arrays;
 import java.util.List;
+import org.apache.commons.codec.digest.DigestUtils;
 import org.apache.hadoop.conf.Configuration;
 import org.apache.hadoop.fs.Path;
 import org.junit.jupiter.api.BeforeEach;
@@ -20,7 +21,6 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.waggle.common.failure.RunException;
 import org.waggle.common.storage.ChecksummedFile;
-import org.waggle.common.storage.Sha256;
 import org.waggle.common.storage.Storage;
 
 class SafetensorsTest {
@@ -81,8 +81,7 @@ class SafetensorsTest {
 
         byte[] bytes = Files.readAllBytes(local.resolve("w.safetensors"));
         assertThat(file.bytes()).isEqualTo(bytes.length);
-        assertThat(file.sha256())
-                .isEqualTo(java.util.HexFormat.of().formatHex(Sha256.digest().digest(bytes)));
+        assertThat(file.sha256()).isEqualTo(DigestUtils.sha256Hex(bytes));
         assertThat(local.toFile().list()).containsExactly("w.safetensors");
     }
 

@@ -2,8 +2,8 @@ package org.waggle.executor.engine;
 
 import java.nio.ByteBuffer;
 import java.util.stream.IntStream;
+import org.apache.commons.codec.digest.DigestUtils;
 import org.waggle.common.data.Seed;
-import org.waggle.common.storage.Sha256;
 
 /** Token ids for the positions of an image. */
 public final class ImageIds {
@@ -26,6 +26,6 @@ public final class ImageIds {
     }
 
     private static long digest(byte[] image) {
-        return ByteBuffer.wrap(Sha256.digest().digest(image)).getLong();
+        return ByteBuffer.wrap(DigestUtils.sha256(image)).getLong();
     }
 }

@@ -5,8 +5,8 @@ import java.util.HexFormat;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import org.apache.commons.codec.digest.DigestUtils;
 import org.waggle.common.data.Problem;
-import org.waggle.common.storage.Sha256;
 
 /**
  * The file of a prompt's image, which is named by its content.
@@ -27,7 +27,7 @@ public record ImageFile(byte[] bytes) {
 
     /** Returns 128 bits of the file's SHA-256 hash in hexadecimal, with the extension of its format. */
     public String name() {
-        byte[] hash = Sha256.digest().digest(bytes);
+        byte[] hash = DigestUtils.sha256(bytes);
         return HexFormat.of().formatHex(hash, 0, NAME_BYTES) + "." + format().orElse("image");
     }
 

@@ -3,7 +3,7 @@ package org.waggle.executor.model;
 import java.util.List;
 import java.util.function.Supplier;
 import org.waggle.common.recipe.PromptRecipe;
-import org.waggle.common.weights.LastParsed;
+import org.waggle.common.storage.LruCache;
 import org.waggle.executor.engine.TextShape;
 
 /**
@@ -12,7 +12,7 @@ import org.waggle.executor.engine.TextShape;
  */
 final class RecentModel {
     private static final int MANY_TENSORS = 4096;
-    private static final LastParsed<Model> LAST = new LastParsed<>();
+    private static final LruCache<List<?>, Model> LAST = new LruCache<>(1);
 
     private RecentModel() {}
 

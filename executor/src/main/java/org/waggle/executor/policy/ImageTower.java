@@ -2,9 +2,11 @@ package org.waggle.executor.policy;
 
 import java.util.List;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.waggle.common.data.Precision;
 import org.waggle.common.data.Seed;
+import org.waggle.common.storage.LruCache;
 import org.waggle.executor.engine.ComputeSettings;
 import org.waggle.executor.engine.EmbeddedImage;
 import org.waggle.executor.engine.ImageIds;
@@ -17,9 +19,9 @@ import org.waggle.executor.image.Vision;
 import org.waggle.executor.tokenizer.Tokenizer;
 
 /**
- * Embeds images with a model's frozen vision tower. Its weights are loaded when an image first misses the
- * {@link EmbeddingCache}, once per process and device, and are closed with the run's policies. Each image is encoded
- * alone, so neither its batch nor a miss changes a bit. Thread-safe.
+ * Embeds images with a model's frozen vision tower. Its weights are loaded when an image first misses the cache of
+ * embeddings, once per process and device, and are closed with the run's policies. Each image is encoded alone, so
+ * neither its batch nor a miss changes a bit. Thread-safe.
  */
 public final class ImageTower {
     /** The type of a tower on a CPU, most of which compute bfloat16 far more slowly. On a GPU it has the decoder's. */
@@ -27,6 +29,14 @@ public final class ImageTower {
 
     /** The number of hashed ids that identify an image in the cache, however few tokens it has. */
     private static final int KEY_IDS = 4;
+
+    /** The embeddings of this JVM, which take at most an eighth of its heap. */
+    private static final LruCache<List<?>, EmbeddedImage> EMBEDDINGS = new LruCache<>(
+            Runtime.getRuntime().maxMemory() / 8,
+            image -> Stream.of(image.embeddings())
+                            .mapToLong(row -> row.length + 1L)
+                            .sum()
+                    * Float.BYTES);
 
     private final ComputeSettings settings;
     private final InitialWeights base;
@@ -66,8 +76,7 @@ public final class ImageTower {
                 .formatted(source(), vision.settings(), settings.precision(), settings.threads());
         List<Integer> hash =
                 IntStream.of(ImageIds.of(image, "", KEY_IDS)).boxed().toList();
-        return EmbeddingCache.SHARED.image(
-                List.of(name, settings.gpu().isPresent(), hash), () -> encoded(name, vision, image));
+        return EMBEDDINGS.of(List.of(name, settings.gpu().isPresent(), hash), () -> encoded(name, vision, image));
     }
 
     private EmbeddedImage encoded(String name, Vision vision, byte[] image) {

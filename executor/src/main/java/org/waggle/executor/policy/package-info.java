@@ -5,9 +5,8 @@
  * {@code DataRules}, {@code RunRules} and {@code MemoryRules}. {@code Modality.select} chooses between them. Features
  * that only text has call {@code ModelSpec.text()}, which rejects a media model.
  *
- * <p>{@code ImageTower} encodes images with the threads of a rollout lane, and on a CPU in float32.
- * {@code EmbeddingCache} keeps the results in up to an eighth of the heap. A reference model uses its own tower with
- * the policy's processor settings.
+ * <p>{@code ImageTower} encodes images with the threads of a rollout lane, and on a CPU in float32. It keeps the
+ * results in up to an eighth of the heap. A reference model uses its own tower with the policy's processor settings.
  */
 @NullMarked
 package org.waggle.executor.policy;

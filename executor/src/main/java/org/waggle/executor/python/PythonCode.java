@@ -29,11 +29,11 @@ import java.util.stream.Stream;
 import java.util.zip.ZipEntry;
 import java.util.zip.ZipInputStream;
 import java.util.zip.ZipOutputStream;
+import org.apache.commons.codec.digest.DigestUtils;
 import org.waggle.common.failure.RunException;
 import org.waggle.common.storage.FileBundle;
 import org.waggle.common.storage.Json;
 import org.waggle.common.storage.ReceivedFiles;
-import org.waggle.common.storage.Sha256;
 import org.waggle.common.storage.UserEnvironment;
 
 /**
@@ -173,7 +173,7 @@ public record PythonCode(byte[] archive) implements Serializable {
 
     /** Returns the SHA-256 of the sources and the pickle, in hexadecimal, wherever they were read from. */
     public String digest() {
-        MessageDigest digest = Sha256.digest();
+        MessageDigest digest = DigestUtils.getSha256Digest();
         // Of a function that could not be pickled, there is only the fingerprint in the manifest.
         boolean hasCode = whyNotStored().isEmpty();
         entries().forEach((name, content) -> digest.update(hasCode && name.equals(MANIFEST) ? new byte[0] : content));

@@ -6,17 +6,16 @@ import java.lang.reflect.Type;
 import java.math.BigDecimal;
 import java.util.ArrayList;
 import java.util.Collection;
-import java.util.HexFormat;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.TreeMap;
+import org.apache.commons.codec.digest.DigestUtils;
 import org.waggle.common.recipe.InertKeys;
 import org.waggle.common.recipe.Names;
 import org.waggle.common.recipe.Recipe;
 import org.waggle.common.spi.ComponentRegistry;
-import org.waggle.common.storage.Sha256;
 
 /**
  * Writes a recipe as canonical YAML that round-trips through {@code RecipeReader}: keys in declaration order,
@@ -40,7 +39,7 @@ public final class RecipeWriter {
      * formatting of the source file does not affect it.
      */
     public String hash(Recipe recipe) {
-        return HexFormat.of().formatHex(Sha256.of(InertKeys.without(write(recipe))));
+        return DigestUtils.sha256Hex(InertKeys.without(write(recipe)));
     }
 
     /** Converts a value of a declared type to the maps, lists and scalars that {@link YamlText} writes. */

@@ -5,7 +5,7 @@ import java.text.Normalizer;
 import java.util.Arrays;
 import java.util.HexFormat;
 import java.util.regex.Pattern;
-import org.waggle.common.storage.Sha256;
+import org.apache.commons.codec.digest.DigestUtils;
 
 /**
  * The first 128 bits of a SHA-256 hash, used to compare texts.
@@ -25,7 +25,7 @@ public record Fingerprint(byte[] bits) {
 
     /** Hashes a text without normalizing it. */
     public static Fingerprint of(String text) {
-        byte[] hash = Sha256.of(text);
+        byte[] hash = DigestUtils.sha256(text);
         return new Fingerprint(Arrays.copyOf(hash, BYTES));
     }
 

@@ -14,7 +14,7 @@ import org.waggle.common.data.Problem;
  * The decoded values of one row group. A row becomes a problem only on request, because a shuffled order takes one row
  * from each group that it reads.
  */
-final class ProblemGroup implements ProblemCache.Entry {
+final class ProblemGroup {
     /** The header and padding of an array. */
     private static final int ARRAY_BYTES = 24;
 
@@ -47,8 +47,8 @@ final class ProblemGroup implements ProblemCache.Entry {
                 column -> new String(values[ProblemFile.SCHEMA.getFieldIndex(column)][row], StandardCharsets.UTF_8));
     }
 
-    @Override
-    public long bytes() {
+    /** Returns the heap that it takes. Its size in the file can be a hundredth of that. */
+    long bytes() {
         return bytes;
     }
 }

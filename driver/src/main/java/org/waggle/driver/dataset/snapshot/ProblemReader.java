@@ -16,7 +16,7 @@ import org.waggle.common.storage.Storage;
 import org.waggle.driver.spark.files.ParquetReaders;
 
 /** Reads the problems of one Parquet file, one row group at a time. */
-record ProblemReader(Path path, ParquetMetadata footer) implements ProblemCache.Entry {
+record ProblemReader(Path path, ParquetMetadata footer) {
     /** The heap that describes one column of a row group, without its minimum and maximum. */
     private static final int CHUNK_BYTES = 600;
 
@@ -42,8 +42,8 @@ record ProblemReader(Path path, ParquetMetadata footer) implements ProblemCache.
         throw new IllegalStateException("Cannot read row %d of %s: the file has too few rows".formatted(row, path));
     }
 
-    @Override
-    public long bytes() {
+    /** Returns the heap that the footer takes. */
+    long bytes() {
         return footer.getBlocks().stream()
                 .flatMap(group -> group.getColumns().stream())
                 .mapToLong(ProblemReader::bytes)

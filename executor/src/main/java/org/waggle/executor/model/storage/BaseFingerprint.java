@@ -15,12 +15,12 @@ import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Function;
 import java.util.stream.Collectors;
+import org.apache.commons.codec.digest.DigestUtils;
 import org.apache.hadoop.fs.Path;
 import org.waggle.common.failure.RunException;
 import org.waggle.common.recipe.AdapterRecipe.Lora;
 import org.waggle.common.recipe.Quantization;
 import org.waggle.common.storage.Json;
-import org.waggle.common.storage.Sha256;
 import org.waggle.common.storage.Storage;
 import org.waggle.common.weights.WeightFiles;
 import org.waggle.executor.engine.ParameterLayout.Parameter;
@@ -172,6 +172,6 @@ public record BaseFingerprint(Map<String, String> tensors) {
         }
         ByteBuffer bytes = ByteBuffer.allocate(Float.BYTES * values.length).order(ByteOrder.LITTLE_ENDIAN);
         bytes.asFloatBuffer().put(values);
-        return Sha256.hex(bytes.array()).substring(0, DIGITS);
+        return DigestUtils.sha256Hex(bytes.array()).substring(0, DIGITS);
     }
 }

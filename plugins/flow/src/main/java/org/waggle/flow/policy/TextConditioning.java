@@ -3,11 +3,10 @@ package org.waggle.flow.policy;
 import java.io.Serializable;
 import java.nio.IntBuffer;
 import java.util.Arrays;
-import java.util.Collections;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import org.waggle.common.recipe.PromptRecipe;
+import org.waggle.common.storage.LruCache;
 import org.waggle.executor.engine.ComputeSettings;
 import org.waggle.executor.policy.TokenizerCache;
 import org.waggle.executor.tokenizer.Tokenizer;
@@ -37,13 +36,7 @@ public record TextConditioning(List<Encoder> encoders, int length) implements Se
                 """, Tokenizer.CONFIG_FILE, "{}");
 
     /** Recently used encoder outputs. The encoders are frozen, so entries stay valid across policy versions. */
-    private static final Map<List<Object>, float[]> CACHE =
-            Collections.synchronizedMap(new LinkedHashMap<>(CACHED_PROMPTS, 0.75f, true) {
-                @Override
-                protected boolean removeEldestEntry(Map.Entry<List<Object>, float[]> eldest) {
-                    return size() > CACHED_PROMPTS;
-                }
-            });
+    private static final LruCache<List<Object>, float[]> CACHE = new LruCache<>(CACHED_PROMPTS);
 
     /** A text encoder with the files of its tokenizer. */
     public record Encoder(Part network, Map<String, String> tokenizerFiles) implements Serializable {
@@ -71,14 +64,11 @@ public record TextConditioning(List<Encoder> encoders, int length) implements Se
         Encoder encoder = encoders.get(index);
         List<Object> key =
                 List.of(encoder.network().id(), encoder.tokenizerFiles(), length, settings, IntBuffer.wrap(prompt));
-        float[] encoded = CACHE.get(key);
-        if (encoded == null) {
+        return CACHE.of(key, () -> {
             int[] tokens = index == 0 ? prompt : encoder.tokenizer().encodeSequence(words(prompt));
-            encoded = encoder.network()
+            return encoder.network()
                     .use(settings, network -> network.infer(ClipText.inputs(tokens, encoder.tokenizer(), length)))[0];
-            CACHE.put(key, encoded);
-        }
-        return encoded;
+        });
     }
 
     /**

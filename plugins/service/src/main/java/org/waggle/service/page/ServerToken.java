@@ -7,10 +7,10 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.UUID;
+import org.apache.commons.codec.digest.DigestUtils;
 import org.apache.spark.SparkConf;
 import org.jspecify.annotations.Nullable;
 import org.waggle.common.failure.RunException;
-import org.waggle.common.storage.Sha256;
 
 /** The token of Spark Connect, which also guards the server's UI. It is the user's, or else made for this process. */
 public final class ServerToken {
@@ -65,7 +65,7 @@ public final class ServerToken {
                     ? new String(Base64.getDecoder().decode(parts[parts.length - 1]), StandardCharsets.UTF_8)
                             .replaceFirst("^[^:]*:", "")
                     : parts[parts.length - 1];
-            return MessageDigest.isEqual(Sha256.of(given), Sha256.of(token));
+            return MessageDigest.isEqual(DigestUtils.sha256(given), DigestUtils.sha256(token));
         } catch (IllegalArgumentException e) {
             return false;
         }

@@ -14,6 +14,7 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.zip.ZipEntry;
 import java.util.zip.ZipOutputStream;
+import org.apache.commons.codec.digest.DigestUtils;
 import org.apache.hadoop.fs.FileStatus;
 import org.apache.hadoop.fs.Path;
 import org.apache.spark.SparkFiles;
@@ -21,7 +22,6 @@ import org.apache.spark.api.java.JavaSparkContext;
 import org.apache.spark.sql.SparkSession;
 import org.slf4j.LoggerFactory;
 import org.waggle.common.storage.PrivateFolder;
-import org.waggle.common.storage.Sha256;
 import org.waggle.common.storage.Storage;
 import org.waggle.driver.spark.HadoopSettings;
 import org.waggle.driver.spark.SessionVariables;
@@ -123,9 +123,9 @@ public record Artifacts(SparkSession spark, Path run) {
     }
 
     private static String hash(Storage storage, List<Path> files) {
-        MessageDigest digest = Sha256.digest();
+        MessageDigest digest = DigestUtils.getSha256Digest();
         for (Path file : files) {
-            digest.update(Sha256.of(file.getName()));
+            digest.update(DigestUtils.sha256(file.getName()));
             Storage.reading(file, () -> {
                 try (InputStream in =
                         new DigestInputStream(storage.fileSystem(file).open(file), digest)) {
