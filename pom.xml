@@ -84,9 +84,6 @@
     <junit.version>6.1.3</junit.version>
     <assertj.version>3.27.7</assertj.version>
     <archunit.version>1.5.0</archunit.version>
-    <japicmp.version>0.27.0</japicmp.version>
-    <!-- The version that japicmp and Spark use. -->
-    <javassist.version>3.30.2-GA</javassist.version>
     <testcontainers.version>2.0.5</testcontainers.version>
     <!-- Matches Testcontainers' dependency. -->
     <docker-java.version>3.7.1</docker-java.version>
@@ -240,11 +237,6 @@
       <dependency><groupId>org.assertj</groupId><artifactId>assertj-core</artifactId><version>${assertj.version}</version></dependency>
       <dependency><groupId>com.tngtech.archunit</groupId><artifactId>archunit</artifactId><version>${archunit.version}</version></dependency>
       <!-- Runs on Spark's Guava, and needs JAXB only for XML reports. -->
-      <dependency>
-        <groupId>com.github.siom79.japicmp</groupId><artifactId>japicmp</artifactId><version>${japicmp.version}</version>
-        <exclusions><exclusion><groupId>*</groupId><artifactId>*</artifactId></exclusion></exclusions>
-      </dependency>
-      <dependency><groupId>org.javassist</groupId><artifactId>javassist</artifactId><version>${javassist.version}</version></dependency>
       <dependency><groupId>com.github.docker-java</groupId><artifactId>docker-java-api</artifactId><version>${docker-java.version}</version></dependency>
       <dependency><groupId>org.testcontainers</groupId><artifactId>testcontainers</artifactId><version>${testcontainers.version}</version></dependency>
       <dependency><groupId>com.google.protobuf</groupId><artifactId>protobuf-java</artifactId><version>${protobuf.version}</version></dependency>

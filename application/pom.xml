@@ -121,25 +121,6 @@
           </execution>
         </executions>
       </plugin>
-      <!-- Scripts written for the releases before 0.2.0 name the jar by this path. -->
-      <plugin>
-        <groupId>org.codehaus.mojo</groupId><artifactId>exec-maven-plugin</artifactId>
-        <executions>
-          <execution>
-            <id>former-name</id>
-            <phase>package</phase>
-            <goals><goal>exec</goal></goals>
-            <configuration>
-              <executable>ln</executable>
-              <arguments>
-                <argument>-f</argument>
-                <argument>${project.build.directory}/${project.build.finalName}.jar</argument>
-                <argument>${project.build.directory}/waggle-0.1.0${jar.suffix}.jar</argument>
-              </arguments>
-            </configuration>
-          </execution>
-        </executions>
-      </plugin>
       <!-- Coverage is measured in the modules that own the classes. -->
       <plugin><groupId>org.jacoco</groupId><artifactId>jacoco-maven-plugin</artifactId><configuration><skip>true</skip></configuration></plugin>
     </plugins>

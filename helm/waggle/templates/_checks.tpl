@@ -32,7 +32,7 @@
 {{- end -}}
 
 {{- define "waggle.checkServer" -}}
-{{- if not (.Values.connectToken).secret -}}
+{{- if not .Values.connectToken.secret -}}
 {{- fail "Missing value: connectToken.secret (a Secret with the token that clients must present; they run code in these pods)" -}}
 {{- end -}}
 {{- if or .Values.recipe.text .Values.schedule.cron -}}

@@ -119,7 +119,7 @@ livenessProbe:
 - name: recipe
   mountPath: /etc/waggle/recipe
   readOnly: true
-{{- if and (eq .role "driver") ($values.storage.modelCache).claim }}
+{{- if and (eq .role "driver") $values.storage.modelCache.claim }}
 - name: model-cache
   mountPath: /var/cache/huggingface
 {{- end }}
@@ -161,7 +161,7 @@ livenessProbe:
 - name: recipe
   configMap:
     name: {{ include "waggle.recipeMap" .root }}
-{{- if and (eq .role "driver") ($values.storage.modelCache).claim }}
+{{- if and (eq .role "driver") $values.storage.modelCache.claim }}
 - name: model-cache
   persistentVolumeClaim:
     claimName: {{ $values.storage.modelCache.claim | quote }}

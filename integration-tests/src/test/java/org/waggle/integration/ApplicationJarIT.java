@@ -103,12 +103,6 @@ class ApplicationJarIT {
     }
 
     @Test
-    void itIsAlsoAtThePathThatEarlierScriptsName() throws IOException {
-        assertThat(Files.isSameFile(jar(), jar().resolveSibling("waggle-0.1.0.jar")))
-                .isTrue();
-    }
-
-    @Test
     void itCarriesTheNoticesOfItsLibraries() throws IOException {
         assertThat(lines(jar(), "META-INF/NOTICE")).anyMatch(line -> line.contains("picocli"));
     }

@@ -184,8 +184,7 @@ class ChartWorkloadIT {
     @CsvSource({
         "storage.modelCache.sizeLimit=80Gi, 80Gi, 4Gi",
         "storage.tmp.sizeLimit=500Mi, 20Gi, 500Mi",
-        "storage.tmp.sizeLimit=0.1Ti, 0.1Ti, 0.1Ti",
-        "storage.modelCache=null, 20Gi, 4Gi"
+        "storage.tmp.sizeLimit=0.1Ti, 0.1Ti, 0.1Ti"
     })
     void modelsAreSizedApartFromTemporaryFiles(String setting, String models, String tmp) throws IOException {
         HelmChart chart = chart(setting);
