@@ -10,15 +10,19 @@ import org.waggle.common.data.Completion;
 import org.waggle.common.data.Group;
 import org.waggle.common.data.GroupId;
 import org.waggle.common.data.GroupSummary;
+import org.waggle.common.data.LoggedMetrics;
 import org.waggle.common.data.Origin;
 import org.waggle.common.data.Problem;
+import org.waggle.common.data.SampleSummary;
 import org.waggle.common.data.SamplingSettings;
 import org.waggle.common.data.ScoredGroup;
 import org.waggle.common.data.Scores;
 import org.waggle.common.data.Seed;
 import org.waggle.common.data.StopReason;
 import org.waggle.common.data.TokenTrace;
+import org.waggle.common.data.ValueTargets;
 import org.waggle.common.spi.StepContext;
+import org.waggle.common.spi.TokenArrays;
 
 /** Small groups with given texts or rewards. */
 public final class Examples {
@@ -76,5 +80,17 @@ public final class Examples {
         TokenTrace trace = TokenTrace.sampled(new float[entropies.length], new float[entropies.length], entropies);
         return new Completion(
                 sample, new int[entropies.length], "", trace, StopReason.END_OF_SEQUENCE, Origin.PROMPT, Map.of());
+    }
+
+    /** Returns a sequence without value outputs, a critic or a teacher. */
+    public static TokenArrays tokenArrays(
+            float[] logp, float[] oldLogp, float[] refLogp, float[] entropy, float[] advantage, boolean[] trained) {
+        return new TokenArrays(
+                logp, oldLogp, refLogp, entropy, advantage, trained, new float[0][], ValueTargets.NONE, new float[0]);
+    }
+
+    /** Returns a group without a prompt, dropped completions or logged metrics. */
+    public static GroupSummary groupSummary(GroupId id, String problem, List<SampleSummary> samples) {
+        return new GroupSummary(id, problem, samples, 0, LoggedMetrics.NONE, 0);
     }
 }

@@ -10,11 +10,8 @@ import java.io.InputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
-import java.util.jar.JarEntry;
-import java.util.jar.JarOutputStream;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
-import javax.tools.ToolProvider;
 import org.waggle.executor.tokenizer.CharacterTokenizer;
 import org.waggle.executor.tokenizer.Tokenizer;
 
@@ -63,26 +60,18 @@ record ManualArchitecture(String jar, String model) {
     }
 
     private static Path compile(Path folder) throws IOException {
-        Path source = Files.write(folder.resolve("NeoX.java"), inManual("```java\n(.*?)```"));
-        assertThat(ToolProvider.getSystemJavaCompiler().run(null, null, null, "-proc:none", source.toString()))
-                .isZero();
-        Path jar = folder.resolve("neox.jar");
-        try (JarOutputStream out = new JarOutputStream(Files.newOutputStream(jar))) {
-            out.putNextEntry(new JarEntry("com/example/NeoX.class"));
-            Files.copy(folder.resolve("NeoX.class"), out);
-            out.putNextEntry(new JarEntry("com/example/neox.py"));
-            out.write(inManual("```python\n(.*?)```"));
-            out.putNextEntry(new JarEntry("META-INF/services/org.waggle.common.spi.Plugin"));
-            out.write(inManual("\n    (com\\.example\\.\\S+)"));
-        }
-        return jar;
+        Path source = Files.writeString(folder.resolve("NeoX.java"), inManual("```java\n(.*?)```"));
+        return new UserJar(folder.resolve("neox"))
+                .compile(List.of(source))
+                .with("com/example/neox.py", inManual("```python\n(.*?)```"))
+                .ofPlugin(inManual("\n    (com\\.example\\.\\S+)"));
     }
 
-    private static byte[] inManual(String pattern) throws IOException {
+    private static String inManual(String pattern) throws IOException {
         Matcher found = Pattern.compile("(?s)## Adding an architecture.*?" + pattern)
                 .matcher(Files.readString(Path.of("../docs/guides/models.md")));
         assertThat(found.find()).as(pattern).isTrue();
-        return found.group(1).getBytes(UTF_8);
+        return found.group(1);
     }
 
     private static Path copyModel(Path folder) throws IOException {

@@ -3,11 +3,13 @@ package org.waggle.integration;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.within;
 
+import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Objects;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -15,15 +17,20 @@ import org.junit.jupiter.api.io.TempDir;
 /** Components in a jar of the user's are named in a recipe and trained with like any other. */
 @Tag("slow")
 class OwnJarIT {
-    /**
-     * Compiled once against {@code waggle-common} of the first release, 418914a, from {@code src/test/first-release},
-     * and never again: such jars work in every later version.
-     */
-    private static final String JAR =
-            Path.of("src/test/resources/own.jar").toAbsolutePath().toString();
+    private static String jar = "";
 
     @TempDir
     private Path folder;
+
+    @BeforeAll
+    static void buildTheJar(@TempDir Path folder) throws IOException {
+        try (Stream<Path> sources = Files.list(Path.of("src/test/own-jar/own"))) {
+            jar = new UserJar(folder.resolve("own"))
+                    .compile(sources.toList())
+                    .ofPlugin("own.OwnPlugin")
+                    .toString();
+        }
+    }
 
     @Test
     void anObjectiveOfAJarTrains() throws Exception {
@@ -38,7 +45,7 @@ class OwnJarIT {
 
         RunFiles run = new RunFiles(folder.resolve("run"));
         try (WaggleProcess process =
-                WaggleProcess.start(folder, "train", recipe, "--run", run.root().toString(), "--jars", JAR)) {
+                WaggleProcess.start(folder, "train", recipe, "--run", run.root().toString(), "--jars", jar)) {
             Waggle.Outcome outcome = process.outcome();
             assertThat(outcome.code()).as(outcome.err()).isZero();
         }
@@ -78,7 +85,7 @@ class OwnJarIT {
                 "--run",
                 folder.resolve("run").toString(),
                 "--jars",
-                JAR + "," + neox.jar(),
+                jar + "," + neox.jar(),
                 "--conf",
                 "spark.executor.memory=1g",
                 "--set",
@@ -125,7 +132,7 @@ class OwnJarIT {
         RunFiles run = new RunFiles(folder.resolve("run"));
 
         Waggle.Outcome outcome =
-                Waggle.run("train", recipe.toString(), "--run", run.root().toString(), "--jars", JAR);
+                Waggle.run("train", recipe.toString(), "--run", run.root().toString(), "--jars", jar);
 
         assertThat(outcome.code()).as(outcome.err()).isZero();
         assertThat(run.steps()).hasSize(2);

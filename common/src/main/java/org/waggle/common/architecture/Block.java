@@ -42,17 +42,6 @@ public record Block(
         joined = List.copyOf(joined);
     }
 
-    /** Creates a block that joins no weights. */
-    public Block(
-            List<Weight> weights,
-            Map<String, Double> settings,
-            @Nullable Attention attention,
-            @Nullable Rotary rotary,
-            long state,
-            long activations) {
-        this(weights, settings, attention, rotary, state, activations, List.of());
-    }
-
     /** Returns the weights in their order, in one list for each tensor that the script reads. */
     public List<List<Weight>> groups() {
         int[] bounds = IntStream.rangeClosed(0, weights.size())

@@ -25,15 +25,6 @@ public final class BFloat16 {
         return bits;
     }
 
-    /** Converts bfloat16 values to float32 exactly. */
-    public static float[] widen(short[] bits) {
-        float[] values = new float[bits.length];
-        for (int i = 0; i < values.length; i++) {
-            values[i] = widen(bits[i]);
-        }
-        return values;
-    }
-
     /** Converts a bfloat16 value to float32 exactly. */
     public static float widen(short bits) {
         return Float.intBitsToFloat(bits << Short.SIZE);

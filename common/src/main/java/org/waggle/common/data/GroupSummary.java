@@ -21,21 +21,6 @@ public record GroupSummary(
         samples = List.copyOf(samples);
     }
 
-    /** A group whose prompt counts as empty. */
-    public GroupSummary(GroupId id, String problem, List<SampleSummary> samples, int dropped, LoggedMetrics logged) {
-        this(id, problem, samples, dropped, logged, 0);
-    }
-
-    /** A group without logged metrics. */
-    public GroupSummary(GroupId id, String problem, List<SampleSummary> samples, int dropped) {
-        this(id, problem, samples, dropped, LoggedMetrics.NONE);
-    }
-
-    /** A group whose completions all have a reward. */
-    public GroupSummary(GroupId id, String problem, List<SampleSummary> samples) {
-        this(id, problem, samples, 0);
-    }
-
     /** Returns the number of sampled completions, including dropped ones. */
     public int drawn() {
         return samples.size() + dropped;

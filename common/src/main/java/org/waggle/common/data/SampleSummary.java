@@ -33,35 +33,6 @@ public record SampleSummary(
         double gradientNorm,
         boolean blank)
         implements Serializable {
-    /** A summary of a completion that is not blank. */
-    public SampleSummary(
-            int sample,
-            double reward,
-            SortedMap<String, Double> channels,
-            int tokens,
-            int trainedTokens,
-            double meanEntropy,
-            double logp,
-            StopReason stop,
-            long textHash,
-            double gradientNorm) {
-        this(sample, reward, channels, tokens, trainedTokens, meanEntropy, logp, stop, textHash, gradientNorm, false);
-    }
-
-    /** A summary without a gradient norm. */
-    public SampleSummary(
-            int sample,
-            double reward,
-            SortedMap<String, Double> channels,
-            int tokens,
-            int trainedTokens,
-            double meanEntropy,
-            double logp,
-            StopReason stop,
-            long textHash) {
-        this(sample, reward, channels, tokens, trainedTokens, meanEntropy, logp, stop, textHash, Double.NaN);
-    }
-
     /** Summarizes the completion at a list position in the group. */
     static SampleSummary of(ScoredGroup group, int place) {
         Completion completion = group.group().completions().get(place);

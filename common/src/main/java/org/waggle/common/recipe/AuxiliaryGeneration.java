@@ -2,9 +2,9 @@ package org.waggle.common.recipe;
 
 import java.util.ArrayList;
 import java.util.List;
-import org.waggle.common.spi.GeneratingReward;
 import org.waggle.common.spi.Resource;
 import org.waggle.common.spi.Resources;
+import org.waggle.common.spi.Reward;
 
 /**
  * Decides where generation other than training rollouts runs, such as for evaluators and previews. An offloaded base
@@ -50,7 +50,7 @@ public record AuxiliaryGeneration(Recipe recipe) {
                     samples(recipe.phases()) ? "" : ", or evaluators: {}"));
         }
         Resources.of(recipe, Resource.Kind.MODEL).stream()
-                .filter(model -> model.owner() instanceof GeneratingReward reward && reward.generatesLocally())
+                .filter(model -> model.owner() instanceof Reward reward && reward.generatesLocally())
                 .forEach(model -> found.add(Conflict.invalid(
                         model.key(),
                         "%s (executors do not generate with engine.offload: base: serve the judge, and set its server key)",

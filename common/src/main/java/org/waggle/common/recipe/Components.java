@@ -14,13 +14,25 @@ import org.waggle.common.data.Records;
 public final class Components {
     private Components() {}
 
-    /** Returns the components of a type in a record, map or list. */
+    /** Returns the outermost components of a type in a record, map or list. */
     public static <C> List<C> find(Object root, Class<C> type) {
         List<C> found = new ArrayList<>();
         replace(root, type, component -> {
             found.add(component);
             return component;
         });
+        return found;
+    }
+
+    /** As {@link #find}, but also returns the components that are nested in one that was found, after it. */
+    public static <C> List<C> all(Object root, Class<C> type) {
+        List<C> found = new ArrayList<>();
+        for (C component : find(root, type)) {
+            found.add(component);
+            if (component instanceof Record record) {
+                found.addAll(all(Records.values(record), type));
+            }
+        }
         return found;
     }
 

@@ -2,7 +2,7 @@ package org.waggle.common.spi;
 
 /**
  * An objective that reads {@link TokenArrays#divergence}: how far the policy's whole next-token distribution is from
- * that of the reference model, its teacher. It is a mix-in, which is found inside the objectives that wrap it.
+ * that of the reference model, its teacher. It is also found inside the objectives that wrap it.
  */
 public interface DivergenceObjective extends Objective {
     /**

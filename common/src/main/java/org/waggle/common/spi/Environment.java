@@ -29,6 +29,11 @@ public interface Environment extends Component {
      */
     default void prepare() {}
 
+    /** Returns whether its actions run on a server, which {@code waggle check} calls only on request. */
+    default boolean actsOnServer() {
+        return false;
+    }
+
     /** Returns false if it enforces its own time limits, instead of {@code engine.component-timeout-seconds}. */
     default boolean hasTimeLimit() {
         return true;

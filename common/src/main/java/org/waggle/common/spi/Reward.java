@@ -1,5 +1,7 @@
 package org.waggle.common.spi;
 
+import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import java.util.function.UnaryOperator;
 import org.waggle.common.data.Attachment;
@@ -103,6 +105,50 @@ public interface Reward extends Component {
      */
     default boolean judgesAlone() {
         return false;
+    }
+
+    /** Returns whether it generates text on the executors, with a model that it declares as a {@link Resource}. */
+    default boolean generatesLocally() {
+        return false;
+    }
+
+    /**
+     * Returns whether it recognises its own rows of a dataset, such as those with tests among problems of mathematics.
+     * Only such a reward is asked the four questions below, also if another wraps it. Beside a reward for other rows,
+     * it scores only its own. By itself, it scores all.
+     */
+    default boolean inspectsRows() {
+        return false;
+    }
+
+    /** Returns whether a problem is of the kind that this reward scores, even if it is invalid. */
+    default boolean appliesTo(Problem problem) {
+        return true;
+    }
+
+    /**
+     * Returns whether a problem's answer is material for this reward, such as its tests, and no ground truth. Rewards
+     * that compare with the answer then skip the problem.
+     */
+    default boolean ownsAnswer(Problem problem) {
+        return false;
+    }
+
+    /**
+     * Returns why a valid problem is to be dropped and reported, as in "its tests are empty". Unlike {@link #validate},
+     * this never refuses the dataset. Called on executors before the run starts, from as many threads as
+     * {@link #concurrentGroups} allows.
+     */
+    default Optional<String> reasonToDrop(Problem problem) {
+        return Optional.empty();
+    }
+
+    /**
+     * Returns the names that a completion must use to earn the reward, such as that of a tested function. A warning
+     * counts the training rows whose prompt lacks one.
+     */
+    default List<String> requiredNames(Problem problem) {
+        return List.of();
     }
 
     /** Returns whether this reward supports a model's output media type; by default, only text. */

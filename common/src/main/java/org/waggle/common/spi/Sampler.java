@@ -149,6 +149,21 @@ public interface Sampler extends Component {
         return false;
     }
 
+    /** Returns true if its completions do not depend on the seed, whatever the temperature. */
+    default boolean ignoresSeed() {
+        return false;
+    }
+
+    /**
+     * Returns the sampler to use for a problem, and for others whose prompt ends in the same token. One that chooses
+     * among fixed completions lowers {@code max-tokens} to the longest, which leaves more of the context to the prompt.
+     *
+     * @throws org.waggle.common.failure.RunException if its settings allow no completion
+     */
+    default Sampler fittedTo(TextFormat text, Problem problem) {
+        return this;
+    }
+
     /**
      * Validates the sampler's settings for a media type that it {@link #supports}. Returns an error as {@code key value
      * (rule)}, or an empty string if they are valid.

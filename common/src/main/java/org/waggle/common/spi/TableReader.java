@@ -8,15 +8,17 @@ import java.util.function.Function;
 import java.util.stream.Stream;
 import org.waggle.common.data.Problem;
 import org.waggle.common.storage.SerializableStorage;
-import org.waggle.common.warning.Warning;
 
 /**
  * An environment or a reward that reads Spark tables. The driver first copies the tables to Parquet, and replaces this
  * component with the result of {@link #bind}. A run keeps the copies, so it resumes on the same data.
  */
 public interface TableReader extends Component {
-    /** Returns the catalog names or paths of the tables to copy. */
+    /** Returns the catalog names or paths of the tables to copy, which may include SQLite files. */
     List<String> sparkTables();
+
+    /** Returns the paths of folders of SQLite files, which are copied unchanged. */
+    List<String> sqliteFolders();
 
     /** Returns the maximum number of rows of one table; a larger one is refused. */
     long maxTableRows();
@@ -25,7 +27,7 @@ public interface TableReader extends Component {
      * Returns the component that works on the table copies. It must implement the same extension point, but not
      * {@code TableReader}.
      *
-     * @param tables the copies in the order of {@link #sparkTables}, followed by {@link SqliteReader#sqliteFolders}
+     * @param tables the copies in the order of {@link #sparkTables}, followed by {@link #sqliteFolders}
      * @param environment the recipe's bound environment if this is a reward; otherwise {@link Environment.None}
      */
     Component bind(List<Snapshot> tables, Environment environment);
@@ -49,21 +51,13 @@ public interface TableReader extends Component {
             SQLITE_FOLDER
         }
 
-        /** A snapshot in Parquet files. */
-        public Snapshot(String id, List<String> name, List<String> files, SerializableStorage storage) {
-            this(id, name, files, storage, Format.PARQUET);
-        }
-
         public Snapshot {
             name = List.copyOf(name);
             files = List.copyOf(files);
         }
     }
 
-    /**
-     * A mix-in for an environment, returned by {@code bind}, whose prompt shows the table schemas of each problem's
-     * database.
-     */
+    /** An environment, returned by {@code bind}, whose prompt shows the table schemas of each problem's database. */
     interface OwnSchemas {
         /** Returns the problem whose database has the longest schema text; empty if all problems share one database. */
         Optional<Problem> withLongestSchemas(Stream<Problem> problems);
@@ -75,38 +69,22 @@ public interface TableReader extends Component {
      */
     interface ReferenceQueries {
         /**
-         * Runs the problems' queries and returns the lines of a report.
+         * Runs the problems' queries, and reports on them.
          *
          * @param spark returns the first rows of a query on Spark, or throws a {@code RunException}
          */
-        List<String> check(List<Problem> problems, Function<Request, List<List<Object>>> spark);
-
-        /**
-         * As {@link #check}, with the warnings apart from the other lines. By default, they are the lines that begin
-         * with {@code hint:} and a space.
-         */
-        default void report(
+        void report(
                 List<Problem> problems,
                 Function<Request, List<List<Object>>> spark,
                 Consumer<String> lines,
-                Consumer<String> warnings) {
-            for (String line : check(problems, spark)) {
-                if (line.startsWith(Warning.HINT)) {
-                    warnings.accept(line.substring(Warning.HINT.length()));
-                } else {
-                    lines.accept(line);
-                }
-            }
-        }
+                Consumer<String> warnings);
 
         /**
          * Runs as many of the problems' reference queries as time allows at the start of a run.
          *
          * @param required the problems on which a failed reward would stop the run; they are tried first
          */
-        default Findings tried(List<Problem> required, List<Problem> all) {
-            return new Findings(Optional.empty(), List.of());
-        }
+        Findings tried(List<Problem> required, List<Problem> all);
 
         /**
          * The result of checking the reference queries.

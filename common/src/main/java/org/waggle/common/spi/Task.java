@@ -48,6 +48,11 @@ public interface Task extends Component {
         return problem.answer();
     }
 
+    /** Returns the probability that a demonstration is wrong on purpose, in [0, 1]. */
+    default double demonstrationNoise() {
+        return 0;
+    }
+
     /** Whether the training problems come with a {@link #labelledReply}. */
     default boolean hasLabels() {
         return false;

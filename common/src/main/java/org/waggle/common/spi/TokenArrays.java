@@ -26,36 +26,6 @@ public record TokenArrays(
         float[][] values,
         ValueTargets critic,
         float[] divergence) {
-    /** Creates a sequence without a teacher. */
-    public TokenArrays(
-            float[] logp,
-            float[] oldLogp,
-            float[] refLogp,
-            float[] entropy,
-            float[] advantage,
-            boolean[] trained,
-            float[][] values,
-            ValueTargets critic) {
-        this(logp, oldLogp, refLogp, entropy, advantage, trained, values, critic, new float[0]);
-    }
-    /** Creates a sequence without value outputs. */
-    public TokenArrays(
-            float[] logp, float[] oldLogp, float[] refLogp, float[] entropy, float[] advantage, boolean[] trained) {
-        this(logp, oldLogp, refLogp, entropy, advantage, trained, new float[0][]);
-    }
-
-    /** Creates a sequence with value outputs but no critic targets. */
-    public TokenArrays(
-            float[] logp,
-            float[] oldLogp,
-            float[] refLogp,
-            float[] entropy,
-            float[] advantage,
-            boolean[] trained,
-            float[][] values) {
-        this(logp, oldLogp, refLogp, entropy, advantage, trained, values, ValueTargets.NONE);
-    }
-
     /** Returns the number of tokens, including masked ones. */
     public int length() {
         return logp.length;

@@ -16,11 +16,6 @@ public record TrackedModel(int step, List<File> files, Map<String, Signature> si
         signatures = Map.copyOf(signatures);
     }
 
-    /** Creates a model without signatures. */
-    public TrackedModel(int step, List<File> files) {
-        this(step, files, Map.of());
-    }
-
     /** Returns the total size of the files. */
     public long bytes() {
         return files.stream().mapToLong(File::bytes).sum();

@@ -12,6 +12,16 @@ public interface Tracker extends Component {
     /** Returns its name and location for messages: {@code MLflow at http://localhost:5000}. */
     String title();
 
+    /** Returns whether its session gets samples, which quote the training data. */
+    default boolean wantsSamples() {
+        return true;
+    }
+
+    /** Returns whether its session gets the final model. */
+    default boolean wantsModel() {
+        return true;
+    }
+
     /** Starts or resumes tracking a run. */
     TrackingSession open(TrackedRun run);
 }

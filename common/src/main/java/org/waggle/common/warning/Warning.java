@@ -11,7 +11,7 @@ import org.waggle.common.message.Term;
  */
 public record Warning(String name, String message) implements Serializable {
     /** The prefix of most printed warnings. */
-    public static final String HINT = "hint: ";
+    private static final String HINT = "hint: ";
 
     /** Returns the message in the command line's words. */
     public String text() {

@@ -11,7 +11,7 @@ import org.waggle.common.checkpoint.RunFolder;
 import org.waggle.common.recipe.Components;
 import org.waggle.common.recipe.PhaseRecipe;
 import org.waggle.common.recipe.Recipe;
-import org.waggle.common.spi.SetupCheck;
+import org.waggle.common.spi.Component;
 import org.waggle.common.storage.Storage;
 import org.waggle.common.warning.Log;
 import org.waggle.common.warning.Warning;
@@ -72,7 +72,7 @@ public record RunSetup(JavaSparkContext spark, Recipe recipe, String yaml, Log l
 
     private Optional<RunFolder> of(Path root, DataMaking data, int minProblems) {
         Storage storage = HadoopSettings.storage(spark);
-        Components.find(recipe, SetupCheck.class).forEach(SetupCheck::checkSetup);
+        Components.all(recipe, Component.class).forEach(Component::checkSetup);
         Recipe prepared = new ClusterResources(spark).prepare(recipe);
         new ClusterLibraries(spark).require(recipe);
         if (GpuSize.fromSettings(spark.getConf()) > 0) {

@@ -31,7 +31,7 @@ record RowSearch(Requests requests, SamplerRunner runner) implements RowsWithCol
         Map<Integer, Sampler> byLastToken = new HashMap<>();
         Function<Request, Sampler> fitted = request -> byLastToken.computeIfAbsent(
                 request.prompt().length == 0 ? -1 : request.prompt()[request.prompt().length - 1],
-                token -> runner.samplerFor(new ForcedText(policy.prompts()), request.problem()));
+                token -> runner.sampler().fittedTo(new ForcedText(policy.prompts()), request.problem()));
         return requests.sampled(
                 policy,
                 rows,

@@ -25,7 +25,6 @@ import org.waggle.common.data.Seed;
 import org.waggle.common.failure.Check;
 import org.waggle.common.failure.RunException;
 import org.waggle.common.recipe.Quantization;
-import org.waggle.common.spi.DeterministicSampler;
 import org.waggle.common.spi.Sampler;
 import org.waggle.common.storage.Storage;
 import org.waggle.driver.dataset.format.InferenceRows;
@@ -260,7 +259,7 @@ public record TableModel(String key, InferenceModel model, long writtenMillis, i
         TableInputs all = TableInputs.of(columns, model, input);
         RunResolutionContext context = new RunResolutionContext(storage, spark.getConf());
         SamplerRunner runner = spec.read(context, model.spec(), settings, draws.samples(), new Seed(draws.seed()));
-        Sampler sampler = runner.samplerFor(new ForcedText(TokenizerCache.prompts(model.spec())), ANY_PROMPT);
+        Sampler sampler = runner.sampler().fittedTo(new ForcedText(TokenizerCache.prompts(model.spec())), ANY_PROMPT);
         requireFits(sampler.settings());
         InferenceHints.printIgnored(model.spec(), sampler.settings());
         SamplerRunner prepared = runner.with(
@@ -268,12 +267,8 @@ public record TableModel(String key, InferenceModel model, long writtenMillis, i
         RequiredColumns required = RequiredColumns.NONE.with(runner.channels());
         new TableRoles(columns).requireAnswer(all.roles(), required);
         TableInputs inputs = runner.channels().isEmpty() ? all.ofPrompts() : all;
-        Requests requests = requests(
-                table,
-                inputs,
-                draws,
-                required,
-                !(sampler instanceof DeterministicSampler) && isRandom(sampler.settings()));
+        Requests requests =
+                requests(table, inputs, draws, required, !sampler.ignoresSeed() && isRandom(sampler.settings()));
         StructType result = columns.withOutput(output, DataTypes.StringType).withSamples(output, draws);
         return sampled(table, inputs, requests, result, new RowSearch(requests, prepared.withCode()));
     }

@@ -9,7 +9,6 @@ import org.waggle.common.data.Problem;
 import org.waggle.common.data.Seed;
 import org.waggle.common.spi.Environment;
 import org.waggle.common.spi.Episode;
-import org.waggle.common.spi.ServerEnvironment;
 import org.waggle.executor.guard.UserClasses;
 
 /** An environment given by the name of a Java class that implements {@link Environment}. */
@@ -17,7 +16,7 @@ import org.waggle.executor.guard.UserClasses;
 public record JavaEnvironment(
         @Doc("Fully qualified name of a public class with a public no-argument constructor; instantiated once per JVM.")
         String className)
-        implements ServerEnvironment {
+        implements Environment {
     /** Instantiates the class, to reject a wrong one early. */
     public JavaEnvironment {
         instance(className);
@@ -35,7 +34,7 @@ public record JavaEnvironment(
 
     @Override
     public boolean actsOnServer() {
-        return instance(className) instanceof ServerEnvironment environment && environment.actsOnServer();
+        return instance(className).actsOnServer();
     }
 
     @Override

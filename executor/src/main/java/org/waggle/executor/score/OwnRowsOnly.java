@@ -11,7 +11,6 @@ import org.waggle.common.data.Problem;
 import org.waggle.common.data.Scores;
 import org.waggle.common.recipe.Components;
 import org.waggle.common.spi.Reward;
-import org.waggle.common.spi.SelectiveReward;
 import org.waggle.common.spi.StepContext;
 import org.waggle.common.spi.Verifier;
 import org.waggle.executor.reward.RewardWrapper;
@@ -21,15 +20,15 @@ import org.waggle.executor.task.RowTask;
 /**
  * Skips a reward on the rows of a mixed dataset that lack what it checks, as if it returned None in TRL.
  *
- * @param selective the recipe's selective rewards, which may claim a row's answer
+ * @param inspectors the recipe's rewards that inspect rows, which may claim a row's answer
  */
-public record OwnRowsOnly(Reward reward, List<SelectiveReward> selective) implements RewardWrapper {
+public record OwnRowsOnly(Reward reward, List<Reward> inspectors) implements RewardWrapper {
     private static final Set<String> ANSWER = Set.of(RowTask.ANSWER);
 
     /**
      * Wraps each reward whose missing values may mean that a row is another's: verifiers of different things, such as
-     * an answer and tests, and beside a TRL function, those of the answer and selective ones. For any other reward, a
-     * missing value remains an error.
+     * an answer and tests, and beside a TRL function, those of the answer and those that inspect rows. For any other
+     * reward, a missing value remains an error.
      */
     public static SortedMap<String, Reward> wrap(Map<String, Reward> rewards) {
         SortedMap<String, Reward> wrapped = new TreeMap<>(rewards);
@@ -43,20 +42,20 @@ public record OwnRowsOnly(Reward reward, List<SelectiveReward> selective) implem
                         .distinct()
                         .count()
                 > 1;
-        List<SelectiveReward> selective = Components.find(wrapped, SelectiveReward.class);
+        List<Reward> inspectors = inspecting(wrapped);
         wrapped.replaceAll((name, reward) -> (isMixed && !checked(reward).isEmpty())
                         || (hasFunction
                                 && (needs(reward).equals(ANSWER)
-                                        || !selective(reward).isEmpty()))
-                ? new OwnRowsOnly(reward, selective)
+                                        || !inspecting(reward).isEmpty()))
+                ? new OwnRowsOnly(reward, inspectors)
                 : reward);
         return wrapped;
     }
 
-    /** Returns what a row must have for a reward to verify it: columns, or the kinds of its selective parts. */
+    /** Returns what a row must have for a reward to verify it: columns, or the kinds of its parts that inspect rows. */
     private static Set<?> checked(Reward reward) {
-        if (!selective(reward).isEmpty()) {
-            return Set.copyOf(selective(reward).stream().map(Object::getClass).toList());
+        if (!inspecting(reward).isEmpty()) {
+            return Set.copyOf(inspecting(reward).stream().map(Object::getClass).toList());
         }
         return Components.find(reward, Verifier.class).isEmpty() ? Set.of() : needs(reward);
     }
@@ -65,8 +64,11 @@ public record OwnRowsOnly(Reward reward, List<SelectiveReward> selective) implem
         return reward.neededColumns(Set.of());
     }
 
-    private static List<SelectiveReward> selective(Reward reward) {
-        return Components.find(reward, SelectiveReward.class);
+    /** Returns the rewards that {@link Reward#inspectsRows inspect rows}, at any depth of a reward or a collection. */
+    public static List<Reward> inspecting(Object root) {
+        return Components.all(root, Reward.class).stream()
+                .filter(Reward::inspectsRows)
+                .toList();
     }
 
     /** Returns whether one of the rewards that {@link #wrap} has returned scores a problem. */
@@ -93,14 +95,15 @@ public record OwnRowsOnly(Reward reward, List<SelectiveReward> selective) implem
         return reward instanceof OwnRowsOnly own ? own.reward : reward;
     }
 
-    private boolean appliesTo(Problem problem) {
+    @Override
+    public boolean appliesTo(Problem problem) {
         return needs(reward).stream().allMatch(column -> has(problem, column))
-                && selective(reward).stream().allMatch(own -> own.appliesTo(problem));
+                && inspecting(reward).stream().allMatch(own -> own.appliesTo(problem));
     }
 
     private boolean has(Problem problem, String column) {
         return column.equals(RowTask.ANSWER)
-                ? !problem.answer().isBlank() && selective.stream().noneMatch(other -> other.ownsAnswer(problem))
+                ? !problem.answer().isBlank() && inspectors.stream().noneMatch(other -> other.ownsAnswer(problem))
                 : !problem.extra().getOrDefault(column, "").isBlank();
     }
 

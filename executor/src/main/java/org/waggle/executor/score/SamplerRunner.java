@@ -8,8 +8,6 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 import org.waggle.common.data.Group;
 import org.waggle.common.data.GroupId;
-import org.waggle.common.data.Problem;
-import org.waggle.common.spi.ConstrainedSampler;
 import org.waggle.common.spi.Reward;
 import org.waggle.common.spi.Sampler;
 import org.waggle.executor.guard.Guarded;
@@ -28,11 +26,6 @@ public record SamplerRunner(Sampler sampler, @Nullable ScoreWorker scorer) imple
     /** Returns the worker that computes the sampler's rewards; empty if there are no rewards. */
     public Optional<ScoreWorker> rewards() {
         return Optional.ofNullable(scorer);
-    }
-
-    /** Returns the sampler, with {@code max-tokens} lowered if it is a {@link ConstrainedSampler}. */
-    public Sampler samplerFor(Sampler.TextFormat text, Problem problem) {
-        return sampler instanceof ConstrainedSampler constrained ? constrained.fittedTo(text, problem) : sampler;
     }
 
     /** Returns the rewards by name. */

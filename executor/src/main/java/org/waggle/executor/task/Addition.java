@@ -13,7 +13,6 @@ import org.waggle.common.data.Seed;
 import org.waggle.common.data.Split;
 import org.waggle.common.data.Verdict;
 import org.waggle.common.failure.Check;
-import org.waggle.common.spi.NoisyDemonstrations;
 import org.waggle.common.spi.Task;
 
 /**
@@ -41,7 +40,7 @@ public record Addition(
 
         @Default("0") @Doc("Label noise for SFT: probability that one digit of an answer is wrong, in [0, 1].")
         double demonstrationNoise)
-        implements Task, NoisyDemonstrations {
+        implements Task {
     private static final long LARGEST = 999_999_999;
     private static final Pattern ID = Pattern.compile("(\\d{1,9})\\+(\\d{1,9})");
     private static final Seed HELD_OUT_KEY = new Seed(0).at("addition").at("held-out");

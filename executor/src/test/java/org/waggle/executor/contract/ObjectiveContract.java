@@ -22,6 +22,7 @@ import org.waggle.common.data.ValueTargets;
 import org.waggle.common.spi.ItemLoss;
 import org.waggle.common.spi.Objective;
 import org.waggle.common.spi.TokenArrays;
+import org.waggle.executor.Examples;
 import org.waggle.executor.objective.ClippedWeight;
 import org.waggle.executor.objective.SquaredError;
 
@@ -194,7 +195,7 @@ public abstract class ObjectiveContract {
     @MethodSource("objectivesOfSingleSequences")
     void aSequenceWithoutCountedTokensCostsNothing(Objective objective) {
         TokenArrays tokens = sequence(new Seed(1));
-        TokenArrays foreign = new TokenArrays(
+        TokenArrays foreign = Examples.tokenArrays(
                 tokens.logp(),
                 tokens.oldLogp(),
                 tokens.refLogp(),

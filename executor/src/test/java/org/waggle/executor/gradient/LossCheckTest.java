@@ -10,6 +10,7 @@ import org.waggle.common.failure.RunException;
 import org.waggle.common.spi.ItemLoss;
 import org.waggle.common.spi.ItemLoss.Derivatives;
 import org.waggle.common.spi.TokenArrays;
+import org.waggle.executor.Examples;
 import org.waggle.executor.guard.Guarded;
 import org.waggle.executor.objective.CrossEntropy;
 
@@ -20,7 +21,8 @@ class LossCheckTest {
     /** A sequence of two tokens. */
     private static List<TokenArrays> sequence(float logp) {
         float[] zeros = new float[2];
-        return List.of(new TokenArrays(new float[] {logp, -1}, zeros, zeros, zeros, zeros, new boolean[] {true, true}));
+        return List.of(
+                Examples.tokenArrays(new float[] {logp, -1}, zeros, zeros, zeros, zeros, new boolean[] {true, true}));
     }
 
     private static ItemLoss loss(double loss, Derivatives... derivatives) {

@@ -39,7 +39,8 @@ class CriticTest {
                 zeros,
                 new boolean[] {true, true},
                 new float[][] {{first, second, 7}},
-                new ValueTargets(new float[] {old, old}, new float[] {1, 1}));
+                new ValueTargets(new float[] {old, old}, new float[] {1, 1}),
+                new float[0]);
         TrainingItem item = new TrainingItem(new GroupId(1, 0, 0), new int[] {0}, List.of(), 1, 1);
         return CRITIC.loss(item, List.of(tokens), new BatchTotals(1, 1, 2, 9));
     }
@@ -125,7 +126,8 @@ class CriticTest {
                 advantages,
                 drawn.trace().trained(),
                 new float[][] {{0.9f, 2.9f, -0.75f, 1.1f, 0}},
-                new ValueTargets(new float[] {0.5f, 3, -0.25f, 1}, gae.returns(group)[0]));
+                new ValueTargets(new float[] {0.5f, 3, -0.25f, 1}, gae.returns(group)[0]),
+                new float[0]);
 
         ItemLoss loss = new ActorCritic(POLICY, 0.1, 0.2, Aggregation.TOKEN_MEAN, true, 0)
                 .loss(

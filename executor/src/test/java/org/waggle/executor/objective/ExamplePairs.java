@@ -10,6 +10,7 @@ import org.waggle.common.data.GroupId;
 import org.waggle.common.data.TrainingItem;
 import org.waggle.common.spi.ItemLoss;
 import org.waggle.common.spi.TokenArrays;
+import org.waggle.executor.Examples;
 
 /** A worked example for the tests of pairwise objectives. */
 public final class ExamplePairs {
@@ -23,7 +24,7 @@ public final class ExamplePairs {
 
     /** Two tokens that count, with a third between that doesn't. */
     public static TokenArrays side(double logp, double refLogp) {
-        return new TokenArrays(
+        return Examples.tokenArrays(
                 new float[] {(float) logp, -7, 0},
                 new float[3],
                 new float[] {0, -9, (float) refLogp},

@@ -17,6 +17,7 @@ import org.waggle.common.data.Seed;
 import org.waggle.common.data.TrainingItem;
 import org.waggle.common.spi.ItemLoss;
 import org.waggle.common.spi.TokenArrays;
+import org.waggle.executor.Examples;
 
 /** The formulas are those of verl's {@code kl_penalty_forward} and OpenRLHF's {@code compute_approx_kl}, unclamped. */
 class KlEstimatorTest {
@@ -64,7 +65,7 @@ class KlEstimatorTest {
 
     /** The old log-probability differs from both, since the penalty must not depend on it. */
     private static ItemLoss withoutAdvantage(KlPenalized objective, float logp, float ref) {
-        TokenArrays token = new TokenArrays(
+        TokenArrays token = Examples.tokenArrays(
                 new float[] {logp}, new float[] {-7}, new float[] {ref}, new float[1], new float[1], new boolean[] {true
                 });
         TrainingItem item = new TrainingItem(new GroupId(1, 0, 0), new int[] {0}, List.of(), 1, 1);

@@ -12,6 +12,7 @@ import org.waggle.common.data.TrainingItem;
 import org.waggle.common.message.Term;
 import org.waggle.common.spi.ItemLoss;
 import org.waggle.common.spi.TokenArrays;
+import org.waggle.executor.Examples;
 
 class KtoTest {
     private static final Kto KTO = new Kto(0.5, 2, 3, true, 2);
@@ -21,7 +22,7 @@ class KtoTest {
     /** Returns a sequence of one token whose log-ratio is {@code ratio}. */
     private static TokenArrays sequence(float ratio, float advantage, boolean isLabelled) {
         float[] zero = {0};
-        return new TokenArrays(
+        return Examples.tokenArrays(
                 new float[] {ratio - 9}, zero, new float[] {-9}, zero, new float[] {advantage}, new boolean[] {
                     isLabelled
                 });

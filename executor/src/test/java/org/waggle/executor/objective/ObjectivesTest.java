@@ -17,6 +17,7 @@ import org.waggle.common.data.TrainingItem;
 import org.waggle.common.spi.ItemLoss;
 import org.waggle.common.spi.Objective;
 import org.waggle.common.spi.TokenArrays;
+import org.waggle.executor.Examples;
 import org.waggle.executor.objective.TokenObjective.TokenLoss;
 
 class ObjectivesTest {
@@ -29,7 +30,7 @@ class ObjectivesTest {
     /** One token with a ratio, an advantage and a probability ratio of reference to policy. */
     private static ItemLoss oneToken(Objective objective, double ratio, float advantage, double reference) {
         float logp = -1;
-        TokenArrays token = new TokenArrays(
+        TokenArrays token = Examples.tokenArrays(
                 new float[] {logp},
                 new float[] {(float) (logp - Math.log(ratio))},
                 new float[] {(float) (logp + Math.log(reference))},
@@ -172,7 +173,7 @@ class ObjectivesTest {
     @Test
     void theTokensOfASequenceShareOneRatio() {
         // Ratios 1.44 and 1, so the sequence's is 1.2; the token between doesn't count.
-        TokenArrays sequence = new TokenArrays(
+        TokenArrays sequence = Examples.tokenArrays(
                 new float[3],
                 new float[] {(float) -Math.log(1.44), 9, 0},
                 new float[3],
@@ -214,11 +215,11 @@ class ObjectivesTest {
 
     /** Two sequences of an update: 3 tokens with one not counted, and 1 token; advantages 1. */
     private static double[] slopes(Aggregation aggregation, double weight) {
-        TokenArrays three = new TokenArrays(
+        TokenArrays three = Examples.tokenArrays(
                 new float[3], new float[3], new float[3], new float[3], new float[] {1, 1, 1}, new boolean[] {
                     true, false, true
                 });
-        TokenArrays one = new TokenArrays(
+        TokenArrays one = Examples.tokenArrays(
                 new float[1], new float[1], new float[1], new float[1], new float[] {1}, new boolean[] {true});
         ItemLoss loss = new Raft(aggregation).loss(item(weight), List.of(three, one), new BatchTotals(2, 2, 3, 10));
         float[] first = loss.derivatives().get(0).logp();

@@ -14,6 +14,7 @@ import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.waggle.common.data.GroupId;
 import org.waggle.common.data.TrainingItem;
+import org.waggle.common.data.ValueTargets;
 import org.waggle.common.failure.RunException;
 import org.waggle.common.spi.ItemLoss;
 import org.waggle.common.spi.TokenArrays;
@@ -42,7 +43,16 @@ class PairObjectivesTest {
 
     private static TokenArrays scored(float score) {
         float[] none = new float[1];
-        return new TokenArrays(none, none, none, none, none, new boolean[] {true}, new float[][] {{0, score}});
+        return new TokenArrays(
+                none,
+                none,
+                none,
+                none,
+                none,
+                new boolean[] {true},
+                new float[][] {{0, score}},
+                ValueTargets.NONE,
+                new float[0]);
     }
 
     @Test

@@ -35,7 +35,16 @@ class SquaredErrorTest {
                 last,
                 ValueTargets.NONE,
                 Map.of(SquaredError.RATINGS, Attachment.of(ratings(columns))));
-        TokenArrays values = new TokenArrays(zero, zero, zero, zero, zero, last, new float[][] {{9, 0.25f}, {9, 1}});
+        TokenArrays values = new TokenArrays(
+                zero,
+                zero,
+                zero,
+                zero,
+                zero,
+                last,
+                new float[][] {{9, 0.25f}, {9, 1}},
+                ValueTargets.NONE,
+                new float[0]);
         TrainingItem item = new TrainingItem(new GroupId(1, 0, 0), new int[] {0}, List.of(rated), 1, 1);
         return new SquaredError(ATTRIBUTES, 4).loss(item, List.of(values), new BatchTotals(2, 2, 2, 1));
     }

@@ -12,6 +12,7 @@ import org.waggle.common.data.GroupSummary;
 import org.waggle.common.data.SampleSummary;
 import org.waggle.common.data.StopReason;
 import org.waggle.common.spi.Draw;
+import org.waggle.executor.Examples;
 
 class DrawsTest {
     private static final GroupSummary EQUAL = group(0, 1, 1);
@@ -24,9 +25,19 @@ class DrawsTest {
         List<SampleSummary> samples = new ArrayList<>();
         for (double reward : rewards) {
             samples.add(new SampleSummary(
-                    samples.size(), reward, new TreeMap<>(), 3, 3, 0, 0, StopReason.END_OF_SEQUENCE, 0));
+                    samples.size(),
+                    reward,
+                    new TreeMap<>(),
+                    3,
+                    3,
+                    0,
+                    0,
+                    StopReason.END_OF_SEQUENCE,
+                    0,
+                    Double.NaN,
+                    false));
         }
-        return new GroupSummary(new GroupId(1, 0, ordinal), "p", samples);
+        return Examples.groupSummary(new GroupId(1, 0, ordinal), "p", samples);
     }
 
     @Test

@@ -36,7 +36,7 @@ public record CodeEnvironment(
 
         @Default("{}") @Doc("Where programs run, their limits and the packages that they may import.")
         Sandbox sandbox)
-        implements Environment, NativeDependency.Dependent {
+        implements Environment {
     private static final String TOOL = Chats.toolSchema(
             "python",
             "Runs a Python program and returns what it prints. Each call starts afresh.",

@@ -20,10 +20,7 @@ import org.waggle.common.data.Remark;
 import org.waggle.common.data.Scores;
 import org.waggle.common.recipe.Later;
 import org.waggle.common.spi.ColumnReader;
-import org.waggle.common.spi.NameRequirement;
 import org.waggle.common.spi.NativeDependency;
-import org.waggle.common.spi.RowFilter;
-import org.waggle.common.spi.SelectiveReward;
 import org.waggle.common.spi.StepContext;
 import org.waggle.common.spi.Verifier;
 import org.waggle.common.spi.Verifier.UnfinishedReasoning;
@@ -59,7 +56,7 @@ public record CodeReward(
 
         @Later @Default("false") @Doc("Whether printed output may differ in letter case, as Yes does from YES.")
         boolean ignoreCase)
-        implements Verifier, RowFilter, ColumnReader, SelectiveReward, NameRequirement, NativeDependency.Dependent {
+        implements Verifier, ColumnReader {
     /** What a program gets for passing some of the tests. */
     public enum Credit {
         /** Nothing. */
@@ -160,6 +157,11 @@ public record CodeReward(
     @Override
     public List<String> requiredNames(Problem problem) {
         return Tests.of(row(problem)).requiredNames();
+    }
+
+    @Override
+    public boolean inspectsRows() {
+        return true;
     }
 
     @Override

@@ -1,6 +1,5 @@
 package org.waggle.sql;
 
-import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -19,7 +18,6 @@ import org.waggle.common.spi.StepContext;
 import org.waggle.common.spi.TableReader.ReferenceQueries;
 import org.waggle.common.spi.Verifier;
 import org.waggle.common.spi.Verifier.UnfinishedReasoning;
-import org.waggle.common.warning.Warning;
 import org.waggle.sql.database.Database;
 import org.waggle.sql.database.QueryException;
 import org.waggle.sql.database.RowMatch;
@@ -100,13 +98,6 @@ record ExecutionMatch(
         return RunException.input(
                 "Cannot run the reference query%s: %s",
                 Term.OF_PROBLEM.of(problem.id()), ReferenceFailure.reason(database, reference(problem), cause));
-    }
-
-    @Override
-    public List<String> check(List<Problem> problems, Function<Request, List<List<Object>>> spark) {
-        List<String> lines = new ArrayList<>();
-        report(problems, spark, lines::add, warning -> lines.add(Warning.HINT + warning));
-        return lines;
     }
 
     @Override

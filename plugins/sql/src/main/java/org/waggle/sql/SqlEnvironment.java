@@ -12,7 +12,7 @@ import org.waggle.common.spi.Environment;
 import org.waggle.common.spi.Episode;
 import org.waggle.common.spi.NativeDependency;
 import org.waggle.common.spi.Resource;
-import org.waggle.common.spi.SqliteReader;
+import org.waggle.common.spi.TableReader;
 import org.waggle.common.storage.Storage;
 import org.waggle.sql.database.SqlLimits;
 
@@ -36,7 +36,7 @@ public record SqlEnvironment(
         int shownRows,
 
         @Default("{}") @Doc(DatabaseKeys.LIMITS) SqlLimits limits)
-        implements Environment, SqliteReader, NativeDependency.Dependent {
+        implements Environment, TableReader {
     public SqlEnvironment {
         tables = List.copyOf(tables);
         databases = List.copyOf(databases);

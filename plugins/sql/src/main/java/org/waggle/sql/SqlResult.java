@@ -16,8 +16,8 @@ import org.waggle.common.spi.Environment;
 import org.waggle.common.spi.NativeDependency;
 import org.waggle.common.spi.Resource;
 import org.waggle.common.spi.Reward;
-import org.waggle.common.spi.SqliteReader;
 import org.waggle.common.spi.StepContext;
+import org.waggle.common.spi.TableReader;
 import org.waggle.common.spi.Verifier;
 import org.waggle.common.spi.Verifier.UnfinishedReasoning;
 import org.waggle.common.storage.Storage;
@@ -49,7 +49,7 @@ public record SqlResult(
 
         @Later("score") @Default("zero") @Doc(UnfinishedReasoning.DOC)
         UnfinishedReasoning unfinishedReasoning)
-        implements Verifier, SqliteReader, NativeDependency.Dependent {
+        implements Verifier, TableReader {
     public SqlResult {
         tables = List.copyOf(tables);
         databases = List.copyOf(databases);

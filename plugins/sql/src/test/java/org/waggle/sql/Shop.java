@@ -25,7 +25,8 @@ final class Shop {
                 file.toString(),
                 List.of("lake", "shop", "orders"),
                 List.of(file.toUri().toString()),
-                new SerializableStorage(new Configuration(false))));
+                new SerializableStorage(new Configuration(false)),
+                Snapshot.Format.PARQUET));
     }
 
     /** Writes it into a writable database, and returns the URL. */

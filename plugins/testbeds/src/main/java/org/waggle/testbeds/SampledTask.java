@@ -7,14 +7,13 @@ import org.waggle.common.data.Seed;
 import org.waggle.common.data.Split;
 import org.waggle.common.failure.Check;
 import org.waggle.common.failure.RunException;
-import org.waggle.common.spi.NoisyDemonstrations;
 import org.waggle.common.spi.Task;
 
 /**
  * An unlimited task whose questions are sampled independently and may repeat. A seed-independent hash of each question
  * decides its split, so held-out questions never appear in training.
  */
-public interface SampledTask extends Task, NoisyDemonstrations {
+public interface SampledTask extends Task {
     /** Returns the name of the task's random stream in seed paths. */
     String draws();
 
@@ -23,12 +22,6 @@ public interface SampledTask extends Task, NoisyDemonstrations {
 
     /** Returns the fraction of all possible questions that is held out, in (0, 0.5]. */
     double heldOutShare();
-
-    /** Probability that a demonstration answers another question, in [0, 1]. */
-    @Override
-    default double demonstrationNoise() {
-        return 0;
-    }
 
     /** Samples a problem from a split. */
     Problem sample(Seed seed, Split split);

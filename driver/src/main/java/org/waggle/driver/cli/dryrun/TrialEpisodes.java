@@ -16,7 +16,6 @@ import org.waggle.common.recipe.Recipe;
 import org.waggle.common.spi.Environment;
 import org.waggle.common.spi.Episode;
 import org.waggle.common.spi.Sampler;
-import org.waggle.common.spi.ServerEnvironment;
 import org.waggle.common.storage.Storage;
 import org.waggle.common.warning.Log;
 import org.waggle.common.warning.SetupWarning;
@@ -87,8 +86,7 @@ public record TrialEpisodes(OptionalInt count, Storage storage, Log log) {
     }
 
     private static Optional<String> obstacle(Recipe recipe, ModelSpec model) {
-        if (Components.find(recipe.environment(), ServerEnvironment.class).stream()
-                .anyMatch(ServerEnvironment::actsOnServer)) {
+        if (Components.all(recipe.environment(), Environment.class).stream().anyMatch(Environment::actsOnServer)) {
             return Optional.of("their actions would run on the environment's server");
         }
         long parameters = model.shape().layout().size();

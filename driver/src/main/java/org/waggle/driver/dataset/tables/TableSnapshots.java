@@ -14,7 +14,6 @@ import org.apache.spark.api.java.JavaSparkContext;
 import org.apache.spark.sql.SparkSession;
 import org.waggle.common.recipe.Components;
 import org.waggle.common.spi.Environment;
-import org.waggle.common.spi.SqliteReader;
 import org.waggle.common.spi.TableReader;
 import org.waggle.common.spi.TableReader.Snapshot;
 import org.waggle.common.spi.TableReader.Snapshot.Format;
@@ -97,11 +96,10 @@ public final class TableSnapshots {
     }
 
     private List<Snapshot> snapshots(TableReader reader) {
-        List<String> sqliteFolders = reader instanceof SqliteReader sqlite ? sqlite.sqliteFolders() : List.of();
         return Stream.concat(
                         reader.sparkTables().stream()
                                 .map(table -> tables.computeIfAbsent(table, text -> table(text, reader))),
-                        sqliteFolders.stream().map(path -> folders.computeIfAbsent(path, this::sqliteFolder)))
+                        reader.sqliteFolders().stream().map(path -> folders.computeIfAbsent(path, this::sqliteFolder)))
                 .toList();
     }
 
@@ -112,11 +110,11 @@ public final class TableSnapshots {
     private Snapshot table(String text, TableReader reader) {
         SqliteSource sqlite = new SqliteSource(storage, text);
         Optional<TableCopy> kept = storedCopy(text);
-        if (kept.isEmpty() && !copiesSqlite && reader instanceof SqliteReader && sqlite.isFile()) {
+        if (kept.isEmpty() && !copiesSqlite && sqlite.isFile()) {
             return inPlace(SqliteFiles.name(sqlite.file()), sqlite.file(), Format.SQLITE);
         }
         TableCopy copy = kept.orElseGet(() -> new TableCopy(storage, text, folder.get()));
-        if (!copy.exists() && reader instanceof SqliteReader && sqlite.isFile()) {
+        if (!copy.exists() && sqlite.isFile()) {
             copy.write(target -> sqlite.copy(Map.of("database", sqlite.file()), target));
         } else if (!copy.exists()) {
             SparkSession session = SparkSession.builder().getOrCreate();
@@ -135,7 +133,7 @@ public final class TableSnapshots {
                 files.stream().map(file -> file.getPath().toString()).sorted().toList();
         return uris.stream().anyMatch(uri -> uri.endsWith(".sqlite"))
                 ? new Snapshot(copy.id(), List.of(SqliteFiles.name(new Path(text))), uris, shipped, Format.SQLITE)
-                : new Snapshot(copy.id(), new TableSource(text).name(), uris, shipped);
+                : new Snapshot(copy.id(), new TableSource(text).name(), uris, shipped, Format.PARQUET);
     }
 
     private Snapshot sqliteFolder(String text) {

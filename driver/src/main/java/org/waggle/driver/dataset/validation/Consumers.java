@@ -10,7 +10,6 @@ import java.util.stream.Stream;
 import org.waggle.common.data.Problem;
 import org.waggle.common.data.SamplingSettings;
 import org.waggle.common.data.Split;
-import org.waggle.common.recipe.Components;
 import org.waggle.common.recipe.NewDataRecipe;
 import org.waggle.common.recipe.NodeRecipe;
 import org.waggle.common.recipe.PhaseRecipe;
@@ -61,11 +60,11 @@ public record Consumers(
     public record OfSplit(SortedMap<String, Reward> rewards, int sampledTokens) implements Serializable {
         static final OfSplit NONE = new OfSplit(new TreeMap<>(), 0);
 
-        /** Returns the components of a type among the rewards that score a problem. */
-        <C> List<C> applying(Class<C> type, Problem problem) {
+        /** Returns the parts that {@link Reward#inspectsRows inspect rows} among the rewards that score a problem. */
+        List<Reward> inspecting(Problem problem) {
             return rewards.values().stream()
-                    .flatMap(reward -> Components.find(OwnRowsOnly.unwrapped(reward), type).stream()
-                            .filter(any -> OwnRowsOnly.applies(reward, problem)))
+                    .filter(reward -> OwnRowsOnly.applies(reward, problem))
+                    .flatMap(reward -> OwnRowsOnly.inspecting(OwnRowsOnly.unwrapped(reward)).stream())
                     .toList();
         }
     }

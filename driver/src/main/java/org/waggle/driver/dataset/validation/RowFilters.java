@@ -14,9 +14,7 @@ import org.apache.spark.TaskContext;
 import org.apache.spark.sql.Row;
 import org.apache.spark.util.TaskCompletionListener;
 import org.waggle.common.data.Problem;
-import org.waggle.common.recipe.Components;
 import org.waggle.common.spi.Reward;
-import org.waggle.common.spi.RowFilter;
 import org.waggle.executor.guard.Background;
 import org.waggle.executor.score.OwnRowsOnly;
 
@@ -37,7 +35,7 @@ final class RowFilters {
         this.threads = Stream.of(consumers.train(), consumers.heldOut())
                 .flatMap(split -> split.rewards().values().stream())
                 .map(OwnRowsOnly::unwrapped)
-                .filter(reward -> !Components.find(reward, RowFilter.class).isEmpty())
+                .filter(reward -> !OwnRowsOnly.inspecting(reward).isEmpty())
                 .mapToInt(Reward::concurrentGroups)
                 .min()
                 .orElse(0);
@@ -53,8 +51,8 @@ final class RowFilters {
             return CompletableFuture.completedFuture(Optional.empty());
         }
         Problem problem = ValidatedRows.problem(validated);
-        List<RowFilter> filters = (status == RowStatus.HELD_OUT ? consumers.heldOut() : consumers.train())
-                .applying(RowFilter.class, problem);
+        List<Reward> filters =
+                (status == RowStatus.HELD_OUT ? consumers.heldOut() : consumers.train()).inspecting(problem);
         return pool.submit(() -> filters.stream()
                 .flatMap(filter -> filter.reasonToDrop(problem).stream())
                 .findFirst());

@@ -12,8 +12,6 @@ import org.waggle.common.data.Problem;
 import org.waggle.common.data.Seed;
 import org.waggle.common.failure.RunException;
 import org.waggle.common.recipe.PromptRecipe;
-import org.waggle.common.spi.NameRequirement;
-import org.waggle.common.spi.SelectiveReward;
 import org.waggle.common.storage.CellJson;
 import org.waggle.driver.dataset.format.RenderedChat;
 import org.waggle.executor.image.ImageMessages;
@@ -58,14 +56,14 @@ record RowInspection(RowTask settings, RequiredColumns required, ModelSpec model
             flaw(problem).ifPresent(flaw -> found.put(RowHint.TRAINED_ANYWAY, flaw));
         }
         Consumers.OfSplit rewards = required.consumers().train();
-        rewards.applying(NameRequirement.class, read).stream()
+        rewards.inspecting(read).stream()
                 .flatMap(reward -> reward.requiredNames(read).stream())
                 .filter(name -> !isShown(name, problem))
                 .findFirst()
                 .ifPresent(name -> found.put(RowHint.HIDDEN_NAME, name));
         if (AcceptedAnswers.listed(problem.answer()).size() > 1
                 && !rewards.rewards().isEmpty()
-                && rewards.applying(SelectiveReward.class, read).stream().noneMatch(own -> own.ownsAnswer(read))) {
+                && rewards.inspecting(read).stream().noneMatch(own -> own.ownsAnswer(read))) {
             found.put(RowHint.SEVERAL_ANSWERS, settings.columns().getOrDefault(RowTask.ANSWER, RowTask.ANSWER));
         }
         return found;

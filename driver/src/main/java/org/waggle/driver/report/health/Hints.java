@@ -11,7 +11,8 @@ import org.waggle.common.episode.TrlDifference;
 import org.waggle.common.recipe.Components;
 import org.waggle.common.recipe.PhaseRecipe;
 import org.waggle.common.recipe.Recipe;
-import org.waggle.common.spi.ActivityReporter;
+import org.waggle.common.spi.Component;
+import org.waggle.common.spi.Component.Activity;
 import org.waggle.common.warning.Warning;
 import org.waggle.driver.observe.metrics.MetricsLine;
 import org.waggle.driver.train.phase.Reinforcement;
@@ -41,18 +42,17 @@ public final class Hints {
     private final List<Hint> ofRecipe;
 
     /**
-     * Creates a watcher for a run with the given phases and components. Metrics from a phase that is not listed are
-     * checked against all hints.
+     * Creates a watcher for a run with the given phases, and the activities of its components. Metrics from a phase
+     * that is not listed are checked against all hints.
      *
      * @param best the metric of {@code checkpoints.best}; empty if there is none
      */
-    public Hints(List<PhaseRecipe> phases, List<ActivityReporter> components, String best) {
-        this(phases, components, best, Stream.empty());
+    public Hints(List<PhaseRecipe> phases, List<Activity> activities, String best) {
+        this(phases, activities, best, Stream.empty());
     }
 
-    private Hints(List<PhaseRecipe> phases, List<ActivityReporter> components, String best, Stream<Hint> ofRewards) {
-        Stream<Hint> ofComponents =
-                components.stream().map(ActivityReporter::activity).distinct().map(StaysZero::new);
+    private Hints(List<PhaseRecipe> phases, List<Activity> activities, String best, Stream<Hint> ofRewards) {
+        Stream<Hint> ofComponents = activities.stream().distinct().map(StaysZero::new);
         ofRecipe = Stream.of(Stream.<Hint>of(new Overfitting(0.02, !best.isEmpty())), ofComponents, ofRewards)
                 .flatMap(hints -> hints)
                 .toList();
@@ -63,7 +63,9 @@ public final class Hints {
     public static Hints of(Recipe recipe) {
         return new Hints(
                 recipe.phases(),
-                Components.find(recipe, ActivityReporter.class),
+                Components.all(recipe, Component.class).stream()
+                        .flatMap(component -> component.watchedActivity().stream())
+                        .toList(),
                 recipe.checkpoints().best(),
                 recipe.phases().stream().flatMap(phase -> ofRewards(recipe, phase)));
     }

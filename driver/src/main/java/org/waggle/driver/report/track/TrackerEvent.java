@@ -1,11 +1,9 @@
 package org.waggle.driver.report.track;
 
-import org.waggle.common.recipe.Components;
 import org.waggle.common.spi.RunEnd;
 import org.waggle.common.spi.TrackedModel;
 import org.waggle.common.spi.TrackedStep;
 import org.waggle.common.spi.Tracker;
-import org.waggle.common.spi.TrackerRequests;
 
 /** An event queued for a tracker. */
 sealed interface TrackerEvent {
@@ -28,19 +26,15 @@ sealed interface TrackerEvent {
     record Samples(int step) implements TrackerEvent {
         @Override
         public boolean isFor(Tracker tracker) {
-            return Components.find(tracker, TrackerRequests.class).stream().allMatch(TrackerRequests::samples);
+            return tracker.wantsSamples();
         }
     }
 
     /** The final model. */
     record Model(TrackedModel model) implements TrackerEvent {
-        static boolean isRequestedBy(Tracker tracker) {
-            return Components.find(tracker, TrackerRequests.class).stream().allMatch(TrackerRequests::model);
-        }
-
         @Override
         public boolean isFor(Tracker tracker) {
-            return isRequestedBy(tracker);
+            return tracker.wantsModel();
         }
     }
 

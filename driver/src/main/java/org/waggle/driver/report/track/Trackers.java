@@ -21,6 +21,7 @@ import org.waggle.common.spi.TrackedModel;
 import org.waggle.common.spi.TrackedRun;
 import org.waggle.common.spi.TrackedSample;
 import org.waggle.common.spi.TrackedStep;
+import org.waggle.common.spi.Tracker;
 import org.waggle.common.storage.Storage;
 import org.waggle.common.warning.Log;
 import org.waggle.common.warning.TrainingWarning;
@@ -64,7 +65,7 @@ public final class Trackers {
     /** Starts the recipe's trackers for the run in a folder. */
     public Trackers(Recipe recipe, RunFolder folder, Storage storage) {
         finalModel = new FinalModel(storage, recipe.engine().precision());
-        isModelRequested = recipe.trackers().stream().anyMatch(TrackerEvent.Model::isRequestedBy);
+        isModelRequested = recipe.trackers().stream().anyMatch(Tracker::wantsModel);
 
         if (recipe.trackers().isEmpty()) {
             queues = List.of();

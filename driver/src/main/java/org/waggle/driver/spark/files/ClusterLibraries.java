@@ -4,6 +4,7 @@ import java.util.List;
 import org.apache.spark.api.java.JavaSparkContext;
 import org.waggle.common.failure.RunException;
 import org.waggle.common.recipe.Components;
+import org.waggle.common.spi.Component;
 import org.waggle.common.spi.NativeDependency;
 import org.waggle.common.storage.Storage;
 import org.waggle.driver.spark.EveryExecutor;
@@ -14,7 +15,7 @@ public record ClusterLibraries(JavaSparkContext spark) {
     /** Returns the dependencies of a recipe, or of any record, map or list of components. */
     public List<NativeDependency> of(Object root) {
         Storage storage = HadoopSettings.storage(spark);
-        return Components.find(root, NativeDependency.Dependent.class).stream()
+        return Components.all(root, Component.class).stream()
                 .distinct()
                 .flatMap(component -> component.nativeDependencies(storage).stream())
                 .distinct()

@@ -19,7 +19,6 @@ import org.waggle.common.recipe.PhaseRecipe;
 import org.waggle.common.recipe.Recipe;
 import org.waggle.common.recipe.TrainingSignal;
 import org.waggle.common.spi.Environment;
-import org.waggle.common.spi.NoisyDemonstrations;
 import org.waggle.common.spi.Reward;
 import org.waggle.common.spi.Task;
 import org.waggle.common.warning.DataWarning;
@@ -140,12 +139,10 @@ public record PhaseExamples(
     }
 
     private Optional<String> noise() {
-        if (phase instanceof Supervised
-                && task.component() instanceof NoisyDemonstrations noisy
-                && noisy.demonstrationNoise() > 0) {
+        if (phase instanceof Supervised && task.component().demonstrationNoise() > 0) {
             return Optional.of(("  up to %d%% of the demonstrations are wrong on purpose, to show that a reward"
                             + " can correct the mistakes that SFT copies")
-                    .formatted(Math.round(100 * noisy.demonstrationNoise())));
+                    .formatted(Math.round(100 * task.component().demonstrationNoise())));
         }
         return Optional.empty();
     }

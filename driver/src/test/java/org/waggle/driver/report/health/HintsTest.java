@@ -8,7 +8,7 @@ import java.util.Map;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.waggle.common.message.Term;
-import org.waggle.common.spi.ActivityReporter.Activity;
+import org.waggle.common.spi.Component.Activity;
 import org.waggle.common.warning.Warning;
 import org.waggle.driver.observe.metrics.MetricsLine;
 
@@ -27,9 +27,7 @@ class HintsTest {
             + " learning rate or clip-norm";
 
     private final Hints hints = new Hints(
-            List.of(),
-            List.of(() -> new Activity("kept", 1, "keep more"), () -> new Activity("queries", 2, "ask more")),
-            "");
+            List.of(), List.of(new Activity("kept", 1, "keep more"), new Activity("queries", 2, "ask more")), "");
 
     @Test
     void aHealthyStepGivesNone() {

@@ -128,7 +128,7 @@ class TrackerQueueTest {
                 new TrackerEvent.Samples(2),
                 step(3),
                 new TrackerEvent.Samples(3),
-                new TrackerEvent.Model(new TrackedModel(3, List.of())),
+                new TrackerEvent.Model(new TrackedModel(3, List.of(), Map.of())),
                 new TrackerEvent.End(RunEnd.FINISHED));
 
         assertThat(ended()).isEmpty();

@@ -39,7 +39,8 @@ class LaneBalanceTest {
                 .mapToObj(sample -> {
                     double log = 0.5 * seed.normal() + 0.4 * seed.at(sample).normal();
                     int tokens = (int) Math.min(8192, 850 * Math.exp(log));
-                    return new SampleSummary(sample, 0, new TreeMap<>(), tokens, tokens, 0, 0, StopReason.LENGTH, 0);
+                    return new SampleSummary(
+                            sample, 0, new TreeMap<>(), tokens, tokens, 0, 0, StopReason.LENGTH, 0, Double.NaN, false);
                 })
                 .toList();
         return new GroupSummary(new GroupId(1, 0, ordinal), "p", samples, 0, LoggedMetrics.NONE, PROMPT);

@@ -16,6 +16,7 @@ import org.waggle.common.data.SampleSummary;
 import org.waggle.common.data.Seed;
 import org.waggle.common.data.StopReason;
 import org.waggle.common.failure.RunException;
+import org.waggle.executor.Examples;
 import org.waggle.executor.policy.Modality.TokenCost;
 
 class TrainingPlanTest {
@@ -24,11 +25,12 @@ class TrainingPlanTest {
     private static final TrainingPlan.BatchLayout CUT = new TrainingPlan.BatchLayout(1, 1, false, TEXT, 2, 8, Map.of());
 
     private static SampleSummary sample(int index, int tokens, int trainedTokens) {
-        return new SampleSummary(index, 0, new TreeMap<>(), tokens, trainedTokens, 0, 0, StopReason.LENGTH, 0);
+        return new SampleSummary(
+                index, 0, new TreeMap<>(), tokens, trainedTokens, 0, 0, StopReason.LENGTH, 0, Double.NaN, false);
     }
 
     private static GroupSummary group(int ordinal, SampleSummary... samples) {
-        return new GroupSummary(new GroupId(1, 0, ordinal), "p" + ordinal, List.of(samples));
+        return Examples.groupSummary(new GroupId(1, 0, ordinal), "p" + ordinal, List.of(samples));
     }
 
     @Test

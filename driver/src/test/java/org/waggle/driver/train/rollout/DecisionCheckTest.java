@@ -13,14 +13,17 @@ import org.waggle.common.data.SampleSummary;
 import org.waggle.common.data.StopReason;
 import org.waggle.common.failure.RunException;
 import org.waggle.common.spi.Allocator.Allotment;
+import org.waggle.executor.Examples;
 import org.waggle.executor.guard.Guarded;
 import org.waggle.executor.selector.All;
 
 class DecisionCheckTest {
     private static final Guarded<All> GUARDED = new Guarded<>("selector Own", new All(), 300);
     private static final GroupId GROUP = new GroupId(12, 0, 1);
-    private static final List<GroupSummary> BATCH = List.of(new GroupSummary(
-            GROUP, "p", List.of(new SampleSummary(4, 1, new TreeMap<>(), 3, 3, 0, 0, StopReason.LENGTH, 0))));
+    private static final List<GroupSummary> BATCH = List.of(Examples.groupSummary(
+            GROUP,
+            "p",
+            List.of(new SampleSummary(4, 1, new TreeMap<>(), 3, 3, 0, 0, StopReason.LENGTH, 0, Double.NaN, false))));
 
     private static void assertRefused(Runnable check, String message) {
         assertThatThrownBy(check::run).isInstanceOf(RunException.class).hasMessage("Invalid selector Own: " + message);

@@ -9,6 +9,7 @@ import java.util.TreeMap;
 import org.junit.jupiter.api.Test;
 import org.waggle.common.data.GroupId;
 import org.waggle.common.data.GroupSummary;
+import org.waggle.common.data.LoggedMetrics;
 import org.waggle.common.data.Pick;
 import org.waggle.common.data.SampleSummary;
 import org.waggle.common.data.SamplingSettings;
@@ -37,6 +38,7 @@ import org.waggle.driver.train.phase.Reinforcement;
 import org.waggle.driver.train.phase.TypicalObjective;
 import org.waggle.driver.train.plan.ComponentStates;
 import org.waggle.driver.train.plan.Step;
+import org.waggle.executor.Examples;
 import org.waggle.executor.composer.WeightedSum;
 import org.waggle.executor.guard.Guarded;
 import org.waggle.executor.objective.CrossEntropy;
@@ -125,8 +127,9 @@ class NodeDecisionsTest {
     }
 
     private static GroupSummary group(int node, int ordinal, double reward) {
-        SampleSummary sample = new SampleSummary(0, reward, new TreeMap<>(), 3, 3, 0, 0, StopReason.LENGTH, 0);
-        return new GroupSummary(new GroupId(12, node, ordinal), "p" + ordinal, List.of(sample, sample));
+        SampleSummary sample =
+                new SampleSummary(0, reward, new TreeMap<>(), 3, 3, 0, 0, StopReason.LENGTH, 0, Double.NaN, false);
+        return Examples.groupSummary(new GroupId(12, node, ordinal), "p" + ordinal, List.of(sample, sample));
     }
 
     private static final List<GroupSummary> ROUND =
@@ -192,7 +195,7 @@ class NodeDecisionsTest {
     @Test
     void droppedSamplesWereDrawnAndLeaveGroupsThatMayBeTooSmall() {
         GroupSummary one = new GroupSummary(
-                new GroupId(12, 1, 1), "p1", group(1, 1, 0).samples().subList(0, 1), 3);
+                new GroupId(12, 1, 1), "p1", group(1, 1, 0).samples().subList(0, 1), 3, LoggedMetrics.NONE, 0);
         // Four were drawn, so the next one has index 4.
         assertThat(decisions().next(List.of(List.of(group(0, 0, 1), one))))
                 .containsExactly(new RolloutRequest(new GroupId(12, 1, 1), 101, 4, 3, 1));

@@ -23,7 +23,6 @@ import org.waggle.common.data.Scores;
 import org.waggle.common.failure.Check;
 import org.waggle.common.recipe.Later;
 import org.waggle.common.recipe.Quantization;
-import org.waggle.common.spi.GeneratingReward;
 import org.waggle.common.spi.Resource;
 import org.waggle.common.spi.Reward;
 import org.waggle.common.spi.StepContext;
@@ -148,7 +147,7 @@ public record JudgeReward(
         @Default("true")
         @Doc("Whether the judge sees the prompt's images. A judge that reads only text needs false.")
         boolean showsImages)
-        implements ModelJudge, GeneratingReward {
+        implements ModelJudge {
     private static final ObjectMapper JSON = new ObjectMapper();
 
     public JudgeReward {

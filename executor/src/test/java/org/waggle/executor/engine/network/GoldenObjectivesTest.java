@@ -192,7 +192,7 @@ class GoldenObjectivesTest {
         Batch with(float[][] advantages) {
             List<TokenArrays> others = new ArrayList<>();
             for (TokenArrays row : known) {
-                others.add(new TokenArrays(
+                others.add(Examples.tokenArrays(
                         row.logp(),
                         row.oldLogp(),
                         row.refLogp(),
@@ -219,7 +219,7 @@ class GoldenObjectivesTest {
             Arrays.fill(advantage, golden.floats("batch.advantages")[row]);
             boolean[] trained = new boolean[length];
             Arrays.fill(trained, true);
-            return new TokenArrays(
+            return Examples.tokenArrays(
                     new float[length],
                     start(golden, "batch.old_per_token_logps", row, length),
                     start(golden, "batch.ref_per_token_logps", row, length),
@@ -253,7 +253,7 @@ class GoldenObjectivesTest {
             int from = 0;
             for (TokenArrays known : batch.known()) {
                 int length = known.length();
-                TokenArrays row = new TokenArrays(
+                TokenArrays row = Examples.tokenArrays(
                         Arrays.copyOfRange(scores.logp(), from, from + length),
                         known.oldLogp(),
                         known.refLogp(),

@@ -19,6 +19,7 @@ import org.waggle.common.data.WeightedSums;
 import org.waggle.common.spi.ItemLoss;
 import org.waggle.common.spi.Objective;
 import org.waggle.common.spi.TokenArrays;
+import org.waggle.executor.Examples;
 import org.waggle.executor.engine.GoldenTensors;
 import org.waggle.executor.engine.GradientAccumulator;
 import org.waggle.executor.engine.TokenBatch;
@@ -127,7 +128,7 @@ class GoldenPairsTest {
         reference[0] = refLogp;
         boolean[] trained = new boolean[length];
         Arrays.fill(trained, true);
-        return new TokenArrays(
+        return Examples.tokenArrays(
                 Arrays.copyOfRange(scores.logp(), from, from + length),
                 new float[length],
                 reference,

@@ -15,6 +15,7 @@ import org.waggle.common.recipe.OptimizerRecipe;
 import org.waggle.common.recipe.ScheduleRecipe;
 import org.waggle.common.spi.ItemLoss;
 import org.waggle.common.spi.TokenArrays;
+import org.waggle.executor.Examples;
 import org.waggle.executor.engine.GoldenTensors;
 import org.waggle.executor.engine.GradientAccumulator;
 import org.waggle.executor.engine.ParameterLayout;
@@ -139,7 +140,7 @@ class GoldenTrainingTest {
         int tokens = scores.logp().length;
         boolean[] trained = new boolean[tokens];
         Arrays.fill(trained, true);
-        TokenArrays arrays = new TokenArrays(
+        TokenArrays arrays = Examples.tokenArrays(
                 scores.logp(), scores.logp(), scores.logp(), scores.entropy(), new float[tokens], trained);
         TrainingItem item = new TrainingItem(new GroupId(1, 0, 0), new int[1], List.of(), 1, 1);
         return new CrossEntropy().loss(item, List.of(arrays), new BatchTotals(rows, rows, tokens, tokens));

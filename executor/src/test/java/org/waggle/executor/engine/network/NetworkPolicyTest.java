@@ -234,7 +234,7 @@ class NetworkPolicyTest {
                 network.vocabulary(),
                 network.hidden(),
                 network.maxPositions(),
-                new Block(network.outer().weights(), settings, null, null, 0, 0),
+                new Block(network.outer().weights(), settings, null, null, 0, 0, List.of()),
                 network.layers(),
                 network.head(),
                 network.aliases()));

@@ -29,6 +29,7 @@ import org.waggle.common.data.TrainingSequence;
 import org.waggle.common.spi.ItemLoss;
 import org.waggle.common.spi.StepContext;
 import org.waggle.common.spi.TokenArrays;
+import org.waggle.executor.Examples;
 import org.waggle.flow.denoise.Chain;
 import org.waggle.flow.image.Image;
 import org.waggle.flow.reward.Brightness;
@@ -61,12 +62,22 @@ class MethodsTest {
     }
 
     private static List<GroupSummary> batch(double... rewards) {
-        return List.of(new GroupSummary(
+        return List.of(Examples.groupSummary(
                 ID,
                 PROBLEM.id(),
                 IntStream.range(0, rewards.length)
                         .mapToObj(i -> new SampleSummary(
-                                i, rewards[i], new TreeMap<>(), 1, 1, 0, 0, StopReason.END_OF_SEQUENCE, i))
+                                i,
+                                rewards[i],
+                                new TreeMap<>(),
+                                1,
+                                1,
+                                0,
+                                0,
+                                StopReason.END_OF_SEQUENCE,
+                                i,
+                                Double.NaN,
+                                false))
                         .toList()));
     }
 
@@ -78,7 +89,7 @@ class MethodsTest {
     /** The old and the reference log-probabilities are 0. */
     private static TokenArrays arrays(float[] logp, float[] advantage) {
         float[] zeros = new float[logp.length];
-        return new TokenArrays(logp, zeros, zeros, zeros, advantage, trained(logp.length));
+        return Examples.tokenArrays(logp, zeros, zeros, zeros, advantage, trained(logp.length));
     }
 
     private static boolean[] trained(int length) {

@@ -11,7 +11,6 @@ import org.waggle.common.data.Split;
 import org.waggle.common.data.Verdict;
 import org.waggle.common.failure.Check;
 import org.waggle.common.failure.RunException;
-import org.waggle.common.spi.NoisyDemonstrations;
 import org.waggle.common.spi.Task;
 
 /**
@@ -45,7 +44,7 @@ public record GymTask(
 
         @Default("0.1") @Doc("Fraction of questions to hold out, in (0, 0.5].")
         double heldOutShare)
-        implements Task, NoisyDemonstrations {
+        implements Task {
     private static final int TRIES = 2000;
     private static final Seed KEY = new Seed(0).at("reasoning-gym");
 

@@ -10,9 +10,9 @@ import org.waggle.common.data.Seed;
 import org.waggle.common.episode.Chats;
 import org.waggle.common.failure.Check;
 import org.waggle.common.recipe.Later;
+import org.waggle.common.spi.Environment;
 import org.waggle.common.spi.Episode;
 import org.waggle.common.spi.Resource;
-import org.waggle.common.spi.ServerEnvironment;
 import org.waggle.executor.http.Service;
 import org.waggle.remote.ServerFailures;
 
@@ -45,7 +45,7 @@ public record Mcp(
 
         @Later("none") @Default("outages") @Doc(ServerFailures.DOC)
         ServerFailures serverFailures)
-        implements ServerEnvironment {
+        implements Environment {
     /** Requires exactly one of a command and a URL. */
     public Mcp {
         command = List.copyOf(command);
@@ -59,6 +59,11 @@ public record Mcp(
             Check.that(headers.isEmpty(), "command", command, "must not be set together with headers");
         }
         Check.that(tools.stream().distinct().count() == tools.size(), "tools", tools, "must not repeat a name");
+    }
+
+    @Override
+    public boolean actsOnServer() {
+        return true;
     }
 
     @Override

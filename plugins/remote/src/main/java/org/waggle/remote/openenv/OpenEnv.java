@@ -14,8 +14,8 @@ import org.waggle.common.data.Seed;
 import org.waggle.common.failure.Check;
 import org.waggle.common.failure.RunException;
 import org.waggle.common.recipe.Later;
+import org.waggle.common.spi.Environment;
 import org.waggle.common.spi.Episode;
-import org.waggle.common.spi.ServerEnvironment;
 import org.waggle.executor.http.Service;
 import org.waggle.executor.tokenizer.ReservedExtra;
 import org.waggle.remote.ServerFailures;
@@ -59,7 +59,7 @@ public record OpenEnv(
 
         @Later("none") @Default("outages") @Doc(ServerFailures.DOC)
         ServerFailures serverFailures)
-        implements ServerEnvironment {
+        implements Environment {
     /** Exclusive upper bound of the seeds sent to the server, low enough for any random number generator. */
     private static final long SEEDS = 1L << 31;
 
@@ -68,6 +68,11 @@ public record OpenEnv(
         headers = new Service(url, headers, timeoutSeconds, 0).headers();
         resetColumns = List.copyOf(resetColumns);
         Check.that(queueSeconds >= 1, "queue-seconds", queueSeconds, "must be >= 1");
+    }
+
+    @Override
+    public boolean actsOnServer() {
+        return true;
     }
 
     @Override

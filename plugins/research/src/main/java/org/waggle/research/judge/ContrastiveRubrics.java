@@ -19,7 +19,6 @@ import org.waggle.common.data.Problem;
 import org.waggle.common.data.Scores;
 import org.waggle.common.data.Seed;
 import org.waggle.common.failure.Check;
-import org.waggle.common.spi.ActivityReporter;
 import org.waggle.common.spi.Reward;
 import org.waggle.common.spi.StepContext;
 import org.waggle.executor.prompt.Transcript;
@@ -52,7 +51,7 @@ public record ContrastiveRubrics(
         @Doc("Template that requests a rubric, with the placeholders {prompt}, {chosen}, {rejected} and {question};"
                 + " empty for the built-in one.")
         String prompt)
-        implements JudgeWrapper, ActivityReporter {
+        implements JudgeWrapper {
     private static final int COPIED_WORDS = 8;
     private static final Pattern WORD = Pattern.compile("[\\p{L}\\p{N}]+");
     private static final String TEMPLATE = """
@@ -95,8 +94,8 @@ public record ContrastiveRubrics(
     private record Attempt(String rubric, List<Critique> critiques, String failure) {}
 
     @Override
-    public Activity activity() {
-        return Critique.KEPT;
+    public Optional<Activity> watchedActivity() {
+        return Optional.of(Critique.KEPT);
     }
 
     @Override

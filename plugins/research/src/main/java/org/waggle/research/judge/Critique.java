@@ -11,7 +11,7 @@ import java.util.Map;
 import org.waggle.common.data.Group;
 import org.waggle.common.data.Remark;
 import org.waggle.common.data.Scores;
-import org.waggle.common.spi.ActivityReporter.Activity;
+import org.waggle.common.spi.Component.Activity;
 import org.waggle.executor.reward.judge.TextGenerator;
 
 /**

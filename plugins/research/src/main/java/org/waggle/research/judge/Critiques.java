@@ -16,7 +16,6 @@ import org.waggle.common.data.Seed;
 import org.waggle.common.failure.Check;
 import org.waggle.common.failure.OneLine;
 import org.waggle.common.failure.RunException;
-import org.waggle.common.spi.ActivityReporter;
 import org.waggle.common.spi.Reward;
 import org.waggle.common.spi.StepContext;
 import org.waggle.executor.reward.judge.GenerationRequest;
@@ -50,7 +49,7 @@ public record Critiques(
 
         @Default("false") @Doc("Whether to keep no critique of an example that was judged correctly every time.")
         boolean skipEasy)
-        implements JudgeWrapper, ActivityReporter {
+        implements JudgeWrapper {
 
     public Critiques {
         JudgeReward writer = JudgeReward.of(judge);
@@ -65,8 +64,8 @@ public record Critiques(
     }
 
     @Override
-    public Activity activity() {
-        return Critique.KEPT;
+    public Optional<Activity> watchedActivity() {
+        return Optional.of(Critique.KEPT);
     }
 
     @Override

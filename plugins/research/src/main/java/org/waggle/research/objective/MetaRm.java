@@ -8,7 +8,6 @@ import org.waggle.common.data.Doc;
 import org.waggle.common.data.TrainingItem;
 import org.waggle.common.data.WeightedSums;
 import org.waggle.common.failure.Check;
-import org.waggle.common.spi.ActivityReporter;
 import org.waggle.common.spi.ItemLoss;
 import org.waggle.common.spi.ItemLoss.Derivatives;
 import org.waggle.common.spi.Objective;
@@ -35,7 +34,12 @@ public record MetaRm(
 
         @Default("1e-3") @Doc("Learning rate of the inner step, which is plain gradient ascent, >= 0.")
         double innerLearningRate)
-        implements ObjectiveWrapper, ActivityReporter {
+        implements ObjectiveWrapper {
+    private static final Activity ACTIVITY = new Activity(
+            "unlabelled_ratio",
+            3,
+            "meta-rm trains like reward-model; sample two different completions per prompt, or add rows with a chosen_probability of 0.5");
+
     private static final double UNLABELLED = 0.5;
 
     public MetaRm {
@@ -44,11 +48,8 @@ public record MetaRm(
     }
 
     @Override
-    public Activity activity() {
-        return new Activity(
-                "unlabelled_ratio",
-                3,
-                "meta-rm trains like reward-model; sample two different completions per prompt, or add rows with a chosen_probability of 0.5");
+    public Optional<Activity> watchedActivity() {
+        return Optional.of(ACTIVITY);
     }
 
     @Override
@@ -65,7 +66,7 @@ public record MetaRm(
                         derivatives(sequences, 0),
                         new WeightedSums().add("rewards/unlabelled_margins", Math.abs(margin(sequences)), 1))
                 : objective.loss(item, sequences, totals);
-        loss.sums().add(activity().metric(), isUnlabelled ? 1 : 0, 1);
+        loss.sums().add(ACTIVITY.metric(), isUnlabelled ? 1 : 0, 1);
         return loss;
     }
 

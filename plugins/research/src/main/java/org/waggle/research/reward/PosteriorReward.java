@@ -21,7 +21,6 @@ import org.waggle.common.data.Seed;
 import org.waggle.common.data.Softmax;
 import org.waggle.common.failure.Check;
 import org.waggle.common.failure.RunException;
-import org.waggle.common.spi.ActivityReporter;
 import org.waggle.common.spi.LearnedReward;
 import org.waggle.common.spi.Reward;
 import org.waggle.common.spi.StepContext;
@@ -56,7 +55,10 @@ public record PosteriorReward(
 
         @Default("0.1") @Doc("Precision of the prior of each weight, > 0. A higher one trusts the reward model more.")
         double ridge)
-        implements LearnedReward, ModelJudge, ActivityReporter {
+        implements LearnedReward, ModelJudge {
+    private static final Activity QUERIES =
+            new Activity("oracle/queries", 2, "pr-lsvi learns nothing; lower its threshold or ridge");
+
     /**
      * Maximum number of features d; wider hidden states are projected down. The covariance has d² values and is
      * broadcast in every step.
@@ -80,8 +82,8 @@ public record PosteriorReward(
      * model's uncorrected scores.
      */
     @Override
-    public Activity activity() {
-        return new Activity("oracle/queries", 2, "pr-lsvi learns nothing; lower its threshold or ridge");
+    public Optional<Activity> watchedActivity() {
+        return Optional.of(QUERIES);
     }
 
     @Override
@@ -96,8 +98,7 @@ public record PosteriorReward(
                 "",
                 true,
                 Map.of(),
-                Map.of(activity().metric(), List.of(known.queries()), "oracle/labels", List.of((double)
-                        known.labels())));
+                Map.of(QUERIES.metric(), List.of(known.queries()), "oracle/labels", List.of((double) known.labels())));
         return new Scores(scores, new double[scores.length][0], Collections.nCopies(scores.length, counts));
     }
 

@@ -7,6 +7,7 @@ import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.waggle.common.data.GroupId;
 import org.waggle.common.data.GroupSummary;
+import org.waggle.common.data.LoggedMetrics;
 import org.waggle.common.spi.Allocator.Allotment;
 import org.waggle.executor.Examples;
 
@@ -15,7 +16,7 @@ class AdaptiveSamplingTest {
     private static final AdaptiveSampling ONE_RIGHT = new AdaptiveSampling(1, 0, 4, 3, 0.7);
 
     private static GroupSummary group(int problem, double... rewards) {
-        return new GroupSummary(
+        return Examples.groupSummary(
                 new GroupId(1, 0, problem),
                 "problem " + problem,
                 Examples.summary(rewards).samples());
@@ -53,7 +54,7 @@ class AdaptiveSamplingTest {
 
     @Test
     void theThresholdItselfIsWrongAndWhatWasDroppedIsNothing() {
-        GroupSummary dropped = new GroupSummary(new GroupId(1, 0, 1), "problem 1", List.of(), 4);
+        GroupSummary dropped = new GroupSummary(new GroupId(1, 0, 1), "problem 1", List.of(), 4, LoggedMetrics.NONE, 0);
         List<GroupSummary> first = List.of(group(0, 0.7, 0.7, 0.71, 0.9), dropped, group(2, 0.7, 0.7, 0.7, 0.71));
         assertThat(next(BALANCED, List.of(first))).containsExactly(1, 2);
     }

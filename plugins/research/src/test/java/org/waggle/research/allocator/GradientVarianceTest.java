@@ -26,9 +26,19 @@ class GradientVarianceTest {
         for (int sample = 0; sample < 4; sample++) {
             boolean isRight = sample < right;
             samples.add(new SampleSummary(
-                    sample, isRight ? 1 : 0, new TreeMap<>(), 3, 3, 0, 0, StopReason.LENGTH, 0, isRight ? norm : 1000));
+                    sample,
+                    isRight ? 1 : 0,
+                    new TreeMap<>(),
+                    3,
+                    3,
+                    0,
+                    0,
+                    StopReason.LENGTH,
+                    0,
+                    isRight ? norm : 1000,
+                    false));
         }
-        return new GroupSummary(new GroupId(1, 0, problem), "problem " + problem, samples);
+        return Examples.groupSummary(new GroupId(1, 0, problem), "problem " + problem, samples);
     }
 
     @Test

@@ -14,6 +14,7 @@ import org.waggle.common.data.TrainingItem;
 import org.waggle.common.spi.ItemLoss;
 import org.waggle.common.spi.Objective;
 import org.waggle.common.spi.TokenArrays;
+import org.waggle.executor.Examples;
 import org.waggle.executor.objective.CrossEntropy;
 import org.waggle.executor.objective.Dpo;
 import org.waggle.executor.objective.Raft;
@@ -34,7 +35,7 @@ class EntropyObjectivesTest {
             advantages[token] = advantage;
             trained[token] = true;
         }
-        return new TokenArrays(logp, logp, logp, entropy, advantages, trained);
+        return Examples.tokenArrays(logp, logp, logp, entropy, advantages, trained);
     }
 
     @Test

@@ -13,6 +13,7 @@ import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.waggle.common.spi.ItemLoss;
 import org.waggle.common.spi.TokenArrays;
+import org.waggle.executor.Examples;
 
 class RediTest {
     @Test
@@ -31,7 +32,7 @@ class RediTest {
 
     @Test
     void rediTakesTheMeanOfEachSide() {
-        TokenArrays brief = new TokenArrays(
+        TokenArrays brief = Examples.tokenArrays(
                 new float[] {-1}, new float[1], new float[1], new float[1], new float[1], new boolean[] {true});
         // The same means: the pair costs nothing, and the single token weighs as much as the two.
         ItemLoss loss = new Redi(1, -20).loss(item(1, 1), List.of(brief, side(-2, 0)), TWO_ITEMS);

@@ -11,6 +11,7 @@ import org.waggle.common.data.GroupId;
 import org.waggle.common.data.TrainingItem;
 import org.waggle.common.spi.ItemLoss;
 import org.waggle.common.spi.TokenArrays;
+import org.waggle.executor.Examples;
 import org.waggle.executor.objective.Dpo;
 
 class SelmTest {
@@ -22,7 +23,7 @@ class SelmTest {
     private static final List<TokenArrays> WITH_TYPICAL = List.of(PAIR.get(0), PAIR.get(1), reply(-1, -4));
 
     private static TokenArrays reply(float logp, float refLogp) {
-        return new TokenArrays(
+        return Examples.tokenArrays(
                 new float[] {logp}, new float[1], new float[] {refLogp}, new float[1], new float[1], new boolean[] {true
                 });
     }

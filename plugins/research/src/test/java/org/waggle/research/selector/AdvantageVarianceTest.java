@@ -63,7 +63,7 @@ class AdvantageVarianceTest {
     }
 
     private static GroupSummary group(int ordinal, double... rewards) {
-        return new GroupSummary(
+        return Examples.groupSummary(
                 new GroupId(1, 0, ordinal),
                 "p" + ordinal,
                 Examples.summary(rewards).samples());

@@ -12,10 +12,8 @@ import org.waggle.common.data.Doc;
 import org.waggle.common.data.Problem;
 import org.waggle.common.data.SamplingSettings;
 import org.waggle.common.failure.Check;
-import org.waggle.common.spi.ConstrainedSampler;
 import org.waggle.common.spi.DecodingSession;
 import org.waggle.common.spi.DecodingSession.Bias;
-import org.waggle.common.spi.DeterministicSampler;
 import org.waggle.common.spi.Sampler;
 import org.waggle.common.spi.Sampler.Request;
 import org.waggle.common.spi.Sampler.Rollout;
@@ -38,7 +36,7 @@ public record LabelBeams(
 
         @Default("{}") @Doc("Sampling parameters. Only temperature and max-tokens apply.")
         SamplingSettings settings)
-        implements GuidedSampler, ConstrainedSampler, DeterministicSampler {
+        implements GuidedSampler {
     public LabelBeams {
         LabelTrie.check(labels, settings);
         Check.that(beams >= 1, "beams", beams, "must be >= 1");
@@ -48,6 +46,11 @@ public record LabelBeams(
     /** A beam extended by one token, which is {@link #NO_TOKEN} if the beam is already finished. */
     private record Extension(int beam, int token, double logp) {
         static final int NO_TOKEN = -1;
+    }
+
+    @Override
+    public boolean ignoresSeed() {
+        return true;
     }
 
     @Override

@@ -6,7 +6,6 @@ import org.waggle.common.data.Default;
 import org.waggle.common.data.Doc;
 import org.waggle.common.data.Problem;
 import org.waggle.common.data.SamplingSettings;
-import org.waggle.common.spi.ConstrainedSampler;
 import org.waggle.common.spi.DecodingSession.Bias;
 import org.waggle.common.spi.Sampler;
 import org.waggle.common.spi.Sampler.Request;
@@ -22,7 +21,7 @@ import org.waggle.search.branch.SearchBatch;
 @Doc("Constrains each completion to one of a list of labels, token by token.")
 public record LabelSampler(
         @Doc(LabelTrie.LABELS) List<String> labels,
-        @Default("{}") @Doc(SETTINGS) SamplingSettings settings) implements GuidedSampler, ConstrainedSampler {
+        @Default("{}") @Doc(SETTINGS) SamplingSettings settings) implements GuidedSampler {
     public LabelSampler {
         LabelTrie.check(labels, settings);
         labels = List.copyOf(labels);

@@ -24,6 +24,7 @@ import org.waggle.common.data.Seed;
 import org.waggle.common.data.StopReason;
 import org.waggle.common.data.TokenTrace;
 import org.waggle.common.data.TrainingItem;
+import org.waggle.common.data.ValueTargets;
 import org.waggle.common.recipe.Quantization;
 import org.waggle.common.spi.Component;
 import org.waggle.common.spi.Evaluator;
@@ -108,9 +109,15 @@ class FormulasTest {
     void aValueMovesTowardsItsLambdaReturn() {
         float[] three = new float[3];
         TokenArrays sequence = new TokenArrays(
-                three, three, three, three, new float[] {0, 0, 1}, new boolean[] {false, false, true}, new float[][] {
-                    {9, 0, (float) Math.log(3), 0}
-                });
+                three,
+                three,
+                three,
+                three,
+                new float[] {0, 0, 1},
+                new boolean[] {false, false, true},
+                new float[][] {{9, 0, (float) Math.log(3), 0}},
+                ValueTargets.NONE,
+                new float[0]);
 
         ItemLoss loss = new LambdaReturn(0.5)
                 .loss(

@@ -7,7 +7,6 @@ import org.waggle.common.failure.Secrets;
 import org.waggle.common.recipe.FormerDefault;
 import org.waggle.common.spi.TrackedRun;
 import org.waggle.common.spi.Tracker;
-import org.waggle.common.spi.TrackerRequests;
 import org.waggle.common.spi.TrackingSession;
 
 /** An MLflow tracking server. MLflow's Java client isn't used, since it needs Python to upload artifacts. */
@@ -28,13 +27,23 @@ public record Mlflow(
 
         @Default("false") @FormerDefault("true") @Doc("Whether to upload the model at the end of the run.")
         boolean model)
-        implements Tracker, TrackerRequests {
+        implements Tracker {
     public Mlflow {
         Check.that(
                 uri.isEmpty() || uri.equals(ServerUrl.DATABRICKS) || ServerUrl.isOne(uri),
                 "uri",
                 Secrets.redactUrl(uri),
                 ServerUrl.RULE);
+    }
+
+    @Override
+    public boolean wantsSamples() {
+        return samples;
+    }
+
+    @Override
+    public boolean wantsModel() {
+        return model;
     }
 
     @Override

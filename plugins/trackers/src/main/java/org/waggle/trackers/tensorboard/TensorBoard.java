@@ -5,7 +5,6 @@ import org.waggle.common.data.Doc;
 import org.waggle.common.recipe.Later;
 import org.waggle.common.spi.TrackedRun;
 import org.waggle.common.spi.Tracker;
-import org.waggle.common.spi.TrackerRequests;
 import org.waggle.common.spi.TrackingSession;
 
 /**
@@ -16,7 +15,17 @@ import org.waggle.common.spi.TrackingSession;
 public record TensorBoard(
         @Later("true") @Default("false") @Doc("Whether to log some prompts, completions, answers and rewards.")
         boolean samples)
-        implements Tracker, TrackerRequests {
+        implements Tracker {
+    @Override
+    public boolean wantsSamples() {
+        return samples;
+    }
+
+    @Override
+    public boolean wantsModel() {
+        return false;
+    }
+
     @Override
     public String title() {
         return "TensorBoard";

@@ -5,10 +5,8 @@ import org.waggle.common.data.Default;
 import org.waggle.common.data.Doc;
 import org.waggle.common.failure.RunException;
 import org.waggle.common.recipe.FormerDefault;
-import org.waggle.common.spi.SetupCheck;
 import org.waggle.common.spi.TrackedRun;
 import org.waggle.common.spi.Tracker;
-import org.waggle.common.spi.TrackerRequests;
 import org.waggle.common.spi.TrackingSession;
 
 /** Weights and Biases, which has no public logging protocol, so its Python client runs beside the driver. */
@@ -25,7 +23,17 @@ public record Wandb(
 
         @Default("false") @FormerDefault("true") @Doc("Whether to log some prompts, completions, answers and rewards.")
         boolean samples)
-        implements Tracker, TrackerRequests, SetupCheck {
+        implements Tracker {
+    @Override
+    public boolean wantsSamples() {
+        return samples;
+    }
+
+    @Override
+    public boolean wantsModel() {
+        return false;
+    }
+
     @Override
     public String title() {
         return "W&B";

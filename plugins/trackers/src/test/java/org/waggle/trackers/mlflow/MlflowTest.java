@@ -54,22 +54,25 @@ class MlflowTest {
     }
 
     private static TrackedModel model(int step) {
-        return new TrackedModel(step, List.of(new TrackedModel.File() {
-            @Override
-            public String path() {
-                return "policy/config.json";
-            }
+        return new TrackedModel(
+                step,
+                List.of(new TrackedModel.File() {
+                    @Override
+                    public String path() {
+                        return "policy/config.json";
+                    }
 
-            @Override
-            public long bytes() {
-                return 4;
-            }
+                    @Override
+                    public long bytes() {
+                        return 4;
+                    }
 
-            @Override
-            public InputStream open() {
-                return new ByteArrayInputStream("{\"a\"".getBytes(UTF_8));
-            }
-        }));
+                    @Override
+                    public InputStream open() {
+                        return new ByteArrayInputStream("{\"a\"".getBytes(UTF_8));
+                    }
+                }),
+                Map.of());
     }
 
     @Test
