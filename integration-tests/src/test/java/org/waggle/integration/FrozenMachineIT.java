@@ -12,7 +12,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.waggle.integration.component.Faults;
 
-/** A run goes on without a machine that freezes and never thaws, and ends with the weights of one process. */
+/** A run survives a machine that stops responding for good, and gives the same weights as in local mode. */
 @Tag("faults")
 class FrozenMachineIT {
     @ParameterizedTest

@@ -4,7 +4,6 @@ import java.util.HashMap;
 import java.util.Map;
 import java.util.Objects;
 import java.util.UUID;
-import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.apache.spark.SparkConf;
 import org.apache.spark.util.Utils;
@@ -14,7 +13,6 @@ final class LocalSecurity {
     private static final String HOST = "spark.driver.host";
     private static final String BIND_ADDRESS = "spark.driver.bindAddress";
     private static final String DEFAULT_ADDRESS = "127.0.0.1";
-    private static final Pattern LOOPBACK = Pattern.compile("localhost|127(\\.\\d+){3}|\\[?::1]?");
 
     private LocalSecurity() {}
 
@@ -24,7 +22,7 @@ final class LocalSecurity {
         // Whoever can call Spark's RPC can run code in the driver.
         Map<String, String> defaults = new HashMap<>(Map.of(ClusterSecurity.AUTHENTICATE, "true"));
         defaults.put(UiAddress.SETTING, address);
-        if (LOOPBACK.matcher(address).matches()) {
+        if (OwnerOnly.isLoopback(address)) {
             defaults.put(BIND_ADDRESS, address);
             defaults.put(HOST, address.equals(DEFAULT_ADDRESS) ? "localhost" : address);
             defaults.put("spark.ui.filters", OwnerOnly.filter());

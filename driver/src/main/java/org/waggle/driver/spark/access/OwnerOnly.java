@@ -5,6 +5,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.regex.Pattern;
 import org.apache.spark.SparkEnv;
 import org.apache.spark.package$;
 
@@ -16,11 +17,17 @@ public final class OwnerOnly {
     static final String REFUSAL = "This Spark UI answers only the user who started it";
 
     private static final List<Path> SOCKET_TABLES = List.of(Path.of("/proc/net/tcp"), Path.of("/proc/net/tcp6"));
+    private static final Pattern LOOPBACK = Pattern.compile("(?i)localhost|127(\\.\\d+){3}|\\[?(::|(0:){7})1]?");
     private static final String PROMETHEUS = "spark.ui.prometheus.enabled";
     private static final String ESTABLISHED = "01";
     private static final String ROOT = "0";
 
     private OwnerOnly() {}
+
+    /** Returns whether a host's name or address means loopback, without looking it up. */
+    public static boolean isLoopback(String host) {
+        return LOOPBACK.matcher(host).matches();
+    }
 
     /** Returns the name of the filter's class for this Spark, whose servlet API changed its package in version 4. */
     static String filter() {

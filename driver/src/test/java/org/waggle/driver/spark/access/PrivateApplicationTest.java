@@ -51,6 +51,7 @@ class PrivateApplicationTest {
     @CsvSource(delimiter = '|', textBlock = """
                                               | 127.0.0.1 | localhost | true
             spark.driver.bindAddress=127.0.0.2 | 127.0.0.2 | 127.0.0.2 | true
+            spark.driver.host=LocalHost        | LocalHost | LocalHost | true
             spark.driver.host=notebook         | notebook  | notebook  | false
             spark.driver.bindAddress=0.0.0.0   | 0.0.0.0   |           | false
             """)

@@ -7,15 +7,11 @@ import jakarta.servlet.http.HttpServletRequest;
 import jakarta.servlet.http.HttpServletResponse;
 import java.io.IOException;
 import java.util.Objects;
-import java.util.regex.Pattern;
 import org.apache.spark.SparkEnv;
 import org.waggle.driver.spark.access.OwnerOnly;
 
 /** Asks for the server's token on all of Spark's UI, since its jobs, queries and metrics tell about runs too. */
 public final class AccessFilter extends HttpFilter {
-    /** A web site can point its own name to loopback, but the browser then sends that name. */
-    private static final Pattern LOOPBACK = Pattern.compile("(?i)localhost|127(\\.\\d+){3}|\\[?(::|(0:){7})1]?");
-
     private final String token = ServerToken.of(SparkEnv.get().conf());
     private final boolean isOnYarn = ServerPage.isOnYarn(SparkEnv.get().conf());
 
@@ -43,10 +39,11 @@ public final class AccessFilter extends HttpFilter {
      * may fetch URLs that others choose, as a policy's tool does.
      */
     private static boolean isOwnBrowser(HttpServletRequest request) throws IOException {
+        // A web site can point its own name to loopback, but the browser then sends that name.
         return ServerToken.made().isPresent()
                 && request.getHeader("Sec-Fetch-Dest") != null
-                && LOOPBACK.matcher(request.getServerName()).matches()
-                && LOOPBACK.matcher(request.getRemoteAddr()).matches()
+                && OwnerOnly.isLoopback(request.getServerName())
+                && OwnerOnly.isLoopback(request.getRemoteAddr())
                 && OwnerOnly.isOwner(request.getRemotePort(), request.getLocalPort());
     }
 }
