@@ -39,6 +39,8 @@
     <aws.version>2.29.52</aws.version>
     <arrow.version>18.3.0</arrow.version>
     <commons-codec.version>1.19.0</commons-codec.version>
+    <commons-compress.version>1.28.0</commons-compress.version>
+    <commons-io.version>2.21.0</commons-io.version>
     <commons-math.version>3.6.1</commons-math.version>
     <commons-text.version>1.14.0</commons-text.version>
     <flatbuffers.version>25.2.10</flatbuffers.version>
@@ -186,6 +188,7 @@
           <exclusion><groupId>com.google.j2objc</groupId><artifactId>*</artifactId></exclusion>
         </exclusions>
       </dependency>
+      <dependency><groupId>commons-io</groupId><artifactId>commons-io</artifactId><version>${commons-io.version}</version></dependency>
       <dependency><groupId>com.univocity</groupId><artifactId>univocity-parsers</artifactId><version>${univocity.version}</version></dependency>
       <dependency><groupId>com.github.luben</groupId><artifactId>zstd-jni</artifactId><version>${zstd.version}</version></dependency>
       <dependency><groupId>org.slf4j</groupId><artifactId>slf4j-api</artifactId><version>${slf4j.version}</version></dependency>
@@ -494,7 +497,9 @@
         <scala.version>2.12.18</scala.version>
         <hadoop.version>3.3.4</hadoop.version>
         <arrow.version>12.0.1</arrow.version>
-        <!-- Spark 3.5 ships Commons Codec 1.16 and Guava 14, but DJL and Curator ask for later ones. -->
+        <!-- Spark 3.5 ships Commons Codec 1.16, Compress 1.23 and Guava 14, but DJL and Curator ask for later ones. -->
+        <commons-compress.version>1.27.1</commons-compress.version>
+        <commons-io.version>2.16.1</commons-io.version>
         <commons-text.version>1.10.0</commons-text.version>
         <flatbuffers.version>1.12.0</flatbuffers.version>
         <guava.version>16.0.1</guava.version>

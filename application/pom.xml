@@ -63,6 +63,7 @@
                   <exclude>com.google.code.gson</exclude>
                   <exclude>commons-codec</exclude>
                   <exclude>com.google.guava</exclude>
+                  <exclude>commons-io</exclude>
                   <exclude>org.jline</exclude>
                   <exclude>org.apache.commons:commons-compress</exclude>
                   <exclude>org.apache.commons:commons-text</exclude>
@@ -157,6 +158,7 @@
                       <exclude>org.slf4j</exclude>
                       <exclude>commons-codec</exclude>
                       <exclude>com.google.guava</exclude>
+                      <exclude>commons-io</exclude>
                       <exclude>org.apache.commons</exclude>
                       <exclude>org.jspecify</exclude>
                       <exclude>ai.djl.pytorch:pytorch-native-cpu</exclude>

@@ -28,6 +28,11 @@
     <dependency><groupId>com.esotericsoftware</groupId><artifactId>kryo-shaded</artifactId><scope>provided</scope></dependency>
     <dependency><groupId>org.apache.parquet</groupId><artifactId>parquet-hadoop</artifactId><scope>provided</scope></dependency>
     <dependency><groupId>com.univocity</groupId><artifactId>univocity-parsers</artifactId><scope>provided</scope></dependency>
+    <dependency>
+      <groupId>org.apache.commons</groupId><artifactId>commons-compress</artifactId><version>${commons-compress.version}</version><scope>provided</scope>
+      <!-- Spark chooses their versions. -->
+      <exclusions><exclusion><groupId>*</groupId><artifactId>*</artifactId></exclusion></exclusions>
+    </dependency>
     <dependency><groupId>com.github.luben</groupId><artifactId>zstd-jni</artifactId><scope>provided</scope></dependency>
     <dependency><groupId>io.dropwizard.metrics</groupId><artifactId>metrics-core</artifactId><scope>provided</scope></dependency>
     <dependency><groupId>jakarta.servlet</groupId><artifactId>jakarta.servlet-api</artifactId><version>${servlet.version}</version><scope>provided</scope></dependency>

@@ -18,6 +18,7 @@ def defaults_file() -> Path:
 def spark_defaults() -> dict[str, str]:
     """Returns the settings of spark-defaults.conf; none if there is no such file."""
     file = defaults_file()
+    # Spark reads this file with replacement too, so a comment in another encoding must not stop a command.
     text = file.read_text(encoding="utf-8", errors="replace") if file.is_file() else ""
     # As in any Java properties file, a backslash continues a line or escapes a character.
     settings = re.findall(r"(?ms)^[ \t]*(spark\.[^\s=:]+)[ \t]*[=:]?((?:\\.|[^\\\n])*)", text)

@@ -102,7 +102,8 @@ class _UsedFiles:
             file = next((root / name for root in self.roots if os.path.isfile(root / name)), None)
             if file is not None and file not in self.sources:
                 self.sources.add(file)
-                pending += self._scan(name, file.read_text(encoding="utf-8", errors="replace"), file.parent)
+                # This only looks for names. The file is sent as bytes, which Python decodes when it imports them.
+                pending += self._scan(name, file.read_text(encoding="utf-8-sig", errors="replace"), file.parent)
 
     def _scan(self, name: str, code: str, folder: Path) -> list[str]:
         """Adds the data that code names, and returns the files that it may import."""

@@ -20,16 +20,21 @@ def translate(plan: Plan) -> None:
     source = os.fspath(plan.args.chat_template_path)
     try:
         if source.endswith((".jinja", ".j2")):
-            plan.settings["models.policy.chat-template"] = Path(source).read_text(encoding="utf-8")
+            plan.settings["models.policy.chat-template"] = Path(source).read_text(encoding="utf-8-sig")
         else:
             _clone(plan, _folder(source))
+    except UnicodeDecodeError as error:
+        line = error.object.count(b"\n", 0, error.start) + 1
+        plan.refuse(_FIELD, f"save the template of {source} as UTF-8 (line {line} is not)")
     except (OSError, ValueError) as error:
         plan.refuse(_FIELD, f"name a Jinja file, or a tokenizer's folder or Hub id ({str(error).splitlines()[0]})")
 
 
 def _clone(plan: Plan, folder: Path) -> None:
     config = json.loads((folder / _CONFIG).read_bytes())
-    template = (folder / _TEMPLATE).read_text(encoding="utf-8") if (folder / _TEMPLATE).exists() else config.get("chat_template")
+    template = (
+        (folder / _TEMPLATE).read_text(encoding="utf-8-sig") if (folder / _TEMPLATE).exists() else config.get("chat_template")
+    )
     if isinstance(template, list):
         template = next((named["template"] for named in template if named["name"] == "default"), None)
     if not template:

@@ -97,9 +97,7 @@ class BadInputIT {
         Path binary = Files.write(folder.resolve("model.bin"), new byte[] {(byte) 0x80, 2, (byte) 0xff});
 
         assertRefused(
-                train(binary.toString()),
-                "Cannot read " + binary
-                        + ": it is not text (must be YAML in UTF-8, or in UTF-16 with a byte-order mark)");
+                train(binary.toString()), "Cannot read " + binary + ": line 1 is not UTF-8 (save the file as UTF-8)");
         assertThat(train(Waggle.tiny(folder), "--jars", binary.toString()).err())
                 .startsWith("waggle: Cannot read jar " + binary + ": not a valid jar (")
                 .contains("Try 'waggle --help'.");

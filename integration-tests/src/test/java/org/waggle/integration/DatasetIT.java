@@ -182,7 +182,7 @@ class DatasetIT {
             {"q": "1+1=", "a": 2}~{"q": null, "a": 2}    | sums.jsonl line 2: column 'q' is null (fix it, or set task.invalid=drop)
             {"q": "1+1=", "a": 2}~{"r": "1+1=", "a": 2}  | sums.jsonl line 2: it has no column 'q' (it has: r, a)
             {"q": "1+1=", "a": 2}~~{"q": "1+1=", "a      | sums.jsonl line 3: it cannot be read as JSON
-            {"q": "B\u00e4r", "a": 2}                    | sums.jsonl: line 1 is not UTF-8, at
+            {"q": "B\u00e4r", "a": 2}                    | sums.jsonl line 1: it is not UTF-8 (save the file as UTF-8)
             {"q": 11, "a": 2}                            | sums.jsonl line 1: column 'q' is a number (must be text)
             ~                                            | no usable rows remain (0 rows: 0 to train on, 0 held out)
             {"q": "123456789=", "a": 2}                  | no usable rows remain (1 rows: 0 to train on, 0 held out, 1 dropped as too long)
@@ -208,7 +208,7 @@ class DatasetIT {
         data("sums.csv", "q,a\n1+1=,2\n1+2=,3,4\n");
         assertRefused(check(csv), "sums.csv line 3: it has 3 values for 2 columns (separated by ',')");
         Files.write(folder.resolve("data/sums.csv"), "q,a\n1+1=,2\nB\u00e4r,3\n".getBytes(ISO_8859_1));
-        assertRefused(check(csv), "sums.csv: line 3 is not UTF-8, at");
+        assertRefused(check(csv), "sums.csv line 3: it is not UTF-8 (save the file as UTF-8)");
         data("sums.parquet", "no parquet");
         assertRefused(check(recipe("parquet", "prompt: q, answer: a", "")), "sums.parquet");
     }

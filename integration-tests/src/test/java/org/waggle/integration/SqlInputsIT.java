@@ -1,12 +1,12 @@
 package org.waggle.integration;
 
-import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.io.InputStream;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.sql.Connection;
@@ -111,7 +111,7 @@ class SqlInputsIT {
             4;Bern;10002;-7.00;;;;
             5;Bern;10002;3.00;;;;
             6;Zürich;10003;1;;;;
-            """, ISO_8859_1);
+            """, StandardCharsets.UTF_16);
         String cities = "SELECT city FROM orders GROUP BY city ORDER BY count(*) DESC";
 
         assertThat(rewards(
@@ -141,7 +141,7 @@ class SqlInputsIT {
                 .contains("a cell is larger than the limit of 20 MB");
         assertThat(onSpark("reward", "{type: sql-result, tables: [%s]}".formatted(json))
                         .err())
-                .contains("notes.jsonl: line 2 is larger than the limit of 20 MB");
+                .contains("notes.jsonl: line 2: it is larger than the limit of 20 MB");
     }
 
     @Test

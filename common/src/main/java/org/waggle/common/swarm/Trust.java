@@ -1,6 +1,5 @@
 package org.waggle.common.swarm;
 
-import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
@@ -8,6 +7,7 @@ import java.util.TreeSet;
 import org.apache.hadoop.fs.Path;
 import org.waggle.common.failure.RunException;
 import org.waggle.common.storage.Storage;
+import org.waggle.common.storage.TextFiles;
 
 /**
  * The peers whose files are read.
@@ -40,8 +40,7 @@ record Trust(boolean everybody, Set<String> fingerprints) {
         Path file = storage.qualified(path);
         List<String> keys = new ArrayList<>();
         int number = 0;
-        for (String line :
-                new String(storage.read(file), StandardCharsets.UTF_8).lines().toList()) {
+        for (String line : TextFiles.read(storage, file).lines().toList()) {
             number++;
             String key = line.strip().replaceFirst("[\\s#].*", "");
             if (!key.isEmpty() && !key.matches(TrustRecipe.KEY)) {

@@ -18,6 +18,7 @@ import org.waggle.common.recipe.AdapterRecipe.Lora;
 import org.waggle.common.recipe.PromptRecipe;
 import org.waggle.common.storage.SerializableStorage;
 import org.waggle.common.storage.Storage;
+import org.waggle.common.storage.TextFiles;
 import org.waggle.common.weights.WeightFiles;
 import org.waggle.executor.engine.ParameterLayout.Parameter;
 import org.waggle.executor.engine.ScoredToken;
@@ -385,6 +386,8 @@ public record ModelFolder(Storage storage, Path folder, String baseRevision) {
             throw RunException.input(
                     "Cannot read %s: it has %d bytes (must be at most %d)", file, bytes, LARGEST_TEXT_BYTES);
         }
-        return new String(storage.read(file), charset(name));
+        return name.equals(SENTENCEPIECE)
+                ? new String(storage.read(file), charset(name))
+                : TextFiles.read(storage, file);
     }
 }

@@ -1,7 +1,5 @@
 package org.waggle.executor.python;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
-
 import java.io.File;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -17,6 +15,7 @@ import java.util.TreeMap;
 import java.util.regex.MatchResult;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
+import org.waggle.common.storage.TextFiles;
 
 /**
  * Collects the user's Python sources that a module imports, directly or not, without running any. It may find too many,
@@ -69,7 +68,7 @@ public final class LocalImports {
 
     private static int relativeLevels(Path file) {
         try {
-            return RELATIVE.matcher(new String(Files.readAllBytes(file), UTF_8))
+            return RELATIVE.matcher(TextFiles.unchecked(Files.readAllBytes(file)))
                     .results()
                     .mapToInt(statement -> statement.group(1).length())
                     .max()
@@ -104,7 +103,7 @@ public final class LocalImports {
         }
         byte[] source = Files.readAllBytes(found.get().toPath());
         sources.put(file, source);
-        pending.addAll(importedBy(file, new String(source, UTF_8)));
+        pending.addAll(importedBy(file, TextFiles.unchecked(source)));
     }
 
     /** Returns the files that a file's imports may run. All paths are relative to an import root. */

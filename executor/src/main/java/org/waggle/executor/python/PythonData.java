@@ -2,7 +2,6 @@ package org.waggle.executor.python;
 
 import java.io.File;
 import java.io.IOException;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -17,6 +16,7 @@ import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import org.waggle.common.storage.FileBundle;
+import org.waggle.common.storage.TextFiles;
 
 /**
  * Finds the data files of Python code without running it: those that a string literal names by a relative path, beside
@@ -35,9 +35,7 @@ final class PythonData {
 
     void addSource(Path source) throws IOException {
         sources.add(source);
-        scan(
-                new String(Files.readAllBytes(source), StandardCharsets.UTF_8),
-                Objects.requireNonNull(source.getParent()));
+        scan(TextFiles.unchecked(Files.readAllBytes(source)), Objects.requireNonNull(source.getParent()));
     }
 
     /** Records the file paths that appear in source code from a folder. */

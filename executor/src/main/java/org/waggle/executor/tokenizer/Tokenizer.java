@@ -12,7 +12,6 @@ import java.io.IOException;
 import java.lang.ref.Cleaner;
 import java.lang.ref.Reference;
 import java.nio.charset.StandardCharsets;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Arrays;
 import java.util.BitSet;
@@ -28,6 +27,7 @@ import java.util.function.Function;
 import java.util.stream.IntStream;
 import org.waggle.common.architecture.Multimodal;
 import org.waggle.common.failure.RunException;
+import org.waggle.common.storage.TextFiles;
 
 /**
  * A Hugging Face tokenizer, defined by {@code tokenizer.json} and {@code tokenizer_config.json}. Thread-safe. Its
@@ -90,7 +90,7 @@ public final class Tokenizer implements AutoCloseable {
      * @throws RunException if a file is missing or damaged
      */
     public static Tokenizer open(Path folder) {
-        return of(read(folder.resolve(RULES_FILE)), read(folder.resolve(CONFIG_FILE)));
+        return of(TextFiles.read(folder.resolve(RULES_FILE)), TextFiles.read(folder.resolve(CONFIG_FILE)));
     }
 
     /** Opens a tokenizer whose only stop token is EOS. */
@@ -383,14 +383,6 @@ public final class Tokenizer implements AutoCloseable {
             throw RunException.input(
                     "Cannot read %s: %s",
                     RULES_FILE, String.valueOf(e.getMessage()).replaceAll("\\s+", " "));
-        }
-    }
-
-    private static String read(Path file) {
-        try {
-            return Files.readString(file);
-        } catch (IOException e) {
-            throw RunException.input("Cannot read %s: %s", file, e);
         }
     }
 }

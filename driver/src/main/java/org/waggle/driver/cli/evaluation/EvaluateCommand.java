@@ -17,6 +17,7 @@ import org.waggle.common.recipe.PhaseRecipe;
 import org.waggle.common.recipe.Recipe;
 import org.waggle.common.recipe.TaskRecipe;
 import org.waggle.common.spi.Environment;
+import org.waggle.common.storage.TextFiles;
 import org.waggle.driver.cli.option.ModelOptions;
 import org.waggle.driver.cli.option.PrecisionOption;
 import org.waggle.driver.cli.option.RecipeOptions;
@@ -300,7 +301,7 @@ public final class EvaluateCommand implements Callable<Integer> {
         return recipe == null
                 ? RecipeOptions.complete(source + "/recipe.yaml", folders.recipe(source), overrides)
                 : RecipeOptions.read(
-                        new RecipeText(recipe.toString(), RecipeOptions.text(recipe)),
+                        new RecipeText(recipe.toString(), TextFiles.read(recipe)),
                         overrides,
                         spark.resolutionContext(lazy));
     }

@@ -4,6 +4,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.InputStreamReader;
+import java.nio.charset.CharacterCodingException;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayDeque;
 import java.util.List;
@@ -27,7 +28,8 @@ final class Player implements Agent {
     private final Queue<String> script;
     private final Source source;
     private final MalformedCalls malformedCalls;
-    private final BufferedReader input = new BufferedReader(new InputStreamReader(System.in, StandardCharsets.UTF_8));
+    private final BufferedReader input =
+            new BufferedReader(new InputStreamReader(System.in, StandardCharsets.UTF_8.newDecoder()));
     private @Nullable Episode episode;
     private @Nullable TypedActions syntax;
 
@@ -73,6 +75,8 @@ final class Player implements Agent {
     private Optional<String> typed() {
         try {
             return Optional.ofNullable(source == Source.STANDARD_INPUT ? input.readLine() : script.poll());
+        } catch (CharacterCodingException e) {
+            throw RunException.input("Cannot read standard input: it is not UTF-8 (set the terminal to UTF-8)");
         } catch (IOException e) {
             throw RunException.input("Cannot read standard input: %s", String.valueOf(e.getMessage()));
         }

@@ -1,20 +1,14 @@
 package org.waggle.driver.cli.option;
 
-import java.io.IOException;
 import java.nio.charset.StandardCharsets;
-import java.nio.file.Files;
-import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.OptionalLong;
 import org.jspecify.annotations.Nullable;
-import org.waggle.common.failure.RunException;
 import org.waggle.common.recipe.RawRecipe;
 import org.waggle.common.recipe.Recipe;
 import org.waggle.common.recipe.resolve.RecipeReader;
-import org.waggle.common.recipe.yaml.RecipeEncoding;
 import org.waggle.common.recipe.yaml.RecipeWriter;
-import org.waggle.common.storage.LocalFiles;
 import org.waggle.common.storage.Storage;
 import org.waggle.driver.run.resolve.RunResolutionContext;
 import org.waggle.driver.train.phase.PhasePlugin;
@@ -84,14 +78,5 @@ public final class RecipeOptions {
     /** Parses a run's stored recipe, which is already resolved. */
     public static Recipe complete(String source, String text, List<String> overrides) {
         return new RecipeReader(PhasePlugin.components()).read(source, text, overrides);
-    }
-
-    /** Reads a local recipe file, or throws a {@link RunException} with the reason. */
-    public static String text(Path file) {
-        try {
-            return RecipeEncoding.decode(Files.readAllBytes(file));
-        } catch (IOException e) {
-            throw RunException.input("Cannot read %s: %s", file, LocalFiles.reason(file, e));
-        }
     }
 }

@@ -1,6 +1,5 @@
 package org.waggle.driver.cli.option;
 
-import java.io.IOException;
 import java.net.URI;
 import java.nio.file.Path;
 import java.util.Base64;
@@ -8,9 +7,8 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.waggle.common.checkpoint.RunFolder;
 import org.waggle.common.failure.RunException;
-import org.waggle.common.recipe.yaml.RecipeEncoding;
-import org.waggle.common.storage.LocalFiles;
 import org.waggle.common.storage.Storage;
+import org.waggle.common.storage.TextFiles;
 
 /**
  * A recipe passed to a command: a local file, a Hadoop path, or a Spark setting for a driver on a machine without the
@@ -45,7 +43,7 @@ public record RecipeText(String name, String text) {
             }
             return of(source, storage.read(path));
         }
-        return new RecipeText(source, RecipeOptions.text(Path.of(source)));
+        return new RecipeText(source, TextFiles.read(Path.of(source)));
     }
 
     /** Returns a run's resolved recipe. */
@@ -55,11 +53,7 @@ public record RecipeText(String name, String text) {
 
     /** Decodes the content of a recipe's file, or throws a {@link RunException}. */
     public static RecipeText of(String source, byte[] bytes) {
-        try {
-            return new RecipeText(source, RecipeEncoding.decode(bytes));
-        } catch (IOException e) {
-            throw RunException.input("Cannot read %s: %s", source, LocalFiles.NO_TEXT);
-        }
+        return new RecipeText(source, TextFiles.decode(source, bytes));
     }
 
     private static RecipeText ofSetting(String name, String key) {

@@ -5,6 +5,7 @@ import java.nio.file.InvalidPathException;
 import java.nio.file.Path;
 import java.util.Locale;
 import java.util.stream.Stream;
+import org.waggle.common.storage.TextFiles;
 import org.waggle.executor.task.DataFormat;
 
 /**
@@ -25,7 +26,7 @@ public record YamlArgument(String argument) {
      * @param name the argument's name in messages
      */
     public <T> T read(String name, Reader<T> reader) {
-        return isFile() ? reader.read(argument, RecipeOptions.text(Path.of(argument))) : reader.read(name, argument);
+        return isFile() ? reader.read(argument, TextFiles.read(Path.of(argument))) : reader.read(name, argument);
     }
 
     private boolean isFile() {

@@ -10,7 +10,7 @@ import java.util.Optional;
 import java.util.function.Function;
 import org.waggle.common.recipe.DeferredRecipeError;
 import org.waggle.common.recipe.resolve.RecipeReader;
-import org.waggle.driver.cli.option.RecipeOptions;
+import org.waggle.common.storage.TextFiles;
 import org.waggle.driver.cli.option.RecipeText;
 import org.waggle.driver.report.compare.Arm;
 import org.waggle.driver.report.compare.ArmsFile;
@@ -28,7 +28,7 @@ final class ComparisonInput {
     ComparisonInput(Path path, List<String> overrides) {
         this.path = path;
         this.overrides = overrides;
-        this.text = RecipeOptions.text(path);
+        this.text = TextFiles.read(path);
         this.file = read(any -> Optional.empty());
     }
 
@@ -50,7 +50,7 @@ final class ComparisonInput {
 
     /** Returns an arm's recipe as it was first read, so that editing the file does not change later runs. */
     RecipeText recipe(Arm arm) {
-        return recipes.computeIfAbsent(path(arm), at -> new RecipeText(at.toString(), RecipeOptions.text(at)));
+        return recipes.computeIfAbsent(path(arm), at -> new RecipeText(at.toString(), TextFiles.read(at)));
     }
 
     List<String> overrides(Arm arm, long seed) {

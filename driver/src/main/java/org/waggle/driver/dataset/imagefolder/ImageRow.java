@@ -4,13 +4,13 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import java.io.IOException;
 import java.io.Serializable;
 import java.net.URI;
-import java.nio.charset.CharacterCodingException;
+import java.util.Optional;
 import org.apache.hadoop.fs.Path;
 import org.apache.spark.sql.Row;
 import org.apache.spark.sql.catalyst.expressions.GenericRowWithSchema;
 import org.jspecify.annotations.Nullable;
-import org.waggle.common.recipe.yaml.RecipeEncoding;
 import org.waggle.common.storage.Storage;
+import org.waggle.common.storage.TextFiles;
 import org.waggle.driver.dataset.reader.FileRecords;
 import org.waggle.driver.dataset.reader.LineDecoder;
 import org.waggle.driver.dataset.schema.BadRow;
@@ -41,7 +41,7 @@ public record ImageRow(
      * @param label the prompt to use if there is no caption file
      */
     record Prompt(String captionFile, String label) implements Serializable {
-        private String read(Storage storage) throws IOException, BadRow {
+        private String read(Storage storage) throws BadRow {
             if (captionFile.isEmpty()) {
                 return label;
             }
@@ -49,11 +49,12 @@ public record ImageRow(
             if (bytes.length > MAX_CAPTION_BYTES) {
                 throw new BadRow("its caption file has more than 1 MiB");
             }
-            try {
-                return RecipeEncoding.decode(bytes).strip();
-            } catch (CharacterCodingException e) {
-                throw new BadRow("its caption file is not UTF-8 (save it as UTF-8)");
+            String caption = TextFiles.unchecked(bytes);
+            Optional<String> fault = TextFiles.fault(caption);
+            if (fault.isPresent()) {
+                throw new BadRow("in its caption file, %s", fault.get());
             }
+            return caption.strip();
         }
     }
 

@@ -11,6 +11,7 @@ import java.util.stream.Stream;
 import org.apache.hadoop.fs.GlobPattern;
 import org.jspecify.annotations.Nullable;
 import org.waggle.common.failure.RunException;
+import org.waggle.common.storage.TextFiles;
 import org.yaml.snakeyaml.LoaderOptions;
 import org.yaml.snakeyaml.Yaml;
 import org.yaml.snakeyaml.constructor.SafeConstructor;
@@ -20,7 +21,7 @@ import org.yaml.snakeyaml.error.YAMLException;
 public final class DatasetCard {
     public static final String FILE = "README.md";
 
-    private static final Pattern HEADER = Pattern.compile("\\A\\uFEFF?\\s*+---[ \\t]*\\R(.*?)\\R---", Pattern.DOTALL);
+    private static final Pattern HEADER = Pattern.compile("\\A\\s*+---[ \\t]*\\R(.*?)\\R---", Pattern.DOTALL);
 
     private DatasetCard() {}
 
@@ -65,6 +66,9 @@ public final class DatasetCard {
         if (!header.find() || !header.group(1).contains("configs:")) {
             return List.of();
         }
+        TextFiles.fault(header.group()).ifPresent(fault -> {
+            throw RunException.input("Cannot read data %s: %s", file, fault);
+        });
         try {
             Object card = new Yaml(new SafeConstructor(new LoaderOptions())).load(header.group(1));
             return items(value(card, "configs")).stream()

@@ -76,7 +76,7 @@ final class ArrowRecords implements DataRecord.Reader {
                         .mapToLong(column -> ArrowSize.of(column, index, index + 1))
                         .sum()
                 > SizeLimit.TEXT_BYTES) {
-            return DataRecord.oversized(++rows);
+            return DataRecord.wrong(++rows, DataRecord.OVERSIZED);
         }
         ObjectNode row = LineDecoder.JSON.createObjectNode();
         for (FieldVector column : columns) {

@@ -20,9 +20,9 @@ import org.jspecify.annotations.Nullable;
  * @param escape the character that escapes a quote within a quoted value
  * @param above the number of characters before the header, taken up by a spreadsheet's {@code sep=} line
  * @param isPadded whether each separator is followed by a space that is not part of the value
- * @param hasMixedLines whether the file starts with CRLF line endings and later uses LF
+ * @param isWindows whether the first line ends in CRLF. Such a file is split at LF, since later lines may lack the CR
  */
-record CsvDialect(String separator, char escape, int above, boolean isPadded, boolean hasMixedLines) {
+record CsvDialect(String separator, char escape, int above, boolean isPadded, boolean isWindows) {
     /** Matches a backslash-escaped quote, as Spark and Hive write it, in a position where RFC 4180 allows no quote. */
     private static final Pattern BACKSLASHED = Pattern.compile("\\\\\"[^,;|\"\\s]");
 
@@ -60,7 +60,7 @@ record CsvDialect(String separator, char escape, int above, boolean isPadded, bo
     /** Searches the first lines for a header with all required columns, and returns its line number. */
     static OptionalLong lineOfNames(String head, Set<String> wanted) {
         for (String separator : SEPARATORS) {
-            CsvParser parser = new CsvDialect(separator, escape(head), 0, false, false).parser(head);
+            CsvParser parser = parser(head, separator);
             for (int i = 0; i < LINES_ABOVE; i++) {
                 long line = parser.getContext().currentLine() + 1;
                 @Nullable String[] names = parser.parseNext();
@@ -86,42 +86,18 @@ record CsvDialect(String separator, char escape, int above, boolean isPadded, bo
         boolean isPadded = names.length > 1
                 && Arrays.stream(names).skip(1).allMatch(name -> name != null && name.startsWith(" "))
                 && Arrays.stream(names).skip(1).noneMatch(wanted::contains);
-        CsvDialect dialect = new CsvDialect(separator, escape(head), above, isPadded, false);
-        return new CsvDialect(separator, dialect.escape(), above, isPadded, dialect.joinsLines(head, names.length));
+        return new CsvDialect(
+                separator, escape(head), above, isPadded, WINDOWS.matcher(head).lookingAt());
     }
 
     private static @Nullable String[] header(String head, String separator) {
-        CsvParser parser = new CsvDialect(separator, escape(head), 0, false, false).parser(head);
+        CsvParser parser = parser(head, separator);
         @Nullable String[] first = parser.parseNext();
         while (first != null && isBlank(first)) {
             first = parser.parseNext();
         }
         parser.stopParsing();
         return first == null ? new String[0] : first;
-    }
-
-    /** Returns whether splitting only at CRLF merges LF-terminated lines into records with too many values. */
-    private boolean joinsLines(String head, int columns) {
-        if (!WINDOWS.matcher(head).lookingAt()) {
-            return false;
-        }
-        CsvParser parser = parser(head);
-        for (@Nullable String[] line = parser.parseNext(); line != null; line = parser.parseNext()) {
-            if (line.length > columns && areLines(parser.getContext().currentParsedContent(), columns)) {
-                parser.stopParsing();
-                return true;
-            }
-        }
-        return false;
-    }
-
-    /** Returns whether splitting the text at LF yields several lines with the right number of values. */
-    private boolean areLines(String text, int columns) {
-        CsvParser parser = new CsvDialect(separator, escape, 0, isPadded, true).parser(text);
-        List<@Nullable String[]> lines = parser.parseAll();
-        // The last line may be truncated.
-        return lines.size() > 1
-                && lines.stream().limit(lines.size() - 1).allMatch(line -> line.length == columns || isBlank(line));
     }
 
     static boolean isBlank(@Nullable String[] line) {
@@ -133,9 +109,10 @@ record CsvDialect(String separator, char escape, int above, boolean isPadded, bo
         return parser(file, BUFFER, MAX_COLUMNS);
     }
 
-    /** Starts parsing a short string. */
-    CsvParser parser(String text) {
-        return parser(new StringReader(text), text.length() + 2, text.length() + 2);
+    /** Starts parsing the start of a file, whose dialect is not yet known. */
+    private static CsvParser parser(String head, String separator) {
+        return new CsvDialect(separator, escape(head), 0, false, false)
+                .parser(new StringReader(head), head.length() + 2, head.length() + 2);
     }
 
     /** Starts a parser with Spark's settings, except that quoting follows this dialect (RFC 4180 by default). */
@@ -144,7 +121,7 @@ record CsvDialect(String separator, char escape, int above, boolean isPadded, bo
         settings.getFormat().setDelimiter(separator);
         settings.getFormat().setQuoteEscape(escape);
         settings.getFormat().setLineSeparator("\n");
-        settings.setLineSeparatorDetectionEnabled(!hasMixedLines);
+        settings.setLineSeparatorDetectionEnabled(!isWindows);
         settings.setInputBufferSize(buffer);
         settings.setCommentProcessingEnabled(false);
         settings.setIgnoreLeadingWhitespaces(isPadded);

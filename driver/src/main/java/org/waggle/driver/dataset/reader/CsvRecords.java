@@ -4,15 +4,13 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.univocity.parsers.common.TextParsingException;
 import com.univocity.parsers.csv.CsvParser;
 import java.io.IOException;
-import java.util.ArrayDeque;
-import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Collections;
-import java.util.Deque;
 import java.util.List;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 import org.waggle.common.failure.RunException;
+import org.waggle.common.storage.TextFiles;
 
 /** Reads the rows of a CSV file, skipping blank ones. */
 final class CsvRecords implements DataRecord.Reader {
@@ -20,7 +18,6 @@ final class CsvRecords implements DataRecord.Reader {
     private final Set<String> wanted;
     private final CsvDialect dialect;
     private final CsvParser parser;
-    private final Deque<Line> waiting = new ArrayDeque<>();
     private final @Nullable String[] names;
     private final CsvHeader header;
     private long lines;
@@ -51,6 +48,10 @@ final class CsvRecords implements DataRecord.Reader {
         Line first = line();
         names = first == null ? new String[0] : first.values();
         header = CsvHeader.of(names, wanted);
+        if (first != null && !TextFiles.isDecoded(first.raw())) {
+            throw new IOException(
+                    DataRecord.wrong(first.number(), DataRecord.UNDECODABLE).fault());
+        }
         if (first != null) {
             requireWanted(file, first);
         }
@@ -88,33 +89,23 @@ final class CsvRecords implements DataRecord.Reader {
         if (isOpen(line)) {
             return DataRecord.wrong(line.number(), "it has a quote that is never closed");
         }
-        if (fits(line)) {
-            return record(line);
+        if (!TextFiles.isDecoded(line.raw())) {
+            return DataRecord.wrong(line.number(), DataRecord.UNDECODABLE);
         }
-        List<Line> apart = apart(line);
-        if (apart.size() > 1 && apart.stream().allMatch(this::fits)) {
-            waiting.addAll(apart);
-            return record(waiting.remove());
-        }
-        return DataRecord.wrong(line.number(), misfit(line));
+        return fits(line) ? record(line) : DataRecord.wrong(line.number(), misfit(line));
     }
 
     /** Returns the next non-blank record, or null at the end of the file. */
     private @Nullable Line line() throws IOException {
-        while (waiting.isEmpty()) {
-            @Nullable String[] values = parsed();
-            if (values == null) {
-                return null;
-            }
-            String raw = parser.getContext().currentParsedContent();
-            Line line = new Line(values, lines + 1, raw);
-            lines += ends(raw);
+        for (@Nullable String[] values = parsed(); values != null; values = parsed()) {
+            Line line = new Line(values, lines + 1, parser.getContext().currentParsedContent());
+            lines += line.raw().lines().count();
             text.recordEnds();
             if (!CsvDialect.isBlank(values)) {
                 return cleaned(line);
             }
         }
-        return waiting.remove();
+        return null;
     }
 
     private @Nullable String @Nullable [] parsed() throws IOException {
@@ -130,7 +121,7 @@ final class CsvRecords implements DataRecord.Reader {
         }
     }
 
-    /** Removes the carriage returns left over from mixed line endings. */
+    /** Removes the carriage returns that are left over from splitting at LF. */
     private Line cleaned(Line line) {
         @Nullable String[] values = line.values();
         int last = values.length - 1;
@@ -138,40 +129,13 @@ final class CsvRecords implements DataRecord.Reader {
         if (value != null
                 && value.endsWith("\r")
                 && line.raw().endsWith("\r\n")
-                && !line.raw().endsWith("\"\r\n")) {
+                && !line.raw().endsWith("\r\"\r\n")) {
             values[last] = value.substring(0, value.length() - 1);
         }
-        if (dialect.hasMixedLines()) {
+        if (dialect.isWindows()) {
             Arrays.setAll(values, i -> values[i] == null ? null : values[i].replace("\r\n", "\n"));
         }
         return line;
-    }
-
-    /** Reparses a record by splitting at LF, for CRLF files in which some lines lack the CR. */
-    private List<Line> apart(Line line) {
-        CsvDialect byLineFeeds = new CsvDialect(dialect.separator(), dialect.escape(), 0, dialect.isPadded(), true);
-        CsvParser parts = byLineFeeds.parser(line.raw());
-        List<Line> apart = new ArrayList<>();
-        long number = line.number();
-        for (@Nullable String[] values = parts.parseNext(); values != null; values = parts.parseNext()) {
-            String raw = parts.getContext().currentParsedContent();
-            if (!CsvDialect.isBlank(values)) {
-                apart.add(cleaned(new Line(values, number, raw)));
-            }
-            number += ends(raw);
-        }
-        return apart;
-    }
-
-    private static long ends(String raw) {
-        long ends = 0;
-        for (int i = 0; i < raw.length(); i++) {
-            char letter = raw.charAt(i);
-            if (letter == '\n' || (letter == '\r' && (i + 1 == raw.length() || raw.charAt(i + 1) != '\n'))) {
-                ends++;
-            }
-        }
-        return ends;
     }
 
     /**
@@ -204,19 +168,7 @@ final class CsvRecords implements DataRecord.Reader {
         List<String> names = header.names();
         for (int i = 0; i < names.size(); i++) {
             String value = i < line.values().length ? line.values()[i] : null;
-            if (value == null || value.isEmpty()) {
-                row.putNull(names.get(i));
-            } else {
-                row.put(names.get(i), value.replace(DataText.UNDECODABLE, '\uFFFD'));
-            }
-        }
-        for (String name : wanted) {
-            int column = header.column(name);
-            String value = column < line.values().length ? line.values()[column] : null;
-            if (value != null && value.indexOf(DataText.UNDECODABLE) >= 0) {
-                return DataRecord.wrong(
-                        line.number(), "column '%s' is not UTF-8 (save the file as UTF-8)".formatted(name));
-            }
+            row.put(names.get(i), value == null || value.isEmpty() ? null : value);
         }
         return DataRecord.of(LineDecoder.JSON.writeValueAsBytes(row), line.number());
     }

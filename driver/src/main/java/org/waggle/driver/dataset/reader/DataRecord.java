@@ -3,6 +3,7 @@ package org.waggle.driver.dataset.reader;
 import java.io.Closeable;
 import java.io.IOException;
 import org.jspecify.annotations.Nullable;
+import org.waggle.common.storage.TextFiles;
 import org.waggle.driver.dataset.schema.SizeLimit;
 
 /**
@@ -13,6 +14,9 @@ import org.waggle.driver.dataset.schema.SizeLimit;
  * @param wrong why the record is invalid; empty if it is valid
  */
 public record DataRecord(byte[] text, long line, String wrong) {
+    static final String UNDECODABLE = "it " + TextFiles.NOT_UTF8;
+    static final String OVERSIZED = "it is " + SizeLimit.EXCEEDED;
+
     private static final byte[] NOTHING = new byte[0];
 
     static DataRecord of(byte[] text, long line) {
@@ -25,11 +29,12 @@ public record DataRecord(byte[] text, long line, String wrong) {
 
     /** Returns the record of a line, which is invalid if it is above the {@link SizeLimit}. */
     static DataRecord ofLine(byte[] text, long line) {
-        return text.length > SizeLimit.TEXT_BYTES ? oversized(line) : of(text, line);
+        return text.length > SizeLimit.TEXT_BYTES ? wrong(line, OVERSIZED) : of(text, line);
     }
 
-    static DataRecord oversized(long line) {
-        return wrong(line, "it is " + SizeLimit.EXCEEDED);
+    /** Says where and why the record is invalid. */
+    String fault() {
+        return "line %d: %s".formatted(line, wrong);
     }
 
     /** Reads the records of a file, one after the other. */

@@ -3,6 +3,7 @@ package org.waggle.driver.dataset.reader;
 import java.io.Closeable;
 import java.io.IOException;
 import java.net.URI;
+import java.nio.charset.StandardCharsets;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.Iterator;
@@ -18,8 +19,6 @@ import org.apache.spark.sql.types.DataTypes;
 import org.apache.spark.sql.types.StructType;
 import org.apache.spark.util.TaskCompletionListener;
 import org.jspecify.annotations.Nullable;
-import org.waggle.common.failure.FailureKind;
-import org.waggle.common.failure.RunException;
 import org.waggle.common.storage.SerializableStorage;
 import org.waggle.common.storage.Storage;
 import org.waggle.executor.task.DataFormat;
@@ -60,7 +59,7 @@ public record FileRecords(DataFormat format, Set<String> wanted, SerializableSto
             FileFormatCheck.refuse(part.path(), text.head());
             boolean isLines = format == DataFormat.TEXT
                     || (format == DataFormat.JSONL && JsonLayout.isLines(text.head(), text.isShort()));
-            if (isLines && !part.isWhole() && text.isUtf8() && file.isCuttable()) {
+            if (isLines && !part.isWhole() && text.charset().equals(StandardCharsets.UTF_8) && file.isCuttable()) {
                 return new SplitLines(storage, part);
             }
             if (!part.isFirst()) {
@@ -102,11 +101,7 @@ public record FileRecords(DataFormat format, Set<String> wanted, SerializableSto
                 try {
                     advance();
                 } catch (IOException e) {
-                    throw new RunException(
-                            FailureKind.INPUT,
-                            "Cannot read data %s: %s"
-                                    .formatted(Storage.shown(new Path(URI.create(file))), e.getMessage()),
-                            e);
+                    throw ReadFailure.unreadable(new Path(URI.create(file)), e);
                 }
             }
             return next != null;

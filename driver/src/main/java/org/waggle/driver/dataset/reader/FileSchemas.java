@@ -16,7 +16,6 @@ import org.waggle.common.storage.Storage;
 import org.waggle.driver.dataset.scan.ScanProgress;
 import org.waggle.driver.dataset.scan.Scans;
 import org.waggle.driver.dataset.schema.Schema;
-import org.waggle.driver.dataset.schema.SizeLimit;
 import org.waggle.driver.spark.HadoopSettings;
 import org.waggle.driver.spark.OnExecutor;
 import org.waggle.driver.spark.files.DriverFiles;
@@ -35,6 +34,7 @@ public record FileSchemas(
     private static final long SMALL_BYTES = 16L << 20;
 
     private static final long PART_BYTES = 64L << 20;
+    private static final Set<String> UNREADABLE = Set.of(DataRecord.OVERSIZED, DataRecord.UNDECODABLE);
 
     /** Returns the schema of all rows; of Parquet files, only the types in their footers. */
     public Schema all() {
@@ -110,8 +110,8 @@ public record FileSchemas(
                     reader != null && record != null;
                     record = reader.next()) {
                 rows.add(1);
-                if (firstError.isEmpty() && record.wrong().endsWith(SizeLimit.EXCEEDED)) {
-                    firstError = "line %d: %s".formatted(record.line(), record.wrong());
+                if (firstError.isEmpty() && UNREADABLE.contains(record.wrong())) {
+                    firstError = record.fault();
                 }
                 try {
                     schema.add(LineDecoder.JSON.readTree(record.text()));

@@ -1,7 +1,5 @@
 package org.waggle.driver.dataset.reader;
 
-import static java.nio.charset.StandardCharsets.ISO_8859_1;
-
 import com.fasterxml.jackson.core.JsonParser;
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.core.JsonToken;
@@ -11,15 +9,13 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectReader;
 import java.io.IOException;
 import org.jspecify.annotations.Nullable;
+import org.waggle.common.storage.TextFiles;
 import org.waggle.driver.dataset.schema.RowValues;
 
 /** Reads objects from a JSON array, or from a sequence of objects that may each span several lines. */
 final class JsonObjectReader implements DataRecord.Reader {
     private static final ObjectReader ONE =
             LineDecoder.JSON.reader().without(DeserializationFeature.FAIL_ON_TRAILING_TOKENS);
-
-    /** The marker for undecodable bytes as it appears in serialized JSON, where non-ASCII characters are escaped. */
-    private static final String UNDECODABLE = "\\u%04X".formatted((int) DataText.UNDECODABLE);
 
     private final DataText text;
     private final JsonParser parser;
@@ -64,10 +60,9 @@ final class JsonObjectReader implements DataRecord.Reader {
         if (!value.isObject()) {
             return DataRecord.wrong(line, "it is not a JSON object but " + RowValues.kind(value));
         }
-        byte[] json = LineDecoder.JSON.writeValueAsBytes(value);
-        return new String(json, ISO_8859_1).contains(UNDECODABLE)
-                ? DataRecord.wrong(line, FileFormatCheck.NOT_UTF8)
-                : DataRecord.of(json, line);
+        return TextFiles.isDecoded(value.toString())
+                ? DataRecord.of(LineDecoder.JSON.writeValueAsBytes(value), line)
+                : DataRecord.wrong(line, DataRecord.UNDECODABLE);
     }
 
     @Override

@@ -53,7 +53,16 @@ public record LineDecoder(DataFormat format) implements RowDecoder {
             throw new BadRow("%s", wrong);
         }
         byte[] line = row.getAs(RowColumns.LINE);
-        return format == DataFormat.TEXT ? text(line) : object(line);
+        try {
+            // The lines of a file that is read in parts arrive undecoded.
+            String text = UTF_8.newDecoder().decode(ByteBuffer.wrap(line)).toString();
+            // Files that were joined have a byte-order mark at the start of each.
+            return format == DataFormat.TEXT
+                    ? JSON.createObjectNode().put(TEXT, text)
+                    : object(text.startsWith("\uFEFF") ? text.substring(1) : text);
+        } catch (CharacterCodingException e) {
+            throw new BadRow(DataRecord.UNDECODABLE);
+        }
     }
 
     @Override
@@ -71,28 +80,17 @@ public record LineDecoder(DataFormat format) implements RowDecoder {
         return true;
     }
 
-    private static JsonNode text(byte[] line) throws BadRow {
-        try {
-            String text = UTF_8.newDecoder().decode(ByteBuffer.wrap(line)).toString();
-            return JSON.createObjectNode().put(TEXT, text);
-        } catch (CharacterCodingException e) {
-            throw new BadRow(FileFormatCheck.NOT_UTF8);
-        }
-    }
-
-    private static JsonNode object(byte[] line) throws BadRow {
+    private static JsonNode object(String line) throws BadRow {
         JsonNode node;
         try {
             node = JSON.readTree(line);
         } catch (MismatchedInputException e) {
             throw new BadRow("it has more than one JSON value (must be one object a line)");
         } catch (JsonProcessingException e) {
-            if (new String(line, UTF_8).stripTrailing().endsWith("},")) {
+            if (line.stripTrailing().endsWith("},")) {
                 throw new BadRow("it ends in a comma (must be JSON alone, or a list of objects in brackets)");
             }
             throw new BadRow("it cannot be read as JSON (%s)", errorMessage(e));
-        } catch (IOException e) {
-            throw new BadRow(FileFormatCheck.NOT_UTF8);
         }
         if (!node.isObject()) {
             throw new BadRow("it is not a JSON object but %s", RowValues.kind(node));

@@ -1,9 +1,11 @@
 package org.waggle.driver.dataset.reader;
 
-import com.github.luben.zstd.ZstdInputStreamNoFinalizer;
 import java.io.BufferedInputStream;
 import java.io.IOException;
 import java.io.InputStream;
+import java.util.Set;
+import org.apache.commons.compress.compressors.CompressorException;
+import org.apache.commons.compress.compressors.CompressorStreamFactory;
 import org.apache.hadoop.fs.Path;
 import org.apache.hadoop.io.compress.CompressionCodec;
 import org.apache.hadoop.io.compress.CompressionCodecFactory;
@@ -14,33 +16,28 @@ import org.jspecify.annotations.Nullable;
 import org.waggle.common.storage.Storage;
 
 /**
- * A file that may be compressed. Gzip and Zstandard are detected by their magic bytes, because a browser may decompress
- * a download without renaming it. Zstandard bypasses Hadoop's codec, which needs its own native library.
+ * A file that may be compressed. Gzip and Zstandard are known by their content, because a browser may decompress a
+ * download without renaming it. Hadoop's codecs read the other formats by their names, since a text can start like
+ * them.
  */
 record PackedFile(Storage storage, Path path) {
-    private static final int GZIP = 0x8B1F;
-    private static final int ZSTANDARD = 0xFD2FB528;
-    private static final int SKIPPED_FRAME = 0x184D2A50;
+    private static final Set<String> BY_CONTENT =
+            Set.of(CompressorStreamFactory.GZIP, CompressorStreamFactory.ZSTANDARD);
 
     /** Opens a stream of the decompressed contents. */
     InputStream open() throws IOException {
-        BufferedInputStream in =
-                new BufferedInputStream(storage.fileSystem(path).open(path), 1 << 16);
+        InputStream in = stored();
         try {
-            in.mark(Integer.BYTES);
-            int first = first(in);
-            in.reset();
+            if (isPackedByContent(in)) {
+                return new CompressorStreamFactory(/* decompressUntilEOF= */ true).createCompressorInputStream(in);
+            }
             CompressionCodec codec = codec();
-            if (first == ZSTANDARD || (codec instanceof ZStandardCodec && (first & ~0xF) == SKIPPED_FRAME)) {
-                return new ZstdInputStreamNoFinalizer(in);
-            }
-            if ((first & 0xFFFF) == GZIP) {
-                codec = new CompressionCodecFactory(storage.configuration())
-                        .getCodecByClassName(GzipCodec.class.getName());
-            } else if (codec instanceof GzipCodec || codec instanceof ZStandardCodec) {
-                return in;
-            }
-            return codec == null ? in : codec.createInputStream(in);
+            return codec == null || codec instanceof GzipCodec || codec instanceof ZStandardCodec
+                    ? in
+                    : codec.createInputStream(in);
+        } catch (CompressorException e) {
+            in.close();
+            throw new IOException("it cannot be decompressed (is the file truncated?)", e);
         } catch (IOException | RuntimeException e) {
             in.close();
             throw e;
@@ -52,26 +49,25 @@ record PackedFile(Storage storage, Path path) {
      * start.
      */
     boolean isCuttable() throws IOException {
-        CompressionCodec codec = codec();
-        if (codec instanceof SplittableCompressionCodec) {
-            return true;
+        try (InputStream in = stored()) {
+            return !isPackedByContent(in) && (codec() == null || codec() instanceof SplittableCompressionCodec);
         }
-        try (InputStream in = storage.fileSystem(path).open(path)) {
-            int first = first(in);
-            return codec == null && first != ZSTANDARD && (first & 0xFFFF) != GZIP;
+    }
+
+    private InputStream stored() throws IOException {
+        return new BufferedInputStream(storage.fileSystem(path).open(path), 1 << 16);
+    }
+
+    private static boolean isPackedByContent(InputStream in) {
+        try {
+            return BY_CONTENT.contains(CompressorStreamFactory.detect(in));
+        } catch (CompressorException e) {
+            // This is how the library says that it knows no such format.
+            return false;
         }
     }
 
     private @Nullable CompressionCodec codec() {
         return new CompressionCodecFactory(storage.configuration()).getCodec(path);
-    }
-
-    private static int first(InputStream in) throws IOException {
-        byte[] bytes = in.readNBytes(Integer.BYTES);
-        int first = 0;
-        for (int i = 0; i < bytes.length; i++) {
-            first |= (bytes[i] & 0xFF) << (Byte.SIZE * i);
-        }
-        return first;
     }
 }

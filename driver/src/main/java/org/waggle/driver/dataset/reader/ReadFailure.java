@@ -1,5 +1,6 @@
 package org.waggle.driver.dataset.reader;
 
+import java.io.EOFException;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.function.Predicate;
@@ -51,8 +52,8 @@ public final class ReadFailure {
 
     /** Returns the error for a file that was read without Spark. */
     public static RunException unreadable(Path file, Exception e) {
-        return new RunException(
-                FailureKind.INPUT, "Cannot read data %s: %s".formatted(Storage.shown(file), e.getMessage()), e);
+        String reason = e instanceof EOFException ? "it ends too early (is the file truncated?)" : e.getMessage();
+        return new RunException(FailureKind.INPUT, "Cannot read data %s: %s".formatted(Storage.shown(file), reason), e);
     }
 
     /** Returns the name of Spark's error condition, or an empty string. */

@@ -4,6 +4,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import java.io.IOException;
 import org.jspecify.annotations.Nullable;
+import org.waggle.common.storage.TextFiles;
 import org.waggle.driver.dataset.schema.SizeLimit;
 
 /** Reads the lines of a whole file sequentially. */
@@ -30,11 +31,11 @@ final class TextLines implements DataRecord.Reader {
         String line = line();
         number++;
         if (line.length() > SizeLimit.TEXT_BYTES) {
-            return DataRecord.oversized(number);
+            return DataRecord.wrong(number, DataRecord.OVERSIZED);
         }
-        return line.indexOf(DataText.UNDECODABLE) < 0
+        return TextFiles.isDecoded(line)
                 ? DataRecord.ofLine(line.getBytes(UTF_8), number)
-                : DataRecord.wrong(number, FileFormatCheck.NOT_UTF8);
+                : DataRecord.wrong(number, DataRecord.UNDECODABLE);
     }
 
     /** Consumes a line. Unlike {@code BufferedReader.readLine}, it stops collecting once it is past the limit. */

@@ -23,6 +23,7 @@ import org.waggle.common.failure.RunException;
 import org.waggle.common.storage.Folders;
 import org.waggle.common.storage.MissingPath;
 import org.waggle.common.storage.Storage;
+import org.waggle.common.storage.TextFiles;
 import org.waggle.common.storage.UndecodableFile;
 import org.waggle.driver.dataset.imagefolder.ImageLayout;
 import org.waggle.driver.dataset.imagefolder.ImageNames;
@@ -298,8 +299,7 @@ public record DataFiles(Storage storage, DataFormat format) {
                 .filter(file -> file.name().equals(DatasetCard.FILE))
                 .map(file -> file.status().getPath())
                 .flatMap(card ->
-                        DatasetCard.configs(Storage.shown(card), new String(storage.read(card), StandardCharsets.UTF_8))
-                                .stream())
+                        DatasetCard.configs(Storage.shown(card), TextFiles.unchecked(storage.read(card))).stream())
                 .toList();
         return new FolderLayout(format, configs)
                 .assign(files).stream().map(new StreamLogs(storage, all)::apply).toList();

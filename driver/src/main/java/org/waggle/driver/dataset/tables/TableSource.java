@@ -20,9 +20,7 @@ import org.waggle.common.storage.Storage;
 import org.waggle.common.warning.Warning;
 import org.waggle.driver.dataset.lake.ConnectedTable;
 import org.waggle.driver.dataset.lake.TableFolders;
-import org.waggle.driver.dataset.reader.CsvOptions;
-import org.waggle.driver.dataset.reader.LongLines;
-import org.waggle.driver.dataset.schema.SizeLimit;
+import org.waggle.driver.dataset.reader.TableText;
 import org.waggle.driver.spark.files.DriverFiles;
 
 /** A table as a recipe names it: a path if it has a slash or a data file's extension, and otherwise a catalog name. */
@@ -88,24 +86,21 @@ record TableSource(String text) {
                         text));
         String format = format(first).orElseThrow();
         String readable = LiteralPaths.glob(DriverFiles.of(spark).readable(path));
+        TableText texts = new TableText(
+                storage,
+                files.stream()
+                        .filter(file -> format(file).equals(format(first)))
+                        .toList());
         return switch (format) {
             case "csv", "tsv" ->
-                new CsvTable(spark, readable, CsvOptions.of(storage, first, format.equals("csv") ? "," : "\t")).rows();
-            case "jsonl" -> {
-                files.forEach(file -> requireShortLines(storage, file));
+                new CsvTable(spark, readable, texts.csvOptions(format.equals("csv") ? "," : "\t")).rows();
+            case "jsonl", "json" -> {
+                texts.checkJsonLines();
                 yield reader.json(readable);
             }
             case "parquet" -> new ParquetTable(storage, readable, files).rows(spark);
             default -> reader.format(format).load(readable);
         };
-    }
-
-    private static void requireShortLines(Storage storage, Path file) {
-        LongLines.first(storage, file, SizeLimit.TEXT_BYTES).ifPresent(line -> {
-            throw RunException.input(
-                    "Cannot read table %s: line %d is %s (shorten or remove it)",
-                    Storage.shown(file), line, SizeLimit.EXCEEDED);
-        });
     }
 
     private static Optional<String> format(Path file) {

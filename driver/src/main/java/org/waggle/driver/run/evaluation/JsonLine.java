@@ -8,14 +8,9 @@ import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.exc.MismatchedInputException;
 import com.fasterxml.jackson.databind.json.JsonMapper;
 import com.fasterxml.jackson.databind.node.ObjectNode;
-import java.io.BufferedInputStream;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.InputStream;
-import java.io.InputStreamReader;
-import java.nio.ByteBuffer;
-import java.nio.charset.CharacterCodingException;
-import java.nio.charset.Charset;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -25,6 +20,7 @@ import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.waggle.common.failure.RunException;
 import org.waggle.common.storage.LocalFiles;
+import org.waggle.common.storage.TextFiles;
 import org.waggle.executor.tokenizer.Tokenizer;
 
 /**
@@ -61,41 +57,20 @@ public record JsonLine(String place, int number, ObjectNode fields) {
     }
 
     private static void each(InputStream in, String before, Consumer<JsonLine> consumer) throws IOException {
-        BufferedInputStream bytes = new BufferedInputStream(in);
-        boolean isUtf16 = isUtf16(bytes);
-        // Read UTF-8 as raw bytes and decode each line later, so that errors have a line number.
-        Charset charset = isUtf16 ? StandardCharsets.UTF_16 : StandardCharsets.ISO_8859_1;
-        BufferedReader lines = new BufferedReader(new InputStreamReader(bytes, charset.newDecoder()));
+        BufferedReader lines = new BufferedReader(TextFiles.reader(in));
         int number = 0;
         for (String line = lines.readLine(); line != null; line = lines.readLine()) {
             number++;
             if (!line.isBlank()) {
-                String location = before + number;
-                consumer.accept(new JsonLine(
-                        location, number, parse(location, isUtf16 ? line : decoded(location, number, line))));
+                consumer.accept(new JsonLine(before + number, number, parse(before + number, line)));
             }
         }
     }
 
-    /** Detects UTF-16, which PowerShell uses for redirected output, by its byte-order mark. */
-    private static boolean isUtf16(BufferedInputStream in) throws IOException {
-        in.mark(2);
-        int mark = in.read() << Byte.SIZE | in.read();
-        in.reset();
-        return mark == 0xFEFF || mark == 0xFFFE;
-    }
-
-    private static String decoded(String location, int number, String bytes) {
-        try {
-            ByteBuffer line = ByteBuffer.wrap(bytes.getBytes(StandardCharsets.ISO_8859_1));
-            String text = StandardCharsets.UTF_8.newDecoder().decode(line).toString();
-            return number == 1 && text.startsWith("\uFEFF") ? text.substring(1) : text;
-        } catch (CharacterCodingException e) {
-            throw RunException.input("Cannot read %s: it is not UTF-8", location);
-        }
-    }
-
     private static ObjectNode parse(String location, String line) {
+        if (!TextFiles.isDecoded(line) || TextFiles.faultOfStart(line).isPresent()) {
+            throw RunException.input("Cannot read %s: it %s", location, TextFiles.NOT_UTF8);
+        }
         try {
             if (MAPPER.readTree(line) instanceof ObjectNode fields) {
                 return requireText(location, fields);

@@ -1,6 +1,5 @@
 package org.waggle.driver.run.resolve;
 
-import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -15,6 +14,7 @@ import org.waggle.common.recipe.yaml.RecipeKeys;
 import org.waggle.common.spi.ComponentRegistry;
 import org.waggle.common.spi.Environment;
 import org.waggle.common.storage.Storage;
+import org.waggle.common.storage.TextFiles;
 import org.waggle.driver.run.input.StoredCode;
 import org.waggle.driver.run.input.StoredPaths;
 import org.waggle.driver.spark.files.ClusterResources;
@@ -90,7 +90,7 @@ public record EnvironmentSpec(EnvironmentRecipe recipe, Optional<RunFolder> run,
         if (!storage.exists(path)) {
             throw RunException.input("Cannot read %s: there is no such file", file);
         }
-        return new String(storage.read(path), StandardCharsets.UTF_8);
+        return TextFiles.decode(file, storage.read(path));
     }
 
     /** Sends the environment's files to the executors and returns a spec for use there. */

@@ -211,7 +211,8 @@ class RankedAnswersTest {
                 .isEqualTo("waggle: Cannot read %s: it is a folder\n".formatted(folder));
         Path latin = Files.write(folder.resolve("latin.jsonl"), new byte[] {'{', '"', (byte) 0xE9, '"', '}'});
         assertThat(ranked(latin.toString()).err())
-                .isEqualTo("waggle: Cannot read %s line 1: it is not UTF-8\n".formatted(latin));
+                .isEqualTo(
+                        "waggle: Cannot read %s line 1: it is not UTF-8 (save the file as UTF-8)\n".formatted(latin));
     }
 
     @ParameterizedTest

@@ -87,8 +87,10 @@ class TokenizeCommandTest {
     void aLineThatIsNotUtf8IsNamedByItsNumber() {
         byte[] latin = "{\"text\": \"1\"}\n{\"text\": \"é\"}\n".getBytes(StandardCharsets.ISO_8859_1);
         assertThat(Said.to(latin, "tokenize", "--model", model.toString()))
-                .isEqualTo(
-                        new Said(2, "{\"text\":\"1\",\"ids\":[3]}\n", "waggle: Cannot read line 2: it is not UTF-8\n"));
+                .isEqualTo(new Said(
+                        2,
+                        "{\"text\":\"1\",\"ids\":[3]}\n",
+                        "waggle: Cannot read line 2: it is not UTF-8 (save the file as UTF-8)\n"));
     }
 
     @Test

@@ -52,7 +52,7 @@ class LineDecoderTest {
                 .isEqualTo("it is not UTF-8 (save the file as UTF-8)");
         assertThat(catchThrowableOfType(BadRow.class, () -> JSONL.decode(row(latin)))
                         .reason())
-                .startsWith("it cannot be read as JSON (Invalid UTF-8");
+                .isEqualTo("it is not UTF-8 (save the file as UTF-8)");
     }
 
     @ParameterizedTest

@@ -144,8 +144,8 @@ class SavedCsvTest {
                         rows(
                                 "q,a,n\n\"a\r\nb\",1,\nit is 5\" tall,2,\"x\ny\"\n\"say \"\"hi\"\"\",\"\"\" 3 \"\"\",z\n padded ,x;y,é\n"))
                 .containsExactly("1|a\r\nb", "2|it is 5\" tall", "\" 3 \"|say \"hi\"", "x;y| padded ");
-        assertThat(rows("q,a\r\n\"a\r\nb\",1\r\nc\nd,2\r\n\"e\nf\",007\r\n"))
-                .containsExactly("1|a\nb", "2|c\nd", "007|e\nf");
+        assertThat(rows("q,a\r\n\"a\r\nb\",1\r\nit is 5,2\"\r\n\"e\nf\",007\r\n"))
+                .containsExactly("1|a\nb", "2\"|it is 5", "007|e\nf");
     }
 
     @Test
@@ -159,12 +159,36 @@ class SavedCsvTest {
     }
 
     @Test
-    void aDamagedLetterIsToldWithItsColumn() throws IOException {
-        byte[] text = "q,a\nBär,1\nB?r,2\n3,3\n".getBytes(UTF_8);
-        text["q,a\nBär,1\nB".getBytes(UTF_8).length] = (byte) 0xE4;
+    void aLineBreakWithoutQuotesEndsARow() throws IOException {
+        assertThat(rows("q,a\r\nc\nd,2\r\n"))
+                .containsExactly("line 2: it has 1 values for 2 columns (separated by ',')", "2|d");
+    }
 
-        assertThat(files.rows("table.csv", text))
-                .containsExactly("1|Bär", "line 3: column 'q' is not UTF-8 (save the file as UTF-8)", "3|3");
+    @Test
+    void aDamagedLetterInAnyColumnIsToldWithItsLine() throws IOException {
+        assertThat(files.rows("table.csv", "q,a,note\n1,2,\nBär,3,\n4,5,Bär\n6,7,\n".getBytes(ISO_8859_1)))
+                .containsExactly(
+                        "2|1",
+                        "line 3: it is not UTF-8 (save the file as UTF-8)",
+                        "line 4: it is not UTF-8 (save the file as UTF-8)",
+                        "7|6");
+        assertThatThrownBy(() -> files.rows("latin.csv", "q,a,Größe\n1,2,3\n".getBytes(ISO_8859_1)))
+                .hasMessage("line 1: it is not UTF-8 (save the file as UTF-8)");
+    }
+
+    @Test
+    void anEmojiWithTheDarkestSkinToneIsText() throws IOException {
+        assertThat(rows("q,a\n👍🏿,1\n")).containsExactly("1|👍🏿");
+    }
+
+    @Test
+    void allMembersOfAGzipFileAreReadAndATextMayStartLikeZlib() throws IOException {
+        ByteArrayOutputStream joined = new ByteArrayOutputStream();
+        joined.write(gzip("q,a\n1,2\n"));
+        joined.write(gzip("3,4\n"));
+
+        assertThat(files.rows("joined.csv.gz", joined.toByteArray())).containsExactly("2|1", "4|3");
+        assertThat(rows("x^2,q,a\n0,1,2\n")).containsExactly("2|1");
     }
 
     @Test
@@ -173,10 +197,9 @@ class SavedCsvTest {
         assertRefused("q,b,q\n1,2,3\n", "it has no column 'a' (it has: q0, b, q2)");
         assertRefused("q,a,q\n1,2,3\n", "it has several columns 'q' (rename all but one; it has: q0, a, q2)");
         assertRefused("PK\u0003\u0004", "it is a ZIP archive or a workbook");
-        assertThatThrownBy(() -> files.rows("latin.csv", "q,a\n1,2\nBär,3\n".getBytes(ISO_8859_1)))
+        assertThatThrownBy(() -> files.rows("unmarked.csv", CLEAN.getBytes(UTF_16LE)))
                 .isInstanceOf(RunException.class)
-                .hasMessageEndingWith(
-                        "latin.csv: line 3 is not UTF-8, at 'q,a 1,2 B\uFFFDr,3' (save the file as UTF-8)");
+                .hasMessageEndingWith("UTF-16 without a byte-order mark (save it as UTF-8)");
     }
 
     private void assertRefused(String text, String message) {

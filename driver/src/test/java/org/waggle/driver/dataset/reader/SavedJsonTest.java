@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import java.io.IOException;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -57,6 +58,17 @@ class SavedJsonTest {
         assertThat(rows(list.replace("{", "\n  {\n").replace(",", "\n,") + "\n"))
                 .isEqualTo(ROWS);
         assertThat(files.rows("utf16.json", list.getBytes(UTF_16))).isEqualTo(ROWS);
+    }
+
+    @Test
+    void onlyUndecodableBytesMakeAnObjectInvalid() throws IOException {
+        String emoji = "{\"q\": \"👍🏿\", \"a\": 1}";
+        byte[] latin = "[\n{\"q\": \"Bär\"},\n{\"q\": 1, \"a\": 2}]".getBytes(StandardCharsets.ISO_8859_1);
+
+        assertThat(rows("[" + emoji + "]")).containsExactly("1|👍🏿");
+        assertThat(rows(emoji + "\n\uFEFF" + emoji)).containsExactly("1|👍🏿", "1|👍🏿");
+        assertThat(files.rows("latin.json", latin))
+                .containsExactly("line 2: it is not UTF-8 (save the file as UTF-8)", "2|1");
     }
 
     @Test

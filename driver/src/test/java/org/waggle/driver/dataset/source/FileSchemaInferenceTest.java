@@ -3,10 +3,15 @@ package org.waggle.driver.dataset.source;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import java.io.ByteArrayOutputStream;
 import java.io.IOException;
+import java.io.OutputStream;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.Arrays;
 import java.util.Map;
+import java.util.zip.GZIPOutputStream;
 import org.apache.hadoop.conf.Configuration;
 import org.apache.parquet.hadoop.example.ExampleParquetWriter;
 import org.apache.parquet.io.LocalOutputFile;
@@ -104,6 +109,24 @@ class FileSchemaInferenceTest {
         assertThatThrownBy(() -> columns("a.arrow", "question")).hasMessageEndingWith("it is not an Arrow file");
         assertThatThrownBy(() -> columns("a.bin", "PK")).hasMessageContaining("no name ends in .jsonl");
         assertThatThrownBy(() -> look("b.csv").format()).hasMessageContaining("there is no such file or folder");
+    }
+
+    @Test
+    void aFileWithoutAReadableRowGetsTheCause() throws IOException {
+        Files.writeString(folder.resolve("a.csv"), "question,answer\nBär?,ja\n", StandardCharsets.ISO_8859_1);
+        ByteArrayOutputStream packed = new ByteArrayOutputStream();
+        try (OutputStream out = new GZIPOutputStream(packed)) {
+            out.write("question,answer\n1+1=,2\n".getBytes(StandardCharsets.UTF_8));
+        }
+
+        assertThatThrownBy(() -> look("a.csv").columns(DataFormat.CSV))
+                .hasMessageEndingWith("a.csv: line 2: it is not UTF-8 (save the file as UTF-8)");
+        for (int length : new int[] {5, 20, packed.size() - 2}) {
+            Files.write(folder.resolve("b.csv.gz"), Arrays.copyOf(packed.toByteArray(), length));
+            assertThatThrownBy(() -> look("b.csv.gz").columns(DataFormat.CSV))
+                    .hasMessageContaining("b.csv.gz: it ")
+                    .hasMessageEndingWith("(is the file truncated?)");
+        }
     }
 
     @Test

@@ -7,8 +7,6 @@ import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import java.io.IOException;
-import java.io.InputStream;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -18,6 +16,7 @@ import java.util.stream.Collectors;
 import org.waggle.common.failure.RunException;
 import org.waggle.common.storage.Json;
 import org.waggle.common.storage.LocalFiles;
+import org.waggle.common.storage.TextFiles;
 import org.waggle.driver.run.evaluation.JsonLine;
 
 /** Reads RewardMATH's layout, as a JSON array or as JSON Lines: a row for each solution, in any order. */
@@ -35,9 +34,8 @@ public final class SolutionRows {
      */
     public static void each(Path file, Consumer<JsonLine> consumer) {
         Map<String, JsonLine> problems = new LinkedHashMap<>();
-        try (InputStream in = Files.newInputStream(file);
-                MappingIterator<ObjectNode> rows =
-                        new ObjectMapper().readerFor(ObjectNode.class).readValues(in)) {
+        try (MappingIterator<ObjectNode> rows =
+                new ObjectMapper().readerFor(ObjectNode.class).readValues(TextFiles.read(file))) {
             for (int number = 1; rows.hasNextValue(); number++) {
                 JsonLine row = new JsonLine(file + " row " + number, problems.size() + 1, rows.nextValue());
                 add(

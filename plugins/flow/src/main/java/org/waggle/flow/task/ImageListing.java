@@ -14,9 +14,9 @@ import org.apache.hadoop.fs.FileStatus;
 import org.apache.hadoop.fs.Path;
 import org.waggle.common.data.Seed;
 import org.waggle.common.failure.RunException;
-import org.waggle.common.recipe.yaml.RecipeEncoding;
 import org.waggle.common.storage.Json;
 import org.waggle.common.storage.Storage;
+import org.waggle.common.storage.TextFiles;
 import org.waggle.executor.model.storage.ModelHost;
 
 /**
@@ -103,9 +103,7 @@ final class ImageListing {
 
     private void readMetadata(String promptKey) {
         Path file = new Path(root, METADATA);
-        List<String> lines = Storage.reading(file, () -> RecipeEncoding.decode(storage.read(file)))
-                .lines()
-                .toList();
+        List<String> lines = TextFiles.read(storage, file).lines().toList();
         for (int i = 0; i < lines.size(); i++) {
             if (!lines.get(i).isBlank()) {
                 JsonNode row = Json.tryParse(lines.get(i)).orElse(MissingNode.getInstance());
