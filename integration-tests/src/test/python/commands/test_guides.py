@@ -8,6 +8,8 @@ import pytest
 
 from support.cli import LAUNCHER, ROOT, SPARK, from_jsonl, run, shared_jvm
 
+EXPLORATION = "../../plugins/explore/README.md"
+
 
 def first_block(page: str, language: str) -> str:
     return re.search(rf"```{language}\n(.*?)```", (ROOT / "docs/guides" / page).read_text(encoding="utf-8"), re.DOTALL)[1]
@@ -34,8 +36,8 @@ def test_trying_a_reward(page, tmp_path):
 
 
 def test_searching_a_gymnasium_environment(tmp_path):
-    (tmp_path / "pole.py").write_text(first_block("methods/exploration.md", "python"))
-    (tmp_path / "my.yaml").write_text(first_block("methods/exploration.md", "yaml"))
+    (tmp_path / "pole.py").write_text(first_block(EXPLORATION, "python"))
+    (tmp_path / "my.yaml").write_text(first_block(EXPLORATION, "yaml"))
 
     run(LAUNCHER, "train", "my.yaml", "--run", "run", *SPARK, cwd=tmp_path)
 

@@ -5,11 +5,11 @@ public enum ModelWarning implements WarningKind {
     UNFINISHED_RUN(
             "A model is named by a run that has not finished, so an intermediate checkpoint is used, which that run may later prune. Wait for the run or resume it. To use a checkpoint on purpose, name its model's folder, such as `RUN/checkpoints/step-000050/policy`."),
     UNREAD_WEIGHTS(
-            "The model's folder has weights files that are not loaded, so what they hold is missing from the model. If they are the ones you meant, name their folder as the model; otherwise move them away. See [weight files](model-rules.md#weight-files)."),
+            "The model's folder has weights files that are not loaded, so what they hold is missing from the model. If they are the ones you meant, name their folder as the model; otherwise move them away. See [weight files](../guides/models.md#weight-files)."),
     UNUSED_TENSORS(
             "A weights file has tensors that the model does not use, such as another head or a vision encoder's adapter. They are neither loaded nor exported. If you need them, check that `config.json` belongs to these weights."),
     IGNORED_GENERATION_SETTINGS(
-            "The model's `generation_config.json` has settings that Waggle does not apply, so its completions can differ from those of transformers. Pass `stop_strings` as `stop`; the others have no equivalent. See [generation settings](model-rules.md#generation-settings)."),
+            "The model's `generation_config.json` has settings that Waggle does not apply, so its completions can differ from those of transformers. Pass `stop_strings` as `stop`; the others have no equivalent. See [generation settings](../guides/models.md#generation-settings)."),
     INCOMPLETE_CACHED_MODEL(
             "The Hugging Face cache lacks, or may lack, small files of the model, such as its chat template or stop tokens, and the Hub cannot be reached. Run the command in the message with network access."),
     CUSTOM_MODEL_CODE(
@@ -23,11 +23,11 @@ public enum ModelWarning implements WarningKind {
     ADAPTER_MODULE_SCALE(
             "A module of an adapter has its own LoRA scale, which is multiplied into its B matrix. The outputs equal PEFT's, but further training takes steps of another size there."),
     UNKNOWN_LORA_TARGETS(
-            "Some LoRA targets match no linear layer, or some `modules-to-save` no module, and are skipped. Check their spelling against the [model's modules](model-rules.md#lora-targets)."),
+            "Some LoRA targets match no linear layer, or some `modules-to-save` no module, and are skipped. Check their spelling against the [model's modules](../guides/models.md#lora-targets)."),
     UNPAIRED_EXPERT_TARGETS(
             "LoRA adapts only one of the experts' `gate_proj` and `up_proj`, which PEFT fuses, so PEFT cannot load the adapter. Target both or neither, or merge it with `waggle export`."),
     STACKED_EXPERT_TARGETS(
-            "LoRA adapts routed experts that PEFT does not treat as modules, so PEFT loads the adapter without them. Merge it with `waggle export`, or [leave those experts out](model-rules.md#lora-targets)."),
+            "LoRA adapts routed experts that PEFT does not treat as modules, so PEFT loads the adapter without them. Merge it with `waggle export`, or [leave those experts out](../guides/models.md#lora-targets)."),
     MERGE_ROUNDING(
             "Merging an adapter in a 16-bit dtype rounded away much of what it learned. Save only the adapter, or save and load the model in float32."),
     ADAPTER_BASE_OVERWRITTEN(

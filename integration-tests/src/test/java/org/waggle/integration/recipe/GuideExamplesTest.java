@@ -24,6 +24,16 @@ import org.waggle.driver.recipe.ShippedRecipe;
 @Tag("slow")
 class GuideExamplesTest {
     private static final Path GUIDES = Path.of("..", "docs", "guides");
+    private static final Path PLUGINS = Path.of("..", "plugins");
+    private static final List<String> PLUGIN_GUIDES = List.of(
+            "agents/README.md",
+            "explore/README.md",
+            "research/README.md",
+            "research/docs/contamination.md",
+            "research/docs/reward-hacking.md",
+            "research/docs/self-improvement.md",
+            "research/docs/training-judges.md",
+            "testbeds/README.md");
     private static final Pattern YAML_BLOCK = Pattern.compile("```yaml\n(.*?)```", Pattern.DOTALL);
 
     private final RecipeReader reader = new RecipeReader(ShippedRecipe.REGISTRY, new ExampleEnvironment());
@@ -31,21 +41,27 @@ class GuideExamplesTest {
     @ParameterizedTest
     @MethodSource("guides")
     void everyExampleIsAValidRecipe(Path guide) throws IOException {
-        List<String> examples = YAML_BLOCK
-                .matcher(Files.readString(guide))
-                .results()
-                .map(block -> block.group(1))
-                .toList();
+        // The page on training judges continues the guide to using them.
+        Path first = guide.endsWith("training-judges.md") ? GUIDES.resolve("methods/llm-judges.md") : guide;
+        String quickStart = examples(first).get(0);
 
-        assertThat(examples).isNotEmpty().allSatisfy(example -> {
+        assertThat(examples(guide)).isNotEmpty().allSatisfy(example -> {
             if (example.startsWith("job:")) {
                 assertThatCode(() -> new JobRecipes(ShippedRecipe.REGISTRY).read("example.yaml", example, List.of()))
                         .doesNotThrowAnyException();
                 return;
             }
-            String recipe = example.startsWith("models:") ? example : override(examples.get(0), example);
+            String recipe = example.startsWith("models:") ? example : override(quickStart, example);
             assertThatCode(() -> reader.read("example.yaml", recipe, List.of())).doesNotThrowAnyException();
         });
+    }
+
+    private static List<String> examples(Path guide) throws IOException {
+        return YAML_BLOCK
+                .matcher(Files.readString(guide))
+                .results()
+                .map(block -> block.group(1))
+                .toList();
     }
 
     /** Replaces the quick start's top-level keys with those of a partial example. */
@@ -59,8 +75,9 @@ class GuideExamplesTest {
 
     static List<Path> guides() throws IOException {
         try (Stream<Path> files = Files.list(GUIDES.resolve("methods"))) {
-            return Stream.concat(files, Stream.of(GUIDES.resolve("agents/methods.md")))
-                    .filter(file -> !file.endsWith("README.md"))
+            return Stream.concat(
+                            files.filter(file -> !file.endsWith("README.md")),
+                            PLUGIN_GUIDES.stream().map(PLUGINS::resolve))
                     .sorted()
                     .toList();
         }

@@ -32,7 +32,10 @@ class GuideRecipesTest {
                 "guides/diffusion",
                 "deploy/scheduled-runs",
                 "deploy/vllm",
-                "guides/methods/self-improvement"
+                "../plugins/flow/README",
+                "../plugins/gym/README",
+                "../plugins/search/README",
+                "../plugins/research/docs/self-improvement"
             })
     void yamlExamplesAreValid(String page) throws IOException {
         assertThat(find("(?s)```yaml\n((?:models|task|rewards|phases|evaluators|scheduled):.*?)```", page + ".md"))
