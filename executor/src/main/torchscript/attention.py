@@ -1,6 +1,6 @@
 """Causal attention for training, prefill and decoding, with an optional sliding window, soft cap and sinks.
 
-In training, tokens are packed one after the other without padding (decision 0017).
+In training, tokens are packed one after the other without padding (docs/internals/decisions/models.md).
 First come R roots (prompts, or whole sequences), then C branches, each of which goes on where a root ends: the
 completions of a group share their prompt. A token attends to what precedes it in its own row and, in a branch, to the
 whole root. attend() sees rows of one length: P for roots, L for branches. GPUs and the CPU kernels, which need no padding,

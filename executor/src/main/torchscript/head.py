@@ -121,7 +121,7 @@ def kernel_head_backward(
 def shifted_products(h: Tensor, w: Tensor, targets: Tensor) -> Tuple[Tensor, Tensor]:
     """h wᵀ + shift [N, V], and the shift [N, 1], which cancels the product of each row's target.
 
-    Likely tokens are then near 0, where bfloat16 is precise (decision 0031).
+    Likely tokens are then near 0, where bfloat16 is precise (docs/internals/decisions/numerics.md).
     """
     shift = (-(h.float() * torch.embedding(w, targets).float()).sum(-1, keepdim=True)).type_as(h)
     return torch.addmm(shift, h, w.t()), shift

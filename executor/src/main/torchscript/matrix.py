@@ -1,4 +1,4 @@
-"""The matrix of a linear layer, and its products: W [N, M], with any LoRA update beside it (decision 0028)."""
+"""The matrix of a linear layer, and its products: W [N, M], with any LoRA update beside it."""
 
 from typing import List, NamedTuple, Optional
 

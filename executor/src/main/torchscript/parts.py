@@ -1,4 +1,4 @@
-"""What passes between the parts of a model that is divided among GPUs (ModelPart.java, decision 0061).
+"""What passes between the parts of a model that is divided among GPUs (ModelPart.java, docs/internals/decisions/models.md).
 
 A part runs consecutive stages of stages.py. It sends the next part its output, and the previous part the gradient of its input,
 each with the tensors of shared_tensors.py. They go through host memory, so that no GPU's stream waits for another's. Java passes

@@ -1,4 +1,4 @@
-"""Activations that generation keeps, so that training on its samples need not repeat the forward pass (decision 0054).
+"""Activations that generation keeps, so that training on its samples need not repeat the forward pass.
 
 They are one tensor [N, layers + 1, W], with a row for each token; RolloutActivations.java knows which. A layer's part of
 a row is its input, followed by its Results if W has room for them. The last part begins with the input of finish().

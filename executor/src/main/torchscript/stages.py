@@ -52,7 +52,7 @@ def first_stage(net: Net, batch: Batch) -> Tuple[int, Tensor]:
 
 
 def widened(net: Net, i: int) -> Net:
-    """The net for layer i in training and scoring, where rounding may be felt too much in bfloat16 (decision 0031)."""
+    """The net for layer i in training and scoring, where rounding may be felt too much in bfloat16."""
     if layer_setting(net, "float32.all", i) > 0:
         return with_dtypes(net, torch.float32, torch.float32)
     return with_dtypes(net, net.dtype, torch.float32) if layer_setting(net, "float32.heads", i) > 0 else net

@@ -1,4 +1,4 @@
-"""Weights by name, and a tape of their uses from which their gradients follow (decision 0048).
+"""Weights by name, and a tape of their uses from which their gradients follow (docs/internals/decisions/models.md).
 
 No matrix is a leaf of autograd. Autograd returns dL/dy for each recorded y = x Wᵀ, from which dL/dW, or the gradient of a
 LoRA adapter, is added in place. Results are float32; only matrix multiplications use the weights' dtype.

@@ -8,7 +8,8 @@ import org.waggle.common.recipe.EngineRecipe;
 
 /**
  * Sends rollout lanes and gradient lanes to the same executors, so that training finds the activations that generation
- * has kept (decision 0054). These are only preferences: elsewhere, a lane computes the same bits again.
+ * has kept (docs/internals/decisions/numerics.md). These are only preferences: elsewhere, a lane computes the same bits
+ * again.
  *
  * @param executors locations in Spark's notation, which take the lanes in turn; empty to let lanes run anywhere
  */

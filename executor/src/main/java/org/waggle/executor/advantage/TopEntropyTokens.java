@@ -14,8 +14,10 @@ import org.waggle.common.spi.StepContext;
  * policy is trained only where it was uncertain.
  *
  * <p>These tokens drop out of the policy-gradient term, which is proportional to the advantage, but still count in its
- * denominator and in penalties. Entropies come from the sampling policy, so all updates of a step use the same tokens.
- * Paper: "Beyond the 80/20 Rule" (arXiv:2506.01939, section 5), which keeps a fraction of 0.2.
+ * denominator and in penalties. Entropies come from the sampling policy, so all updates of a step use the same tokens;
+ * TRL computes them again for each update. The quantile adds two Spark jobs to a step. Clip fractions do not count
+ * tokens with zero advantage. Paper: "Beyond the 80/20 Rule" (arXiv:2506.01939, section 5), which keeps a fraction of
+ * 0.2.
  */
 @Doc("Wraps an estimator and zeroes the advantage of all but the batch's highest-entropy tokens.")
 public record TopEntropyTokens(

@@ -3,8 +3,8 @@ package org.waggle.executor.engine;
 import java.io.Serializable;
 
 /**
- * The activations that generation keeps, so that training on its samples can skip the forward pass (decision 0054).
- * They never change a result.
+ * The activations that generation keeps, so that training on its samples can skip the forward pass
+ * (docs/internals/decisions/numerics.md). They never change a result.
  *
  * @param extent what is kept of each token
  * @param tokens the most tokens to keep, counting a group's prompt once

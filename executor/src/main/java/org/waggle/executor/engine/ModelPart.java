@@ -13,8 +13,9 @@ import org.waggle.common.architecture.Weight.Role;
 import org.waggle.executor.engine.ParameterLayout.Parameter;
 
 /**
- * What one GPU holds of a model that a lane divides among its GPUs (decision 0061). A forward pass has stages: 0 is
- * {@code embed}, then come the layers, and last {@code finish} with the heads. On one device, a model is its only part.
+ * What one GPU holds of a model that a lane divides among its GPUs (docs/internals/decisions/models.md). A forward pass
+ * has stages: 0 is {@code embed}, then come the layers, and last {@code finish} with the heads. On one device, a model
+ * is its only part.
  *
  * @param gpu index among the lane's GPUs
  * @param firstStage the first of its consecutive stages

@@ -10,6 +10,9 @@ import java.util.List;
  * Here c_a is the number of votes for answer a among all n. W(m, t) is the number of ways to choose m of the other
  * completions so that no other answer has more than j votes and exactly t have j.
  *
+ * <p>Sampling subsets instead would add noise that the standard error over problems does not show. Counts are float64,
+ * which suffices for n = 1000. Equal answers are assumed to be equally correct; two spellings are different answers.
+ *
  * @param completions n, including completions without an answer
  * @param answers the distinct answers, with their votes
  */

@@ -15,8 +15,9 @@ import org.waggle.executor.guard.Background;
 import org.waggle.executor.model.storage.ModelHost;
 
 /**
- * Keeps the GPUs of a divided model busy, by running several micro-batches at once (decision 0061). Each has a thread
- * that takes it through all parts, and a {@link Turn} for what must happen in order.
+ * Keeps the GPUs of a divided model busy, by running several micro-batches at once
+ * (docs/internals/decisions/models.md). Each has a thread that takes it through all parts, and a {@link Turn} for what
+ * must happen in order.
  */
 public final class Pipeline<T> {
     private static final ModelHost HOST = ModelHost.find();

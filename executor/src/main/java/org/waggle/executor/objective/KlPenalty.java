@@ -5,7 +5,9 @@ import org.waggle.common.spi.TokenArrays;
 import org.waggle.executor.objective.TokenObjective.TokenLoss;
 
 /**
- * A penalty on the distance from the reference policy: coefficient × an estimate of the KL divergence.
+ * A penalty on the distance from the reference policy: coefficient × an estimate of the KL divergence. Unlike
+ * {@link EntropyBonus}, it is a setting of each objective, because it is part of the published formulas and changes
+ * ∂loss/∂logp.
  *
  * @param coefficient beta; 0 for no penalty
  * @param corrected whether k3 is multiplied by the importance ratio ρ. The slope is then ρ (logp - ref logp), which

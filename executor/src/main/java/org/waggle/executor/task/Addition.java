@@ -20,6 +20,10 @@ import org.waggle.common.spi.Task;
  *
  * <p>The held-out problems are the first entries of a fixed permutation of all pairs. Training problems are sampled
  * independently, so they may repeat. A pair that is held out, in either operand order, is resampled.
+ *
+ * <p>Noisy demonstrations cap the accuracy of SFT at 1 − noise at temperature 1, while rewards use the true sum. RL can
+ * then quickly surpass its teacher, whereas stopping clean SFT early leaves a model that cannot add, and so gets sparse
+ * rewards.
  */
 @Doc("Synthetic integer addition, such as 47+35=. Training problems may repeat but never overlap the"
         + " held-out set.")

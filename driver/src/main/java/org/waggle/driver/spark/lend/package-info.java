@@ -3,7 +3,8 @@
  * others fetch them straight into their own arrays. Spark's ports, authentication, encryption and retries apply, but
  * not the session's serializer or compression.
  *
- * <p>The block manager is private to Spark, so every caller has another way to move the same bytes (decision 0062).
+ * <p>The block manager is private to Spark, so every caller has another way to move the same bytes
+ * (docs/internals/decisions/state.md).
  */
 @NullMarked
 package org.waggle.driver.spark.lend;

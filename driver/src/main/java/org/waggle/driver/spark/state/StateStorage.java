@@ -76,7 +76,7 @@ public sealed interface StateStorage extends Serializable {
 
     /**
      * Updates in place, in the only process that runs tasks. There, old versions are never needed and the state need
-     * not be serialized (decisions 0018, 0032).
+     * not be serialized (docs/internals/decisions/state.md).
      *
      * @param lentBytes the bytes per parameter of an update's lent gradients; 0 to pass them by reference
      * @param roomBytes the heap that is left for the state
@@ -152,7 +152,7 @@ public sealed interface StateStorage extends Serializable {
 
     /**
      * Keeps the state on the GPUs of the only process that runs tasks. It is copied to the host only for checkpoints
-     * (decision 0047).
+     * (docs/internals/decisions/state.md).
      *
      * @param place the GPUs, which take the shards in turn
      */

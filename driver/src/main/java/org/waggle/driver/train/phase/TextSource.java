@@ -34,7 +34,8 @@ import org.waggle.executor.prompt.Prompts;
 
 /**
  * Builds batches from the task's demonstrations or preference pairs. Each lane tokenizes its own items. The driver
- * tokenizes them too, to count tokens before the gradient pass, which needs no model weights.
+ * tokenizes them too, to count tokens before the gradient pass, which needs no model weights. That takes one thread,
+ * and shows in {@code time/driver}, but counting on executors would add a Spark job to every step.
  *
  * @param maker builds the items of the node with an index
  */

@@ -9,9 +9,9 @@ import org.waggle.driver.spark.state.Replication;
 import org.waggle.driver.train.context.RunContext;
 
 /**
- * Limits the work lost with an executor, through a second replica or recovery checkpoints (decision 0051). Both
- * measures depend on wall-clock time, and neither affects results. An instance lasts until the next rollback or the
- * next part of the run.
+ * Limits the work lost with an executor, through a second replica or recovery checkpoints
+ * (docs/internals/decisions/state.md). Both measures depend on wall-clock time, and neither affects results. An
+ * instance lasts until the next rollback or the next part of the run.
  */
 public final class StateProtection {
     private static final Duration MAX_REPEATED = Duration.ofMinutes(10);

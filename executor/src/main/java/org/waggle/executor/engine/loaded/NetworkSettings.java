@@ -96,7 +96,7 @@ public final class NetworkSettings {
         return frequencies;
     }
 
-    /** Some products of standard layers then go forward in float32 (decision 0031). */
+    /** Some products of standard layers then go forward in float32 (docs/internals/decisions/numerics.md). */
     private static boolean isBfloat16OnCpu(ComputeSettings compute) {
         return compute.gpu().isEmpty()
                 && TorchRuntime.instance().arithmetic().computed(compute.precision()) == Precision.BFLOAT16;

@@ -7,7 +7,7 @@ import org.waggle.common.data.Precision;
  * How a process computes on its CPU, which decides the dtypes of its tensors and so their memory.
  *
  * @param kernels whether it has the {@link CpuKernels}
- * @param bfloat16 whether it multiplies bfloat16 with instructions for that (decision 0046)
+ * @param bfloat16 whether it multiplies bfloat16 with instructions for that (docs/internals/decisions/numerics.md)
  */
 public record CpuArithmetic(boolean kernels, boolean bfloat16) implements Serializable {
     /** libtorch's operators in float32, which any CPU can use, and which need the most memory. */

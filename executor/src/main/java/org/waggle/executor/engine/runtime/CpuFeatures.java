@@ -55,7 +55,7 @@ record CpuFeatures(Set<String> flags, String isaLimit) {
 
     /**
      * Returns whether oneDNN can use instructions that multiply bfloat16. It also accepts that dtype on any CPU with
-     * AVX-512, but emulates it there, which is slower than float32 (decision 0046).
+     * AVX-512, but emulates it there, which is slower than float32 (docs/internals/decisions/numerics.md).
      */
     boolean multipliesBfloat16() {
         return BFLOAT16_FLAGS.stream().anyMatch(flags::contains) && !LIMITS_WITHOUT_BFLOAT16.contains(isaLimit);

@@ -129,8 +129,8 @@ public final class TorchRuntime {
 
     /**
      * Returns the dtype in which a precision is computed. It falls back to float32 if the CPU has no bfloat16
-     * instructions or libtorch lacks oneDNN, because bfloat16 is then the slower one (decision 0046). So does a GPU
-     * that cannot multiply bfloat16.
+     * instructions or libtorch lacks oneDNN, because bfloat16 is then the slower one
+     * (docs/internals/decisions/numerics.md). So does a GPU that cannot multiply bfloat16.
      */
     public Precision computed(Precision precision, Device device) {
         if (!device.isGpu()) {
@@ -141,8 +141,8 @@ public final class TorchRuntime {
 
     /**
      * Returns whether the CPU's forward pass computes queries, keys and values in float32 while other matrix
-     * multiplications use bfloat16 (decision 0031). With AMX, Intel's matrix instructions, log-probabilities are
-     * accurate enough without this, and it would cost more.
+     * multiplications use bfloat16 (docs/internals/decisions/numerics.md). With AMX, Intel's matrix instructions,
+     * log-probabilities are accurate enough without this, and it would cost more.
      */
     public boolean widensHeads() {
         return !cpu.hasAmx();

@@ -8,6 +8,7 @@ import org.waggle.common.data.Doc;
 import org.waggle.common.failure.Check;
 import org.waggle.common.storage.JarText;
 
+/** Has only reasoning-gym's difficulty 1, since higher levels need a compiler, and uses its own word list. */
 @Doc("bf: predict the lowercase word that a BF program prints. Short form: the program, then =.")
 public record Bf(
         @Doc("Word source: common five-letter English words or random letters.")

@@ -5,7 +5,14 @@ import java.util.List;
 import java.util.Optional;
 import org.waggle.common.spi.Component;
 
-/** A configurable question generator for one reasoning-gym task. */
+/**
+ * A configurable question generator for one reasoning-gym task. One function derives the wordings, the answer and the
+ * metadata from sampled parameters, so verification calls it again instead of parsing the question.
+ *
+ * <p>Formats match reasoning-gym, but unanswerable problems are resampled: inexact divisions, contradictory or
+ * inconclusive premises, and unreduced fractions. Verification still accepts reasoning-gym's floor division and
+ * five-digit intermediate results.
+ */
 public sealed interface GymGenerator extends Component
         permits Arc1d,
                 BaseConversion,

@@ -11,7 +11,10 @@ import org.waggle.driver.run.memory.estimate.MemoryPart.When;
 import org.waggle.executor.engine.ActivationReuse;
 import org.waggle.executor.engine.ActivationReuse.Extent;
 
-/** What a model on a CPU keeps of its rollouts' activations (decision 0054), and the memory that this takes. */
+/**
+ * What a model on a CPU keeps of its rollouts' activations (docs/internals/decisions/numerics.md), and the memory that
+ * this takes.
+ */
 record RolloutReuse(MemoryPlan plan, Extent extent) {
     /** Returns what each phase keeps, by name; phases that would gain nothing are absent. */
     Map<String, ActivationReuse> byPhase() {
