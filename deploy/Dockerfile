@@ -2,7 +2,7 @@
 #   mvn -B -ntp -Pimage -DskipTests package && docker build -f deploy/Dockerfile -t waggle:local .
 # Run Maven on the image's CPU architecture and with g++, or the jar lacks the CPU kernels; doctor, below, then warns.
 # To add packages for Python rewards: --build-arg PIP_PACKAGES='numpy math-verify==0.8.0'.
-# For Spark 3.5: docs/deploy/platforms.md. For GPUs: docs/deploy/gpu.md.
+# For Spark 3.5: docs/deploy/platforms.md. For GPUs: deploy/README.md.
 # To build a base image without a JDK or without a registry: deploy/base.sh.
 ARG BASE=apache/spark:4.1.1-scala2.13-java17-python3-ubuntu
 

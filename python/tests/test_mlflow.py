@@ -149,7 +149,7 @@ def test_a_killed_model_process_is_replaced(loaded):
 def test_the_manual_registers_a_model_and_loads_it_by_alias(trained):
     names = {"run_id": trained[1]}
 
-    exec(example("docs/deploy/monitoring.md", "register_model").replace('"question"', '"ask"'), names)
+    exec(example("plugins/trackers/README.md", "register_model").replace('"question"', '"ask"'), names)
 
     assert names["result"].answer.tolist() == answers(trained[0], [{"ask": "2+2="}, {"ask": "3+4="}], max_tokens=8)
 

@@ -27,7 +27,7 @@ record Kubectl(String namespace, String image) {
             "TLS handshake timeout|i/o timeout|request timed out|timed out waiting|unable to return a response");
     private static final int MOST = 20;
     private static final int POLL_MILLIS = 1000;
-    private static final String REMEDY = " (see docs/deploy/kubernetes.md for the test cluster setup)";
+    private static final String REMEDY = " (see integration-tests/README.md for the test cluster setup)";
 
     /**
      * Connects to the test cluster.
