@@ -2,7 +2,7 @@
 #
 #   ./waggle train recipes/cifar-raft.yaml
 #
-# Training on its own samples changes a model even without selection. docs/results/diffusion.md has that control.
+# Training on its own samples changes a model even without selection. plugins/flow/docs/results.md has that control.
 models: {policy: google/ddpm-cifar10-32}
 task: prompts
 rewards: jpeg-size

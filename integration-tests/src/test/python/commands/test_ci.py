@@ -50,6 +50,7 @@ def _checkout(tmp_path, monkeypatch):
     ("path", "text", "expected"),
     [
         ("docs/a new pagé.md", "", "java"),
+        ("plugins/search/docs/results.md", "", "java"),
         ("TESTED.md", "", "java python"),
         ("README.md", "", "java python service"),
         ("docs/README.md", "", "java"),

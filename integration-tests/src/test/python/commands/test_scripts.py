@@ -52,6 +52,7 @@ NOT_RUN_HERE = {
 @pytest.mark.slice
 def test_every_documented_script_is_accounted_for():
     pages = [*ROOT.glob("*.md"), *(page for folder in ("docs", "deploy", "helm") for page in (ROOT / folder).rglob("*.md"))]
+    pages += [*ROOT.glob("plugins/*/*.md"), *ROOT.glob("plugins/*/docs/*.md"), *ROOT.glob("integration-tests/*.md")]
     text = "\n".join(page.read_text(encoding="utf-8") for page in pages)
     files = {name for name in re.findall(r"\w[\w/-]*\.(?:py|sh)\b", text) if (ROOT / name).is_file()}
     scripts = {name for name in files if re.search(rb"\A#!|\nif __name__ ==", (ROOT / name).read_bytes())}

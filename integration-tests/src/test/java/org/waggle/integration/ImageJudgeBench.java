@@ -38,7 +38,7 @@ import org.waggle.executor.model.ModelFolder;
 import org.waggle.executor.model.ModelSource;
 
 /**
- * Scores drawn scenes with {@code image-judge} and SmolVLM-256M. Appends the figures in docs/results/diffusion.md to
+ * Scores drawn scenes with {@code image-judge} and SmolVLM-256M. Appends the figures in plugins/flow/docs/results.md to
  * the file {@code waggle.bench}.
  */
 class ImageJudgeBench {

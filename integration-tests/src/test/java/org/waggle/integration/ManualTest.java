@@ -24,7 +24,7 @@ class ManualTest {
     private static final Path ROOT = Path.of("..");
     private static final Pattern CODE_BLOCK = Pattern.compile("(?ms)^ *```.*?^ *```");
     private static final Pattern LOCAL_LINK = Pattern.compile("]\\((?!https?:)([^)\\s]+)\\)");
-    private static final Pattern PAGE_PATH = Pattern.compile("docs/[\\w/-]+\\.md(#[\\p{L}\\w-]+)?");
+    private static final Pattern PAGE_PATH = Pattern.compile("(plugins/\\w+/)?docs/[\\w/-]+\\.md(#[\\p{L}\\w-]+)?");
     private static final Pattern SOURCE_FILE =
             Pattern.compile("Dockerfile|.*\\.(java|py|cpp|sh|yaml|xml|toml|tpl|txt)");
     private static final Pattern OUTPUT_FOLDER = Pattern.compile("\\..*|target|runs|build|dist|venv");
@@ -56,7 +56,7 @@ class ManualTest {
     void theManualUsesStandardTerms(String phrase, String standardTerm) throws IOException {
         Pattern pattern = Pattern.compile("(?i)\\b" + phrase.replace(" ", "\\s+") + "\\b");
         List<String> found = new ArrayList<>();
-        for (Path page : pages()) {
+        for (Path page : ManualPages.all()) {
             pattern.matcher(Files.readString(page)).results().forEach(hit -> found.add(page + ": " + hit.group()));
         }
 
@@ -66,7 +66,7 @@ class ManualTest {
     @Test
     void everyLinkLeadsToAFileAndHeading() throws IOException {
         List<String> broken = new ArrayList<>();
-        for (Path page : pages()) {
+        for (Path page : ManualPages.all()) {
             for (String link : find(LOCAL_LINK, page)) {
                 if (!resolves(link, page)) {
                     broken.add(page + ": " + link);
@@ -96,7 +96,7 @@ class ManualTest {
     @Test
     void noTableRowHasMoreCellsThanItsHeader() throws IOException {
         List<String> truncated = new ArrayList<>();
-        for (Path page : pages()) {
+        for (Path page : ManualPages.all()) {
             for (String table : find(TABLE, page)) {
                 long header = borders(table.lines().findFirst().orElseThrow());
                 table.lines().filter(row -> borders(row) > header).forEach(row -> truncated.add(page + ": " + row));
@@ -114,7 +114,7 @@ class ManualTest {
     void theIndexListsEveryGuide() throws IOException {
         Path docs = ROOT.resolve("docs");
         List<Path> folders = List.of(docs.resolve("guides"), docs.resolve("deploy"));
-        List<String> guides = pages().stream()
+        List<String> guides = ManualPages.all().stream()
                 .filter(page -> folders.contains(page.getParent()))
                 .map(page -> docs.relativize(page).toString())
                 .toList();
@@ -122,23 +122,18 @@ class ManualTest {
         assertThat(guides).isNotEmpty().isSubsetOf(find(LOCAL_LINK, docs.resolve("README.md")));
     }
 
-    private static List<Path> pages() throws IOException {
-        List<Path> pages = new ArrayList<>();
-        for (String name : List.of(
-                "README.md",
-                "CONTRIBUTING.md",
-                "CHANGELOG.md",
-                "SECURITY.md",
-                "docs",
-                "deploy",
-                "examples",
-                "helm",
-                "recipes")) {
-            try (Stream<Path> files = Files.walk(ROOT.resolve(name))) {
-                files.filter(file -> file.toString().endsWith(".md")).forEach(pages::add);
+    @Test
+    void theManualLinksToEveryPageBesideAPlugin() throws IOException {
+        Set<Path> linked = new HashSet<>();
+        for (Path page : ManualPages.all()) {
+            if (page.startsWith(ROOT.resolve("docs"))) {
+                find(LOCAL_LINK, page)
+                        .forEach(link -> linked.add(
+                                page.resolveSibling(link.split("#", 2)[0]).normalize()));
             }
         }
-        return pages;
+
+        assertThat(ManualPages.besidePlugins()).isNotEmpty().allMatch(linked::contains);
     }
 
     private static List<Path> sources(Path folder) throws IOException {

@@ -41,7 +41,7 @@ import org.waggle.testbeds.letter.LetterValues;
 
 /**
  * RewardMATH's experiment (arXiv:2410.01729) on letter-values: which test of a reward model predicts its best-of-64
- * accuracy. Appends the figures in docs/results/reward-modeling.md to the file {@code waggle.bench}.
+ * accuracy. Appends the figures in plugins/research/docs/results.md#rewardmath to the file {@code waggle.bench}.
  */
 @ExtendWith(SharedSpark.class)
 class RankingBench {

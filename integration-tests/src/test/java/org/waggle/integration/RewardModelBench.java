@@ -26,7 +26,8 @@ import org.junit.jupiter.params.provider.ValueSource;
 import org.waggle.common.storage.Json;
 
 /**
- * Appends the figures on uncertainty and curation in docs/results/reward-modeling.md to the file {@code waggle.bench}.
+ * Appends the figures in plugins/research/docs/results.md#uncertainty and plugins/curation/docs/results.md#curation to
+ * the file {@code waggle.bench}.
  */
 @ExtendWith(SharedSpark.class)
 class RewardModelBench {

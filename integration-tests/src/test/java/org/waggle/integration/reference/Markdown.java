@@ -2,6 +2,7 @@ package org.waggle.integration.reference;
 
 import static java.util.stream.Collectors.joining;
 
+import java.nio.file.Path;
 import java.util.Collection;
 import java.util.stream.Stream;
 
@@ -19,6 +20,11 @@ final class Markdown {
         return Stream.of(cells)
                 .map(cell -> cell.strip().replace("|", "\\|").replace('\n', ' '))
                 .collect(joining(" | ", "| ", " |\n"));
+    }
+
+    /** Returns the target of a link between two files, which are given from the repository's root. */
+    static String relative(String from, String to) {
+        return Path.of(from).resolveSibling("").relativize(Path.of(to)).toString();
     }
 
     /** Joins names as comma-separated code spans. */

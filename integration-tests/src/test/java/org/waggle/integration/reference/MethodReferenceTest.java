@@ -22,7 +22,7 @@ import org.waggle.research.ResearchPlugin;
 
 /** Fails when docs/reference/methods.md is stale; with {@code -Dwaggle.docs.write=true} it writes the file first. */
 class MethodReferenceTest {
-    private static final Path DOCUMENT = Path.of("..", "docs", "reference", "methods.md");
+    private static final Path DOCUMENT = Path.of("..", MethodsPage.PATH);
 
     /** Required keys of the methods that train an LLM judge. */
     private static final String JUDGED =
@@ -54,6 +54,14 @@ class MethodReferenceTest {
         assertThat(Files.readString(DOCUMENT)).isEqualTo(MethodsPage.markdown(ShippedRecipe.REGISTRY));
     }
 
+    @Test
+    void theIndexNamesEveryMethodAndMarksTheExperimentalOnes() {
+        assertThat(MethodsPage.markdown(ShippedRecipe.REGISTRY))
+                .contains(methods().stream().map(name -> "`" + name + "`").toList())
+                .contains("`gvm`†", "`par`†")
+                .doesNotContain("`ensemble`†");
+    }
+
     @ParameterizedTest
     @MethodSource("methods")
     @Tag("slow")
@@ -71,6 +79,13 @@ class MethodReferenceTest {
 
     static List<String> methods() {
         return List.copyOf(ShippedRecipe.REGISTRY.methods().keySet());
+    }
+
+    @Test
+    void aMethodsNestedKeysKeepTheirStructure() {
+        assertThat(REFERENCE.page("upo"))
+                .contains("\n  objective        {type: dpo, nll-coefficient: 0.1}\n")
+                .contains("\n  task             {type: query, columns: {prompt: prompt, chosen: chosen, ");
     }
 
     @Test

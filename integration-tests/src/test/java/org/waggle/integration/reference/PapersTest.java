@@ -2,8 +2,6 @@ package org.waggle.integration.reference;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Set;
@@ -15,10 +13,7 @@ import org.waggle.common.recipe.catalog.Paper;
 import org.waggle.common.spi.ComponentRegistry;
 import org.waggle.driver.recipe.ShippedRecipe;
 
-/**
- * Checks the papers of all plugins. Fails when docs/reference/papers.md is stale; with {@code -Dwaggle.docs.write=true}
- * it writes the file first. ManualTest checks the page's links.
- */
+/** Checks the papers of all plugins. ManualTest checks their links to results. */
 class PapersTest {
     private static final Path ROOT = Path.of("..");
     private static final ComponentRegistry COMPONENTS = ShippedRecipe.REGISTRY;
@@ -26,15 +21,9 @@ class PapersTest {
     private static final MethodReference REFERENCE = new MethodReference(COMPONENTS);
 
     @Test
-    void thePageHasASectionForEachPaper() throws IOException {
-        Path page = ROOT.resolve("docs/reference/papers.md");
-        if (Boolean.getBoolean("waggle.docs.write")) {
-            Files.writeString(page, PaperReference.markdown(PAPERS));
-        }
-
-        assertThat(Files.readString(page)).isEqualTo(PaperReference.markdown(PAPERS));
-        assertThat(Files.readAllLines(page))
-                .filteredOn(line -> line.startsWith("### `"))
+    void theIndexHasARowForEachPaper() {
+        assertThat(MethodsPage.markdown(COMPONENTS).lines())
+                .filteredOn(line -> line.contains("](https://arxiv.org/abs/"))
                 .hasSize(56);
         assertThat(PAPERS).extracting(Paper::arxiv).doesNotHaveDuplicates();
     }

@@ -10,11 +10,13 @@ import java.lang.reflect.ParameterizedType;
 import java.lang.reflect.Type;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayDeque;
+import java.util.Arrays;
 import java.util.Deque;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import org.waggle.common.data.Doc;
@@ -25,12 +27,13 @@ import org.waggle.common.recipe.yaml.ScalarReader;
 import org.waggle.common.spi.ComponentRegistry;
 import org.waggle.common.spi.Job;
 
-/** Generates the Markdown reference of all recipe keys in {@code docs/reference/}. */
+/** Generates the Markdown reference of all recipe keys in {@code docs/reference/} and beside plugins. */
 final class RecipeReference {
-    private static final String INDEX = "recipe.md";
+    private static final String INDEX = "docs/reference/recipe.md";
 
     private final RecipeSchema schema;
     private final Map<Class<?>, ReferencePage> pageByType = new LinkedHashMap<>();
+    private final SortedMap<String, String> pages = new TreeMap<>();
     private final Deque<Class<?>> pending = new ArrayDeque<>();
 
     private RecipeReference(RecipeSchema schema) {
@@ -38,7 +41,7 @@ final class RecipeReference {
     }
 
     /**
-     * Returns the text of each page by its file name.
+     * Returns the text of each page by its path from the repository's root.
      *
      * @throws IllegalStateException if a component or a key has no {@link Doc}
      */
@@ -47,28 +50,41 @@ final class RecipeReference {
     }
 
     private SortedMap<String, String> generate() {
-        String topLevel = table(Recipe.class, ReferencePage.SECTIONS);
+        String topLevel = KeyRow.table(rows(Recipe.class, ReferencePage.SECTIONS, INDEX));
         if (!schema.components(Job.class).isEmpty()) {
             assignPage(Job.class, ReferencePage.JOBS);
         }
-        SortedMap<String, String> pages = new TreeMap<>();
         while (!pending.isEmpty()) {
             Class<?> type = pending.remove();
             ReferencePage page = Objects.requireNonNull(pageByType.get(type));
-            String body = type.isRecord() ? description(type, page) : components(type, page);
-            pages.putIfAbsent(page.file(), page.header());
-            pages.merge(page.file(), "\n## %s\n\n%s".formatted(title(type), body), String::concat);
+            if (type.isRecord()) {
+                String body = description(type, rows(type, page, path(type, page)));
+                addSection(type, page, PluginPage.of(type), body);
+            } else {
+                addExtensionPoint(type, page);
+            }
         }
         pages.put(INDEX, introduction() + "\n## Top-level keys\n\n" + topLevel + "\n## Index\n\n" + index());
         return pages;
     }
 
+    private void addSection(Class<?> type, ReferencePage page, Optional<PluginPage> plugin, String body) {
+        String path = plugin.map(PluginPage::path).orElse(page.path());
+        pages.putIfAbsent(path, plugin.map(PluginPage::header).orElse(page.header()));
+        pages.merge(path, "\n## %s\n\n%s".formatted(title(type), body), String::concat);
+    }
+
     private String index() {
-        return pageByType.values().stream()
+        String core = pageByType.values().stream()
                 .distinct()
                 .sorted()
-                .map(page -> "| [%s](%s) | %s |\n".formatted(page.title(), page.file(), page.summary()))
+                .map(page -> Markdown.row("[%s](%s)".formatted(page.title(), page.file()), page.summary()))
                 .collect(joining("", "| Page | Contents |\n|---|---|\n", ""));
+        String plugins = Arrays.stream(PluginPage.values())
+                .map(page -> Markdown.row(
+                        "[%s](%s)".formatted(page.plugin(), Markdown.relative(INDEX, page.path())), page.summary()))
+                .collect(joining("", "| Plugin | Contents |\n|---|---|\n", ""));
+        return core + "\nThese plugins are part of Waggle, and their keys are in their own folders:\n\n" + plugins;
     }
 
     private static String introduction() {
@@ -82,44 +98,87 @@ final class RecipeReference {
         }
     }
 
-    private String components(Class<?> extensionPoint, ReferencePage page) {
-        SortedMap<String, Class<?>> components = schema.components(extensionPoint);
-        StringBuilder text = new StringBuilder(
-                Markdown.paragraph("`type` is one of %s.".formatted(Markdown.codeList(components.keySet()))));
-        components.forEach(
-                (name, component) -> text.append("\n### `%s`\n\n%s".formatted(name, description(component, page))));
+    /** Names all components in the extension point's own section, and describes those of a plugin on its page. */
+    private void addExtensionPoint(Class<?> axis, ReferencePage page) {
+        String path = path(axis, page);
+        SortedMap<String, Class<?>> own = new TreeMap<>();
+        SortedMap<PluginPage, SortedMap<String, Class<?>>> added = new TreeMap<>();
+        schema.components(axis)
+                .forEach((name, component) -> PluginPage.of(component)
+                        .filter(plugin -> !plugin.path().equals(path))
+                        .map(plugin -> added.computeIfAbsent(plugin, any -> new TreeMap<>()))
+                        .orElse(own)
+                        .put(name, component));
+        StringBuilder names = new StringBuilder(own.isEmpty() ? "" : typeNames(own));
+        added.forEach((plugin, components) -> {
+            String link = Markdown.relative(path, plugin.path()) + "#" + Names.ofAxis(axis);
+            names.append(names.isEmpty() ? "" : "\n")
+                    .append(Markdown.paragraph("The plugin [%s](%s) adds %s."
+                            .formatted(plugin.plugin(), link, Markdown.codeList(components.keySet()))));
+            String body = typeNames(components) + components(axis, components, page, plugin.path());
+            addSection(axis, page, Optional.of(plugin), body);
+        });
+        addSection(axis, page, PluginPage.of(axis), names + components(axis, own, page, path));
+    }
+
+    private static String typeNames(SortedMap<String, Class<?>> components) {
+        return Markdown.paragraph("`type` can be %s.".formatted(Markdown.codeList(components.keySet())));
+    }
+
+    /** Returns a table of the keys that the components share, and then a section for each component. */
+    private String components(Class<?> axis, SortedMap<String, Class<?>> components, ReferencePage page, String path) {
+        Map<Class<?>, List<KeyRow>> rows = new LinkedHashMap<>();
+        components.values().forEach(component -> rows.put(component, rows(component, page, path)));
+        List<KeyRow> shared = KeyRow.shared(rows.values());
+        StringBuilder text = new StringBuilder();
+        if (!shared.isEmpty()) {
+            text.append("\n### Shared %s keys\n\n%s".formatted(title(axis), KeyRow.table(shared)));
+        }
+        components.forEach((name, component) -> {
+            List<KeyRow> all = Objects.requireNonNull(rows.get(component));
+            List<KeyRow> own = all.stream().filter(row -> !shared.contains(row)).toList();
+            List<String> others =
+                    all.stream().filter(shared::contains).map(KeyRow::name).toList();
+            text.append("\n### `%s`\n\n%s".formatted(name, description(component, own)));
+            if (!others.isEmpty()) {
+                text.append('\n')
+                        .append(Markdown.paragraph("[Shared keys](#shared-%s-keys): %s."
+                                .formatted(Names.ofAxis(axis), Markdown.codeList(others))));
+            }
+        });
         return text.toString();
     }
 
-    private String description(Class<?> record, ReferencePage page) {
+    private static String description(Class<?> record, List<KeyRow> rows) {
         Doc doc = record.getAnnotation(Doc.class);
         String summary = Markdown.paragraph(required(doc == null ? "" : doc.value(), record.getName()));
-        return RecipeSchema.keys(record).isEmpty() ? summary : summary + "\n" + table(record, page);
+        return rows.isEmpty() ? summary : summary + "\n" + KeyRow.table(rows);
     }
 
-    private String table(Class<?> record, ReferencePage page) {
-        StringBuilder text = new StringBuilder("| Key | Type | Default | Description |\n|---|---|---|---|\n");
-        for (RecipeSchema.Key key : RecipeSchema.keys(record)) {
-            String doc = required(key.doc(), record.getName() + "." + key.name());
-            String type = typeName(key.component().getGenericType(), page);
-            text.append("| `%s` | %s | %s | %s |\n"
-                    .formatted(key.name(), type, key.documentedDefault(), doc.replace("|", "\\|")));
-        }
-        return text.toString();
+    /** Returns a record's keys, with links that start from the file {@code path}. */
+    private List<KeyRow> rows(Class<?> record, ReferencePage page, String path) {
+        return RecipeSchema.keys(record).stream()
+                .map(key -> new KeyRow(
+                        key.name(),
+                        typeName(key.component().getGenericType(), page, path),
+                        key.documentedDefault(),
+                        required(key.doc(), record.getName() + "." + key.name())))
+                .toList();
     }
 
-    private String typeName(Type type, ReferencePage page) {
+    private String typeName(Type type, ReferencePage page, String path) {
         if (type instanceof ParameterizedType generic) {
             Type[] arguments = generic.getActualTypeArguments();
             return (generic.getRawType() == List.class ? "list of " : "map of ")
-                    + typeName(arguments[arguments.length - 1], page);
+                    + typeName(arguments[arguments.length - 1], page, path);
         }
         Class<?> raw = (Class<?>) type;
         if (raw == ObjectNode.class) {
             return "map";
         }
         if (raw.isRecord() || raw.isInterface()) {
-            return "[%s](%s#%s)".formatted(title(raw), assignPage(raw, page).file(), Names.ofAxis(raw));
+            String target = Markdown.relative(path, path(raw, assignPage(raw, page)));
+            return "[%s](%s#%s)".formatted(title(raw), target, Names.ofAxis(raw));
         }
         if (raw.isEnum()) {
             return Markdown.codeList(ScalarReader.words(raw));
@@ -141,6 +200,11 @@ final class RecipeReference {
             pending.add(key);
             return ReferencePage.of(Names.ofAxis(key)).orElse(usedOn);
         });
+    }
+
+    /** Returns the file that describes a type: its plugin's page, or else the given one. */
+    private static String path(Class<?> type, ReferencePage page) {
+        return PluginPage.of(type).map(PluginPage::path).orElse(page.path());
     }
 
     private static String title(Class<?> type) {

@@ -48,6 +48,11 @@ enum ReferencePage {
         return name().toLowerCase(Locale.ROOT) + ".md";
     }
 
+    /** Returns the path from the repository's root. */
+    String path() {
+        return "docs/reference/" + file();
+    }
+
     String title() {
         return title;
     }

@@ -92,11 +92,7 @@ public final class MethodReference {
         schema.component(PhaseRecipe.class, type)
                 .ifPresent(record -> RecipeSchema.keys(record).forEach(key -> {
                     YamlNode own = phase.values().get(key.name());
-                    text.append(line(
-                            key,
-                            own == null
-                                    ? key.documentedDefault()
-                                    : YamlText.of(own).strip().replaceAll("\\s*\n\\s*", ", ")));
+                    text.append(line(key, own == null ? key.documentedDefault() : YamlText.inline(own)));
                 }));
         return text.toString();
     }
@@ -111,7 +107,7 @@ public final class MethodReference {
     }
 
     private static String page(Paper paper) {
-        String results = paper.results().isEmpty() ? "" : " See docs/" + paper.results();
+        String results = paper.results().isEmpty() ? "" : " See " + paper.results();
         return "Paper: %s%n  %s%n  Deviations: %s%n  Outcome: %s%s%n  Command: %s%n"
                 .formatted(
                         paper.citation(),

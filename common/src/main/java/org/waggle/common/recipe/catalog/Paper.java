@@ -35,7 +35,7 @@ public record Paper(
         @Doc("What the measurement shows, without figures, or why there is none.")
         String outcome,
 
-        @Later @Default("\"\"") @Doc("Page with the figures, relative to docs/; empty if it is not measured.")
+        @Later @Default("\"\"") @Doc("Page with the figures, from the repository's root; empty if it is not measured.")
         String results) {
 
     public Paper {

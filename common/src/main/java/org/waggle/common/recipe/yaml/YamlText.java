@@ -31,6 +31,12 @@ public final class YamlText {
         return of(values(node, LinkedHashMap::new));
     }
 
+    /** Formats a parsed tree on one line, in flow style. */
+    public static String inline(YamlNode node) {
+        return yaml().dumpAs(values(node, LinkedHashMap::new), null, FlowStyle.FLOW)
+                .strip();
+    }
+
     /** Formats a tree with sorted keys, so that key order does not affect the result. */
     public static String sorted(YamlNode node) {
         return of(values(node, TreeMap::new));

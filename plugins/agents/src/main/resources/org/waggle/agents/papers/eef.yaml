@@ -10,4 +10,4 @@ command: |-
   ./waggle train recipes/maze.yaml --run maze-start --set phases.rl.steps=1
   ./waggle compare recipes/arms/eef.yaml
 outcome: It beats cloning all expert episodes, but not rejection sampling, in one round.
-results: results/agents.md#eef
+results: plugins/agents/docs/results.md#eef

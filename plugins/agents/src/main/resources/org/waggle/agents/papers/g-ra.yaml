@@ -8,4 +8,4 @@ command: |-
   ./waggle train recipes/maze.yaml --run maze-start --set phases.rl.steps=1
   ./waggle compare recipes/arms/g-ra.yaml
 outcome: The gate prevents the reward hacking that a summed reward causes, but does not beat the outcome reward alone.
-results: results/agents.md#gated-rewards
+results: plugins/agents/docs/results.md#gated-rewards

@@ -12,4 +12,4 @@ command: |-
 outcome: >-
   PPO learns the maze faster than RLOO. Dense rewards neither help nor hurt: the sparse one is
   already informative there.
-results: results/agents.md#turn-rewards
+results: plugins/agents/docs/results.md#turn-rewards

@@ -9,4 +9,4 @@ deviations: >-
 command: ./waggle compare recipes/arms/oni.yaml
 outcome: >-
   Inconclusive: no arm learns much in so few steps, and a pattern stands in for the LLM.
-results: results/agents.md#oni
+results: plugins/agents/docs/results.md#oni

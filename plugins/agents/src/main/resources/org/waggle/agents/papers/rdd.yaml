@@ -12,4 +12,4 @@ command: |-
 outcome: >-
   The bonus falls as the inverse visit count. At the default weight, it does not raise coverage of the maze, and it
   lowers success, as RND does.
-results: results/agents.md#rdd
+results: plugins/agents/docs/results.md#rdd

@@ -13,4 +13,4 @@ command: ./waggle curate preferences.jsonl --reward ensemble.yaml --gold gold.ya
 outcome: >-
   It finds most planted label flips, but also flips or drops many correct pairs. A model trained on the result gains a
   little. Reviewing an eighth of the pairs halves the remaining noise, and examples help a small judge with a few pairs.
-results: results/reward-modeling.md#curation
+results: plugins/curation/docs/results.md#curation

@@ -7,4 +7,4 @@ summary: Learns how much of a heuristic reward to use, and the discount, by impl
 deviations: The policy is a linear softmax, so actions must be discrete. The Neumann series takes its step from the Hessian's norm, the outer gradient has a baseline, and a step has 16 episodes and no warm-up phase.
 command: ./waggle compare recipes/arms/barfi.yaml
 outcome: On a grid it stays near the optimum under a misleading heuristic that defeats the plain sum; the Hessian terms bring no gain there.
-results: results/exploration.md#barfi
+results: plugins/explore/docs/results.md#barfi

@@ -10,4 +10,4 @@ command: |-
   ./waggle compare recipes/arms/b2-diffurl.yaml
 outcome: >-
   With a sparse reward it gains a little less than DDPO and keeps more digits legible, at equal diversity.
-results: results/diffusion.md#sparse-rewards
+results: plugins/flow/docs/results.md#sparse-rewards

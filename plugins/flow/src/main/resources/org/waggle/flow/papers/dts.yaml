@@ -13,4 +13,4 @@ command: |-
   ./waggle compare recipes/arms/diffusion-samplers.yaml
 outcome: >-
   On digits, its search slightly beats best-of-N at a small budget. Its sampling is tested only on an exact density.
-results: results/diffusion.md#samplers-on-digits
+results: plugins/flow/docs/results.md#samplers-on-digits

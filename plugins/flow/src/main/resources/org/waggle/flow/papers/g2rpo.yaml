@@ -10,4 +10,4 @@ command: |-
   ./waggle compare recipes/arms/flow-grpo.yaml
 outcome: >-
   On digits it gains less than Flow-GRPO at equal denoiser calls, while training only one step of each image.
-results: results/diffusion.md#policy-gradient-methods
+results: plugins/flow/docs/results.md#policy-gradient-methods

@@ -13,4 +13,4 @@ command: |-
 outcome: >-
   On digits, decaying noise matches Flow-GRPO, but learns more slowly with the paper's equal step weights.
   A small judge notices a third of the errors in drawn scenes. Training on its rewards is not measured.
-results: results/diffusion.md#policy-gradient-methods
+results: plugins/flow/docs/results.md#policy-gradient-methods

@@ -10,4 +10,4 @@ command: >-
   ./waggle compare recipes/arms/instruct-video.yaml
 outcome: >-
   On moving digits, editing gains as much as the whole chain with fewer denoiser calls.
-results: results/diffusion.md#instructvideo
+results: plugins/flow/docs/results.md#instructvideo

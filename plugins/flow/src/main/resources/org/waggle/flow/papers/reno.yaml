@@ -11,4 +11,4 @@ command: |-
   ./waggle compare recipes/arms/diffusion-samplers.yaml
 outcome: >-
   On digits it slightly beats best-of-N at equal cost, and keeps them as legible.
-results: results/diffusion.md#samplers-on-digits
+results: plugins/flow/docs/results.md#samplers-on-digits

@@ -12,4 +12,4 @@ command: |-
 outcome: >-
   On digits it does no better than SFT with the same early stopping: both forget other prompts. The harmonic reward is
   measured only with pixel similarities, not with `clip`.
-results: results/diffusion.md#rpo
+results: plugins/flow/docs/results.md#rpo

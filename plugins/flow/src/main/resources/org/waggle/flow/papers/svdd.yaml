@@ -10,4 +10,4 @@ command: |-
   ./waggle compare recipes/arms/diffusion-samplers.yaml
 outcome: >-
   On digits it beats best-of-N and FK steering at equal denoiser calls, with more reward calls.
-results: results/diffusion.md#samplers-on-digits
+results: plugins/flow/docs/results.md#samplers-on-digits

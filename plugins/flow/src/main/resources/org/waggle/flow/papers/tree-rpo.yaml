@@ -12,4 +12,4 @@ command: |-
   ./waggle compare recipes/arms/flow-grpo.yaml
 outcome: >-
   On digits it gains less than Flow-GRPO at equal denoiser calls, with more diverse images.
-results: results/diffusion.md#policy-gradient-methods
+results: plugins/flow/docs/results.md#policy-gradient-methods

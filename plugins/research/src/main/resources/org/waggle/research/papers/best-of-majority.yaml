@@ -10,4 +10,4 @@ deviations: >-
   sampler.
 command: ./waggle compare recipes/arms/best-of-majority.yaml
 outcome: Unlike best-of-N it does not degrade as N grows, but with this weak reward model majority voting beats both.
-results: results/reward-modeling.md#best-of-majority
+results: plugins/research/docs/results.md#best-of-majority

@@ -7,4 +7,4 @@ summary: Detects memorized test sets by letting a model continue partial prompts
 deviations: Only plain-text prompts can be audited, not conversations.
 command: ./waggle compare recipes/arms/contamination.yaml
 outcome: The audit separates a contaminated model from a clean one. A random reward improves neither at this scale.
-results: results/rl-methods.md#contamination
+results: plugins/research/docs/results.md#contamination

@@ -9,4 +9,4 @@ command: |-
   ./waggle train recipes/testbeds/typos-start.yaml --run typos-start
   ./waggle compare recipes/arms/d3s.yaml
 outcome: It learns almost as fast as GRPO from fewer completions and tokens.
-results: results/rl-methods.md#d3s
+results: plugins/research/docs/results.md#d3s

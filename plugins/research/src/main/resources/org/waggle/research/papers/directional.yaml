@@ -11,4 +11,4 @@ command: ./waggle train recipes/testbeds/directional.yaml
 outcome: >-
   The weight's sign switches a tiny policy between very short and very long completions, with no gradual trade-off. The
   other reward, instruction following, falls on held-out prompts.
-results: results/rl-methods.md#directional-preference-alignment
+results: plugins/research/docs/results.md#directional-preference-alignment

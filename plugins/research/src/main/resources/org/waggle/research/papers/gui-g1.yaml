@@ -14,4 +14,4 @@ command: |-
 outcome: >-
   On character grids, IoU alone inflates the boxes, and the full reward prevents most of that. Its loss does not beat
   GRPO's. Learning from screenshots is not measured.
-results: results/rl-methods.md#gui-g1
+results: plugins/research/docs/results.md#gui-g1

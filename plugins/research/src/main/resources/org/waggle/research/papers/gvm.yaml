@@ -9,4 +9,4 @@ command: |-
   ./waggle train recipes/testbeds/typos-start.yaml --run typos-start
   ./waggle compare recipes/arms/gvm.yaml
 outcome: It shifts samples to hard prompts, without a measurable gain over uniform allocation.
-results: results/rl-methods.md#gvm
+results: plugins/research/docs/results.md#gvm

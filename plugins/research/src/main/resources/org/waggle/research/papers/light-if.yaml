@@ -10,4 +10,4 @@ deviations: >-
 command: ./waggle compare recipes/arms/light-if.yaml
 outcome: >-
   Partial credit does not beat a binary reward. The entropy bonus preserves entropy only at a scale that slows learning.
-results: results/rl-methods.md#light-if
+results: plugins/research/docs/results.md#light-if

@@ -10,4 +10,4 @@ command: |-
 outcome: >-
   Uncurated self-training only drifts, and the gain grows with the number of candidates. Real data holds the policy
   closer to its start.
-results: results/rl-methods.md#self-training-on-curated-samples
+results: plugins/research/docs/results.md#self-training-on-curated-samples

@@ -7,4 +7,4 @@ deviations: The negatives are cut from the dataset's own completions, where the 
 command: ./waggle compare recipes/arms/master-rm.yaml
 outcome: >-
   Truncated negatives remove most of a tiny judge's false positives on content-free phrases.
-results: results/llm-judges.md#master-rm
+results: plugins/research/docs/results.md#master-rm

@@ -9,4 +9,4 @@ command: |-
   ./waggle compare recipes/arms/on-policy.yaml
 outcome: >-
   On-policy samples clearly beat offline ones. A negative gradient helps slightly on-policy, and hurts offline.
-results: results/rl-methods.md#on-policy-and-offline-samples
+results: plugins/research/docs/results.md#on-policy-and-offline-samples

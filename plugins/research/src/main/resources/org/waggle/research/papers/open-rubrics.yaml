@@ -15,4 +15,4 @@ command: |-
   ./waggle compare recipes/arms/open-rubrics.yaml
 outcome: >-
   A tiny judge learns hidden principles from its own rubrics, but slightly less well than from the labels directly.
-results: results/llm-judges.md#openrubrics
+results: plugins/research/docs/results.md#openrubrics

@@ -9,4 +9,4 @@ deviations: >-
 command: ./waggle compare recipes/arms/par.yaml
 outcome: >-
   No gain in gold reward is shown, with two seeds that disagree.
-results: results/reward-modeling.md#policies-against-a-learned-reward
+results: plugins/research/docs/results.md#policies-against-a-learned-reward

@@ -10,4 +10,4 @@ deviations: >-
 command: ./waggle compare recipes/arms/pf-ppo.yaml
 outcome: >-
   In a run long enough to overoptimize, the best-and-random filter keeps more gold reward; best-and-worst does not.
-results: results/reward-modeling.md#policies-against-a-learned-reward
+results: plugins/research/docs/results.md#policies-against-a-learned-reward

@@ -11,4 +11,4 @@ command: >-
 outcome: >-
   Pre-training on 24 policies beats 200 labelled pairs on new styles, and both together are best. RL against the result
   is not measured.
-results: results/reward-modeling.md#polar
+results: plugins/research/docs/results.md#polar

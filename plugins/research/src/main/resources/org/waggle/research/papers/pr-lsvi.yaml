@@ -16,4 +16,4 @@ command: |-
 outcome: >-
   In both settings, the query rule halves the labels at a similar reward. With a language model, the gain over a frozen
   reward model is within the noise.
-results: results/exploration.md#pr-lsvi
+results: plugins/explore/docs/results.md#pr-lsvi

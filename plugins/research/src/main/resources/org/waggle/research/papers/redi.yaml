@@ -11,4 +11,4 @@ command: |-
 outcome: >-
   It improves the policy about as much as DPO, but less than SFT on the chosen completions, on short and nearly
   identical pairs.
-results: results/rl-methods.md#redi
+results: plugins/research/docs/results.md#redi

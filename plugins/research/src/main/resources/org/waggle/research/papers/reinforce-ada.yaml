@@ -9,4 +9,4 @@ command: |-
   ./waggle train recipes/testbeds/typos-start.yaml --run typos-start
   ./waggle compare recipes/arms/reinforce-ada.yaml
 outcome: It at least matches uniform sampling with fewer samples.
-results: results/rl-methods.md#reinforce-ada
+results: plugins/research/docs/results.md#reinforce-ada

@@ -10,4 +10,4 @@ deviations: >-
 command: ./waggle compare recipes/arms/rso.yaml
 outcome: >-
   It learns as well as DPO on the labelled pairs; its gain over random pairs is within the noise.
-results: results/reward-modeling.md#policies-against-a-learned-reward
+results: plugins/research/docs/results.md#policies-against-a-learned-reward

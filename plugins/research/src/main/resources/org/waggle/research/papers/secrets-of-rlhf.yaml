@@ -16,4 +16,4 @@ command: |-
 outcome: >-
   Curation corrects most planted label flips, but a model trained on the result is no better. Neither the contrastive
   loss nor MetaRM helps under a shift of the policy.
-results: results/reward-modeling.md#curation
+results: plugins/curation/docs/results.md#curation

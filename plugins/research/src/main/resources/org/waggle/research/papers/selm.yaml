@@ -10,4 +10,4 @@ deviations: >-
 command: ./waggle compare recipes/arms/selm.yaml
 outcome: >-
   Its gain over iterative DPO is within the noise of three seeds.
-results: results/reward-modeling.md#policies-against-a-learned-reward
+results: plugins/research/docs/results.md#policies-against-a-learned-reward

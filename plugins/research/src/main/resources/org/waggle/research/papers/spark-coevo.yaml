@@ -13,4 +13,4 @@ command: |-
 outcome: >-
   On text, pointwise co-training improves judging on training prompts and leaves pass@1 unchanged. The pairwise and
   reflection phases are not measured, nor is learning from images.
-results: results/llm-judges.md#co-training-policy-and-judge
+results: plugins/research/docs/results.md#co-training-policy-and-judge

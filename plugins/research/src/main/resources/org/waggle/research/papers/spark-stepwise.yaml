@@ -15,4 +15,4 @@ command: |-
 outcome: >-
   Votes remove a verifier's varying errors, but not its systematic ones. RL against the distilled judge learns without
   ground truth, and stays well below RL with it.
-results: results/llm-judges.md#process-rewards
+results: plugins/research/docs/results.md#process-rewards

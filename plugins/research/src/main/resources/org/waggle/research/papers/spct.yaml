@@ -14,4 +14,4 @@ command: |-
 outcome: >-
   On a tiny judge, SFT on its own critiques followed by GRPO far exceeds either stage alone. Voting helps; the meta
   reward model adds nothing.
-results: results/llm-judges.md#spct
+results: plugins/research/docs/results.md#spct

@@ -13,4 +13,4 @@ command: >-
 outcome: >-
   Over twelve rounds with a reward model, past rejected completions keep the gold reward rising while iterative DPO
   declines. Self-grading and the look-ahead copy are not measured.
-results: results/reward-modeling.md#policies-against-a-learned-reward
+results: plugins/research/docs/results.md#policies-against-a-learned-reward

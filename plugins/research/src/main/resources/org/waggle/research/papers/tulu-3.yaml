@@ -12,4 +12,4 @@ command: |-
   ./waggle compare recipes/arms/tulu-3.yaml
 outcome: >-
   Off-policy completions improve DPO, and RLVR improves on DPO. No benefit of the critic's initialization is shown.
-results: results/rl-methods.md#tülu-3-stages
+results: plugins/research/docs/results.md#tülu-3-stages

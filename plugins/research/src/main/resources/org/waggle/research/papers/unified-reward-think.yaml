@@ -17,4 +17,4 @@ command: |-
 outcome: >-
   On text, each stage improves a tiny judge. GRPO on its errors does no better than on all pairs, as both saturate.
   Learning from images is not measured.
-results: results/llm-judges.md#unifiedreward-think
+results: plugins/research/docs/results.md#unifiedreward-think

@@ -12,4 +12,4 @@ command: ./waggle compare recipes/arms/upo.yaml
 outcome: >-
   Its uncertainty finds misranked pairs, though less well than a small margin. Its gain in gold reward is within the
   noise.
-results: results/reward-modeling.md#policies-against-a-learned-reward
+results: plugins/research/docs/results.md#policies-against-a-learned-reward

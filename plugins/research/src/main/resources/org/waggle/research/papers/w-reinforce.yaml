@@ -10,4 +10,4 @@ command: |-
   ./waggle compare recipes/arms/w-reinforce.yaml
 outcome: >-
   Incorrect completions alone suffice to learn, but no variant beats GRPO's pass@k on prompts with one correct answer.
-results: results/rl-methods.md#w-reinforce
+results: plugins/research/docs/results.md#w-reinforce

@@ -9,4 +9,4 @@ deviations: >-
   verdict token; here the policy also imitates its winning or correct samples.
 command: ./waggle train recipes/testbeds/self-evaluation.yaml
 outcome: A tiny model gains accuracy in that training, but does not learn to evaluate its sums.
-results: results/search.md#adaptive-compute
+results: plugins/search/docs/results.md#adaptive-compute

@@ -9,4 +9,4 @@ command: |-
   ./waggle train recipes/sentiment-vas.yaml
   ./waggle evaluate distilbert/distilgpt2 --recipe recipes/testbeds/sentiment-search.yaml
 outcome: On completions of one step, it matches best-of-N with fewer policy tokens. It is not measured with a process reward model.
-results: results/search.md#sentiment
+results: plugins/search/docs/results.md#sentiment

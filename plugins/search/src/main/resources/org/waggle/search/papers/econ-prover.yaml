@@ -14,4 +14,4 @@ command: |-
 outcome: >-
   With one seed, the switch keeps most of the reasoning mode's accuracy with fewer tokens. Four heads solve more problems
   than one prefix, but a short training by difficulty adds nothing, whether they are soft or text.
-results: results/search.md#econprover
+results: plugins/search/docs/results.md#econprover

@@ -13,4 +13,4 @@ command: |-
 outcome: >-
   It matches best-of-N at equal cost on text, with fewer policy tokens. On CIFAR-10 and digits it reaches a higher
   reward, but an independent classifier confirms no gain.
-results: results/search.md#sentiment
+results: plugins/search/docs/results.md#sentiment

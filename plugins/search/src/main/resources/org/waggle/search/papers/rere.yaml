@@ -9,4 +9,4 @@ deviations: >-
   reward, and the reference policy is fixed by default.
 command: ./waggle compare recipes/arms/rere.yaml
 outcome: Far fewer groups lack a learning signal than with free sampling. Its gain in NDCG is within the noise.
-results: results/search.md#rere
+results: plugins/search/docs/results.md#rere

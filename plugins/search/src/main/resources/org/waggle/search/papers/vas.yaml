@@ -11,4 +11,4 @@ command: |-
   ./waggle evaluate distilbert/distilgpt2 --recipe recipes/testbeds/sentiment-search.yaml
 outcome: >-
   With a value model trained on few samples, it beats plain sampling, but is far behind best-of-N at equal cost.
-results: results/search.md#sentiment
+results: plugins/search/docs/results.md#sentiment

@@ -9,4 +9,4 @@ deviations: The reward is rescaled to [0, 1], and the schedule of the format's w
 command: ./waggle compare recipes/arms/tool-rl.yaml
 outcome: >-
   With one call per request, partial credit does not beat a binary reward.
-results: results/rl-methods.md#toolrl
+results: plugins/testbeds/docs/results.md#toolrl

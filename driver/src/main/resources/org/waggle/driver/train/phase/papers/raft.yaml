@@ -8,4 +8,4 @@ deviations: >-
   By default it makes one update per batch of samples. With a verifier, it skips prompts without a correct completion.
 command: ./waggle compare recipes/arms/sentiment.yaml
 outcome: It raises a pretrained model's sentiment reward as well as GRPO and PPO do, at a similar KL.
-results: results/learning.md#raft-grpo-and-ppo
+results: docs/results/learning.md#raft-grpo-and-ppo

@@ -11,4 +11,4 @@ outcome: >-
   The metrics reproduce the paper's from its published scores. Over tiny reward models, they correlate weakly with
   best-of-N accuracy, and a pairwise test with a style gap correlates negatively. A small LLM judge does worse than
   chance, pairwise or not.
-results: results/reward-modeling.md#rewardmath
+results: plugins/research/docs/results.md#rewardmath

@@ -13,4 +13,4 @@ command: |-
 outcome: >-
   With rare rewards, the paper's measure more than doubles, mostly through the selection of external groups. Held-out
   accuracy gains slightly, with fewer samples. Sharing hurts specialists.
-results: results/swarm.md#rare-rewards
+results: docs/results/swarm.md#rare-rewards
