@@ -126,10 +126,8 @@ class ManualTest {
     void theManualLinksToEveryPageBesideAPlugin() throws IOException {
         Set<Path> linked = new HashSet<>();
         for (Path page : ManualPages.all()) {
-            if (page.startsWith(ROOT.resolve("docs"))) {
-                find(LOCAL_LINK, page)
-                        .forEach(link -> linked.add(
-                                page.resolveSibling(link.split("#", 2)[0]).normalize()));
+            for (String link : find(LOCAL_LINK, page)) {
+                linked.add(page.resolveSibling(link.split("#", 2)[0]).normalize());
             }
         }
 

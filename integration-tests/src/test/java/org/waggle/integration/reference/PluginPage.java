@@ -36,7 +36,7 @@ enum PluginPage {
 
     /** Returns the path from the repository's root. */
     String path() {
-        return "plugins/" + plugin() + "/docs/reference.md";
+        return String.join("/", "plugins", plugin(), "docs", "reference.md");
     }
 
     String summary() {
