@@ -68,6 +68,8 @@ RULES = [
 
 # Tests run the code blocks of these pages and train these recipes, so each test that names one covers it too.
 NAMED_BY_TESTS = ("docs/*", "*.md", "recipes/*", "deploy/*", "examples/*")
+# Many folders have pages with these names, so only a test that gives the whole path covers one.
+COMMON_NAMES = ("/README.md", "/reference.md", "/results.md")
 TESTS = ("*/src/test/*.java", "*/src/test/*.py", "integration-tests/gpu/*.py", "python/tests/*.py")
 LINTED = (".java", ".py", ".cpp", ".h")
 SUITE_OF_TAG = {"slow": "integration", "faults": "faults", "scale": "scale"}
@@ -101,7 +103,7 @@ def covering(path: str) -> set[str]:
     suites = by_location(path) | ({"lint"} if path.endswith(LINTED) else set())
     # Many tests write the README.md of a model or dataset, so that name alone says nothing.
     if path != "README.md" and any(fnmatchcase(path, pattern) for pattern in NAMED_BY_TESTS):
-        name = path if path.endswith("/README.md") else Path(path).name
+        name = path if path.endswith(COMMON_NAMES) else Path(path).name
         suites.update(*map(by_location, git("grep", "-zlF", "-e", name, "--", *TESTS)))
     return suites
 

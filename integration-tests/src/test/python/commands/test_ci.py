@@ -41,6 +41,7 @@ def _checkout(tmp_path, monkeypatch):
     shutil.copy(ROOT / ".gitignore", ".")
     write("python/tests/test_guide.py", "PAGE = 'TESTED.md'")
     write("integration-tests/gpu/test_card.py", "CARD = 'README.md'")
+    write("integration-tests/gpu/test_figures.py", "PAGE = 'results.md'")
     subprocess.run(["git", "init", "-q", "-b", "main"], check=True)
     commit()
     subprocess.run(["git", "switch", "-qc", "topic"], check=True)
