@@ -24,16 +24,15 @@ import org.waggle.driver.recipe.ShippedRecipe;
 @Tag("slow")
 class GuideExamplesTest {
     private static final Path GUIDES = Path.of("..", "docs", "guides");
-    private static final Path PLUGINS = Path.of("..", "plugins");
     private static final List<String> PLUGIN_GUIDES = List.of(
-            "agents/README.md",
-            "explore/README.md",
-            "research/README.md",
-            "research/docs/contamination.md",
-            "research/docs/reward-hacking.md",
-            "research/docs/self-improvement.md",
-            "research/docs/training-judges.md",
-            "testbeds/README.md");
+            "plugins/agents/README.md",
+            "plugins/explore/README.md",
+            "plugins/research/README.md",
+            "plugins/research/docs/contamination.md",
+            "plugins/research/docs/reward-hacking.md",
+            "plugins/research/docs/self-improvement.md",
+            "plugins/research/docs/training-judges.md",
+            "plugins/testbeds/README.md");
     private static final Pattern YAML_BLOCK = Pattern.compile("```yaml\n(.*?)```", Pattern.DOTALL);
 
     private final RecipeReader reader = new RecipeReader(ShippedRecipe.REGISTRY, new ExampleEnvironment());
@@ -77,7 +76,7 @@ class GuideExamplesTest {
         try (Stream<Path> files = Files.list(GUIDES.resolve("methods"))) {
             return Stream.concat(
                             files.filter(file -> !file.endsWith("README.md")),
-                            PLUGIN_GUIDES.stream().map(PLUGINS::resolve))
+                            PLUGIN_GUIDES.stream().map(page -> Path.of("..", page)))
                     .sorted()
                     .toList();
         }
